@@ -374,6 +374,14 @@ describe("the tree", () => {
     expect(full).toEqual([]);
   });
 
+  it("has no more files that tell the forms of a plan's course apart by its fields", () => {
+    const reads =
+      /\b(scriptSteps|faultSchedule|exploredCase)\b|(?<!\.)\.script\b|\bscript\b[^{}()]*\}(: (Plan|Pick)| = )/;
+    const readers = product.filter(({ text }) => reads.test(withoutComments(text)));
+    const advice = "use playOf, playedFaults, sizeOf or withoutFault from core/script/play.ts";
+    expect(readers.length, advice).toBeLessThanOrEqual(0);
+  });
+
   it("knows the built-in store by name only in systems/ and src/", () => {
     const naming = product.filter(({ path, text }) => floorOf(path) > 1 && /raftkv/i.test(text));
     expect(naming.map(({ path }) => path)).toEqual([]);

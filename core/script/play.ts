@@ -1,9 +1,19 @@
 /** What a plan plays. Users write every script under `script`, and a complete plan has a field for each form. */
 import { z } from "zod";
 import { faultCall } from "../history/fault-call.ts";
-import { CONCLUDE, PlanFields, type PlanInput, parse, type ScheduledFault, ScriptedCall } from "../plan.ts";
+import {
+  CONCLUDE,
+  type Plan,
+  PlanFields,
+  type PlanInput,
+  parse,
+  type ScheduledFault,
+  ScriptedCall,
+} from "../plan.ts";
 import { UsageError } from "../usage-error.ts";
+import { injectedBy, withoutInjections } from "./recorded.ts";
 import { isByRoles, misspelling, type Step } from "./steps.ts";
+import { withoutSteps } from "./without-steps.ts";
 
 type Scripts = Pick<PlanInput, "script" | "scriptSteps" | "exploredCase" | "faultSchedule">;
 
@@ -26,18 +36,37 @@ export function playOf({ script, scriptSteps, exploredCase, faultSchedule }: Scr
   return { kind: "load", schedule: faultSchedule as ScheduledFault[] | undefined };
 }
 
-/** The faults that a script or a schedule starts, if the plan has one. The plan need not be valid. */
-export function playedFaults(plan: Scripts): string[] | undefined {
+/** A name for each start of a fault in a script or a schedule, if the plan has one. The plan need not be valid. */
+function startedFaults(plan: Scripts): string[] | undefined {
   const play = playOf(plan);
   if (play.kind === "case") return undefined;
   const entries = play.kind === "load" ? play.schedule : play.kind === "steps" ? play.steps : play.calls;
   if (!Array.isArray(entries)) return undefined;
-  const names = entries.map(Object).flatMap(({ fault, f, thread }): string[] => {
+  return entries.map(Object).flatMap(({ fault, f, thread }): string[] => {
     if (play.kind !== "calls") return typeof fault === "string" ? [fault] : [];
     const call = faultCall(String(f));
     return thread === undefined && call.verb === "start" ? [call.fault] : [];
   });
-  return [...new Set(names)];
+}
+
+/** The kinds of faults that a script or a schedule starts, if the plan has one. */
+export function playedFaults(plan: Scripts): string[] | undefined {
+  const names = startedFaults(plan);
+  return names && [...new Set(names)];
+}
+
+/** Counts the faults and client operations that a plan spells out, which is the size of a script for a reader. */
+export function sizeOf(plan: Scripts): { readonly faults: number; readonly operations: number } {
+  const operations = statedCalls(plan).reduce((sum, { times = 1 }) => sum + times, 0);
+  return { faults: startedFaults(plan)?.length ?? 0, operations };
+}
+
+/** The plan without one kind of fault. A script still makes all its calls. */
+export function withoutFault(plan: Plan, fault: string): Plan {
+  const { kind } = playOf(plan);
+  if (kind === "steps") return withoutSteps(plan, (step) => step.fault === fault);
+  if (kind === "load") return { ...plan, faults: plan.faults.filter((name) => name !== fault) };
+  return withoutInjections(plan, (call) => injectedBy(call) === fault);
 }
 
 /** A call of a client, by roles or at a fixed time, with its position in the script. */

@@ -3,18 +3,21 @@
 import { faultCall, spanKey } from "../history/fault-call.ts";
 import type { History, Operation } from "../history/history.ts";
 import { AWAIT_MAJORITY } from "../history/minority.ts";
-import { type Json, NEMESIS } from "../history/op.ts";
+import { IDLE, type Json, NEMESIS } from "../history/op.ts";
 import { PROBE } from "../history/probed.ts";
 import { UNMET } from "../history/unmet.ts";
 import { CONCLUDE, factsOf, type Plan, type ScriptedCall } from "../plan.ts";
+import type { RunResult } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { ShrinkHints } from "../workload.ts";
 
 /** Seconds after the end of a run at which a call is added. */
 export const LINGER = 0.1;
+/** The first step of the recovery cuts the other nodes off, so a script that has it is not free of faults. */
+const HEAL_CORE = "heal-core";
 
 /** The invocations of a history, the nemesis's and the final heals included, that come before event `end`. */
-export function scriptOf(history: History, concurrency: number, end: number): readonly ScriptedCall[] {
+export function scriptOf(history: History, concurrency: number, end: number): ScriptedCall[] {
   const script: ScriptedCall[] = [];
   for (const { index, type, time, process, f, key, value } of history.events) {
     if (type !== "invoke" || index >= end || (process === NEMESIS && f === UNMET)) continue;
@@ -106,8 +109,7 @@ export function joined(units: readonly Unit[]): ScriptedCall[] {
 
 /** The plan with a script, in the order of its times, and only the faults that it uses. */
 export function scripted(plan: Plan, script: readonly ScriptedCall[]): Plan {
-  const calls = script.flatMap(({ thread, f }) => (thread === undefined ? faultCall(f) : []));
-  const used = new Set(calls.flatMap(({ verb, fault }) => (verb === "start" ? fault : [])));
+  const used = new Set(script.map(injectedBy));
   return {
     ...(Object.fromEntries(Object.entries(plan).filter(([field]) => factsOf(field).isRecorded)) as Plan),
     script: joined([script]),
@@ -116,14 +118,24 @@ export function scripted(plan: Plan, script: readonly ScriptedCall[]): Plan {
   };
 }
 
-/** Counts the faults and client operations of a script, which is its size for a reader. */
-export function sizeOf(script: readonly ScriptedCall[]): {
-  readonly faults: number;
-  readonly operations: number;
-} {
-  const { faults, operations } = unitsOf(script);
-  return {
-    faults: faults.filter(([call]) => faultCall(call?.f ?? "").verb === "start").length,
-    operations: operations.length,
-  };
+/** The kind of fault that a call injects, if any. */
+export function injectedBy({ f, thread }: ScriptedCall): string | undefined {
+  const { verb, fault } = faultCall(f);
+  if (thread !== undefined) return undefined;
+  return verb === "start" ? fault : f === HEAL_CORE ? f : undefined;
+}
+
+/** The kinds of faults that were injected in the run of a plan. */
+export function injectedIn({ script = [] }: Plan, { faults }: RunResult): string[] {
+  const started = faults.filter(({ starts }) => starts > 0).map(({ fault }) => fault);
+  return started.length === 0 && script.some(({ f }) => f === HEAL_CORE) ? [HEAL_CORE] : started;
+}
+
+/** The nemesis idles in place of these injections and their heals, so the script lasts as long. */
+export function withoutInjections(plan: Plan, isLeftOut: (call: ScriptedCall) => boolean): Plan {
+  if (plan.script === undefined) return plan;
+  const units = unitsOf(plan.script).faults;
+  const gone = new Set(units.filter(([call]) => call && injectedBy(call) && isLeftOut(call)).flat());
+  const script = plan.script.map((call) => (gone.has(call) ? { at: call.at, f: IDLE, value: null } : call));
+  return { ...plan, script };
 }

@@ -6,7 +6,7 @@ import type { Place } from "../../core/place.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Cause } from "../../core/result/cause.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { UsageError } from "../../core/usage-error.ts";
+import { playOf } from "../../core/script/play.ts";
 import { builtins } from "../registry.ts";
 import { freshTest } from "../run/assemble.ts";
 import { bestEffort } from "../run/best-effort.ts";
@@ -15,6 +15,7 @@ import { runMasked } from "../run/masked-run.ts";
 import { resolve, resolveAll } from "../run/resolve.ts";
 import { isInterrupted, type Session, shrinkIn } from "../run/session.ts";
 import { runAndStore, runInMemory, type StoredRun, storeCallSites } from "../run/stored-run.ts";
+import { compare } from "../search/shrink/comparison.ts";
 import { commitOf } from "../store/commit.ts";
 import { ACCEPTED, type Acceptance } from "./accepted.ts";
 import { Attribution } from "./attribution.ts";
@@ -104,7 +105,7 @@ export class Simulator {
     if (shows.every((each) => !own(each) && areApart(failing, each))) return undefined;
     // A power loss is also a kill, and the kill alone may be enough.
     if (shows[0]?.traits.faults.includes("power") && shrunk.plan.scriptSteps === undefined) {
-      const killed = await this.#experiment(shrunk.plan, given, false);
+      const killed = await this.#experiment(shrunk.plan, {}, given, false);
       const wanted = kindOf((shows.find(own) ?? shows[0]).violation);
       if (killed.some(({ violation }) => kindOf(violation) === wanted)) shows = killed;
     }
@@ -146,35 +147,39 @@ export class Simulator {
 
   /** What its plan shows with only those of its faults that have these effects. */
   async withOnly({ plans: [whole], given }: Sighting, effects: readonly string[]): Promise<Sighting[]> {
-    if (this.#budget === 0 || whole.exploredCase !== undefined) return [];
     const isKept = (name: string): boolean =>
       effects.includes(name === "power" ? "kill" : (effectOf(name) ?? name));
-    return this.#experiment(
-      { ...whole, faults: whole.faults?.filter(isKept) },
-      given,
-      effects.includes("power"),
-    );
+    const change = { faults: whole.faults?.filter(isKept) };
+    return this.#budget === 0 ? [] : this.#experiment(whole, change, given, effects.includes("power"));
   }
 
   /** What the plan shows if it never calls `f`. Only a defined workload takes the weight of an operation as an option. */
   async without(whole: PlanInput, f: string, given: PlanInput): Promise<Sighting[]> {
-    if (this.#budget === 0 || whole.exploredCase !== undefined) return [];
-    return this.#experiment({ ...whole, workloadOptions: { ...whole.workloadOptions, [f]: 0 } }, given);
+    const change = { workloadOptions: { ...whole.workloadOptions, [f]: 0 } };
+    return this.#budget === 0 ? [] : this.#experiment(whole, change, given);
   }
 
-  /** Shows nothing if the plan cannot be run, or not in time. Without `losesPower`, a kill replaces each power loss. */
-  async #experiment(plan: PlanInput, given: PlanInput, losesPower = true): Promise<Sighting[]> {
-    try {
+  /** Shows nothing if the changed plan cannot be run, or not in time. Without `losesPower`, a kill replaces each power loss. */
+  async #experiment(
+    from: PlanInput,
+    change: PlanInput,
+    given: PlanInput,
+    losesPower = true,
+  ): Promise<Sighting[]> {
+    if (playOf(from).kind === "case") return [];
+    let shown: Sighting[] = [];
+    const ownSeed = async (plan: PlanInput): Promise<boolean> => {
       const test = await freshTest(resolveAll(plan, this.#session.project));
       const place = losesPower ? test.place : killingOnly(test.place);
       const finished = await this.#experiments.spend((signal) =>
         runMasked({ ...test, place }, { record() {}, messages: false, signal }),
       );
-      return evidenceIn(finished, plan, given);
-    } catch (error) {
-      if (error instanceof UsageError) return [];
-      throw error;
-    }
+      shown = evidenceIn(finished, plan, given);
+      return shown.length > 0;
+    };
+    // The plan itself is known to fail with its own seed, so it gets no run.
+    await compare({ from, to: { ...from, ...change } }, ownSeed, { without: { runs: 1 } });
+    return shown;
   }
 
   /** Runs the scripts of a bug. By default, a rare bug gets fewer passes than it needs if those would take too long. */

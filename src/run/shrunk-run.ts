@@ -12,7 +12,7 @@ import { type Failure, shows } from "../../core/result/failure.ts";
 import type { NodeEnd, RunResult } from "../../core/result.ts";
 import { overallVerdict } from "../../core/runner/overall-verdict.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { sizeOf } from "../../core/script/recorded.ts";
+import { playOf, sizeOf } from "../../core/script/play.ts";
 import { stepLine } from "../../core/script/steps.ts";
 import { masked } from "../../core/secrets/masking.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
@@ -21,7 +21,6 @@ import { named } from "../../reports/names.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
 import { type Shrunk, shrink } from "../search/shrink/shrink.ts";
-import { sizeOfSteps } from "../search/shrink/steps.ts";
 import { freshTest, resolveNames } from "./assemble.ts";
 import { bestEffort } from "./best-effort.ts";
 import { CpuBudget } from "./cpu-budget.ts";
@@ -194,11 +193,12 @@ export function without(ignored: Ignored, result: RunResult): RunResult {
 }
 
 /** Describes the size of a plan. */
-export function extent({ nodes, faults, duration, rate, script, scriptSteps: steps }: Plan): string {
-  if (script === undefined)
+export function extent(plan: Plan): string {
+  const [{ nodes, faults, duration, rate }, play] = [plan, playOf(plan)];
+  if (play.kind === "load")
     return `${nodes} nodes, faults ${faults.join("+") || "none"}, ${duration} s at ${rate} operations a second`;
-  const size = steps ? sizeOfSteps(steps) : sizeOf(script);
-  const isOnlyLoad = size.operations === 0 && steps?.some(({ load }) => load);
+  const size = sizeOf(plan);
+  const isOnlyLoad = size.operations === 0 && play.kind === "steps" && play.steps.some(({ load }) => load);
   const calls = isOnlyLoad ? "random load" : counted(size.operations, "operation");
   return `${counted(nodes, "node")}, ${counted(size.faults, "fault")}, ${calls}`;
 }

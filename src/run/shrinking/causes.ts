@@ -6,10 +6,11 @@ import type { Plan } from "../../../core/plan.ts";
 import type { Cause, Suspects } from "../../../core/result/cause.ts";
 import type { Failure } from "../../../core/result/failure.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { playOf } from "../../../core/script/play.ts";
+import { injectedIn } from "../../../core/script/recorded.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { type Experiment, experimentOn } from "../../search/shrink/cause.ts";
 import { endingFault } from "../../search/shrink/ending.ts";
-import { injectedIn } from "../../search/shrink/needed-faults.ts";
 import { testNeeds } from "../../search/shrink/needs.ts";
 import { PlanSpace } from "../../search/shrink/plan-space.ts";
 import type { ShrinkOptions } from "../../search/shrink/shrink.ts";
@@ -69,7 +70,7 @@ export class Experiments {
     };
     const shrunk = { plan, run, failure };
     const { defaults } = new PlanSpace(plan, hints.system, hints.defaults);
-    const tested = await (plan.scriptSteps === undefined
+    const tested = await (playOf(plan).kind !== "steps"
       ? experimentOn(shrunk, experiment)
       : testNeeds(shrunk, experiment, { defaults, costly: hints.costly === true }));
     const { faults } = tested;

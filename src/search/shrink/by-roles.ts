@@ -9,14 +9,15 @@ import type { Plan } from "../../../core/plan.ts";
 import { failuresOf, hasSymptom, isSeen, LIVENESS, proofOf } from "../../../core/result/failure.ts";
 import { STALL } from "../../../core/runtime/stalls.ts";
 import { withOptionalSteps } from "../../../core/script/outcomes.ts";
+import { sizeOf } from "../../../core/script/play.ts";
 import { STEP_UNSERVED, stepAt } from "../../../core/script/position.ts";
 import { type Step, wordsOf } from "../../../core/script/steps.ts";
+import { withoutSteps } from "../../../core/script/without-steps.ts";
 import { ddmin } from "./ddmin.ts";
 import { endingFault, shownAt } from "./ending.ts";
 import { changedSettings, withValue } from "./settings.ts";
 import { type Found, SEEDS, type Shrinking } from "./shrinking.ts";
 import { playing } from "./small-scripts.ts";
-import { sizeOfSteps, withoutSteps } from "./steps.ts";
 
 type Edit = (plan: Plan) => Plan;
 
@@ -95,7 +96,7 @@ class Thinning {
   }
 
   get #isLong(): boolean {
-    return sizeOfSteps(this.#steps).operations > MOST_THINNED_CALLS;
+    return sizeOf(this.#shrinking.plan).operations > MOST_THINNED_CALLS;
   }
 
   /** If a probe or the end of the run has shown the failure, steps that do the same take its place. */

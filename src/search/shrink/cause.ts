@@ -6,21 +6,15 @@
  */
 
 import type { Plan } from "../../../core/plan.ts";
-import type { Cause } from "../../../core/result/cause.ts";
-import { type Failure, sameFailure } from "../../../core/result/failure.ts";
+import type { Cause, FaultEvidence } from "../../../core/result/cause.ts";
+import { sameFailure } from "../../../core/result/failure.ts";
 import { FEWEST } from "../../../core/result/futures.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { withoutFault } from "../../../core/script/play.ts";
+import { injectedBy, injectedIn, withoutInjections } from "../../../core/script/recorded.ts";
+import { compare, remembering, type Source } from "./comparison.ts";
 import { Curve, provedAt } from "./futures.ts";
-import {
-  counting,
-  evidenceOf,
-  injectedBy,
-  injectedIn,
-  NO_RUNS,
-  withoutFault,
-  withoutInjections,
-} from "./needed-faults.ts";
 import type { Found } from "./shrinking.ts";
 
 /** How many futures are run from each moment, if the budget allows. */
@@ -40,7 +34,10 @@ export async function experimentOn(
   const ready = (run.result.phases.load ?? 0) / SECOND;
   const script = shrunk.script?.map((call) => ({ ...call, at: Math.max(call.at, ready) }));
   const plan = { ...shrunk, ...(script && { script }) };
-  const fails = remembering(experiment, failure);
+  const fails = remembering(async (varied: Plan) => {
+    const tried = await experiment(varied);
+    return tried && sameFailure([failure], tried.result) !== undefined;
+  });
   const injections = plan.script?.filter((call) => injectedBy(call) !== undefined) ?? [];
   const proved = provedAt(run, failure);
   const last = injections.findLast(({ at }) => at < proved)?.at;
@@ -48,48 +45,30 @@ export async function experimentOn(
   const curve = new Curve([...relevant, proved, 0], (future) =>
     fails({ ...withoutInjections(plan, ({ at }) => at >= future.at), future }),
   );
-  const arms = injectedIn(plan, run.result).map((fault) => {
-    const first = injections.find((call) => injectedBy(call) === fault);
-    return { fault, at: first?.at ?? 0, step: first ? INSTANT : 0, with: NO_RUNS, without: NO_RUNS };
-  });
-  const compare = async (runs: number): Promise<void> => {
-    for (let seed = 1; seed <= runs; seed++)
-      for (const arm of arms.filter(({ without }) => without.runs < seed)) {
-        const { fault, at, step } = arm;
-        arm.with = counting(arm.with, await fails({ ...plan, future: { at: at + step, seed } }));
-        arm.without = counting(
-          arm.without,
-          await fails({ ...withoutFault(plan, fault), future: { at, seed } }),
-        );
+  const faults: FaultEvidence[] = [];
+  // The faults take turns, so that none is left without runs when the budget ends.
+  const testFaults = async (most: number): Promise<void> => {
+    for (let runs = 1; runs <= most; runs++)
+      for (const [i, fault] of injectedIn(plan, run.result).entries()) {
+        const first = injections.find((call) => injectedBy(call) === fault);
+        const at = (varied: Plan): number => (first ? first.at + (varied === plan ? INSTANT : 0) : 0);
+        const futures: Source = (varied, n) => fails({ ...varied, future: { at: at(varied), seed: n + 1 } });
+        const change = { from: plan, to: withoutFault(plan, fault) };
+        faults[i] = { fault, ...(await compare(change, futures, { with: { runs }, without: { runs } })) };
       }
   };
-  const faults = () => arms.map((arm) => evidenceOf(arm.fault, arm.with, arm.without));
-  await compare(FEWEST);
+  await testFaults(FEWEST);
   // The calls of a service show the moment.
   if (plan.services !== undefined) {
-    if (faults().some(({ isNeeded }) => !isNeeded)) await compare(FUTURES);
-    return { faults: faults() };
+    if (faults.some(({ isNeeded }) => !isNeeded)) await testFaults(FUTURES);
+    return { faults };
   }
   await curve.fill(FEWEST, relevant);
   await curve.fill(1);
   await curve.bisect(FEWEST, Math.max(2 * INSTANT, proved / 256));
   await curve.fill(FEWEST);
-  await compare(FUTURES);
+  await testFaults(FUTURES);
   await curve.fill(FUTURES);
   const { moments } = curve;
-  return {
-    faults: faults(),
-    ...(moments.length > 1 && { futures: { proved, moments } }),
-  };
-}
-
-/** Tests whether a plan fails in the same way. Results are cached, and a cached one costs no budget. */
-function remembering(experiment: Experiment, failure: Failure): (plan: Plan) => Promise<boolean | undefined> {
-  const known = new Map<string, boolean>();
-  return async (plan) => {
-    const key = JSON.stringify(plan);
-    const run = known.has(key) ? undefined : await experiment(plan);
-    if (run !== undefined) known.set(key, sameFailure([failure], run.result) !== undefined);
-    return known.get(key);
-  };
+  return { faults, ...(moments.length > 1 && { futures: { proved, moments } }) };
 }

@@ -6,20 +6,21 @@
  */
 
 import type { SearchableSystem } from "../../../core/plan/hints.ts";
-import type { Plan, ScriptedCall } from "../../../core/plan.ts";
+import type { Plan } from "../../../core/plan.ts";
 import { anomaliesOf, type Failure, failureOf, LIVENESS, shows } from "../../../core/result/failure.ts";
 import { type Contrast, type Contrasts, CRASH } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { operationsOf, scripted } from "../../../core/script/recorded.ts";
-import { UsageError } from "../../../core/usage-error.ts";
 import type { Experiment, ShrinkHints } from "../../../core/workload.ts";
+import { compare, remembering, type Source, tally } from "./comparison.ts";
 import { PlanSpace } from "./plan-space.ts";
 import { variations } from "./variations.ts";
 
 const SEEDS = 20;
 /** How many seeds must fail, including the known one. 6 of the others against none has p = 0.01 in Fisher's test. */
 const OFTEN = 7;
+const BUDGET = { with: { runs: SEEDS, passes: SEEDS - OFTEN + 1 }, without: { runs: SEEDS, failures: 1 } };
 /** A longer script has too many variations to run, or to read. */
 const MOST_CALLS = 16;
 /** The limit on simulated events in one run, which is some ten milliseconds of CPU time. */
@@ -48,17 +49,26 @@ export async function contrasts(
   if (script === undefined || script.length > MOST_CALLS || begun === undefined) return undefined;
   if (failure === undefined || LIVENESS.has(failure.checker)) return undefined;
   if (failed.result.counts.events > MOST_EVENTS) return undefined;
-  const courses = new Courses(run, begun / SECOND);
-  let failing = SEEDS;
-  for await (const { result } of courses.of(plan))
-    if (!shows(result, failure) && --failing < OFTEN) return undefined;
+  const runAt = reseeding(run, begun / SECOND);
+  const control: Source = remembering(async (own, i) => shows((await runAt(own, i)).result, failure));
+  const { failed: failing } = await tally(plan, control, BUDGET.with);
+  if (failing < OFTEN) return undefined;
   const cures: Contrast[] = [];
   const space = new PlanSpace(plan, system);
   const options = Object.keys(space.options(plan));
   for (const { plan: varied, change, call = -1 } of variations(plan, workload, space, options)) {
     if (change === undefined) continue;
-    const passed = await courses.passing(varied, failure);
-    if (passed === undefined) continue;
+    let passed: Run | undefined;
+    const seeds: Source = async (each, i) => {
+      if (each === plan) return control(plan, i);
+      const tried = await runAt(each, i);
+      // A cure violates no guarantee at all, and the checker of the failure must be able to check its runs.
+      if (!isPassed(tried, failure)) return tried.result.validity === "invalid" || "unclear";
+      passed ??= tried;
+      return false;
+    };
+    const { without } = await compare({ from: plan, to: varied }, seeds, BUDGET);
+    if (passed === undefined || without.failed > 0 || without.runs < OFTEN) continue;
     const operation = operationsOf(plan, failed.history)[call]?.invokeIndex;
     const after = operationsOf(varied, passed.history)[call];
     cures.push({
@@ -127,44 +137,16 @@ export function isPassed(
   return validity !== "invalid" && (checker === CRASH || isChecked);
 }
 
-/** The runs of a script with one seed after another, its own first. */
-class Courses {
-  readonly #run: Play;
-  /** The time in seconds at which the cluster was ready, in the run that the script's times come from. */
-  readonly #begun: number;
-  /** The same time for other runs, keyed by the plan without its script. */
-  readonly #ready = new Map<string, number>();
-
-  constructor(run: Play, begun: number) {
-    this.#run = run;
-    this.#begun = begun;
-  }
-
-  /** The first election takes longer with some seeds, so calls are shifted to keep their distance from its end. */
-  async *of(plan: Plan): AsyncGenerator<Run> {
-    for (let i = 0; i < SEEDS; i++) {
-      const idle = { ...plan, seed: (plan.seed + i) % 2 ** 53, script: [] };
-      const name = JSON.stringify(idle);
-      const ready = this.#ready.get(name) ?? ((await this.#run(idle)).result.phases.load ?? 0) / SECOND;
-      this.#ready.set(name, ready);
-      const later = (call: ScriptedCall) => ({ ...call, at: Math.max(0, call.at + (ready - this.#begun)) });
-      yield await this.#run({ ...idle, script: (plan.script ?? []).map(later) });
-    }
-  }
-
-  /** The first run, if no run violates a guarantee, and the checker of the original failure was able to check many. */
-  async passing(plan: Plan, failure: Failure): Promise<Run | undefined> {
-    const checked: Run[] = [];
-    try {
-      for await (const course of this.of(plan)) {
-        if (course.result.validity === "invalid") return undefined;
-        if (isPassed(course, failure)) checked.push(course);
-      }
-    } catch (error) {
-      // A setting at its default may contradict another.
-      if (error instanceof UsageError) return undefined;
-      throw error;
-    }
-    return checked.length >= OFTEN ? checked[0] : undefined;
-  }
+/**
+ * Runs a script with one seed after another, its own first. The first election takes longer with some seeds, so calls
+ * keep their distance from its end, which was second `begun` of the run that their times come from.
+ */
+function reseeding(run: Play, begun: number): (plan: Plan, position: number) => Promise<Run> {
+  const readyAt = remembering(async (idle: Plan) => ((await run(idle)).result.phases.load ?? 0) / SECOND);
+  return async (plan, position) => {
+    const idle = { ...plan, seed: (plan.seed + position) % 2 ** 53, script: [] };
+    const delay = (await readyAt(idle)) - begun;
+    const script = plan.script?.map((call) => ({ ...call, at: Math.max(0, call.at + delay) }));
+    return run({ ...idle, script });
+  };
 }

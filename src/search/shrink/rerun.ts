@@ -6,14 +6,15 @@
 import { withFewerNodes } from "../../../core/plan/regions.ts";
 import { withReplicas } from "../../../core/plan/services.ts";
 import type { Plan } from "../../../core/plan.ts";
-import type { Cause, Tally } from "../../../core/result/cause.ts";
+import type { Cause } from "../../../core/result/cause.ts";
 import type { Failure } from "../../../core/result/failure.ts";
 import { FEWEST } from "../../../core/result/futures.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { UsageError } from "../../../core/usage-error.ts";
+import { playOf, withoutFault } from "../../../core/script/play.ts";
+import { injectedIn } from "../../../core/script/recorded.ts";
+import { compare, remembering, type Source, tally } from "./comparison.ts";
 import { ddmin } from "./ddmin.ts";
 import { provedAt } from "./futures.ts";
-import { counting, evidenceOf, injectedIn, NO_RUNS, withoutFault } from "./needed-faults.ts";
 
 export interface RerunOptions {
   /**
@@ -39,13 +40,14 @@ export async function shrinkByRerunning(
   options: RerunOptions,
 ): Promise<{ readonly plan: Plan; readonly cause: Cause }> {
   const reruns = new Reruns(plan, options);
+  const isRandom = playOf(plan).kind === "load";
   const lasting = (duration: number): Promise<boolean> =>
-    plan.script === undefined && duration < reruns.best.duration
+    isRandom && duration < reruns.best.duration
       ? reruns.accept({ ...reruns.best, duration }, "always")
       : Promise.resolve(false);
   // Shorter runs make all later steps cheaper.
   await lasting(Math.ceil(provedAt(run, failure) * SLACK + 1));
-  const kinds = plan.script === undefined ? plan.faults : injectedIn(plan, run.result);
+  const kinds = isRandom ? plan.faults : injectedIn(plan, run.result);
   const having = (kept: readonly string[]): Plan =>
     kinds.filter((kind) => !kept.includes(kind)).reduce(withoutFault, reruns.best);
   const left = await ddmin(kinds, (kept) => reruns.accept(having(kept), "once"));
@@ -53,10 +55,13 @@ export async function shrinkByRerunning(
   for (const [service, { replicas = 1 }] of Object.entries(plan.services ?? {}))
     if (replicas > 1) await reruns.accept(withReplicas(reruns.best, service, 1), "always");
   while (await lasting(Math.ceil(reruns.best.duration / 2)));
-  const repeated = await reruns.tally(reruns.best);
+  // Only new runs count, since the runs by which the plan was chosen would bias the result.
+  const seeds: Source = remembering((each, _position) => reruns.fails(each, 0));
+  const [from, budget] = [reruns.best, { with: { runs: FEWEST }, without: { runs: FEWEST } }];
+  const repeated = await tally(from, seeds, budget.with);
   const faults = [];
-  for (const kind of left)
-    faults.push(evidenceOf(kind, repeated, await reruns.tally(withoutFault(reruns.best, kind))));
+  for (const fault of left)
+    faults.push({ fault, ...(await compare({ from, to: withoutFault(from, fault) }, seeds, budget)) });
   const removed = kinds.filter((kind) => !left.includes(kind));
   return { plan: reruns.best, cause: { failure, faults, removed, repeated } };
 }
@@ -80,29 +85,16 @@ class Reruns {
   async accept(plan: Plan, needs: "once" | "always"): Promise<boolean> {
     if (plan === this.best) return false;
     const reserve = Math.min(FEWEST * this.#cost(this.best), this.#options.budget / 2);
-    let fails: boolean | undefined;
-    try {
-      for (let i = 0; i < TRIES && (i === 0 || fails === (needs === "always")); i++)
-        fails = await this.#fails(plan, reserve);
-    } catch (error) {
-      // Some smaller plans cannot be run, such as a partition of one node.
-      if (error instanceof UsageError) return false;
-      throw error;
-    }
-    if (fails !== true) return false;
+    const failures = needs === "once" ? 1 : TRIES;
+    const budget = { without: { runs: TRIES, failures, passes: TRIES - failures + 1 } };
+    const { without } = await compare({ from: this.best, to: plan }, (to) => this.fails(to, reserve), budget);
+    if (without.failed < failures) return false;
     this.best = plan;
     return true;
   }
 
-  /** Counts the failures of new runs. The runs by which the plan was chosen would bias the result. */
-  async tally(plan: Plan): Promise<Tally> {
-    let tally = NO_RUNS;
-    for (let i = 0; i < FEWEST; i++) tally = counting(tally, await this.#fails(plan, 0));
-    return tally;
-  }
-
   /** Undefined if the run would leave less than `reserve` seconds. The first run has the seed that failed. */
-  async #fails(plan: Plan, reserve: number): Promise<boolean | undefined> {
+  async fails(plan: Plan, reserve: number): Promise<boolean | undefined> {
     const { fails, elapsed, budget } = this.#options;
     const before = elapsed();
     if (before + this.#cost(plan) + reserve > budget) return undefined;

@@ -2,7 +2,8 @@
 import type { Plan } from "../../../core/plan.ts";
 import { type Failure, isSeen, LIVENESS, lastWitness } from "../../../core/result/failure.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
-import { scriptOf, sizeOf } from "../../../core/script/recorded.ts";
+import { sizeOf } from "../../../core/script/play.ts";
+import { scriptOf } from "../../../core/script/recorded.ts";
 import { descend, shortenings } from "./descend.ts";
 import { reduce, thin, toScript } from "./reduce.ts";
 import { calm, unfavourable } from "./short-plans.ts";
@@ -281,6 +282,6 @@ function clockOf({ runs, options }: Shrinking, round: number): () => number {
 /** How much happened until the failure was proved; faults are harder to read than operations. */
 function weightOf({ plan, run, failure }: Found): number {
   const end = lastWitness(run.result, failure) ?? Infinity;
-  const { faults, operations } = sizeOf(scriptOf(run.history, plan.concurrency, end));
+  const { faults, operations } = sizeOf({ script: scriptOf(run.history, plan.concurrency, end) });
   return 10 * faults + operations;
 }

@@ -6,7 +6,8 @@ import { failureOf, isUnasked, shows } from "../../../core/result/failure.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import { portable, scripted, scriptOf, sizeOf } from "../../../core/script/recorded.ts";
+import { sizeOf } from "../../../core/script/play.ts";
+import { portable, scripted, scriptOf } from "../../../core/script/recorded.ts";
 import { oneIn, systemTest } from "../../../core/testing/thorough.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { parsePlan, resolvePlan } from "../../../systems/plan.ts";
@@ -21,7 +22,7 @@ describe("a script", () => {
     const plan = resolvePlan({ workload, duration: 6, faultInterval: 2, nodes: 3, seed: 3 });
     const first = await play(plan);
     const script = [...scriptOf(first.history, plan.concurrency, Infinity)];
-    expect(sizeOf(script).faults).toBeGreaterThan(0);
+    expect(sizeOf({ script }).faults).toBeGreaterThan(0);
     const again = await play({ ...plan, script });
     // What a script does at the moment at which something ends may come before that end, as when recovery begins.
     const { recovery = 0 } = first.result.phases;
@@ -232,7 +233,7 @@ describe("shrink", () => {
     const { result } = await play(shrunk.plan);
     expect(shows(result, shrunk.failure)).toBe(true);
     expect(shrunk.plan.nodes).toBe(3);
-    const { faults, operations } = sizeOf(shrunk.plan.script ?? []);
+    const { faults, operations } = sizeOf(shrunk.plan);
     expect(shrunk.plan.script).toBeDefined();
     expect(faults + operations).toBeLessThanOrEqual(8);
   });

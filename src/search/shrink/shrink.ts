@@ -8,7 +8,8 @@ import { faultSpans } from "../../../core/history/fault-spans.ts";
 import { EXPECTATIONS } from "../../../core/history/step-calls.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { type Failure, failuresOf, LIVENESS, shows } from "../../../core/result/failure.ts";
-import { joined, scriptOf, sizeOf } from "../../../core/script/recorded.ts";
+import { sizeOf } from "../../../core/script/play.ts";
+import { joined, scriptOf } from "../../../core/script/recorded.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { thinSteps } from "./by-roles.ts";
 import { castInRoles } from "./casting.ts";
@@ -25,7 +26,6 @@ import {
   THINNED,
   TOLERABLE,
 } from "./shrinking.ts";
-import { sizeOfSteps } from "./steps.ts";
 
 export type { ShrinkOptions };
 
@@ -73,12 +73,12 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   const shrinking = new Shrinking(options, failures, { plan: sorted, run: first, failure });
   const byRoles = await search(shrinking);
   const { plan: smallest, failure: left, run } = shrinking.best;
-  const size = smallest.scriptSteps
-    ? {
-        ...sizeOfSteps(smallest.scriptSteps),
-        ...(smallest.scriptSteps.some(({ load }) => load) && { operations: run.history.client.length }),
-      }
-    : sizeOf(smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity));
+  const script = smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity);
+  const isLoaded = smallest.scriptSteps?.some(({ load }) => load);
+  const size = {
+    ...sizeOf({ ...smallest, script }),
+    ...(isLoaded && { operations: run.history.client.length }),
+  };
   const { runs, isCutShort } = shrinking;
   return { plan: smallest, failure: left, size, runs: runs.count, isCutShort, byRoles };
 }

@@ -1,6 +1,6 @@
 /** Takes steps out of a script by roles, so that the others still mean what they did. */
-import type { Plan } from "../../../core/plan.ts";
-import { ROLES, type Step, wordsOf } from "../../../core/script/steps.ts";
+import type { Plan } from "../plan.ts";
+import { ROLES, type Step, wordsOf } from "./steps.ts";
 
 /**
  * The plan without the steps at some positions, and with only the faults that are left. A name whose step is gone becomes
@@ -42,14 +42,4 @@ function roleOf({ target = "", until }: Step, earlier: readonly Step[]): string 
   const [side = ""] = target.split("|");
   const known = [...ROLES, "followers", "all", ...earlier.map(({ as }) => as)];
   return wordsOf(side).every((word) => known.includes(word) || /^n\d+$/.test(word)) ? side : undefined;
-}
-
-export function sizeOfSteps(steps: readonly Step[]): {
-  readonly faults: number;
-  readonly operations: number;
-} {
-  return {
-    faults: steps.filter(({ fault }) => fault !== undefined).length,
-    operations: steps.reduce((sum, { f, times = 1 }) => sum + (f === undefined ? 0 : times), 0),
-  };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withoutSteps } from "./steps.ts";
+import { withoutSteps } from "./without-steps.ts";
 
 const withoutFirst = (...scriptSteps) =>
   withoutSteps({ faults: ["pause", "kill"], scriptSteps }, (_, i) => i === 0);
