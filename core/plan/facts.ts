@@ -47,10 +47,8 @@ export function setting<Need extends Facts["needs"] = "nothing">(
   role: keyof typeof ROLES,
   facts?: Partial<Omit<Facts, "needs"> & { needs: Need }>,
 ): <S extends z.ZodType>(schema: S, description: string) => S & Declared<NoInfer<Need>> {
-  return (schema, description) =>
-    (schema as z.ZodType)
-      .describe(description)
-      .register(marks, { facts: { ...ROLES[role], ...facts } }) as never;
+  const all: Facts = { ...ROLES[role], ...facts };
+  return (schema: z.ZodType, text) => schema.describe(text).register(marks, { facts: all }) as never;
 }
 
 /** Like `z.strictObject`, but a field without its facts does not compile. */

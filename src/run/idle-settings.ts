@@ -124,9 +124,8 @@ function whyIdle(path: string, subject: Subject): string | undefined {
   // A search writes scripts of its own.
   const overridden = isSearched && plan.script === undefined ? undefined : whyOverridden(field, plan);
   const { needs } = factsOf(field);
-  const ofField = needs === "ownRule" ? field : needs;
-  const rule = RULES[(path !== field && path in RULES ? path : ofField) as Ruled];
-  const why = overridden ?? rule(subject);
+  const ofField = (needs === "ownRule" ? field : needs) as Ruled;
+  const why = overridden ?? RULES[path !== field && path in RULES ? (path as Ruled) : ofField](subject);
   if (why) return why;
   if (settingAt(input, path) !== undefined) return undefined;
   // The plan has left the setting out.

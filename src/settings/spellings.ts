@@ -172,9 +172,6 @@ function read(group: Settings, path: string, prefix: string, meaning: Meaning): 
   if (inner === undefined)
     return typeof value === "string" ? withSetting(group, path, meaning(prefix + path, value.trim())) : group;
   if (!Array.isArray(value)) return group;
-  return withSetting(
-    group,
-    outer,
-    value.map((entry, i) => read(entry, inner, `${prefix}${outer}.${i}.`, meaning)),
-  );
+  const entries = value.map((entry, i) => read(entry, inner, `${prefix}${outer}.${i}.`, meaning));
+  return withSetting(group, outer, entries);
 }
