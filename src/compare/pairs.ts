@@ -4,6 +4,7 @@ import type { Trial } from "../campaign/suite/trial.ts";
 import type { Pair } from "../metrics/statistics/ratio.ts";
 
 export type ComparedTrial = Pick<Trial, "cell" | "seed" | "status" | "figures" | "failures" | "seen">;
+export type Pairable = Pick<Trial, "seed" | "figures">;
 
 /** What A and B have measured of one figure. The seed is that of B. */
 export interface Paired {
@@ -13,10 +14,10 @@ export interface Paired {
 }
 
 /**
- * The trials are of one test. Values of one seed are paired, and the others in their order: the statistical test also
+ * The runs are of one test or configuration. Values of one seed are paired, and the others in their order: the statistical test also
  * holds for independent runs, with less power.
  */
-export function paired(metric: string, a: readonly ComparedTrial[], b: readonly ComparedTrial[]): Paired[] {
+export function paired(metric: string, a: readonly Pairable[], b: readonly Pairable[]): Paired[] {
   const [before, after] = [valuesOf(metric, a), valuesOf(metric, b)];
   const spare = [...before].filter(([seed]) => !after.has(seed)).values();
   return [...after].flatMap(([seed, value]) => {
@@ -26,7 +27,7 @@ export function paired(metric: string, a: readonly ComparedTrial[], b: readonly 
 }
 
 /** By their seeds, in ascending order. */
-export function valuesOf(metric: string, trials: readonly ComparedTrial[]): ReadonlyMap<number, number> {
+export function valuesOf(metric: string, trials: readonly Pairable[]): ReadonlyMap<number, number> {
   return new Map(
     trials
       .toSorted((x, y) => x.seed - y.seed)

@@ -17,6 +17,7 @@ import { isDeterministic } from "../registry.ts";
 import { givenSecrets } from "../store/masks.ts";
 import { parseStored } from "../store/stored-json.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
+import { type Pairable, paired } from "./pairs.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
 import { timedOutIn } from "./timeouts.ts";
 
@@ -291,19 +292,12 @@ function assessed(metric: Metric, a: Rated, b: Rated, yardstick: Yardstick): Ass
   return { ...byGoal, limit, ...(isCrossed && { standing: isBeyond(after) ? "worse" : "better" }) };
 }
 
-/** Runs of one seed are paired, and the others in their order: the test also holds for independent runs, with less power. */
 function pairsOf(metric: string, a: Rated, b: Rated): readonly Pair[] {
-  const [before, after] = [a, b].map(
-    ({ readings }) =>
-      new Map(
-        readings.flatMap(({ seed, samples }) => (samples[metric] ? [[seed, samples[metric].value]] : [])),
-      ),
-  ) as [Map<number, number>, Map<number, number>];
-  const spare = [...before].filter(([seed]) => !after.has(seed)).map(([, value]) => value);
-  return [...after].flatMap(([seed, value]): Pair[] => {
-    const other = before.get(seed) ?? spare.shift();
-    return other === undefined ? [] : [[value, other]];
-  });
+  const runsOf = ({ readings }: Rated): Pairable[] =>
+    readings.flatMap(({ seed, samples: { [metric]: own } }) =>
+      own ? { seed, figures: { [metric]: own.value } } : [],
+    );
+  return paired(metric, runsOf(a), runsOf(b)).map((pair) => [pair.b, pair.a]);
 }
 
 /** Pairs show a smaller change than means do, which decide only if their intervals are apart. */

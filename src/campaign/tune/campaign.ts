@@ -152,7 +152,6 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
   open(settings, session, { shard }) {
     const candidates = candidatesIn(settings, session, (plan) => requireRunnable(plan, session.project));
     requireData(settings.study, candidates, session.project);
-    requireOperations(settings.study, candidates, session.project);
     RunDirectory.requireWritable(session.store);
     const tuning = new Tuning(settings, candidates, session, shard);
     warnOfFewSeeds(settings.study, session);
@@ -170,7 +169,7 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
     ),
 };
 
-/** Throws UsageError if the plans show that no run could measure the goal or a limit. */
+/** Throws UsageError if the plans show that no run could measure the goal, a limit, or the operation of a metric. */
 function requireData(study: Study, candidates: readonly Candidate[], project: Registry): void {
   const planned = candidates.map(({ plan: given, weather: networkFaults }) => {
     const plan = resolve(given, project);
@@ -180,27 +179,14 @@ function requireData(study: Study, candidates: readonly Candidate[], project: Re
     const reasons = planned.map(({ plan, ...context }) => whyUnmeasurable(metric, plan, context));
     if (reasons.every(Boolean)) throw withoutData(study, metric, reasons[0] as string);
   }
-}
-
-/** Throws UsageError if a metric is that of an operation which no configuration's workload has. */
-function requireOperations(
-  { name, metrics }: Study,
-  candidates: readonly Candidate[],
-  project: Registry,
-): void {
-  if (metrics.every((metric) => kindOf(metric) === undefined)) return;
-  const plans = candidates.map(({ plan }) => resolve(plan, project));
-  const lists = plans.map((plan) => operationsOfPlan(plan, project));
-  if (lists.includes(undefined)) return;
-  const known = [...new Set(lists.flatMap((list) => list ?? []))];
-  const unknown = metrics.find(
-    (metric) => !known.includes(kindOf(metric) ?? "") && kindOf(metric) !== undefined,
-  );
+  if (planned.some(({ operations }) => operations === undefined)) return;
+  const known = [...new Set(planned.flatMap(({ operations = [] }) => operations))];
+  const unknown = study.metrics.find((metric) => ![undefined, ...known].includes(kindOf(metric)));
   if (unknown === undefined) return;
-  const workloads = [...new Set(plans.map(({ workload }) => workload))].join(" or ");
+  const workloads = [...new Set(planned.map(({ plan }) => plan.workload))].join(" or ");
   const remedy = known.length > 0 ? `its operations are ${listed(known)}` : "it has no operations at all";
   throw new UsageError(
-    `${name}: ${unknown}: the workload ${workloads} has no operation ${kindOf(unknown)}; ${remedy}`,
+    `${study.name}: ${unknown}: the workload ${workloads} has no operation ${kindOf(unknown)}; ${remedy}`,
   );
 }
 

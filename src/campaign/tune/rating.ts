@@ -6,6 +6,7 @@ import { UncheckedPlan } from "../../../core/result/schemas.ts";
 import { hitsOf, ineffectiveFaults } from "../../../core/result.ts";
 import { whyScriptIsVacuous } from "../../../core/script/step-scope.ts";
 import { StoredFinding } from "../../findings/sightings.ts";
+import { MARGIN } from "../../metrics/metric.ts";
 import { paretoFront } from "../../metrics/statistics/paired.ts";
 import {
   Comparison,
@@ -249,12 +250,13 @@ function gainByFailing(
   own: Figured,
   others: readonly Figured[],
 ): Rating | undefined {
-  if (!goal.startsWith("latency") || Object.keys(limits).some((name) => name.startsWith("unserved")))
+  if (!metricOf(goal).percentile || Object.keys(limits).some((name) => name.startsWith("unserved")))
     return undefined;
   const failing = ({ readings }: Figured): number =>
     readings.reduce((sum, { load }) => sum + (load ? load.lost + load.rejected : 0), 0) / readings.length;
+  const bound = 1 + MARGIN.simulated / 100;
   const other = others.find(
-    (each) => failing(own) > failing(each) + MORE_FAILURES && cost(goal, own) < 1.1 * cost(goal, each),
+    (each) => failing(own) > failing(each) + MORE_FAILURES && cost(goal, own) < bound * cost(goal, each),
   );
   if (other === undefined) return undefined;
   const [more, fewer] = [own, other].map((each) => figure(100 * failing(each)));

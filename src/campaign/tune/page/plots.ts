@@ -44,13 +44,13 @@ export function plotsOf(study: Study, group: Group): { plots: Plot[]; otherPlots
         ]
       : [];
   });
-  const isOfLatency = metric.startsWith("latency");
-  const isOfTail = metric.startsWith("latency-p99");
+  const { percentile = 0, awaits } = metricOf(metric);
+  const [isOfLatency, isOfTail] = [percentile > 0, percentile > 0.5];
   const ofPercentiles = study.metrics.some((name) => name.startsWith("latency")) ? [percentiles(all)] : [];
   const candidates: [explains: boolean, plots: Plot[]][] = [
     [true, heatMap(study, metric, group.all)],
     [isOfLatency || isThroughput(metric), loadPlots(study, metric, all)],
-    [/^(outage|unserved)/.test(metric), timeline("servedAroundFault", all)],
+    [awaits === "outage" || metric.startsWith("unserved"), timeline("servedAroundFault", all)],
     [true, tradeOffs(study, all)],
     [true, isOfTail ? ofPercentiles : []],
     [true, [singleRuns(study, metric, all)]],
