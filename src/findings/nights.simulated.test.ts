@@ -45,8 +45,7 @@ it("is clean, finds a bug, finds it again, has it accepted, and sees it fixed", 
       if (existsSync(join(last, path))) cpSync(join(last, path), join(cwd, path), { recursive: true });
     const line = step("faultline suite")
       .run.replace(/^npm exec --call "(.*)"$/, "npx $1")
-      .replace(/\$\{\{.*\}\}/, number)
-      .replace(/--budget \w+/, "--jobs 1");
+      .replace(/--budget .*/, `--jobs 1 --seed ${number}0000`);
     // The shrinker never reaches this budget, so it takes the same steps on a slow machine.
     const { status, stdout, stderr } = await paste(`${line} --shrink-budget 600 --json`, cwd);
     const { directory, tracked = [] }: SuiteOutcome = JSON.parse(stdout);

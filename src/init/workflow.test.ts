@@ -97,11 +97,43 @@ it("uses no action that runs on Node 20", () => {
   for (const [, name, major] of actions) expect(Number(major)).toBeGreaterThanOrEqual(oldest[name]);
 });
 
-it("ends the suite before the job's time limit, and keeps its results for longer than the cache does", () => {
-  const job = parse(workflow({})).jobs.nightly;
-  const step = (part) => job.steps.find(({ uses, run }) => (uses ?? run).includes(part));
-  expect(step("faultline suite")["timeout-minutes"]).toBeLessThan(job["timeout-minutes"]);
-  expect(step("upload-artifact").with["retention-days"]).toBeGreaterThan(7);
+/** What a step of these jobs gives as its outputs. */
+function outputsOf(job, id, env) {
+  const { run } = parse(workflow({})).jobs[job].steps.find((step) => step.id === id);
+  const { stdout } = spawnSync("bash", ["-ec", `(${run}) | cat`], {
+    env: { ...env, GITHUB_OUTPUT: "/dev/stdout" },
+  });
+  return Object.fromEntries(
+    [...`${stdout}`.matchAll(/(\w+)=(\d+)/g)].map(([, name, value]) => [name, Number(value)]),
+  );
+}
+
+systemTest("derives all timeouts from the budget, and ends the suite before its job", () => {
+  const text = workflow({});
+  expect(text).toMatch(/--budget \$\{\{ env.BUDGET_MINUTES \}\}m/);
+  expect(
+    text.match(/timeout-minutes: .*/g).map((line) => /needs.limits.outputs.(\w+)/.exec(line)?.[1]),
+  ).toEqual(["job", "step", "job", "step"]);
+  for (const BUDGET_MINUTES of [5, parse(text).env.BUDGET_MINUTES, 270]) {
+    const { step, job } = outputsOf("limits", "minutes", { BUDGET_MINUTES });
+    expect([step > BUDGET_MINUTES, job > step, job <= 360]).toEqual([true, true, true]);
+  }
+});
+
+systemTest("gives each night and each of its attempts ten million seeds of its own", () => {
+  const firsts = [1, 2, 999_999].flatMap((GITHUB_RUN_NUMBER) =>
+    [1, 2, 50].map(
+      (GITHUB_RUN_ATTEMPT) => outputsOf("nightly", "seed", { GITHUB_RUN_NUMBER, GITHUB_RUN_ATTEMPT }).first,
+    ),
+  );
+  for (const [i, first] of firsts.entries()) expect(first - (firsts[i - 1] ?? 0)).toBeGreaterThanOrEqual(1e7);
+  expect(Number.isSafeInteger(firsts.at(-1))).toBe(true);
+});
+
+it("checks out all that an earlier commit needs, and keeps its results for longer than the cache does", () => {
+  const steps = stepsFor({ ".gitmodules": "", ".gitattributes": "*.bin filter=lfs diff=lfs" });
+  expect(steps[0].with).toEqual({ "fetch-depth": 0, submodules: "recursive", lfs: true });
+  expect(steps.at(-1).with["retention-days"]).toBeGreaterThan(7);
 });
 
 it("compares a pull request with its target, builds both alike, and keeps away from the nights' cache", () => {
@@ -110,43 +142,66 @@ it("compares a pull request with its target, builds both alike, and keeps away f
   const { steps } = jobs["pull-request"];
   expect(on).toHaveProperty("pull_request");
   expect(jobs.nightly.if).toContain("!= 'pull_request'");
-  expect(steps[0].with["fetch-depth"]).toBe(2);
+  expect(steps[0].with).toEqual({ "fetch-depth": 0, "persist-credentials": false });
   expect(split(split(steps.at(-2).run)[3]).slice(3)).toEqual(["--against", "HEAD~1", "--build", build]);
   expect(JSON.stringify(steps)).not.toContain("actions/cache");
 });
 
-/** Stands in for GitHub, where the runs 9, 8 and 7 exist. Each set of results has a finished and a killed night. */
+/** Stands in for GitHub. Each set of results has a finished and a killed night. */
 const GITHUB = `
 results() {
   mkdir -p "$2/findings" "$2/suites/a b/finished" "$2/suites/a b/killed"
   touch "$2/findings/$1.json" "$2/suites/a b"/{finished/summary.json,{finished,killed}/trials.jsonl}
 }
-gh() { if [ "$2" = list ]; then echo $RUNS; else [ "$3" = "$ARTIFACT" ] && results "artifact-$3" "$7"; fi; }
+gh() {
+  if [ "$2" = list ]; then [ -n "$RUNS" ] && jq -r "\${!#}" <<<"$RUNS"
+  else [[ " $ARTIFACTS " = *" $3 "* ]] && results "artifact-$3" "$7"; fi
+}
 [ -z "$CACHED" ] || results cache store
 `;
 const NIGHTS = ["store/suites/a b/finished/summary.json", "store/suites/a b/killed/trials.jsonl"];
 
+/** The run 9 is tonight's, on the branch main. Each other run has its number, its event and its branch. */
+const runs = (...others) =>
+  JSON.stringify(
+    ["9 schedule main", ...others].map((run) => {
+      const [id, event, headBranch] = run.split(" ");
+      return { databaseId: Number(id), event, headBranch };
+    }),
+  );
+const restored = (...names) => [...names.map((name) => `store/findings/${name}.json`), ...NIGHTS];
+
 systemTest.each([
-  [{ CACHED: "suites-8-1", ARTIFACT: "8" }, ["store/findings/cache.json", ...NIGHTS]],
-  [{ CACHED: "suites-7-1", ARTIFACT: "8" }, ["store/findings/artifact-8.json", ...NIGHTS]],
-  [{ ARTIFACT: "7" }, ["store/findings/artifact-7.json", ...NIGHTS]],
-  [{}, ["lost.txt"]],
-  [{ RUNS: "9" }, []],
-  [{ RUNS: "" }, ["lost.txt"]],
-  [{ GITHUB_RUN_NUMBER: "1" }, []],
-])("restores the newest results, or says that they are lost, with %j", (given, files) => {
+  [{ CACHED: "suites-8-1", ARTIFACTS: "8" }, restored("cache")],
+  [{ CACHED: "suites-7-1", ARTIFACTS: "8" }, restored("artifact-8", "cache")],
+  [{ ARTIFACTS: "7" }, restored("artifact-7")],
+  [{ ARTIFACTS: "8 7", RUNS: runs("8 schedule master", "7 schedule master") }, restored("artifact-8")],
+  [
+    { ARTIFACTS: "8 7", RUNS: runs("8 workflow_dispatch master", "7 schedule master") },
+    restored("artifact-8"),
+  ],
+  [
+    { ARTIFACTS: "8 7 6", RUNS: runs("8 pull_request main", "7 workflow_dispatch other", "6 schedule main") },
+    restored("artifact-6"),
+  ],
+  [{}, ["warning.md"]],
+  [{ RUNS: runs("8 pull_request main") }, []],
+  [{ RUNS: "", CACHED: "suites-8-1" }, restored("cache")],
+  // Without an answer of GitHub, the night would replace the earlier results by its own.
+  [{ RUNS: "" }, [], 1],
+])("restores the newest results, or says that they are lost: %#", (given, files, status = 0) => {
   const cwd = mkdtempSync(join(tmpdir(), "faultline-workflow-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const { run } = stepsFor({}).find(({ id }) => id === "memory");
   const env = {
     PATH: process.env.PATH,
-    RUNS: "9 8 7",
+    RUNS: runs("8 schedule main", "7 schedule main"),
     GITHUB_RUN_ID: "9",
+    GITHUB_REF_NAME: "main",
     RUNNER_TEMP: "temp",
-    GITHUB_OUTPUT: "lost.txt",
-    GITHUB_RUN_NUMBER: "3",
+    GITHUB_STEP_SUMMARY: "warning.md",
   };
-  expect(spawnSync("bash", ["-ec", GITHUB + run], { cwd, env: { ...env, ...given } }).status).toBe(0);
-  const left = readdirSync(cwd, { recursive: true }).filter((path) => path.includes("."));
+  expect(spawnSync("bash", ["-ec", GITHUB + run], { cwd, env: { ...env, ...given } }).status).toBe(status);
+  const left = readdirSync(cwd, { recursive: true }).filter((path) => /^(?!temp).*\./.test(path));
   expect(left.sort()).toEqual(files);
 });

@@ -3,6 +3,9 @@
  * Anybody could publish a package named `faultline`, so no step may ask a registry for that name, not even when the
  * project's own copy is missing.
  */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { textOf } from "../../cluster/files.ts";
 import {
   COMMANDS,
   INSTALLATIONS,
@@ -24,34 +27,62 @@ export interface WorkflowParts {
   readonly build?: string | undefined;
 }
 
-// biome-ignore lint/suspicious/noTemplateCurlyInString: GitHub expands this expression.
-const SUITE = "suite suite.yaml --budget 1h --seed ${{ github.run_number }}0000";
+// biome-ignore lint/suspicious/noTemplateCurlyInString: GitHub expands these expressions.
+const SUITE = "suite suite.yaml --budget ${{ env.BUDGET_MINUTES }}m --seed ${{ steps.seed.outputs.first }}";
 const AGAINST = "suite suite.yaml --against HEAD~1";
 
+/** An expression of GitHub cannot add, and the timeout of a job can use only the outputs of another job. */
+const LIMITS = `{
+  echo "step=$((BUDGET_MINUTES + 60))"
+  echo "job=$((BUDGET_MINUTES + 90))"
+} >> "$GITHUB_OUTPUT"`;
+
+/** GitHub allows 50 attempts of a run. */
+const SEED = `echo "first=$((GITHUB_RUN_NUMBER * 1000000000 + GITHUB_RUN_ATTEMPT * 10000000))" >> "$GITHUB_OUTPUT"`;
+
 /**
- * GitHub evicts a cache after a week without use, or sooner if space is short. This script takes the newest results
- * that the cache or an artifact has. It skips the runs of pull requests, since anybody can start those.
+ * GitHub evicts a cache after a week without use, and hides it from a new default branch. This script adds the results of
+ * the newest night, unless the cache has them. A schedule runs on the default branch of its time, so the branches of
+ * scheduled runs count too. The runs of pull requests do not, since anybody can start those.
  */
-const RECOVERY = `own='.[] | select(.event | startswith("pull_request") | not) | .databaseId'
-runs=$(gh run list --workflow "$GITHUB_WORKFLOW" --branch "$GITHUB_REF_NAME" --json databaseId,event --jq "$own") || runs=
+const RECOVERY = `# shellcheck disable=SC2016
+nights='map(select(.event | startswith("pull_request") | not))
+  | ([env.GITHUB_REF_NAME] + map(select(.event == "schedule").headBranch)) as $branches
+  | .[] | select(IN(.headBranch; $branches[])) | .databaseId'
+runs=$(gh run list --workflow "$GITHUB_WORKFLOW" --limit 1000 --json databaseId,event,headBranch --jq "$nights") || [ -n "$CACHED" ]
 for run in $runs; do
   case "$CACHED" in "suites-$run-"*) break ;; esac
   gh run download "$run" --name store --dir "$RUNNER_TEMP/$run" || continue
   mkdir -p store
   for part in suites findings corpus; do
-    if [ -d "$RUNNER_TEMP/$run/$part" ]; then rm -rf "store/$part"; mv "$RUNNER_TEMP/$run/$part" store/; fi
+    if [ -d "$RUNNER_TEMP/$run/$part" ]; then cp -R "$RUNNER_TEMP/$run/$part" store/; fi
   done
-  echo "::warning::The cache lacks the last night, so the earlier results come from the artifact of run $run."
+  echo "The cache lacks the last night, so its results come from the artifact of run $run."
   break
 done
-# Pull requests count as runs too, so the first night may have any number.
-if [ ! -d store/suites ] && [ "$GITHUB_RUN_NUMBER" != 1 ] && [ "$runs" != "$GITHUB_RUN_ID" ]; then echo lost=true >> "$GITHUB_OUTPUT"; fi
+if [ ! -d store/suites ] && [ "$runs" != "$GITHUB_RUN_ID" ]; then
+  message="Neither the cache nor an artifact has the earlier nights. This night tests only the bugs that are saved in the repository."
+  echo "::warning::$message"
+  echo "$message" >> "$GITHUB_STEP_SUMMARY"
+fi
 # Only an unfinished night still needs its trials.
 for summary in store/suites/*/*/summary.json; do rm -f "$(dirname "$summary")/trials.jsonl"; done`;
 
-const LOST =
-  "The memory of earlier nights is gone: neither the cache nor an artifact has their results. " +
-  "This night has not tested their open findings, and has set new baselines for slowdowns.";
+function script(lines: string): string {
+  return `run: |\n${lines.replace(/^/gm, " ".repeat(10))}`;
+}
+
+/** A comparison builds an earlier commit, which needs its history, its tags, and its own submodules and large files. */
+function checkout(folder: string, isTrusted: boolean): string {
+  const hasLfs = /\bfilter=lfs\b/.test(textOf(join(folder, ".gitattributes")) ?? "");
+  const inputs = [
+    "fetch-depth: 0",
+    ...(existsSync(join(folder, ".gitmodules")) ? ["submodules: recursive"] : []),
+    // Git LFS needs the credentials to download the files of the earlier commit.
+    ...(hasLfs ? ["lfs: true"] : isTrusted ? [] : ["persist-credentials: false"]),
+  ];
+  return `      - uses: actions/checkout@v6\n        with: { ${inputs.join(", ")} }\n`;
+}
 
 /** Each of these fails if Faultline is not installed, whereas `npx faultline` would download a package of that name. */
 function faultlineCommand(words: string, name: ManagerName, isDeclared: boolean): string {
@@ -79,60 +110,66 @@ export function workflow(
 ${preparation}${commands.map((line) => `      - run: ${line}\n`).join("")}`;
   const faultline = (words: string): string =>
     faultlineCommand(words, manager.name, installation === undefined);
+  const timeout = (of: "job" | "step"): string =>
+    `timeout-minutes: \${{ fromJSON(needs.limits.outputs.${of}) }}`;
   return `name: faultline
 on:
   schedule: [{ cron: "0 2 * * *" }]
   workflow_dispatch:
   pull_request:
+env:
+  # How long each night tests. All timeouts follow from this value. On GitHub's own runners, it can be at most 270.
+  BUDGET_MINUTES: 60
 permissions: { actions: read, contents: read, packages: read }
-# Each night builds on the results of the night before, so two nights must not overlap.
+# Each night passes its bugs on to the next, so two nights must not overlap.
 concurrency: faultline-\${{ github.ref }}
 jobs:
+  # The step that tests ends before its job does, so that the results are still saved.
+  limits:
+    runs-on: ubuntu-latest
+    outputs: { step: "\${{ steps.minutes.outputs.step }}", job: "\${{ steps.minutes.outputs.job }}" }
+    steps:
+      - id: minutes
+        ${script(LIMITS)}
   nightly:
     if: github.event_name != 'pull_request'
+    needs: limits
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    ${timeout("job")}
     steps:
-      - uses: actions/checkout@v6
-${setup}      # The results of earlier nights hold the open findings and the baselines of slowdowns.
+${checkout(folder, true)}${setup}      # The results of earlier nights hold the bugs that are not yet saved in the repository.
       - uses: actions/cache/restore@v5
         id: cache
         with: { path: "store/suites\\nstore/findings\\nstore/corpus", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}", restore-keys: suites- }
       - name: Restore the earlier nights from an artifact if the cache lacks them
         id: memory
         env: { GH_TOKEN: "\${{ github.token }}", CACHED: "\${{ steps.cache.outputs.cache-matched-key }}" }
-        run: |
-${RECOVERY.replace(/^/gm, " ".repeat(10))}
+        ${script(RECOVERY)}
+      - name: Choose seeds that no other night or attempt uses
+        id: seed
+        ${script(SEED)}
       # This starts only the Faultline that is installed above, and never downloads a package of that name.
       - run: ${faultline(SUITE)}
-        timeout-minutes: 120 # less than the limit of the job, so that the results are still saved
+        ${timeout("step")}
       - uses: actions/cache/save@v5
         if: always()
         with: { path: "store/suites\\nstore/findings\\nstore/corpus", key: "suites-\${{ github.run_id }}-\${{ github.run_attempt }}" }
-      # To repeat or accept a finding on your machine, download this artifact into store/.
+      # To repeat or save a finding on your machine, download this artifact into store/.
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: store, path: store, retention-days: 30 }
-      - name: Fail once if the earlier nights are lost
-        if: always() && steps.memory.outputs.lost
-        run: |
-          message="${LOST}"
-          echo "$message" >> "$GITHUB_STEP_SUMMARY"
-          echo "::error::$message"
-          exit 1
+        with: { name: store, path: store, retention-days: 30, overwrite: true }
   # This job fails if a pull request brings a new bug or a slowdown, or if that cannot be decided. Its summary has the result.
   pull-request:
     if: github.event_name == 'pull_request'
+    needs: limits
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    ${timeout("job")}
     steps:
       # GitHub checks out the merge of the pull request, whose first parent, HEAD~1, is the target branch.
-      - uses: actions/checkout@v6
-        with: { fetch-depth: 2, persist-credentials: false }
-${setup}      - run: ${build ? JSON.stringify(faultline(`${AGAINST} --build ${quote(build)}`)) : faultline(AGAINST)}
-        timeout-minutes: 75
+${checkout(folder, false)}${setup}      - run: ${build ? JSON.stringify(faultline(`${AGAINST} --build ${quote(build)}`)) : faultline(AGAINST)}
+        ${timeout("step")}
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: store, path: store, retention-days: 7 }
+        with: { name: store, path: store, retention-days: 7, overwrite: true }
 `;
 }

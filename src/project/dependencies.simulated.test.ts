@@ -27,7 +27,7 @@ describe("a project that had Faultline from outside its folder", () => {
     sh("npm ci --dry-run", checkout.home);
     const { jobs } = parse(readFileSync(join(checkout.home, ".github/workflows/faultline.yml"), "utf8"));
     const [install, suite] = jobs.nightly.steps.flatMap(({ run }) => (run?.startsWith("npm ") ? run : []));
-    const run = suite.replace(/suite suite\.yaml.*0000/, "run -f none -d 2s --rate 10 -s 1");
+    const run = suite.replace(/suite suite\.yaml.*\}\}/, "run -f none -d 2s --rate 10 -s 1");
     // The shell does not find the program, so npm has not looked for a package.
     expect(() => sh(run, checkout.home)).toThrow(/faultline: (command )?not found/);
     sh(install, checkout.home);

@@ -1,6 +1,7 @@
 /** A summary in JUnit's XML, for build servers. */
 import { nameOf } from "../../../reports/explain/name.ts";
 import { type Content, type Html, html } from "../../../reports/html/html.ts";
+import { maskedMarkup } from "../../../reports/html/masked.ts";
 import { labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, signatureLine } from "./finding.ts";
 import { exitCodeOf, type Shown, type Summary, type TestCase } from "./summary.ts";
@@ -29,7 +30,7 @@ ${cases.map((each) => testCase(`${subject}.${group}`, timeOf([each]), each))}</t
 `;
   });
   const all = html`<testsuites name="${[title, ...overrides].join(" ")}"${attribute("time", seconds?.toFixed(3) ?? (first ? undefined : timeOf(tests)))}>\n${elements}</testsuites>\n`;
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${all.text}`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${maskedMarkup(all.text)}`;
 }
 
 /** It follows the exit code, but passes if a finding fails, so that each bug counts once. */
@@ -67,17 +68,24 @@ function resultOf(finding: Shown): NonNullable<TestCase["results"]>[number] {
   return { type: signature, message: `${labelOf(finding)}: ${headline}`, text: lines.join("\n") };
 }
 
+/**
+ * Jenkins reads only the first element of each kind, and GitLab shows only the text of an element, without its `message`.
+ * So a test case has one element for all its results, whose text repeats the messages.
+ */
 function testCase(
   group: string,
   time: string,
   { name, element, results = [], findings = [], output = [] }: TestCase,
 ): Html {
-  const inner = [...results, ...findings.map(resultOf)].map(({ type, message, text }) => {
-    if (element === undefined) return html`<system-out>${message}</system-out>`;
-    const end = text === undefined ? html`/>` : html`>${text}</${element}>`;
-    return html`<${element}${attribute("type", type)} message="${message}"${end}`;
-  });
-  if (output.length > 0) inner.push(html`<system-out>${output.join("\n")}</system-out>`);
+  const all = [...results, ...findings.map(resultOf)];
+  const details = all.map(({ message, text }) => (text ? `${message}\n${text}` : message));
+  const headline = all.map(({ message }) => message).join("; ");
+  const printed = [...(element === undefined ? all.map(({ message }) => message) : []), ...output];
+  const inner = [
+    element &&
+      html`<${element}${attribute("type", all[0]?.type)} message="${headline}">${details.join("\n\n")}</${element}>`,
+    printed.length > 0 ? html`<system-out>${printed.join("\n")}</system-out>` : undefined,
+  ];
   return html`<testcase classname="${group}" time="${time}" name="${name}">${inner}</testcase>\n`;
 }
 

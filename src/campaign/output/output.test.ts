@@ -55,7 +55,7 @@ it("gives a new kind of campaign its page, JUnit file and summary", async () => 
   expect(readdirSync(directory)).toEqual(["index.html", "junit.xml", "summary.json", "summary.md"]);
   expect(JSON.parse(read("summary.json"))).toEqual(outcome);
   expect(read("index.html")).toMatch(/<h1>The highest roll is 7<\/h1>.*Invalid.*2 rolls.*>3<.*>7</s);
-  expect(read("junit.xml")).toContain('<failure message="the highest roll is 7"/>');
+  expect(read("junit.xml")).toContain('<failure message="the highest roll is 7">');
   expect(read("summary.md")).toMatch(
     /^## INVALID · Rolling a die: the highest roll is 7\n.*2 rolls.*\| 3 \|\n\| 7 \|/s,
   );

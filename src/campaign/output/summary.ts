@@ -38,7 +38,7 @@ export interface TestCase {
   readonly seconds?: number | undefined;
   /** None if it passed. Servers show a skipped test as a pass, so what is undecided is an error. */
   readonly element?: "failure" | "error" | "skipped" | undefined;
-  /** One for each such element. */
+  /** What that element says. */
   readonly results?: readonly { readonly type?: string; readonly message: string; readonly text?: string }[];
   /** Lines that a server shows with the test, whether or not it has passed. */
   readonly output?: readonly string[];

@@ -200,8 +200,8 @@ it("is told to build servers: failures, errors and what was skipped", () => {
     /errors="1".*<error type="unknown"/s,
   );
   expect(xml).toContain('<failure type="linearizable: stale &lt;read&gt;"');
-  expect(xml).toContain('<error message="seed 3: out of files"/>');
-  expect(xml).toContain('<skipped message="there is no Docker"/>');
+  expect(xml).toContain('<error message="seed 3: out of files">');
+  expect(xml).toContain('<skipped message="there is no Docker">');
   expect(xml.match(/<testcase /g)).toHaveLength(6);
 });
 
