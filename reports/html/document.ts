@@ -2,6 +2,7 @@
 import { version } from "../../core/version.ts";
 import { type Bar, topBar } from "./frame.ts";
 import { Html, html } from "./html.ts";
+import { maskedMarkup } from "./masked.ts";
 import { frameScript } from "./script.ts";
 
 export interface DocumentParts {
@@ -20,7 +21,7 @@ export const GENERATOR = html`<meta name="generator" content="Faultline ${versio
 
 export function htmlDocument({ title, style, body, bar, script, refresh }: DocumentParts): string {
   // The policy forbids every request and every script but the page's own, should a value ever slip through.
-  return html`<!doctype html>
+  const page = html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
@@ -40,5 +41,6 @@ ${topBar(bar)}
 ${script === undefined ? undefined : html`<script nonce="report">${script}</script>`}
 </body>
 </html>
-`.text;
+`;
+  return maskedMarkup(page.text);
 }

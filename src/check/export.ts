@@ -6,8 +6,10 @@ import { ORIGIN_FIELD, type Origin } from "../../core/history/formats/origin.ts"
 import type { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { requireReplaceable } from "../store/replaceable.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { openHistory } from "./input.ts";
+import { requireOtherFile } from "./page.ts";
 import { type CheckFlags, type CheckRequest, warnOfUnused } from "./request.ts";
 
 /** By format. */
@@ -60,6 +62,10 @@ export interface ExportFlags extends CheckFlags {
 export function exportHistory(path: string, flags: ExportFlags & CheckRequest): void {
   const { warn } = flags;
   const input = openHistory(path, flags);
+  if (flags.output !== undefined) {
+    requireOtherFile(flags.output, "--output", input.name);
+    requireReplaceable("--output", flags.output, "export");
+  }
   for (const note of input.notes) warn(note);
   if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
   const { history, origin, torn } = input.run === undefined ? input.read() : ownHistory(input.run);

@@ -5,6 +5,7 @@ import { limitsOf } from "../flags/limits.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { runReport } from "../run/run-report.ts";
 import { seconds } from "../settings/spellings.ts";
+import { requireReplaceable } from "../store/replaceable.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { keepOriginal } from "../store/stored-page.ts";
 import { caseOf, requireFlags } from "./case.ts";
@@ -51,6 +52,7 @@ export async function writeReport(path: string, flags: ReportFlags & CheckReques
       flags,
       around,
     );
+    requireReplaceable("--page", output, "page");
     writePage(output, page, flag, name);
   }
   return output;

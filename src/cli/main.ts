@@ -5,6 +5,7 @@ import { warnIfStale } from "../store/stale-build.ts";
 import { allowCtrlCThread } from "./ctrl-c-thread.ts";
 import { runProgram } from "./entry.ts";
 import { exitNow } from "./exit.ts";
+import { declareProjectSecrets, maskSecretsIn } from "./output/secrets.ts";
 import { startProgress } from "./output/status.ts";
 import { wrapLinesOf } from "./output/wrap.ts";
 import { printsData, programFor, titleOf } from "./program.ts";
@@ -19,5 +20,9 @@ startProgress(titleOf(words));
 // A comparison builds the working tree itself, so it never tests the old code.
 if (!words.some((word) => /^--against(=|$)/.test(word))) warnIfStale();
 allowCtrlCThread();
-await runProgram(await programFor(words));
+const program = await programFor(words);
+declareProjectSecrets();
+maskSecretsIn(process.stderr);
+if (!printsData(words)) maskSecretsIn(process.stdout);
+await runProgram(program);
 await exitNow();

@@ -225,7 +225,6 @@ it("no page is written through a link in a run directory", async () => {
   await home.call("run -w kv --bug txn-sees-own-puts -n 3 -d 3 -f none -s 1 --shrink-budget 0");
   for (const [line, page] of [
     ["report store/latest", "report.html"],
-    ["check store/latest --report store/latest/report.html", "report.html"],
     ["report store/latest/history.jsonl", "report.html.part"],
     ["futures --cpu-budget 0.1", "futures.html"],
   ]) {
@@ -234,6 +233,9 @@ it("no page is written through a link in a run directory", async () => {
     expect(home.read("victim"), line).toBe(FILES.victim);
     expect(home.read(`store/latest/${page.replace(".part", "")}`), line).toMatch(/^<!doctype html>/i);
   }
+  home.link("store/latest/report.html", "victim");
+  await home.call("check store/latest --report store/latest/report.html");
+  expect(home.read("victim")).toBe(FILES.victim);
 });
 
 it("every line of a report repeats its run, for its author and for whoever is sent the file", async () => {

@@ -4,19 +4,14 @@ import { type Difference, namesIn } from "./comparison.ts";
 
 export const SETTINGS = "Settings that differ";
 
-/** `shown` is what may be printed of a value. */
-export function differingSettings(
-  a: object,
-  b: object,
-  shown: (value: string) => string = String,
-): readonly Difference[] {
+export function differingSettings(a: object, b: object): readonly Difference[] {
   const [before, after] = [new Map(leaves(a as Json)), new Map(leaves(b as Json))];
   return namesIn(before.keys(), after.keys())
     .filter((path) => before.get(path) !== after.get(path))
     .map((path) => ({
       name: path,
-      a: shown(before.get(path) ?? ""),
-      b: shown(after.get(path) ?? ""),
+      a: before.get(path) ?? "",
+      b: after.get(path) ?? "",
       standing: "other",
     }));
 }

@@ -14,7 +14,7 @@ import { compare, type Pair } from "../metrics/statistics/ratio.ts";
 import { COMPARED, findMetric, kindOf, possible } from "../metrics/table.ts";
 import { movement, nounOf } from "../metrics/words.ts";
 import { isDeterministic } from "../registry.ts";
-import { givenSecrets } from "../store/masks.ts";
+import { declarePlan } from "../store/masks.ts";
 import { parseStored } from "../store/stored-json.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
 import { type Pairable, paired } from "./pairs.ts";
@@ -76,8 +76,8 @@ function settings(a: Tuning, b: Tuning): readonly Difference[] {
   const each = [...named(a)].flatMap(([where, { plan }]) => {
     const other = after.get(where)?.plan;
     if (plan === undefined || other === undefined) return [];
-    const [x, y] = [givenSecrets(plan), givenSecrets(other)];
-    return [differingSettings(plan, other, (value) => y.mask(x.mask(value))).map((row) => ({ where, row }))];
+    for (const each of [plan, other]) declarePlan(each);
+    return [differingSettings(plan, other).map((row) => ({ where, row }))];
   });
   return [...groupBy(each.flat(), ({ row }) => JSON.stringify(row)).values()].flatMap((same) =>
     same.length === each.length

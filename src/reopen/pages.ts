@@ -3,6 +3,7 @@
  * written, and no plan is run. If the data of a page is gone or unreadable, the stored page is used as it is.
  */
 import { basename, dirname, join } from "node:path";
+import { maskedMarkup } from "../../reports/html/masked.ts";
 import { PAGE, pageAt } from "../campaign/output/files.ts";
 import { reportsOf, withStoredParts } from "../campaign/output/redraw.ts";
 import type { Summary } from "../campaign/output/summary.ts";
@@ -18,6 +19,12 @@ import { openCampaign } from "./campaigns.ts";
 
 /** `file` is where the page belongs, and need not exist. Undefined if there is neither a page nor data for one. */
 export async function currentPage(file: string, project: Project): Promise<string | undefined> {
+  const page = await drawnOrStored(file, project);
+  // A secret may have been declared after the page was stored.
+  return page && maskedMarkup(page);
+}
+
+async function drawnOrStored(file: string, project: Project): Promise<string | undefined> {
   if (basename(file) === ORIGINAL) {
     const original = originalOf(join(file, "..", PAGE)) ?? originalOf(join(file, "..", REPORT));
     return original && textOfPage(original);

@@ -19,6 +19,7 @@ import {
   workloadOf,
   workloadsFor,
 } from "../registry.ts";
+import { declarePlan } from "../store/masks.ts";
 import { type Resolved, resolveNames, testOf } from "./assemble.ts";
 import { withScheduledFaults } from "./fault-schedule.ts";
 import { withSupervised } from "./supervised.ts";
@@ -36,6 +37,7 @@ export function withDefaults(stated: PlanInput, registry: Registry): PlanInput {
 }
 
 function withDefaultsOf(system: SystemDefinition, stated: PlanInput, registry: Registry): PlanInput {
+  declarePlan(stated);
   const place = placeIn(stated, registry);
   const named = withScheduledFaults(stated);
   const input = registry.backends.find(({ name }) => name === place)?.complete?.(named, system) ?? named;

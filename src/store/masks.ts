@@ -7,6 +7,7 @@ import { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
+import { declareSettings } from "../../core/secrets/declared.ts";
 import { learnFrom, masked, maskedHistory, maskedText } from "../../core/secrets/masking.ts";
 import { secretsInSetting } from "../../core/secrets/recognition.ts";
 import { LONG, MASK, Secrets, withTexts } from "../../core/secrets/secrets.ts";
@@ -36,6 +37,11 @@ export function givenSecrets(plan: PlanInput): Secrets {
   const secrets = new Secrets();
   for (const [name, value] of [...secretVariables(), ...textsOf(settingsOf(plan))]) secrets.note(name, value);
   return secrets;
+}
+
+/** Has the secrets of a plan's settings masked in all text that leaves this process. */
+export function declarePlan(plan: PlanInput): void {
+  declareSettings(settingsOf(plan));
 }
 
 /** A secret is named after the variable of the environment that has it, or else after its setting. */

@@ -1,4 +1,5 @@
 /** A summary in GitHub's Markdown, for the page of a CI job. */
+import { withoutSecrets } from "../../../core/secrets/declared.ts";
 import { capital } from "../../../reports/html/format.ts";
 import { escapeHtml, visible } from "../../../reports/html/html.ts";
 import { fullLines } from "../../../reports/scope/words.ts";
@@ -56,7 +57,7 @@ function findingRow(finding: Shown): string[] {
 
 function scriptBlocks({ id, fails, script }: Shown): string[] {
   if (script === undefined || !fails) return [];
-  const text = script.map(visible).join("\n");
+  const text = withoutSecrets(script.map(visible).join("\n"));
   // No line of the script may end its block.
   const fence = "`".repeat(Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
   return [`${inline(span("code", id))} ${PASTE}:`, `${fence}yaml\n${text}\n${fence}`];
@@ -85,11 +86,12 @@ function list(items: readonly Text[]): string {
 
 /** Text that stays in its line and its cell, and is no markup. */
 function inline(text: Text): string {
-  const parts = spansOf(text).map(({ text: raw, look, isBreak }) => {
+  const parts = spansOf(text).map(({ text: given, look, isBreak }) => {
+    const raw = withoutSecrets(`${given}`);
     if (isBreak) return `<br>${inline({ text: raw, look })}`;
     if (look === "code")
-      return `<code>${escapeHtml(`${raw}`).replace(/[\\*_~[\]|]/g, (character) => `&#${character.charCodeAt(0)};`)}</code>`;
-    const escaped = visible(`${raw}`).replace(/[\\`*_{}[\]<>#|&~]/g, (character) => `\\${character}`);
+      return `<code>${escapeHtml(raw).replace(/[\\*_~[\]|]/g, (character) => `&#${character.charCodeAt(0)};`)}</code>`;
+    const escaped = visible(raw).replace(/[\\`*_{}[\]<>#|&~]/g, (character) => `\\${character}`);
     return look === "strong" ? `<b>${escaped}</b>` : escaped;
   });
   return parts.join("").replaceAll("\n", " ");

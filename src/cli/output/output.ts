@@ -3,8 +3,11 @@ import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { type Command, Help, Option } from "commander";
 import { unlessDiskFull } from "../../../cluster/full-disk.ts";
+import { masker } from "../../../core/secrets/declared.ts";
 import { requireWritable } from "../../store/file-errors.ts";
+import { requireReplaceable } from "../../store/replaceable.ts";
 import { beforeEachCommand } from "../command-state.ts";
+import { writeAsItIs } from "./secrets.ts";
 
 /** Set once `--json` has taken standard output for itself. */
 let writeJson: ((text: string) => void) | undefined;
@@ -39,7 +42,10 @@ export function addJsonOption(command: Command, { isGreedy = false } = {}): Comm
       const json: unknown = command.getOptionValue("json");
       writeJson = undefined;
       jsonFile = typeof json === "string" ? json : undefined;
-      if (jsonFile !== undefined) requireWritable("--json", jsonFile);
+      if (jsonFile !== undefined) {
+        requireWritable("--json", jsonFile);
+        requireReplaceable("--json", jsonFile, "result");
+      }
       if (json !== true) return;
       writeJson = stdout.write.bind(stdout);
       stdout.write = (...written: readonly unknown[]): boolean => {
@@ -68,14 +74,19 @@ function yieldToArguments(command: Command): void {
 
 /** The result, where `--json` asks for it: as one line, or into its file. */
 export function printJson(value: unknown): void {
-  writeJson?.(`${JSON.stringify(value ?? null)}\n`);
+  writeAsItIs(() => writeJson?.(jsonOf(value ?? null)));
   draftJson(value ?? null);
 }
 
 /** Writes the file of `--json` ahead of a step that may be interrupted. */
 export function draftJson(value: unknown): void {
   const file = jsonFile;
-  if (file !== undefined) unlessDiskFull(() => writeFileSync(file, `${JSON.stringify(value, null, 2)}\n`));
+  if (file !== undefined) unlessDiskFull(() => writeFileSync(file, jsonOf(value, 2)));
+}
+
+function jsonOf(value: unknown, indent?: number): string {
+  const mask = masker();
+  return `${JSON.stringify(mask ? mask.data(JSON.parse(JSON.stringify(value))) : value, null, indent)}\n`;
 }
 
 export function addVerboseOption(command: Command): Command {

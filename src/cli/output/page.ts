@@ -12,6 +12,7 @@ import { renderHeldReports } from "../../run/held-reports.ts";
 import { runReport } from "../../run/run-report.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import { requireWritable } from "../../store/file-errors.ts";
+import { requireReplaceable } from "../../store/replaceable.ts";
 import { deferSignals } from "../interrupt.ts";
 import { warnIfGiven } from "../options/options.ts";
 import { project } from "../project.ts";
@@ -35,8 +36,8 @@ export function openOption(): Option {
 }
 
 /**
- * Adds `--page` and `--open`. A file that cannot be written is refused before the work, which may take hours, unless
- * the command `checksFile` itself.
+ * Adds `--page` and `--open`. The work may take hours, so a file that is no page is refused before it begins. So is a
+ * file that cannot be written, unless the command `checksFile` itself.
  */
 export function addPageOptions(command: Command, { checksFile = false } = {}): Command {
   return command
@@ -45,7 +46,9 @@ export function addPageOptions(command: Command, { checksFile = false } = {}): C
     .hook("preAction", () => {
       asked = command.opts();
       written = undefined;
-      if (asked.page !== undefined && !checksFile) requireWritable("--page", asked.page);
+      if (asked.page === undefined) return;
+      if (!checksFile) requireWritable("--page", asked.page);
+      requireReplaceable("--page", asked.page, "page");
     })
     .hook("postAction", async () => {
       await renderHeldReports();

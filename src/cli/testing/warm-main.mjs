@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 
 const [node, , main] = process.argv;
 const { exit, stdout, stderr } = process;
-const { write } = stdout;
+const [out, err] = [stdout.write, stderr.write];
 // Only the regular end of a command gives no code.
 process.exit = (code) => code === undefined || exit(code);
 // Each command adds its listeners.
@@ -23,5 +23,5 @@ for (let count = 0; ; count++) {
 
   process.send(process.exitCode);
   process.exitCode = undefined;
-  stdout.write = write;
+  [stdout.write, stderr.write] = [out, err];
 }

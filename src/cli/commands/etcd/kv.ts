@@ -1,9 +1,11 @@
 /** `faultline kv`: a member of the built-in store as a server of its own, and what goes with it. */
 
+import { X509Certificate } from "node:crypto";
 import fs from "node:fs";
 import { join } from "node:path";
 import { stdout } from "node:process";
 import { Command } from "commander";
+import { unlessThrown } from "../../../../core/attempt.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { makeDirectoryNow } from "../../../../systems/raftkv/live/disk.ts";
 import { createAuthority } from "../../../../systems/raftkv/server/certificates.ts";
@@ -67,12 +69,13 @@ function certsCommand(): Command {
       const valid = Number(days);
       if (!(Number.isInteger(valid) && valid >= 1 && valid <= 36_500))
         throw new UsageError(`--days ${JSON.stringify(days)} has to be an integer from 1 to 36500`);
-      const authority = createAuthority("faultline test authority", valid);
+      const authority = createAuthority(AUTHORITY, valid);
       const certificates = {
         ca: authority,
         server: authority.issue("faultline server", hosts.split(",")),
         client: authority.issue(client, []),
       };
+      for (const name of Object.keys(certificates)) requireOwnCertificate(join(directory, name));
       makeDirectoryNow(directory);
       for (const [name, { cert, key }] of Object.entries(certificates)) {
         fs.writeFileSync(join(directory, `${name}.crt`), cert);
@@ -80,4 +83,14 @@ function certsCommand(): Command {
         stdout.write(`${join(directory, name)}.crt, .key\n`);
       }
     });
+}
+
+const AUTHORITY = "faultline test authority";
+
+/** `stem` is the path of a certificate and its key without their endings. Throws UsageError if another authority's are there. */
+function requireOwnCertificate(stem: string): void {
+  const existing = [`${stem}.crt`, `${stem}.key`].find((file) => fs.existsSync(file));
+  const issuer = unlessThrown(() => new X509Certificate(fs.readFileSync(`${stem}.crt`)).issuer);
+  if (existing !== undefined && !issuer?.includes(AUTHORITY))
+    throw new UsageError(`${existing} exists, and Faultline has not written it; name another folder`);
 }

@@ -5,8 +5,7 @@ import { Command } from "commander";
 import type { Verdict } from "../../../../core/checker.ts";
 import { exitCode } from "../../../../core/result.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
-import { masked } from "../../../../core/secrets/masking.ts";
-import { Secrets } from "../../../../core/secrets/secrets.ts";
+import { declareSecret } from "../../../../core/secrets/declared.ts";
 import { storyOfHistory } from "../../../../reports/explain/story.ts";
 import { withoutStated } from "../../../../reports/scope/words.ts";
 import { type Case, caseOf, requireFlags } from "../../../check/case.ts";
@@ -64,10 +63,8 @@ async function check(path: string, asked: Flags): Promise<void> {
     if (flags.json !== true) for (const line of lines) stdout.write(`${printable(line)}\n`);
   };
   print(given.about);
-  const checked = masked(
-    await asTask("checking the history", () => checkCase(given, limitsOf(flags), flags)),
-    new Secrets(input.run?.masks()?.texts),
-  );
+  for (const secret of input.run?.masks()?.texts ?? []) declareSecret(secret);
+  const checked = await asTask("checking the history", () => checkCase(given, limitsOf(flags), flags));
   const { validity, verdicts, scope, hints } = checked;
   printJson({ validity, about: [...given.about, ...hints], verdicts, scope });
   const { vacuous = false, outOfMemory, cutShort } = given.run?.result ?? {};

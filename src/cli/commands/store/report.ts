@@ -11,6 +11,7 @@ import { writePage } from "../../../check/page.ts";
 import { type ReportFlags, writeReport } from "../../../check/report.ts";
 import { megabytes, pack, SIZE_LIMIT } from "../../../pack/pack.ts";
 import { campaignAt, findingIn, type Subject } from "../../../pack/subject.ts";
+import { requireReplaceable } from "../../../store/replaceable.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { guardingHeap } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
@@ -102,6 +103,7 @@ async function writePack(subject: Subject, command: Command): Promise<string> {
     if (!OF_PACK.includes(option.attributeName()))
       warn(`${option.long} has no effect: the pages of ${printable(subject.name)} show the stored results`);
   const output = page ?? subject.output;
+  requireReplaceable("--page", output, "page");
   const { text, files, leftOut } = await pack({ ...subject, output }, project(), limit);
   if (existsSync(output) && files.includes(realpathSync(output)))
     throw new UsageError(`--page: ${output} is one of the stored pages; name another file`);

@@ -6,6 +6,7 @@
  * below it, and erasing the area needs no count of its rows.
  */
 import { writeSync } from "node:fs";
+import { withoutSecrets } from "../../../../core/secrets/declared.ts";
 
 const STDERR = 2;
 /** It steps aside before it erases downwards, since tmux saves a screen that is erased from its first cell. */
@@ -57,7 +58,7 @@ export class Screen {
   }
 
   set text(text: string) {
-    this.set("length", this.#bytes.write(text));
+    this.set("length", this.#bytes.write(withoutSecrets(text)));
   }
 
   draw(rows: readonly string[]): void {

@@ -1,0 +1,47 @@
+/** A flag that names a file replaces only what Faultline has written there before, so that a slip loses no file. */
+import { basename, resolve } from "node:path";
+import { headOf, statsOf, textOf } from "../../cluster/files.ts";
+import { unlessThrown } from "../../core/attempt.ts";
+import { ORIGIN_FIELD } from "../../core/history/formats/origin.ts";
+import { UsageError } from "../../core/usage-error.ts";
+
+const HEAD_BYTES = 65_536;
+/** Later releases name themselves. The pages of all earlier ones begin with the same policy. */
+const PAGE =
+  /^<!doctype html>\s+<html lang="en">\s+<head>\s+<meta charset="utf-8">\s+<meta (name="generator" content="Faultline |http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; (script-src 'nonce-report'; )?img-src data:">)/;
+/** The result of each command has one of these fields, or is a list of such results. */
+const RESULT_FIELDS =
+  "validity verdict state presence scope findings summary headline machine cluster moments stdout file rated controls sections bug".split(
+    " ",
+  );
+
+const KINDS = {
+  page: (_path: string, head: string): boolean => PAGE.test(head),
+  result: (path: string): boolean => {
+    const text = textOf(path) ?? "";
+    const value: unknown = unlessThrown(() => JSON.parse(text));
+    // A result may have been printed, or written to a file.
+    const isFormatted = [0, 2].some((indent) => JSON.stringify(value, null, indent) === text.trim());
+    const isResult = (each: unknown): boolean =>
+      each === null || RESULT_FIELDS.some((name) => name in Object(each));
+    return isFormatted && [value].flat().every(isResult);
+  },
+  // A run's journal is exported as it is.
+  export: (path: string, head: string): boolean =>
+    head.split("\n", 1).join().includes(ORIGIN_FIELD) || (head.startsWith('{"index":0,') && !isJournal(path)),
+};
+
+function isJournal(path: string): boolean {
+  return basename(path) === "history.jsonl" && statsOf(resolve(path, "../plan.json")) !== undefined;
+}
+
+/** Throws UsageError if `path` is a file with other content than such a `kind` of Faultline's. */
+export function requireReplaceable(flag: string, path: string, kind: keyof typeof KINDS): void {
+  const stats = statsOf(path);
+  // /dev/stdout is a file if the shell has redirected it.
+  if (!stats?.isFile() || stats.size === 0 || /^\/(dev\/(std|fd\/)|proc\/)/.test(path)) return;
+  if (!KINDS[kind](path, headOf(path, HEAD_BYTES)?.toString() ?? ""))
+    throw new UsageError(
+      `${flag}: ${path} exists, and is no ${kind} that Faultline has written; name another file, or delete that file first`,
+    );
+}
