@@ -114,8 +114,8 @@ const OnOneBackend = z.object({
   raisedLimit: z.string().exactOptional(),
   /**
    * Set if the finding was gone and has come back. Its `state` is then "new", and "ongoing" in later campaigns. `gone`
-   * is the start time of the campaign that marked the finding as gone. Only releases before 0.9 set `accepted`, to the
-   * reason of an acceptance that they no longer applied.
+   * is the start time of the campaign that marked the finding as gone. `accepted` is the reason of an
+   * acceptance that a release before 0.9 has stopped applying.
    */
   regressed: z.object({ gone: z.string(), accepted: z.string().exactOptional() }).readonly().exactOptional(),
   /** The command that accepts it, if it fails or keeps a suite from passing. */

@@ -79,6 +79,8 @@ const FindingRecord = z.object({
   gone: z.string().optional(),
   /** If it has come back since, that time is here instead. */
   wasGone: z.string().optional(),
+  /** Only releases before 0.9 wrote this: a hash of the acceptance that they stopped applying when it was gone. */
+  lapsed: z.number().optional(),
 });
 export type FindingRecord = z.infer<typeof FindingRecord>;
 

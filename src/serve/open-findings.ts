@@ -7,6 +7,8 @@ import { NIGHTS } from "../campaign/suite/suite.ts";
 import { findingsIn } from "../campaign/suite/summary.ts";
 import { ACCEPTED, readAccepted } from "../findings/accepted.ts";
 import { type FindingRecord, FindingRecords } from "../findings/records.ts";
+import { readBugs } from "../findings/set/bug-set.ts";
+import { readSaved, SAVED } from "../findings/set/saved.ts";
 import { problemOf } from "../store/stored-json.ts";
 import { campaignAddress, linksOf } from "./addresses.ts";
 import type { SuiteNights } from "./nights.ts";
@@ -22,17 +24,17 @@ export function openFindings(
     .flatMap((each) => [each, ...(each.onRealBackends ?? [])])
     .flatMap(({ id, state }) => (state === "gone" ? [] : id));
   const records = new FindingRecords(store);
-  const open = unlessThrown(() => records.ids(), [])
-    .filter((id) => !shown.includes(id))
-    .flatMap((id) => unlessThrown(() => records.read(id)) ?? [])
-    .filter(({ gone }) => gone === undefined);
+  const bugs = unlessThrown(() => readBugs(store).bugs) ?? unlessThrown(() => readBugs(store, []).bugs, []);
+  const open = bugs
+    .flatMap(({ stored }) => stored ?? [])
+    .filter(({ id, gone }) => gone === undefined && !shown.includes(id));
   const damaged = [
     ...records.unreadable().map(({ problem }) => problem),
     problemOf(ACCEPTED, readAccepted) ?? [],
+    problemOf(SAVED, readSaved) ?? [],
   ].flat();
   const mentions = open.length > 0 ? mentionsIn(store, NIGHTS) : [];
-  const accepted = unlessThrown(() => readAccepted(), []);
-  const isAccepted = (record: FindingRecord): boolean => accepted.some((entry) => entry.id === record.id);
+  const isAccepted = ({ id }: FindingRecord): boolean => bugs.some(({ acceptance }) => acceptance?.id === id);
   const rowOf = (record: FindingRecord): FindingRow => {
     const { id, headline, system, backend, patterns, first, last, by = "" } = record;
     const own = mentions.filter((each) => each.id === id);

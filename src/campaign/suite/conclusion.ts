@@ -2,6 +2,7 @@
 
 import { mergeScopes, type Omission } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
+import type { FindingRecord } from "../../findings/records.ts";
 import { isOnlyInStore, readBugs } from "../../findings/set/bug-set.ts";
 import { saveCommand } from "../../findings/set/save.ts";
 import { systemOf } from "../../registry.ts";
@@ -124,11 +125,18 @@ function withOtherShards(own: readonly Cell[], suite: Suite, { project }: Sessio
   return all.map((cell) => own.find(({ id }) => id === cell.id) ?? cell);
 }
 
-function unsavedIn({ declarations = [] }: SuiteSummary, { store }: Session): Pick<SuiteSummary, "unsaved"> {
+function unsavedIn(
+  { declarations = [], tracked = [] }: SuiteSummary,
+  { store }: Session,
+): Pick<SuiteSummary, "unsaved"> {
   const isOfNight = (id: string): boolean =>
     declarations.some(({ kind, name }) => kind === "bug" && name === id);
+  // A bug that has only ever failed under settings that the suite lacks is not worth a line.
+  const isExperiment = ({ id, gone }: FindingRecord): boolean =>
+    gone === undefined &&
+    tracked.flatMap((each) => [each, ...(each.onRealBackends ?? [])]).every((each) => each.id !== id);
   const ids = readBugs(store)
-    .bugs.filter(isOnlyInStore)
+    .bugs.filter((bug) => isOnlyInStore(bug) && !isExperiment(bug.record))
     .map(({ record }) => record.id)
     .filter(isOfNight);
   return ids.length === 0 ? {} : { unsaved: { ids, command: saveCommand(ids, store) } };

@@ -207,8 +207,7 @@ class SuiteReview {
   #retest(record: FindingRecord): Retest | string {
     const { origin, overrides = [], stale } = this.#directory;
     const home = this.#homeOf(record);
-    const wasDeclared =
-      origin !== undefined && record.suite?.file === origin && record.suite.set.length === 0;
+    const wasDeclared = record.by === "suite" && record.suite?.file === origin && !record.suite?.set.length;
     const cells = this.#cellsOf(record.system);
     const given = settingsFor(record, home, cells, wasDeclared);
     const declared = cells.flatMap((cell) => Object.entries(cell.given));

@@ -52,7 +52,7 @@ export function nextRecord(
     reproducers: reproducers ?? record?.reproducers,
     // The limits belong to the plans, so both come from one search.
     foundBy: plans === undefined ? (record?.foundBy ?? foundBy) : (foundBy ?? record?.foundBy),
-    suite: (trial === undefined ? suite : suiteOf?.(trial)) ?? record?.suite,
+    suite: trial === undefined ? (record?.suite ?? suite) : (suiteOf?.(trial) ?? record?.suite),
     severity: { ...largest([severity, open?.severity]), test, script },
     isSaved: record?.isSaved,
     bisection: open?.bisection,
@@ -65,6 +65,7 @@ export function nextRecord(
     campaigns: (open?.campaigns ?? 0) + (isCounted ? 0 : 1),
     trials: (open?.trials ?? 0) + (isCounted ? 0 : trialsOf(cases).length),
     misses: 0,
+    lapsed: record?.lapsed,
     wasGone: isBack ? record.gone : open?.wasGone,
   };
 }

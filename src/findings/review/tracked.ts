@@ -22,7 +22,7 @@ export function trackedOf(
   const { started, system, place, given } = scope;
   const { id, headline, patterns, first, last, campaigns, trials, wasGone } = record;
   const [pattern] = patterns as [Pattern];
-  const { acceptance, cases, failing, retest, presence } = bug;
+  const { known, acceptance, cases, failing, retest, presence } = bug;
   const isUnseen = cases.length === 0 && failing === undefined;
   const [why, isGone] = isUnseen ? [bug.why, bug.passes] : [];
   const counts = acceptance === undefined && typeof retest === "object" && retest.counts;
@@ -48,7 +48,7 @@ export function trackedOf(
     ...(acceptance && { accepted: acceptance.reason }),
     ...(acceptance?.headline && acceptance.headline !== headline && { acceptedAs: acceptance.headline }),
     ...(raisedLimit && { raisedLimit }),
-    ...(wasGone !== undefined && !isGone && { regressed: { gone: wasGone } }),
+    ...(wasGone !== undefined && !isGone && { regressed: { gone: wasGone, ...(known?.lapsed && { accepted: known.lapsed.reason }) } }),
     ...(why !== undefined && { why }),
     ...(isUnseen && presence && { evidence: evidenceOf(presence) }),
     ...(isUndecided && { isUndecided }),

@@ -1,6 +1,7 @@
 /** The bugs of a project: those in the store, those that are saved in the repository, and those that are accepted. */
 import { isDeepStrictEqual } from "node:util";
 import { unlessThrown } from "../../../core/attempt.ts";
+import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { ACCEPTED, type Acceptance, readAccepted } from "../accepted.ts";
@@ -20,6 +21,8 @@ export interface KnownBug {
   readonly stored: FindingRecord | undefined;
   readonly saved: SavedBug | undefined;
   readonly acceptance: Acceptance | undefined;
+  /** Its entry among the accepted findings, if an earlier release has stopped applying that entry. */
+  readonly lapsed: Acceptance | undefined;
 }
 
 export interface BugSet {
@@ -41,7 +44,9 @@ export function readBugs(store: string, accepted = readAccepted()): BugSet {
   const bugs = all.flatMap((id): KnownBug[] => {
     const own = <Entry extends { id: string }>(entries: readonly Entry[]) =>
       entries.find((each) => each.id === id);
-    const [stored, saved, acceptance] = [own(allStored), own(allSaved), own(accepted)];
+    const [stored, saved, entry] = [own(allStored), own(allSaved), own(accepted)];
+    const hasLapsed = entry && stored?.lapsed === hashLabel(0, JSON.stringify([entry.reason, entry.date]));
+    const [acceptance, lapsed] = hasLapsed ? [undefined, entry] : [entry];
     if (retired.has(id) && !saved && !acceptance) return [];
     const kept = saved ? recordOfSaved(saved, stored) : stored;
     const read = acceptance ? recordOfAccepted(acceptance, kept) : (kept as FindingRecord);
@@ -49,7 +54,7 @@ export function readBugs(store: string, accepted = readAccepted()): BugSet {
     const later = unlessThrown(() => records.readLater(id), []);
     const further = without([...later, ...scriptOf(stored), ...(saved?.further ?? [])], scriptsIn(read));
     const source = saved?.file ?? (stored ? records.fileOf(id) : ACCEPTED);
-    return [{ record: { ...read, patterns }, source, further, stored, saved, acceptance }];
+    return [{ record: { ...read, patterns }, source, further, stored, saved, acceptance, lapsed }];
   });
   return { bugs, taken: new Set([...ids, ...all, ...retired]) };
 }

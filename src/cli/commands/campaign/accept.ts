@@ -9,7 +9,8 @@ import { printable } from "../../output/terminal.ts";
 
 const EXAMPLES = `
 The finding is written to ${ACCEPTED} in the working directory; commit that file.
-Hunts, sweeps and suites then show it, and do not fail for it. To withdraw it, delete its entry.
+Hunts, sweeps and suites then show it, and fail for it only if it gets much larger or more
+frequent. To withdraw it, delete its entry.
 
 Examples:
   npx faultline accept F-3fa9c1 --reason "fixed upstream in 3.5.18"`;

@@ -4,6 +4,8 @@ import { randomInt } from "node:crypto";
 import { Command } from "commander";
 import { exitCode } from "../../../../core/result.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
+import { isDeterministic } from "../../../registry.ts";
+import type { ShrunkRun } from "../../../run/shrunk-run.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { execute } from "../../execute.ts";
 import { refusedOption, storeOption } from "../../options/options.ts";
@@ -63,6 +65,12 @@ export function runCommand(): Command {
       if (flags.coverage) printCoverage(executed.coverage, executed.result);
       const reduced = await reduceFailure(executed, flags);
       const { shrunk } = reduced;
+      if (executed.result.validity === "invalid") {
+        const { recordFailure } = await import("../../../findings/of-run.ts");
+        const { reproSession } = await import("./repro-gone.ts");
+        const simulated = isDeterministic(executed.plan) ? (shrunk as ShrunkRun | undefined) : undefined;
+        await recordFailure(executed, simulated, asked, { ...reproSession(command), notify() {} });
+      }
       await printReport(shrunk ?? executed);
       printJson({ ...runJson(executed), shrunk: shrunk && runJson(shrunk), ...crossCheckJson(reduced) });
       process.exitCode = exitCode(executed.result);
