@@ -7,6 +7,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { PAGE } from "../campaign/output/files.ts";
 import { NOUNS, storeOf } from "../campaign/output/redraw.ts";
 import { mentionsIn, SHELVES } from "../campaign/stored-findings.ts";
+import { FindingRecords } from "../findings/records.ts";
 import { requireBug } from "../findings/set/bug-set.ts";
 import { KINDS } from "../reopen/campaigns.ts";
 import { locate } from "../reopen/pages.ts";
@@ -86,7 +87,12 @@ export function findingIn(store: string, name: string): Subject {
       if (report === undefined) continue;
       const page = locate(directory.path, report);
       if (page !== undefined)
-        return { name: `finding ${id}`, page, store, output: join(records.path, `${id}.html`) };
+        return {
+          name: `finding ${id}`,
+          page,
+          store,
+          output: join(new FindingRecords(store).path, `${id}.html`),
+        };
     }
   const flag = store === "store" ? "" : ` --store ${quote(store)}`;
   throw new UsageError(

@@ -48,7 +48,8 @@ export function trackedOf(
     ...(acceptance && { accepted: acceptance.reason }),
     ...(acceptance?.headline && acceptance.headline !== headline && { acceptedAs: acceptance.headline }),
     ...(raisedLimit && { raisedLimit }),
-    ...(wasGone !== undefined && !isGone && { regressed: { gone: wasGone, ...(known?.lapsed && { accepted: known.lapsed.reason }) } }),
+    ...(wasGone !== undefined &&
+      !isGone && { regressed: { gone: wasGone, ...(known?.lapsed && { accepted: known.lapsed.reason }) } }),
     ...(why !== undefined && { why }),
     ...(isUnseen && presence && { evidence: evidenceOf(presence) }),
     ...(isUndecided && { isUndecided }),
