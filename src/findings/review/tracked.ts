@@ -30,7 +30,7 @@ export function trackedOf(
   const isUndecided = counts && why !== undefined && presence !== undefined && isDeterministic(scope);
   const where = store === "store" ? "" : ` --store ${quote(store)}`;
   const raisedLimit = isGone && raisedLimitOf(record, givenTo(bug, scope), project);
-  const isNew = first === started && acceptance === undefined;
+  const isNew = first === started && acceptance === undefined && !(known?.saved && !known.stored);
   const conditions = conditionsOf(record, cases, defaultSettings({ ...given, system, place }, project));
   // A record is data, so only what this campaign was given or has run is allowed.
   const plans = [{ ...givenTo(bug, scope), system, place }, ...(cases[0]?.plans.slice(0, 1) ?? [])];
