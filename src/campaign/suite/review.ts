@@ -209,6 +209,8 @@ class SuiteReview {
     const home = this.#homeOf(record);
     const wasDeclared = record.by === "suite" && record.suite?.file === origin && !record.suite?.set.length;
     const cells = this.#cellsOf(record.system);
+    if (this.#session.project.systems.every(({ name }) => name !== record.system))
+      return `the project has no system ${record.system} any more`;
     const given = settingsFor(record, home, cells, wasDeclared);
     const declared = cells.flatMap((cell) => Object.entries(cell.given));
     // Without a home, some options come from the record, which is data.

@@ -2,7 +2,7 @@
 
 import type { FindingRecord } from "../../../findings/records.ts";
 import type { BugSet, KnownBug } from "../../../findings/set/bug-set.ts";
-import { underPresentName } from "../../../findings/set/definition.ts";
+import { definitionOf, underPresentName } from "../../../findings/set/definition.ts";
 import type { Project } from "../../../project/config.ts";
 import { systemOf } from "../../../registry.ts";
 import type { Cell } from "../suite.ts";
@@ -24,7 +24,13 @@ export function bugsOfNight(
       ? tests.find(({ id, system }) => id === suite.cell || tests.every((each) => each.system === system))
           ?.system
       : undefined;
+  // If it is not clear which system has taken the place of a bug's system, the bug is not checked, and the night says so.
+  const isOrphan = ({ record: { system, definedIn }, saved }: KnownBug): boolean =>
+    project.systems.every(({ name }) => name !== system) &&
+    (definedIn === undefined
+      ? saved !== undefined
+      : tests.some((test) => definitionOf(test.system, project) === definedIn));
   return bugs
     .map((bug) => ({ ...bug, record: underPresentName(bug.record, project, heirOf(bug.record)) }))
-    .filter(({ record }) => tests.some(({ system }) => system === record.system));
+    .filter((bug) => isOrphan(bug) || tests.some(({ system }) => system === bug.record.system));
 }
