@@ -30,7 +30,8 @@ testCases(open, {
 
 it("a fault that is proven to be needed is no suspect", async () => {
   const project = open();
-  await project.check({ args: `${HUNT} --system crash --trials 8`, ...CRASH });
+  // With a single client there are no cases, so a random run finds the crash and is shrunk.
+  await project.check({ args: `${HUNT} --system crash --trials 8 --concurrency 1`, ...CRASH });
   const page = project.read("store/latest/report.html");
   // The failure shrinks to a reset at one call, which is the fault lost-request.
   expect(page).toContain("Needs lost-request");

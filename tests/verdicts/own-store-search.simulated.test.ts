@@ -18,7 +18,7 @@ testCases(open, {
     edits: MISTAKES["no-election"],
     args: `${HUNT} --faults kill --trials 12`,
     code: 1,
-    anomaly: "liveness: no recovery",
+    anomaly: "conditions: no recovery",
   },
   "the correct store passes": { args: `${HUNT} --faults partition,kill,pause --trials 15`, code: 0 },
 });

@@ -6,6 +6,7 @@
 import { mergeScopes, type Omission } from "../../../../core/scope.ts";
 import { kindOf } from "../../../findings/violation.ts";
 import type { CaseEntry } from "../../explore/explorer.ts";
+import { RANKS } from "../../explore/scripts/cases.ts";
 import { ScriptExplorer } from "../../explore/scripts/explorer.ts";
 import { unrunByHunt } from "../../explore/scripts/scope.ts";
 import { type CaseSource, caseSourceOf, type FinishedCase } from "../../explore/source.ts";
@@ -116,12 +117,11 @@ export class Exploring implements Strategy {
     const trial = (later?.source?.finished.length ?? 0) < most ? later?.next(engine, known, work) : undefined;
     if (trial !== undefined || explorer === undefined) return trial;
     const { finished, quickest } = explorer;
-    if (
-      finished.length >= most &&
-      finished.filter(({ job }) => job.event).length >= Math.min(most, LEAST.cases)
-    )
-      return undefined;
     const scripts = explorer instanceof ScriptExplorer ? explorer : undefined;
+    const cases = (): readonly FinishedCase[] =>
+      scripts?.finished.filter(({ job }) => job.rank > RANKS.first) ??
+      finished.filter(({ job }) => job.event);
+    if (finished.length >= most && cases().length >= Math.min(most, LEAST.cases)) return undefined;
     // The first run also fills caches, so it does not show what a case costs.
     const isAffordable = finished.length <= 1 || quickest * LEAST.runs <= seconds;
     const isOpening =

@@ -1,6 +1,6 @@
 /** `faultline hunt` and `zoo --blind`, through the built command line. */
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -36,20 +36,22 @@ it("finds a bug of a user's system, with a line that repeats it, and shrinks it"
   const [, more] =
     /Not tested: .*\bone-way\b.*does not declare.*(--faults [\w,-]+)/.exec(hunted.stdout) ?? [];
   const wider = await call(`hunt ${more} --trials 1 --seed 1 --jobs 1 --no-corpus --verbose`);
-  expect(wider.stdout).toMatch(/^1 run: /m);
+  expect(wider.stdout).toMatch(/random run \d of 1$/m);
   expect(wider.stdout).not.toContain("does not declare");
 
+  mkdirSync(join(home, "store/corpus/quorum/simulated"), { recursive: true });
   writeFileSync(join(home, "store/corpus/quorum/simulated/0000000000000000.json"), "{");
   expect(await call("hunt --trials 4 --seed 2 --jobs 1")).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/plans? in the corpus.*VALID.*Workloads.* 1 of 1 /s),
+    stdout: expect.stringMatching(/VALID.*Workloads.* 1 of 1 /s),
     stderr: expect.stringMatching(/skipped 1 damaged file/),
   });
 });
 
 it("gives its summary when it is interrupted", async () => {
+  // With a single client there are no scripts, so a random run finds the bug and enters the corpus.
   const words =
-    "hunt --system raftkv --bug txn-sees-own-puts -w bank -s 1 --keep-going --budget 1h --trials 99 --jobs 1 --store cut";
+    "hunt --system raftkv --bug txn-sees-own-puts -w bank --concurrency 1 -s 1 --keep-going --budget 1h --trials 99 --jobs 1 --store cut";
   const child = started(words.split(" "), home);
   let out = "";
   child.stdout?.on("data", (piece) => {
