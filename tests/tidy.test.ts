@@ -159,7 +159,10 @@ function descends(folder: string, order: readonly string[][], path: string, targ
   return floor(from) >= 0 && floor(to) > floor(from);
 }
 
-const mayLoad = (path: string, target: string): boolean => descends("src", srcFloors, path, target);
+/** The library's functions put a session together as the command line does, which includes the checkouts of a reference. */
+const mayLoad = (path: string, target: string): boolean =>
+  descends("src", srcFloors, path, target) ||
+  (path === "src/campaign/from-code.ts" && target === "src/against/reference.ts");
 
 /** Code of real clusters. */
 const real = [
@@ -227,6 +230,7 @@ const application = [
   "src/bisect/",
   "src/cli/",
   "src/campaign/executor/",
+  "src/campaign/suite/limits/",
   ...["engine", "lifecycle", "hunt/campaign", "hunt/corpus-directory", "suite/campaign", "zoo/trial"].map(
     (file) => `src/campaign/${file}.ts`,
   ),
@@ -333,7 +337,7 @@ describe("the tree", () => {
     ["src/search/pairs.ts", "src/store/journal.ts"],
     ["src/index.ts", "tests/tidy.test.ts"],
     ["src/campaign/explore/source.ts", "src/campaign/hunt/hunter.ts"],
-    ["src/campaign/suite/trend.ts", "src/campaign/tune/study.ts"],
+    ["src/campaign/suite/limits/trend.ts", "src/campaign/tune/study.ts"],
     ["src/campaign/tune/trial.ts", "src/campaign/suite/figures.ts"],
     ["src/campaign/hunt/campaign.ts", "src/campaign/aimed-hunt.ts"],
     ["src/campaign/unlisted/a.ts", "src/campaign/engine.ts"],

@@ -61,7 +61,7 @@ export interface NightTest {
 export interface FigureHistory {
   readonly name: string;
   readonly shortName: string;
-  /** Undefined for a night that has not measured the figure with the same settings and method. */
+  /** Undefined for a night that has not measured the figure on the same backend and by the same method. */
   readonly values: readonly (Nanos | undefined)[];
   /** By how much the figure has become worse, such as "+31%". */
   readonly slowdown?: string | undefined;

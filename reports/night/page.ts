@@ -7,7 +7,7 @@ import { type FindingCard, findingCards } from "../summary/finding.ts";
 import type { BodyParts } from "../summary/page.ts";
 import { foldOf, hasContent, sectionOf } from "../summary/section.ts";
 import { inline } from "../summary/text.ts";
-import { slowdownCharts, sparklinesOf } from "./charts.ts";
+import { slowdownCharts, sparklinesOf, trendCharts } from "./charts.ts";
 import type { Night, PastNight, Slowdowns } from "./night.ts";
 import { testList } from "./tests.ts";
 
@@ -19,6 +19,9 @@ export async function nightBody(night: Night): Promise<(parts: BodyParts) => Htm
   const { tone, verdict, headline, origin, resume, totals, caveats, nights, tests, scope } = night;
   const sparklines = await sparklinesOf(tests.flatMap(({ figures }) => figures));
   const slowdowns = night.slowdowns ? [await slowdownCard(night.slowdowns, nights)] : [];
+  const charts = await trendCharts(tests, nights);
+  const pairs = charts.flatMap((_, i) => (i % 2 === 0 ? sideBySide(...charts.slice(i, i + 2)) : []));
+  const trends = charts.length === 0 ? [] : [{ id: "trends", title: "Trends", content: pairs }];
   const sections = night.sections.filter(hasContent);
   return ({ linkTo, findings }) => {
     const news = [...findings, ...slowdowns];
@@ -42,7 +45,7 @@ ${tiles(above)}
 ${sections.filter(({ isFolded }) => !isFolded).map((each) => sectionOf(each, linkTo))}
 ${tests.length > 0 ? card(testList(night, sparklines, linkTo), { id: "tests" }) : undefined}
 ${tiles(below)}
-${folds([scopeFold(scope), ...sections.filter(({ isFolded }) => isFolded).map((each) => foldOf(each, linkTo))])}`;
+${folds([scopeFold(scope), ...trends, ...sections.filter(({ isFolded }) => isFolded).map((each) => foldOf(each, linkTo))])}`;
   };
 }
 

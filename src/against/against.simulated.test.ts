@@ -86,7 +86,7 @@ it(
 );
 
 it(
-  "gives each side its own suite, follows a renamed test, and names the tests of one side alone",
+  "gives each side its own suite, follows a renamed test, and runs the tests of one side on both",
   PATIENT,
   async () => {
     const test = (name: string, base: object) => ({ name, base, seeds: 12 });
@@ -97,15 +97,13 @@ it(
     history.commit("Change", {
       "app/suite.yaml": suiteOf(far, test("new name", { rate: 21 }), test("added", { rate: 23 })),
     });
-    const { code, err, sections, scope } = await against("HEAD~1 --trials 12", cwd);
+    const { code, err, sections, trials, declarations } = await against("HEAD~1 --trials 12", cwd);
     expect(code, err).toBe(1);
     expect(sections[0].differences).toContainEqual(
       expect.objectContaining({ name: "median latency, ms: far", standing: "worse" }),
     );
-    expect(scope.notCompared.filter(({ why }) => why.startsWith("only in"))).toEqual([
-      { what: "removed", why: "only in the commit" },
-      { what: "added", why: "only in the working tree" },
-    ]);
+    const tests = declarations.flatMap(({ kind, name }) => (kind === "test" ? name : []));
+    expect([tests, trials]).toEqual([["far", "new name", "added", "removed"], { a: 48, b: 48 }]);
   },
 );
 

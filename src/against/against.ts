@@ -7,6 +7,8 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { Scratch } from "../bisect/scratch.ts";
 import { type Paths, writeSummary } from "../campaign/output/files.ts";
+import { notChecked, settle, uncheckedIn } from "../campaign/suite/declarations.ts";
+import { requireMeasurable } from "../campaign/suite/limits/declared.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
 import { comparison, isUnknown } from "../compare/comparison.ts";
 import { unreachedIn } from "../compare/suites.ts";
@@ -16,13 +18,14 @@ import type { Complete } from "../settings/spellings.ts";
 import { CampaignFiles } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { declarationsOf } from "./declarations.ts";
 import { explainBugs } from "./findings.ts";
 import { COMPARISONS, type Outcome, SIDES, summaryOfOutcome } from "./outcome.ts";
 import { Rounds } from "./rounds.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { runRound } from "./side.ts";
 import { commitsOf, prepareSides, type Subject } from "./sides.ts";
-import { matchTests, type SideName } from "./tests.ts";
+import { matchTests, relocated, type SideName, type Test } from "./tests.ts";
 
 export interface Request extends Subject {
   /** In seconds, without the builds. */
@@ -40,9 +43,9 @@ export interface Request extends Subject {
 export async function compareWithCommit(request: Request): Promise<Outcome & Paths> {
   const { suite, store, signal, page } = request;
   const commits = commitsOf(request);
-  const attached = cellsOf(suite, () => {}, completing(request)).find(
-    ({ plan }) => plan.place === "attached",
-  );
+  const cells = cellsOf(suite, () => {}, completing(request));
+  requireMeasurable(suite, cells);
+  const attached = cells.find(({ plan }) => plan.place === "attached");
   if (attached !== undefined)
     throw new UsageError(
       `--against: ${attached.id} tests an attached cluster, which no checkout can change; run the suite before and after you deploy the change, and give both results to faultline compare`,
@@ -81,7 +84,12 @@ async function compareSides(
 ): Promise<Omit<Outcome, "started" | "seconds">> {
   const { repository, suite, file, budget, isFixed, shrinkBudget, signal, warn } = request;
   const { isDirty } = repository;
-  const { tests, removed } = matchTests(sides.a.suite, sides.b.suite, completing(request));
+  const tops = { a: sides.a.copy.top, b: sides.b.copy.top };
+  // A test that only the commit has must not reach a cluster that the working tree's suite has not named.
+  const [tests, removed] = [[] as Test[], [] as string[]];
+  for (const test of matchTests(sides.a.suite, sides.b.suite, completing(request)))
+    if (test.cell.plan.place === "attached") removed.push(test.cell.id);
+    else tests.push(test.onlyIn ? relocated(test, tops, repository.top) : test);
   const runner = new CheckoutRunner(sides, directory, request);
   const rounds = new Rounds(
     tests,
@@ -105,10 +113,17 @@ async function compareSides(
       runRound(await runner.turnTo("b", batches), order, record),
     ).catch((error: unknown) => signal.aborted || warn(`the failures were not shrunk: ${reasonOf(error)}`));
   });
-  const { sections, scope, needs } = rounds.compare(accepted);
+  const { sections, scope, assessments } = rounds.compare(accepted);
   const onlyInA = removed.map((what) => ({ what, why: `only in ${SIDES.a}` }));
   const ofRuns = mergeScopes(trialsOf("b").map((trial) => trial.scope));
-  const compared = {
+  const moreTime = `Give ${budget === undefined ? "--budget 30m" : "a larger --budget"}`;
+  const moreRuns = `${isFixed ? "Leave --trials out" : moreTime} to run more seeds.`;
+  const declarations = [
+    ...declarationsOf(assessments, suite, moreRuns),
+    ...(doubt ? [notChecked({ kind: "night", name: "incomplete" }, doubt, "Run the comparison again.")] : []),
+  ];
+  const state = settle(declarations);
+  const rows = {
     ...comparison(
       "suites",
       `commit ${shortHash(commits.a)} "${repository.subjectOf(commits.a)}"`,
@@ -122,9 +137,9 @@ async function compareSides(
     ),
     ...(doubt && { doubt }),
   };
-  const state = compared.worse ? "invalid" : isUnknown(compared) ? "unknown" : "valid";
-  const mayHelp = state === "unknown" && !doubt && needs.some(({ reason }) => reason !== "precision");
-  const moreTime = `Give ${budget === undefined ? "--budget 30m" : "a larger --budget"}`;
+  // A limit that no test has measured has no row that could explain the verdict.
+  const unexplained = state === "unknown" && !isUnknown(rows) ? uncheckedIn(declarations)[0] : undefined;
+  const compared = { ...rows, ...(unexplained && { doubt: unexplained.why }) };
   const unreached = doubt ? 0 : unreachedIn(sections);
   return {
     ...compared,
@@ -132,9 +147,14 @@ async function compareSides(
       ...(unreached > 0 && !compared.worse
         ? [`The time ran out before ${counted(unreached, "test")} had run on both sides. ${moreTime}.`]
         : []),
-      ...(mayHelp && unreached === 0
-        ? [`${isFixed ? "Leave --trials out" : moreTime} to run more seeds.`]
+      ...(state === "unknown" && !doubt && unreached === 0
+        ? new Set(uncheckedIn(declarations).map(({ step }) => step))
         : []),
+      ...tests.flatMap(({ cell, onlyIn }) =>
+        onlyIn === "a"
+          ? `The working tree no longer has the test "${cell.id}", so both sides have run the commit's version.`
+          : [],
+      ),
       ...(doubt && compared.worse ? [`The result is incomplete: ${doubt}.`] : []),
       ...sides.lent.map(
         (name) => `The commit has no ${name}, so both sides have used the file of the working tree.`,
@@ -142,6 +162,7 @@ async function compareSides(
     ],
     name: suite.name,
     state,
+    declarations,
     commits: { a: { hash: commits.a, isDirty: false }, b: { hash: commits.b, isDirty } },
     trials: { a: trialsOf("a").length, b: trialsOf("b").length },
     ...bugs,

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { counted, minute } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import { type Summary, span, type Text } from "../campaign/output/summary.ts";
+import { Declaration } from "../campaign/suite/declarations.ts";
 import { ComparisonFields, type Sides } from "../compare/comparison.ts";
 import { withFindings } from "../compare/findings.ts";
 import { pageOfComparison } from "../compare/output.ts";
@@ -18,6 +19,8 @@ const Outcome = ComparisonFields.extend({
   seconds: z.number(),
   /** invalid: B is worse. unknown: that could not be decided. */
   state: z.enum(["valid", "invalid", "unknown"]),
+  /** Each test, limit and bug, from which the state is settled. Missing before release 0.9. */
+  declarations: z.array(Declaration).readonly().exactOptional(),
   /** For side B, this is the commit on which the working tree is based. */
   commits: z.object({ a: Commit, b: Commit }),
   trials: z.object({ a: z.number(), b: z.number() }),

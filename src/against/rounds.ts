@@ -64,8 +64,14 @@ export class Rounds {
 
   /** The final comparison is that with the signatures of the `accepted` findings. */
   compare(accepted?: readonly string[]): SuitesCompared {
-    const shared = this.#tests.filter(({ a }) => a);
-    return compareSuites(tally(shared, this.done.a), tally(this.#tests, this.done.b, accepted), {
+    // A new test may need something that the commit lacks, and then says nothing about the commit.
+    const shared = this.#tests.filter((test) => test.onlyIn !== "b" || this.#canGoOn(test, this.done.a));
+    const ids = new Set(shared.map(({ cell }) => cell.id));
+    const before = this.done.a.map((round) => ({
+      ...round,
+      trials: round.trials.filter(({ cell }) => ids.has(cell)),
+    }));
+    return compareSuites(tally(shared, before), tally(this.#tests, this.done.b, accepted), {
       ...this.#rules,
       isInterim: accepted === undefined,
     });
@@ -111,7 +117,7 @@ export class Rounds {
     const simulated = this.#tests.filter(({ cell }) => isSimulated(cell));
     const opening = (test: Test): Batch => ({
       ...whole(test),
-      seeds: Math.max(test.b.seeds, test.a && isMeasured(test.cell) ? this.#openingSeeds() : 0),
+      seeds: Math.max(test.b.seeds, isMeasured(test.cell) ? this.#openingSeeds() : 0),
     });
     if (simulated.length > 0) await this.#playRound(simulated.map(opening), real.length > 0 ? 0.5 : 1);
     for (let i = 0; this.#secondsLeft() > 0; i++) {
@@ -200,7 +206,7 @@ export class Rounds {
       const [signature] = own.flatMap((need) => need.signature ?? []);
       const isFull =
         (signature ?? this.#budget) === undefined && this.#trialsOf(test).length >= LIMITS.trialsOfTest;
-      if (own.length === 0 || test.a === undefined || isFull || !this.#canGoOn(test)) return [];
+      if (own.length === 0 || isFull || !this.#canGoOn(test)) return [];
       const plan = signature === undefined ? undefined : this.exampleOf(signature, [test])?.plan;
       return { test, weight: sumOf(own.map(({ weight }) => weight)), plan };
     });
@@ -211,14 +217,12 @@ export class Rounds {
     return { ...batch, first: this.#nextSeed - batch.seeds };
   }
 
-  #canGoOn({ cell }: Test): boolean {
-    return !Object.values(this.done)
-      .flat()
-      .some(({ summary }) =>
-        summary?.cells.some(
-          ({ id, state }) => id === cell.id && (state === "impossible" || state === "broken"),
-        ),
-      );
+  #canGoOn({ cell }: Test, rounds = Object.values(this.done).flat()): boolean {
+    return !rounds.some(({ summary }) =>
+      summary?.cells.some(
+        ({ id, state }) => id === cell.id && (state === "impossible" || state === "broken"),
+      ),
+    );
   }
 
   #trialsOf({ cell: { id } }: Test): readonly Trial[] {

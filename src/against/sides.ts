@@ -49,8 +49,16 @@ function whyMissing(revision: string, repository: Repository): string {
     : "is no commit of this repository; correct it, or get it with git fetch";
 }
 
-/** `lent` are the files of the working tree that the commit lacks, and has been given. Rejects with UsageError. */
-export async function prepareSides(subject: Subject, commits: Record<SideName, string>, scratch: Scratch) {
+/**
+ * `lent` are the files of the working tree that the commit lacks, and has been given. Unless the caller `needsB`, A stands
+ * in for B. Rejects with UsageError.
+ */
+export async function prepareSides(
+  subject: Subject,
+  commits: Record<SideName, string>,
+  scratch: Scratch,
+  needsB = true,
+) {
   const { repository, project, suite, file, build, store } = subject;
   const { top } = repository;
   const layout = layoutOf(
@@ -84,15 +92,17 @@ export async function prepareSides(subject: Subject, commits: Record<SideName, s
     lent = ownFiles.filter((name) => name !== replaced && !existsSync(join(copy.top, name)));
     copyFiles(top, copy.top, lent);
   });
-  const b = await prepared(
-    "b",
-    "the working tree",
-    (copy) => {
-      copyUncommitted(repository, commits.b, copy.top, resolve(store));
-      copyFiles(top, copy.top, ownFiles);
-    },
-    a.copy,
-  );
+  const b = !needsB
+    ? a
+    : await prepared(
+        "b",
+        "the working tree",
+        (copy) => {
+          copyUncommitted(repository, commits.b, copy.top, resolve(store));
+          copyFiles(top, copy.top, ownFiles);
+        },
+        a.copy,
+      );
   const suiteIn = (side: Side): Suite => {
     const name = file && relative(top, resolve(file));
     if (!name || !ownFiles.includes(name)) return suite;

@@ -76,6 +76,21 @@ export class Repository {
     return this.#lines("rev-list", "--max-count=1", "--format=%s", commit, "--")[1] ?? "";
   }
 
+  /** When it was committed, in ISO 8601. */
+  timeOf(commit: string): string {
+    const seconds = this.#lines("rev-list", "--max-count=1", "--format=%ct", commit, "--")[1];
+    return new Date(1_000 * Number(seconds)).toISOString();
+  }
+
+  isTag(name: string): boolean {
+    return this.commitOf(`refs/tags/${name.replace(/^(refs\/)?tags\//, "")}`) !== undefined;
+  }
+
+  /** The content of a file, unless the commit lacks that file. */
+  textOf(commit: string, path: string): string | undefined {
+    return this.has(commit, path) ? this.#output(["cat-file", "blob", `${commit}:${path}`]) : undefined;
+  }
+
   /** The paths in which it differs from its first parent. */
   filesOf(commit: string): readonly string[] {
     const parent = this.commitOf(`${commit}^`) ?? "--root";

@@ -2,7 +2,8 @@
 
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { loadProject } from "../project/load.ts";
+import { commitsHere } from "../against/reference.ts";
+import { findConfig, loadProject } from "../project/load.ts";
 import { parseAllowance } from "../run/gate/allowance.ts";
 import { Gate } from "../run/gate/gate.ts";
 import { idleSettings, layerIn } from "../run/idle-settings.ts";
@@ -20,7 +21,7 @@ import { runSuite } from "./suite/campaign.ts";
 import type { SuiteOutcome } from "./suite/conclusion.ts";
 import { checkOptionalTests, idleInSuite } from "./suite/idle.ts";
 import { type SuiteChoices, suiteOf } from "./suite/named.ts";
-import { overrideFlags } from "./suite/series.ts";
+import { overrideFlags } from "./suite/overrides.ts";
 import type { Suite, SuiteInput } from "./suite/suite.ts";
 import { type SweepChoices, sweepSettings, sweeps } from "./sweep/campaign.ts";
 import type { SweepSummary } from "./sweep/conclusion.ts";
@@ -89,7 +90,12 @@ export type SweepOptions = CampaignOptions & SweepChoices;
  *
  * @interface
  */
-export type SuiteOptions = CampaignOptions & SuiteChoices & { readonly budget?: number };
+export type SuiteOptions = CampaignOptions &
+  SuiteChoices & {
+    readonly budget?: number;
+    /** A `.json` file that gets the night's figures, so that the suite can name it as its `reference`. */
+    readonly saveReference?: string;
+  };
 /**
  * The options of {@link tune}.
  *
@@ -174,7 +180,13 @@ export async function suite(given: string | SuiteInput, options: SuiteOptions = 
     for (const message of idleInSuite(chosen, session.project)) session.notify({ kind: "warning", message });
     return chosen;
   };
-  return runSuite(session, fresh, options.budget, overrides, named);
+  return runSuite(
+    { ...session, saveReference: options.saveReference },
+    fresh,
+    options.budget,
+    overrides,
+    named,
+  );
 }
 
 /**
@@ -253,6 +265,9 @@ async function open<Options>(
     event.kind === "warning" && process.emitWarning(event.message);
   const session: Session<OwnEvent> = {
     rechecking,
+    // A checkout has only what a config file defines, and loads the usual file if none is named.
+    commits:
+      sources || (options.config ?? findConfig(".")) === undefined ? commitsHere({ allow }) : undefined,
     project,
     sources,
     gate: new Gate(

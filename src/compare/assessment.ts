@@ -1,10 +1,16 @@
 /** What the parts of a comparison of suites take and give. */
 import type { Omission } from "../../core/scope.ts";
+import type { Subject } from "../campaign/suite/declarations.ts";
 import type { Suite } from "../campaign/suite/suite.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "../campaign/suite/summary.ts";
 import type { Tested } from "../campaign/suite/tested.ts";
+import type { Trial } from "../campaign/suite/trial.ts";
 import type { Difference, Sides } from "./comparison.ts";
-import type { ComparedTrial } from "./pairs.ts";
+
+export type ComparedTrial = Pick<
+  Trial,
+  "cell" | "seed" | "status" | "figures" | "lowerBounds" | "failures" | "seen"
+>;
 
 export interface ComparedCell
   extends Pick<CellSummary, "id" | "state" | "valid" | "invalid" | "unknown" | "impossible"> {
@@ -39,13 +45,12 @@ export interface Need {
 }
 
 export interface Assessment {
+  /** What the user has declared. It has held, unless the row is worse or has a doubt. */
+  readonly subject?: Subject;
   readonly row?: Difference;
   readonly omission?: Omission;
   readonly needs?: readonly Need[];
 }
-
-/** The level of significance for counts of trials. It is a tenth of the usual level, since they are tested after each round. */
-export const RARE = 0.005;
 
 export function trialsOf({ valid, invalid, unknown }: ComparedCell): number {
   return valid + invalid + unknown;

@@ -4,11 +4,11 @@
  */
 import { groupBy } from "../../core/history/group.ts";
 import { type Interval, likelihood, pValue, sumOf } from "../../core/statistics.ts";
+import { RARE } from "../campaign/suite/limits/decision.ts";
 import { namesSite, signatureOf } from "../findings/violation.ts";
 import { LEVEL } from "../metrics/statistics/paired.ts";
-import { type Assessment, type ComparedSuite, RARE, trialsOf } from "./assessment.ts";
+import { type Assessment, type ComparedSuite, type ComparedTrial, trialsOf } from "./assessment.ts";
 import { namesIn, type Sides } from "./comparison.ts";
-import type { ComparedTrial } from "./pairs.ts";
 
 interface Rate {
   readonly times: number;
@@ -65,6 +65,7 @@ function assessed(name: string, a: ComparedSuite, b: ComparedSuite, sides: Sides
       ? []
       : parts.filter((part) => (part.a.times === 0 && !isSymptom) || chanceOf(part) < 2 * LEVEL);
   return {
+    subject: { kind: "bug", name },
     row: {
       name,
       a: percent(all.a),

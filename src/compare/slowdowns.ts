@@ -3,20 +3,25 @@
 import { groupBy } from "../../core/history/group.ts";
 import { type Interval, meanOf, pValue } from "../../core/statistics.ts";
 import { counted } from "../../reports/html/format.ts";
+import {
+  behavesAlike,
+  changeIn,
+  countIn,
+  decide,
+  isIncidental,
+  RARE,
+} from "../campaign/suite/limits/decision.ts";
 import { methodOf } from "../metrics/methods.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
-import { compare } from "../metrics/statistics/ratio.ts";
+import { type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
 import { COMPARED, type ComparedMetric, isWatched, possible } from "../metrics/table.ts";
-import { type Assessment, type ComparedSuite, RARE, type Rules } from "./assessment.ts";
+import type { Assessment, ComparedSuite, ComparedTrial, Rules } from "./assessment.ts";
 import { type Difference, LETTERS, percentOf } from "./comparison.ts";
-import { type ComparedTrial, type Paired, paired, sharesBySeed, valuesOf } from "./pairs.ts";
 import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 
 /** The evidence is thin unless it rules out a slowdown by this factor. */
 const RULED_OUT = { steady: 1.2, varying: 2 };
-/** A figure that fewer than this share of so many trials have is not what the suite measures, and leaves no doubt. */
-const INCIDENTAL = { share: 0.1, trials: 30 };
 /** One test leaves a doubt if at least so many seeds show a slowdown by this factor. */
 const GLARING = { seeds: 6, factor: 1.5 };
 /** Fewer seeds of one test, or any seeds of a whole suite, leave a doubt if a steady figure has doubled with each. */
@@ -71,7 +76,12 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
     const { figure, isWhole } = series;
     if (methodOf(figure.name, a.summary.methods) !== methodOf(figure.name, b.summary.methods)) {
       const doubt = `different releases of Faultline have measured ${subjectOf(series)} in different ways`;
-      return isWhole ? { row: { name: nameOf(series), a: "", b: "", standing: "other", doubt } } : {};
+      return isWhole
+        ? {
+            subject: { kind: "limit", name: figure.name },
+            row: { name: nameOf(series), a: "", b: "", standing: "other", doubt },
+          }
+        : {};
     }
     // The whole suite gets one half of the level of significance, and its single tests share the other half.
     const assessment = assessed(series, 2 * (isWhole ? wholes : all.length - wholes), rules);
@@ -111,37 +121,41 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
 /** `rivals` is the number of comparisons that share the level of significance. */
 function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const { figure, tests, isWhole, isSecondary } = series;
-  const { name: metric, least } = figure;
+  const metric = figure.name;
   const pairs = tests.flatMap(({ a, b }) => paired(metric, a, b));
-  const shares = sharesBySeed(pairs, least);
   const { margin, limit, isStated, toRuleOut } = limitsOf(series, rules);
-  const test = (among: number, looksOnce: boolean) =>
-    compare(shares, {
-      better: "less",
-      margin,
-      configurations: 2,
-      tests: among,
-      looksOnce,
-      ignoresSmallDifferences: true,
-    });
-  const { verdict, ratio, confidence } = test(rivals, rules.looksOnce);
-  // This interval has no correction. It raises doubts and steers further trials, but never makes B worse.
-  const likely = test(1, true).ratio;
+  const { sides = LETTERS, looksOnce, isInterim = false } = rules;
+  const criteria = { margin, limit, rivals, looksOnce, isFinal: !isInterim };
+  // The interval `likely` raises doubts and steers further trials, but never makes B worse.
+  const { shares, ratio, confidence, likely, isLarge, isSlower, isBetter } = changeIn(
+    figure,
+    pairs,
+    criteria,
+  );
+  // A limit that the suite states has to hold in each test, as in a night.
+  const decision =
+    isStated && tests.length === 1 ? decide(figure, tests[0] as Test, criteria, sides) : undefined;
   const bound = 1 + limit / 100;
-  const isLarge = Math.abs(meanOf(pairs.map(({ a, b }) => b - a)) ?? least) >= least;
-  const isSlower = verdict === "worse" && isLarge;
-  const isWorse = isSlower && ratio.value > bound;
-  const isBetter = verdict === "better" && isLarge;
+  const isWorse = decision ? decision.result === "broken" : isSlower && ratio.value > bound;
   const isSuspect = isLarge && likely.low > 1 && ratio.value > 1 + margin / 100;
   const isFew = shares.length < fewestPairs(rivals);
   const isUnchanged = pairs.length > 0 && tests.every(behavesAlike);
   const isThin = isWhole && !isUnchanged && !isBetter && (isFew || likely.high > toRuleOut);
-  const [inA, inB] = [countIn(series, "a"), countIn(series, "b")];
-  const isIncidental = inB.tries >= INCIDENTAL.trials && inB.times < INCIDENTAL.share * inB.tries;
-  const isRequired = !isSecondary && (isStated || !isIncidental);
+  const [inA, inB] = [
+    countIn(
+      figure,
+      tests.flatMap(({ a }) => a),
+    ),
+    countIn(
+      figure,
+      tests.flatMap(({ b }) => b),
+    ),
+  ];
+  const isRequired = !isSecondary && (inB.times === 0 || !isIncidental(inB, false));
   const [subject, seeds] = [subjectOf(series), counted(shares.length, "seed")];
-  const { sides = LETTERS } = rules;
   const doubtOf = (): string | undefined => {
+    if (decision?.result === "open") return `the limit on ${subject} was not checked: ${decision.why}`;
+    if (isStated) return undefined;
     if (isSlower)
       return isWorse || likely.high <= bound
         ? undefined
@@ -151,7 +165,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     if (isWhole && isRarer && (pValue(inB, inA) < RARE || (pairs.length === 0 && isRequired)))
       return `${subject} was measured in ${inA.times} of ${inA.tries} runs of ${sides.a}, but only in ${inB.times} of ${inB.tries} runs of ${sides.b}`;
     const isNearlySure = isWhole
-      ? test(rivals / 2, true).verdict === "worse"
+      ? changeIn(figure, pairs, { margin, rivals: rivals / 2, looksOnce: true }).isSlower
       : shares.length >= GLARING.seeds && shares.every(([own, other]) => own > GLARING.factor * other);
     const isDoubled =
       !figure.isOfFaults &&
@@ -166,11 +180,8 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
       : `${seeds} cannot show whether ${subject} is higher in ${sides.b}`;
   };
   const doubt = doubtOf();
-  const isOpen = isUnchanged
-    ? isWhole && isFew
-    : isSlower
-      ? isStated && ratio.low < bound && bound < ratio.high
-      : isFew || ratio.high > 1 + margin / 100;
+  const isImprecise = isUnchanged ? isWhole && isFew : !isSlower && (isFew || ratio.high > 1 + margin / 100);
+  const isOpen = decision?.result === "open" ? decision.wantsRuns : isImprecise;
   const weight =
     isWhole && metric === "failover" ? WEIGHTS.failover : WEIGHTS[isSuspect || doubt ? "suspect" : "open"];
   const row = (): Difference => ({
@@ -184,17 +195,23 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     ...(!isFew && { change: { ratio, confidence, margin: limit } }),
     ...(doubt && { doubt }),
   });
+  const isDeclared = isStated
+    ? isWorse || (decision && decision.result !== "absent")
+    : isWhole || isWorse || doubt;
+  const test = tests.length === 1 && { test: (tests[0] as Test).id };
   return {
+    ...(isDeclared && { subject: { kind: "limit", name: metric, ...test } }),
     ...((isWhole || isSlower || isBetter || doubt) && { row: row() }),
     ...(isThin &&
       !isSlower &&
+      !isStated &&
       !doubt && { omission: { what: subject, why: "too few runs have that figure" } }),
     // Real time is scarce, so only a doubt gets more of it.
     needs: (isOpen && (!series.isReal || doubt) ? tests : []).map(({ id, a, b }) => ({
       test: id,
       weight: (weight * (valuesOf(metric, a).size + valuesOf(metric, b).size)) / (a.length + b.length),
       reason:
-        !isSlower && (doubt || (isSuspect && isWhole))
+        (isStated && doubt) || (!isSlower && (doubt || (isSuspect && isWhole)))
           ? "doubt"
           : isSuspect && isWhole
             ? "slowdown"
@@ -209,29 +226,8 @@ function limitsOf({ figure: { name, margin, isOfFaults }, isReal }: Series, { ma
   const stated = isWatched(name) ? maxSlowdown[name] : undefined;
   const limit = stated ?? Math.max(usual, (isOfFaults && maxSlowdown.failover) || 0);
   const coarse = isOfFaults || isReal ? RULED_OUT.varying : RULED_OUT.steady;
-  const toRuleOut = Math.max(1 + limit / 100, stated === undefined ? coarse : 1);
+  const toRuleOut = Math.max(1 + limit / 100, coarse);
   return { margin: Math.min(usual, limit), limit, isStated: stated !== undefined, toRuleOut };
-}
-
-/** In the simulator, equal figures for every seed mean that the change has not touched what the test runs. */
-function behavesAlike({ a, b }: Test): boolean {
-  const before = new Map(a.map(({ seed, figures }) => [seed, figures]));
-  const shared = b.filter(({ seed }) => before.has(seed));
-  return (
-    shared.length > 0 &&
-    shared.every(({ seed, figures }) =>
-      COMPARED.every(({ name }) => before.get(seed)?.[name] === figures?.[name]),
-    )
-  );
-}
-
-/** How many trials of one side have the figure. */
-function countIn({ figure, tests }: Series, side: "a" | "b") {
-  const trials = tests.flatMap((test) => test[side]);
-  return {
-    times: trials.filter(({ figures }) => figures?.[figure.name] !== undefined).length,
-    tries: trials.length,
-  };
 }
 
 /** A night of an earlier release has not stored its timeout, so that of the other side stands in. */

@@ -2,18 +2,20 @@
 
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { unlessThrown } from "../../core/attempt.ts";
 import type { Scope } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { SuiteDirectory } from "../campaign/suite/directory.ts";
+import { counterparts, outlinesOf } from "../campaign/suite/limits/matching.ts";
 import { SUITES } from "../campaign/suite/output.ts";
-import { READINGS } from "../campaign/suite/readings.ts";
+import { measurementsIn, READINGS } from "../campaign/suite/readings.ts";
 import { TUNINGS } from "../campaign/tune/output.ts";
 import { quote } from "../run/repeat-line.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { readJson } from "../store/stored-json.ts";
+import type { ComparedSuite, ComparedTrial } from "./assessment.ts";
 import { type Comparison, comparison, type Section } from "./comparison.ts";
 import { withFindings } from "./findings.ts";
-import type { ComparedTrial } from "./pairs.ts";
 import { compareRuns, scopeOfRuns } from "./runs.ts";
 import { compareSuites, unreachedIn } from "./suites.ts";
 import { compareTunings, parseTuning, remarksOnTunings, scopeOfTunings } from "./tunings.ts";
@@ -60,8 +62,8 @@ function kindOf(path: string): Comparison["kind"] {
 
 function compareNights(a: string, b: string): Comparison {
   const nights = { A: nightAt(a), B: nightAt(b) };
-  const { sections, scope } = compareSuites(nights.A, nights.B, {
-    maxSlowdown: nights.B.maxSlowdown,
+  const { sections, scope } = compareSuites(withNamesOf(nights.B, nights.A), nights.B, {
+    maxSlowdown: nights.B.suite.maxSlowdown,
     looksOnce: true,
   });
   const partial = Object.entries(nights).filter(([, { summary, recorded }]) => recorded < summary.done);
@@ -92,17 +94,33 @@ function nightAt(path: string) {
     );
   const recorded = directory.finished();
   const trials = recorded.length > 0 ? recorded : trialsInReadings(directory);
-  return { summary, trials, recorded: recorded.length, maxSlowdown: directory.suite.maxSlowdown };
+  return { summary, trials, recorded: recorded.length, suite: directory.suite };
+}
+
+type Night = ReturnType<typeof nightAt>;
+
+/** A, whose tests have the names that B has given them. */
+function withNamesOf(b: Night, { suite, summary, trials }: Night): ComparedSuite {
+  const matches = unlessThrown(() => counterparts(outlinesOf(b.suite), outlinesOf(suite)));
+  const names = new Map([...(matches ?? [])].map(([id, earlier]) => [earlier.id, id]));
+  const nameOf = (id: string): string => names.get(id) ?? (matches?.has(id) ? `${id} (removed)` : id);
+  const renamed = <T extends { readonly cell: string }>(each: T): T => ({ ...each, cell: nameOf(each.cell) });
+  return {
+    summary: {
+      ...summary,
+      cells: summary.cells.map((cell) => ({ ...cell, id: nameOf(cell.id) })),
+      findings: summary.findings.map((finding) => ({ ...finding, cells: finding.cells.map(nameOf) })),
+      broken: summary.broken.map(renamed),
+    },
+    trials: trials.map(renamed),
+  };
 }
 
 /** The nightly workflow deletes the trials of finished nights, but keeps their readings. */
 function trialsInReadings(directory: SuiteDirectory): readonly ComparedTrial[] {
-  return (directory.has(READINGS.file) ? directory.read(READINGS) : []).flatMap(({ id, figures }) => {
-    const bySeed = new Map<number, Record<string, number>>();
-    for (const [metric, readings] of Object.entries(figures))
-      for (const [seed, value] of readings) bySeed.set(seed, { ...bySeed.get(seed), [metric]: value });
-    return [...bySeed].map(([seed, own]) => ({ cell: id, seed, status: "valid" as const, figures: own }));
-  });
+  return (directory.has(READINGS.file) ? directory.read(READINGS) : []).flatMap((readings) =>
+    measurementsIn(readings).map((run) => ({ ...run, cell: readings.id, status: "valid" as const })),
+  );
 }
 
 function tuningOf(path: string) {

@@ -1,13 +1,13 @@
 /** Compares two runs of a suite, or two suites with cells in common. */
 import type { Scope } from "../../core/scope.ts";
 import { pValue } from "../../core/statistics.ts";
+import { RARE } from "../campaign/suite/limits/decision.ts";
 import type { CellState } from "../campaign/suite/summary.ts";
 import {
   type Assessment,
   type ComparedCell,
   type ComparedSuite,
   type Need,
-  RARE,
   type Rules,
   trialsOf,
 } from "./assessment.ts";
@@ -46,6 +46,7 @@ export interface SuitesCompared {
   readonly sections: readonly Section[];
   readonly scope: Scope;
   readonly needs: readonly Need[];
+  readonly assessments: readonly Assessment[];
   /** Whether many simulated trials have run, and each has gone alike on both sides. */
   readonly isUntouched: boolean;
 }
@@ -54,7 +55,10 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
   const { sides = LETTERS } = rules;
   const bugs = compareBugs(a, b, sides);
   const parts = {
-    [STATES]: b.summary.cells.map((cell) => stateOf(cell, a, b, rowsOf(bugs), sides)),
+    [STATES]: b.summary.cells.map((cell): Assessment => {
+      const assessment = stateOf(cell, a, b, rowsOf(bugs), sides);
+      return assessment.omission ? assessment : { ...assessment, subject: { kind: "test", name: cell.id } };
+    }),
     [FINDINGS]: bugs,
     [CLIENTS]: compareFigures(a, b, rules),
   };
@@ -76,6 +80,7 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
       ...scope,
       notCompared: [...scope.notCompared, ...unmeasured, ...all.flatMap(({ omission }) => omission ?? [])],
     },
+    assessments: all,
     needs: all.flatMap(({ needs = [] }) => needs),
     isUntouched: isUntouched(a, b),
   };

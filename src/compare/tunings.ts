@@ -10,6 +10,7 @@ import { isTimedOut } from "../campaign/tune/words.ts";
 import { type Methods, methodOf } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
+import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
 import { compare, type Pair } from "../metrics/statistics/ratio.ts";
 import { COMPARED, findMetric, kindOf, possible } from "../metrics/table.ts";
 import { movement, nounOf } from "../metrics/words.ts";
@@ -17,7 +18,6 @@ import { isDeterministic } from "../registry.ts";
 import { declarePlan } from "../store/masks.ts";
 import { parseStored } from "../store/stored-json.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
-import { type Pairable, paired } from "./pairs.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
 import { timedOutIn } from "./timeouts.ts";
 

@@ -5,6 +5,7 @@ import type { Run } from "../../core/runner/run.ts";
 import type { QueueAddress } from "../campaign/executor/queue/address.ts";
 import type { Progress } from "../campaign/progress.ts";
 import type { Rechecking } from "../campaign/recheck/rechecking.ts";
+import type { Commits } from "../campaign/suite/limits/commits.ts";
 import type { CellState } from "../campaign/suite/summary.ts";
 import type { Project } from "../project/config.ts";
 import type { Sources } from "../project/load.ts";
@@ -22,6 +23,10 @@ export interface Session<Own = never> {
   /** The gate for the plans in a directory that is resumed or merged. */
   readonly gate: Gate;
   readonly rechecking: Rechecking;
+  /** Undefined if a checkout cannot load the project. */
+  readonly commits?: Commits | undefined;
+  /** The file that gets the figures of a suite, so that they can be its reference. */
+  readonly saveReference?: string | undefined;
   readonly store: string;
   /** A file that also gets the page. */
   readonly page?: string | undefined;

@@ -1,8 +1,8 @@
 /** The recent nights of the suites in a store. */
+import { groupBy } from "../../core/history/group.ts";
 import type { Caveat } from "../../reports/serve/findings.ts";
 import { MOST_READ } from "../campaign/suite/night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "../campaign/suite/output.ts";
-import { seriesIn } from "../campaign/suite/series.ts";
 import { NIGHTS } from "../campaign/suite/suite.ts";
 import type { SuiteSummary } from "../campaign/suite/summary.ts";
 import { problemOfNight } from "../campaign/suite/unreadable.ts";
@@ -16,7 +16,7 @@ export type Night = Kept<SuiteSummary> & { readonly outcome: SuiteSummary };
 export interface SuiteNights {
   readonly name: string;
   readonly all: readonly Kept<SuiteSummary>[];
-  /** The finished nights of each series. The main series comes first. */
+  /** The finished nights that had the same flags. The main series comes first. */
   readonly series: readonly (readonly Night[])[];
   /** What the latest night of the main series does not tell. */
   readonly caveats: readonly Caveat[];
@@ -29,7 +29,7 @@ export function suitesIn(store: string): SuiteNights[] {
 export function nightsOf(store: string, name: string): SuiteNights {
   const all = keptIn(SUITES, campaignsBelow(store, SUITES.folder, name), MOST_READ);
   const finished = all.filter((night): night is Night => night.outcome !== undefined);
-  const series = seriesIn(finished).map((nights) => nights.slice(0, NIGHTS));
+  const series = byFlags(finished).map((nights) => nights.slice(0, NIGHTS));
   const unreadable = all
     .flatMap(({ directory }) => problemOfNight(directory) ?? [])
     .map((problem) => [`A night is unreadable: ${problem}`]);
@@ -40,6 +40,13 @@ export function nightsOf(store: string, name: string): SuiteNights {
     ` of ${name} ${whyUncounted(night)}.`,
   ]);
   return { name, all, series, caveats: [...uncounted, ...unreadable] };
+}
+
+/** The nights without flags come first, and then the longest series, so that an experiment does not hide the usual nights. */
+function byFlags(nights: readonly Night[]): readonly (readonly Night[])[] {
+  return [...groupBy(nights.toReversed(), ({ outcome }) => outcome.overrides?.join(" ") ?? "")]
+    .sort(([a, as], [b, bs]) => Number(a !== "") - Number(b !== "") || bs.length - as.length)
+    .map(([, series]) => series.toReversed());
 }
 
 function whyUncounted({ directory, outcome }: Kept<SuiteSummary>): string {

@@ -37,7 +37,7 @@ describe("four consecutive nights", () => {
     });
   });
 
-  it("give the baseline of a slowdown", async () => {
+  it("are the reference of a slowdown", async () => {
     const { status, trend } = await project().night(30, false, 5000);
     expect(status).toBe(1);
     expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
@@ -57,22 +57,16 @@ describe("four consecutive nights", () => {
 });
 
 describe("the nights of 0.8.0", () => {
-  const [FIRST, LAST] = ["094155", "094200"].map((time) => `store/suites/nightly/2027-01-03-${time}`);
+  const FIRST = "store/suites/nightly/2027-01-03-094155";
   const project = () => open("0.8.0/projects/nights");
 
-  it("hand on their baseline, which shows a slowdown after its first night is deleted", async () => {
-    const { path, call, json } = project();
+  it("are the reference of a slowdown, also after the first of them is deleted", async () => {
+    const { path, call } = project();
     rmSync(join(path, FIRST), { recursive: true });
     writeFileSync(join(path, "code.mjs"), "export const [delayMs, forgets] = [30, false];");
     const { status, stdout } = await call("suite --jobs 1 --seed 3000 --json");
-    const { trend, page } = JSON.parse(stdout);
+    const { trend } = JSON.parse(stdout);
     expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
-    // A young baseline also takes in the new night, after the two stored ones. The p99 has a new method, and starts again.
-    const [{ samples }] = json(`${LAST}/baselines.json`).baselines;
-    expect(json(page.replace("index.html", "baselines.json")).baselines).toMatchObject([
-      { figure: "latency", samples: [...samples, expect.anything()] },
-      { figure: "latency-p99", samples: [expect.anything()] },
-    ]);
     expect(status).toBe(1);
   });
 

@@ -45,7 +45,7 @@ export async function compareDrawn(
       record({ trials, summary: summarize(suite, cells, trials, "") });
     },
   };
-  const { tests } = matchTests(suite, suite, (plan) => plan);
+  const tests = matchTests(suite, suite, (plan) => plan);
   const rounds = new Rounds(tests, { maxSlowdown: suite.maxSlowdown, looksOnce: false }, runner, budget);
   await rounds.play();
   const { sections, scope } = rounds.compare();

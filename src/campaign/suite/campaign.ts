@@ -38,7 +38,8 @@ import type { Sighted } from "../sighted.ts";
 import { secondsForRealScripts } from "./bugs/script-runs.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
-import { requireComparable } from "./measured-night.ts";
+import { requireLimits } from "./limits/declared.ts";
+import type { RunCells } from "./limits/measuring.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import { SuiteProgress } from "./progress.ts";
@@ -73,11 +74,11 @@ export async function runSuite(
     return conductSuite(directory.resumed(session), part, cells, session, budget);
   }
   const suite = fresh();
-  requireComparable(suite, Date.now());
   const cells = await runnableCells(suite, session);
+  const origin = named !== undefined && isSuiteFile(named) ? slashed(relative(".", named)) : undefined;
+  requireLimits(suite, cells, origin, session);
   const started = new Date().toISOString();
   const part = session.shard && createDirectory("suite", suite, session, started);
-  const origin = named !== undefined && isSuiteFile(named) ? slashed(relative(".", named)) : undefined;
   const directory = SuiteDirectory.create(session, { started, suite, overrides, origin }, part);
   return conductSuite(directory, part, cells, session, budget);
 }
@@ -105,11 +106,30 @@ async function runnableCells(suite: Suite, session: Session): Promise<readonly C
       message: "--jobs has no effect: these real clusters run one at a time",
     });
   await requireQueue(session);
-  return cells.map((cell) =>
-    isMeasured(cell) && cell.impossible === undefined
-      ? { ...cell, plan: withMeasuredLoad(cell.plan, project) }
-      : cell,
-  );
+  return cells.map((cell) => measuring(cell, session));
+}
+
+function measuring(cell: Cell, { project }: Session): Cell {
+  const isWanted = isMeasured(cell) && cell.impossible === undefined;
+  return isWanted ? { ...cell, plan: withMeasuredLoad(cell.plan, project) } : cell;
+}
+
+/** Makes the further runs that the limits of a night need. They are neither recorded nor shown. */
+function furtherRuns(directory: SuiteDirectory, session: Session): RunCells {
+  const quiet: Session = { ...session, notify: (event) => event.kind === "warning" && session.notify(event) };
+  return async (cells, seconds) => {
+    const run = new SuiteRun(
+      directory,
+      cells.map((cell) => measuring(cell, session)),
+      quiet,
+      seconds,
+    );
+    // The night reviews what fails, so these runs need no conclusion of their own.
+    await conduct(Object.assign(run, { conclude: async () => {} }), quiet).catch((error: unknown) => {
+      if (!isInterrupted(session)) throw error;
+    });
+    return run.trials;
+  };
 }
 
 function conductSuite(
@@ -198,6 +218,10 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
 
   stop(): void {
     this.#progress.stop();
+  }
+
+  get trials(): readonly Trial[] {
+    return [...this.#trials.values()];
   }
 
   get tally(): Tally {
@@ -320,7 +344,12 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       this.#cells,
       [...this.#trials.values(), ...partial],
       this.#session,
-      { realSeconds },
+      // The user has confirmed these plans already.
+      {
+        realSeconds,
+        budget: this.budget,
+        runCells: furtherRuns(this.#directory, { ...this.#session, confirm: async () => {} }),
+      },
     );
   }
 }
@@ -373,7 +402,10 @@ export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
         const trials = canonical(cells, adopted);
         for (const trial of trials) merged.append(Trial, trial);
         for (const { path } of shards) adoptBugs(CampaignDirectory.open(path).store, session.store);
-        return concludeSuite(merged, cells, trials, session, { shards: parts.map(({ summary }) => summary) });
+        return concludeSuite(merged, cells, trials, session, {
+          shards: parts.map(({ summary }) => summary),
+          runCells: furtherRuns(merged, session),
+        });
       },
     };
   },

@@ -18,15 +18,14 @@ import { reviewKilledNights } from "./bugs/killed-nights.ts";
 import { unmatchedNames } from "./bugs/known-names.ts";
 import { withScriptsOfShards } from "./bugs/of-shards.ts";
 import type { SuiteDirectory } from "./directory.ts";
-import { trendOfNight, withFigures, withTrend } from "./measured-night.ts";
-import { pastOf } from "./memory/past.ts";
+import { checkLimits, type FurtherRuns } from "./limits/night.ts";
+import { withFigures, withLimits } from "./measured-night.ts";
 import { writeNight } from "./night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { pageOfNight } from "./page.ts";
 import { reviewSuite } from "./review.ts";
 import { type Cell, cellsOf, plansOf, type Suite } from "./suite.ts";
 import { canonical, type SuiteSummary, summarize } from "./summary.ts";
-import { withEarlierDigests } from "./trend/same-settings.ts";
 import type { Trial } from "./trial.ts";
 import { unreadableFindings } from "./unreadable.ts";
 
@@ -50,9 +49,13 @@ const UNVERIFIED: Omission = {
 export async function concludeSuite(
   directory: SuiteDirectory,
   cells: readonly Cell[],
-  trials: readonly Trial[],
+  made: readonly Trial[],
   session: Session,
-  { realSeconds = 0, shards = [] }: { realSeconds?: number; shards?: readonly SuiteSummary[] } = {},
+  {
+    realSeconds = 0,
+    shards = [],
+    ...further
+  }: { realSeconds?: number; shards?: readonly SuiteSummary[] } & FurtherRuns,
 ): Promise<SuiteOutcome> {
   const { path, suite, started, commit, stale, overrides, methods } = directory;
   const isWhole = !CampaignDirectory.isAt(path);
@@ -64,7 +67,9 @@ export async function concludeSuite(
     ...(isWhole ? await reviewKilledNights(directory, accepted, session) : []),
     ...shards.flatMap((shard) => shard.unreadable ?? []),
   ];
-  const past = isWhole ? pastOf(directory) : undefined;
+  const hasLimits = isWhole && stale === undefined && !isInterrupted(session);
+  const limits = hasLimits ? await checkLimits(directory, cells, made, session, further) : undefined;
+  const trials = [...made, ...(limits?.failures ?? [])];
   const ordered = canonical(cells, trials);
   const terms = { accepted, isWhole, realSeconds, passes: shards.flatMap(({ scripts = [] }) => scripts) };
   const all = isWhole ? cells : withOtherShards(cells, suite, session);
@@ -73,17 +78,8 @@ export async function concludeSuite(
     ...(stale !== undefined && { stale }),
     ...(unreadable.length > 0 && { unreadable }),
   });
-  const measured = withEarlierDigests(
-    withFigures(bare, suite, cells, ordered, session.project),
-    suite,
-    past?.nights ?? [],
-    session,
-  );
-  const trend =
-    past && !bare.isInterrupted && stale === undefined
-      ? trendOfNight(directory, measured, cells, ordered, past.nights)
-      : undefined;
-  const own = trend ? withTrend(measured, trend) : measured;
+  const measured = withFigures(bare, suite, cells, ordered, session.project);
+  const own = limits && !bare.isInterrupted ? withLimits(measured, limits) : measured;
   const notCompared = isWhole && directory.fingerprint === undefined ? [UNVERIFIED] : [];
   const unbuilt = unbuiltSources(directory, cells, session);
   const summary: SuiteSummary = {

@@ -5,7 +5,8 @@ import { renderJUnit } from "../output/junit.ts";
 import { renderMarkdown } from "../output/markdown.ts";
 import { renderPage } from "../output/page.ts";
 import { plain, terminalLines } from "../output/terminal.ts";
-import { withTrend } from "./measured-night.ts";
+import { broken, held } from "./declarations.ts";
+import { withLimits } from "./measured-night.ts";
 import { summaryOfSuite } from "./output.ts";
 import { pageOfNight } from "./page.ts";
 import type { CellSummary, SuiteFinding, SuiteSummary } from "./summary.ts";
@@ -121,7 +122,12 @@ describe("a night that has become slower", () => {
     const between = [first, second].map(({ started, commit }) => ({ started, commit }));
     const slowdowns = [{ cell: "leaders <3>", figure: "failover", before: 1, after: 1.3, between, exceeds }];
     const trend = { nights: 2, compared: [], uncompared: [], unchecked: [], slowdowns };
-    return pageOfNight(withTrend(third, trend), "", earlier);
+    const limit = { kind: "limit", name: "failover", test: "leaders <3>" } as const;
+    const declarations = [
+      held({ kind: "test", name: "leaders <3>" }),
+      exceeds ? broken(limit, "") : held(limit),
+    ];
+    return pageOfNight(withLimits(third, { trend, declarations }), "", earlier);
   };
 
   it("says on which commit it ran, what became worse, and what each test covered", async () => {
@@ -143,6 +149,7 @@ describe("a night that has become slower", () => {
       'title="2030-01-01 03:04, 1111111, passed, failover 1.0 s"',
       "<title>2030-01-02 03:04, 2222222, 1.3 s</title>",
       "git log 1111111..2222222",
+      ">2222222</text>",
     ])
       expect(html).toContain(markup);
   });
@@ -155,7 +162,7 @@ describe("a night that has become slower", () => {
       { cell: "test 1", figure: "failover", before: 1, after: 1.8, between: [b, c] },
     ];
     const trend = { nights: 2, compared: [], uncompared: [], unchecked: [], slowdowns };
-    const tonight = { ...withTrend(c, trend), findings: [finding, finding] };
+    const tonight = { ...withLimits(c, { trend, declarations: [] }), findings: [finding, finding] };
     const html = renderPage(await pageOfNight(tonight, "", nights.slice(1)), String);
     expect(html).toContain("Failover time +30% to +80% in 2 tests");
     expect(html).toContain("commit 1aaaaaa and commit 2aaaaaa: failover time +80% in test 1");
@@ -226,14 +233,14 @@ it("prints a green night in a few lines, with the sum of its tests' runs", () =>
     "  1,196 runs, 3,000 operations and 24 faults",
     '  commit 0aaaaaa "Make change 0"',
   ]);
-  expect(printed(true).join()).toContain("repeated the random seeds");
+  expect(printed(true).join()).toContain("Not compared: median latency in 1 test");
 });
 
-it("draws each test's own trend, from those of the last thirty nights that had its settings", async () => {
+it("draws each test's own trend, from those of the last thirty nights that ran it on its backend", async () => {
   const nights = greenNights(40, 12);
-  // Test number i has had its settings for i + 1 nights.
+  // Test number i has had its backend for i + 1 nights.
   for (const [age, { outcome }] of nights.entries())
-    for (const { tested } of outcome.cells.slice(0, age)) Object.assign(tested, { digest: "other" });
+    for (const { tested } of outcome.cells.slice(0, age)) Object.assign(tested, { place: "docker" });
   const html = renderPage(await pageOfNight(nights[0].outcome, "", nights.slice(1)), String);
   const lines = [...html.matchAll(/data-title="Trend".*?<\/td>/g)].map(
     ([each]) => / d="(.*?)"/.exec(each)?.[1],

@@ -24,9 +24,9 @@ import { cellSection, isInconclusive, whyInconclusive } from "./cell-table.ts";
 import { type Declaration, type Unchecked, uncheckedIn } from "./declarations.ts";
 import { amountOf, countsInWords, countsOf } from "./figures.ts";
 import { isolationSection } from "./isolation-table.ts";
+import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./limits/trend-words.ts";
 import { nameOfTest } from "./scope.ts";
 import { type CellSummary, findingsIn, SuiteSummary, type Unreadable } from "./summary.ts";
-import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./trend-words.ts";
 
 /** The most characters of a commit's subject. */
 const LONGEST_SUBJECT = 80;
@@ -74,7 +74,7 @@ export function summaryOfSuite(
     facts: [
       countsInWords(countsOf(cells)) + (state === "valid" ? "" : ` in ${counted(cells.length, "test")}`),
       ...(commit ? [["commit ", commitInWords(commit)]] : []),
-      ...(isSpeedShown ? trendFacts(trend, started) : []),
+      ...(isSpeedShown ? trendFacts(trend) : []),
       ...scriptFacts(suite),
       ...caveatsOfNight(suite),
       ...(unsaved ? [savingFact(unsaved)] : []),
@@ -212,13 +212,15 @@ type Caveat = readonly [string, ...Text[]];
 
 /** What a reader must know besides the scope. Only the first `most` inconclusive tests are explained. */
 export function caveatsOfNight(
-  { cells, unbuilt, stale, overrides = [] }: SuiteSummary,
+  { cells, unbuilt, stale, trend, overrides = [] }: SuiteSummary,
   most = Infinity,
 ): Caveat[] {
   const flags: Caveat = [
     "the suite ran with ",
     span("code", overrides.join(" ")),
-    ", so it is compared only with such nights",
+    trend?.references?.some(({ kind }) => kind === "commit")
+      ? ", and so did its reference; if the flags select the code under test, use --save-reference"
+      : ", so its charts show only such nights",
   ];
   return [
     ...(unbuilt ? [unbuiltFact(unbuilt)] : []),

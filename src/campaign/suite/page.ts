@@ -22,22 +22,21 @@ import { type Summary, span, type Text, toneOf } from "../output/summary.ts";
 import { plain } from "../output/terminal.ts";
 import { hasOutageFigure, isInconclusive, RESULTS, remarkOn, TESTS, whyInconclusive } from "./cell-table.ts";
 import { countsInWords, countsOf, outageInWords } from "./figures.ts";
-import { caveatsOfNight, commitInWords, isUnfinished, SUITES, summaryOfSuite } from "./output.ts";
-import { nameOfTest } from "./scope.ts";
-import { NIGHTS } from "./suite.ts";
-import type { CellSummary, SuiteSummary } from "./summary.ts";
-import { guaranteesIn, testedInWords } from "./tested.ts";
-import type { Slowdown } from "./trend.ts";
+import type { Slowdown, Trend } from "./limits/trend.ts";
 import {
   causeInWords,
   causesIn,
   changeOf,
   increasesInWords,
   isExcessive,
-  mainObstacle,
   rangeInWords,
-  whenInWords,
-} from "./trend-words.ts";
+  renewalsIn,
+} from "./limits/trend-words.ts";
+import { caveatsOfNight, commitInWords, isUnfinished, SUITES, summaryOfSuite } from "./output.ts";
+import { nameOfTest } from "./scope.ts";
+import { NIGHTS } from "./suite.ts";
+import type { CellSummary, SuiteSummary } from "./summary.ts";
+import { guaranteesIn, testedInWords } from "./tested.ts";
 
 interface PastNight {
   readonly summary: SuiteSummary;
@@ -86,7 +85,7 @@ export async function pageOfNight(
       ...caveatsOfNight(suite, MOST_EXPLAINED).map(([first, ...rest]) => [capital(first), rest]),
     ],
     unstated: unstatedIn(suite),
-    slowdowns: slowdownsOf(trend?.slowdowns ?? [], started, nights, tests),
+    slowdowns: trend && slowdownsOf(trend, nights, tests),
     nights: nights.map(({ summary: each }) => ({
       time: minute(each.started),
       commit: each.commit && commitName(each.commit),
@@ -140,12 +139,12 @@ function withoutUndecided(cell: CellSummary): CellSummary {
 /** The last nights that had tonight's overrides, oldest first and ending with tonight. */
 function lastNights(suite: SuiteSummary, earlier: readonly Kept<SuiteSummary>[]): PastNight[] {
   const flagsOf = ({ overrides = [] }: SuiteSummary): string => overrides.join(" ");
-  const series = earlier.flatMap(({ directory, outcome }) =>
+  const alike = earlier.flatMap(({ directory, outcome }) =>
     outcome && flagsOf(outcome) === flagsOf(suite)
       ? { summary: outcome, page: join(directory.path, PAGE) }
       : [],
   );
-  return [{ summary: suite }, ...series.slice(0, NIGHTS - 1)]
+  return [{ summary: suite }, ...alike.slice(0, NIGHTS - 1)]
     .map((night) => ({ ...night, cells: new Map(night.summary.cells.map((cell) => [cell.id, cell])) }))
     .reverse();
 }
@@ -171,14 +170,8 @@ function totalsOf({ cells, trend }: SuiteSummary): Tile[] {
   ];
   if (trend === undefined || trend.slowdowns.length > 0) return counts;
   const [compared, all] = [trend.compared.length, trend.compared.length + trend.uncompared.length];
-  const [value, label] =
-    compared === 0
-      ? ["Not checked", `for slowdowns: ${mainObstacle(trend)}`]
-      : [
-          "No slowdown",
-          compared < all ? `${compared} of ${all} timings compared` : "compared with earlier nights",
-        ];
-  return all === 0 ? counts : [...counts, { value, label: html`<a href="#slowdowns">${label}</a>` }];
+  const label = html`<a href="#slowdowns">${compared} of ${counted(all, "timing")} compared</a>`;
+  return compared === 0 ? counts : [...counts, { value: "No slowdown", label }];
 }
 
 function testOf(
@@ -219,7 +212,7 @@ function historiesOf(
     const values = nights.map(({ summary, cells }) => {
       const past = cells.get(id);
       const isAlike =
-        past?.tested?.digest === tested?.digest &&
+        past?.tested?.place === tested?.place &&
         methodOf(figure, summary.methods) === methodOf(figure, methods);
       return isAlike ? nanosOf(figure, past?.figures?.medians[figure]) : undefined;
     });
@@ -262,11 +255,11 @@ function detailsOf(
 }
 
 function slowdownsOf(
-  all: readonly Slowdown[],
-  started: string,
+  trend: Trend,
   nights: readonly PastNight[],
   tests: readonly NightTest[],
 ): Slowdowns | undefined {
+  const all = trend.slowdowns;
   const sorted = all.toSorted(
     (a, b) => Number(isExcessive([b])) - Number(isExcessive([a])) || b.after / b.before - a.after / a.before,
   );
@@ -277,16 +270,16 @@ function slowdownsOf(
   const logs = [...new Set(causes.flatMap(([first]) => logCommandOf([first]) ?? []))];
   const spans = new Set(all.map(({ between }) => plain(rangeInWords(between))));
   const ranges = `${counted(spans.size, "range")} of ${logs.length > 0 ? "commits" : "nights"}`;
-  const accept = fails ? [`compareSince: ${started}`] : [];
+  const accept = renewalsIn(trend).map((renewal) => `To accept the slowdown, ${renewal.replaceAll("`", "")}`);
   return {
     headline: increasesInWords(all),
     when: [
-      spans.size > 1 ? `The details name ${ranges}` : plain(whenInWords(worst)),
+      spans.size > 1 ? `The details name ${ranges}` : plain(rangeInWords(worst.between)),
       ...(all.every(({ isReal }) => isReal) ? ["The machine may be the cause"] : []),
       fails ? "That exceeds the suite's maxSlowdown" : "That does not fail the night",
     ].join(". "),
     fails,
-    ranges: causes.length > 1 ? causes.map((cause) => plain(causeInWords(cause))) : [],
+    ranges: [...(causes.length > 1 ? causes.map((cause) => plain(causeInWords(cause))) : []), ...accept],
     figures: sorted.flatMap(({ cell: test, figure, between }) =>
       (tests.find(({ name }) => name === test)?.figures ?? [])
         .filter(({ name }) => name === watchedMetric(figure).noun)
@@ -294,15 +287,16 @@ function slowdownsOf(
           test,
           figure: history,
           between: between.map((night) =>
-            nights.findIndex(({ summary }) => summary.started === night.started),
+            nights.findLastIndex(
+              ({ summary: { started, commit } }) =>
+                started === night.started ||
+                (night === between[0] && commit?.isDirty === false && commit.hash === night.commit?.hash),
+            ),
           ),
         })),
     ),
-    command: logCommandOf(causes.map(([first]) => first)) ?? accept[0],
-    commands: [
-      ...logs.map((line) => ["the commits", line] as const),
-      ...accept.map((line) => ["to accept it, add to the suite", line] as const),
-    ],
+    command: logCommandOf(causes.map(([first]) => first)),
+    commands: logs.map((line) => ["the commits", line] as const),
   };
 }
 

@@ -1,29 +1,37 @@
 /**
- * The figures of a night's single runs, which later nights compare themselves with. They have a small file of their own,
- * since the trials of thirty nights may be far too many to read.
+ * The figures of a night's single runs. They have a small file of their own, since the trials of a night may be far too
+ * many to read, or may have been deleted.
  */
 
 import { z } from "zod";
 import { digestOf } from "../../../cluster/digest.ts";
-import { groupBy } from "../../../core/history/group.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { WATCHED } from "../../metrics/table.ts";
+import { type Registry, systemOf } from "../../registry.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
-import { type Cell, isSimulated } from "./suite.ts";
-import type { Reading } from "./trend/change-points.ts";
+import { type Cell, cellsOf, isSimulated, type Suite } from "./suite.ts";
 import type { Trial } from "./trial.ts";
+
+/** What one run has measured. */
+export const Measurement = z.object({
+  seed: z.number(),
+  figures: z.record(z.string(), z.number().min(0)).readonly().exactOptional(),
+  /** The metrics among `figures` whose true values may be far higher. */
+  lowerBounds: z.array(z.string()).readonly().exactOptional(),
+});
+export type Measurement = z.infer<typeof Measurement>;
 
 const CellReadings = z.object({
   id: z.string(),
-  /** The digest of the cell's settings. Only nights with the same one are compared. */
+  /** The digest of the cell's settings. */
   settings: z.string(),
   isReal: z.boolean(),
   figures: z.record(z.string(), z.array(z.tuple([z.number(), z.number().min(0)]).readonly()).readonly()),
   /** For a metric, the seeds whose readings are only lower bounds. Missing before release 0.9. */
   lowerBounds: z.record(z.string(), z.array(z.number()).readonly()).exactOptional(),
 });
-export type CellReadings = z.infer<typeof CellReadings>;
+type CellReadings = z.infer<typeof CellReadings>;
 
 export const READINGS: Shelf<readonly CellReadings[]> = {
   folder: "suites",
@@ -32,8 +40,6 @@ export const READINGS: Shelf<readonly CellReadings[]> = {
   indent: 0,
 };
 
-/** How many runs of a cell a night keeps the figures of. */
-const MOST_RUNS = 50;
 /** Stored digests begin with this text, so it stays the same in later releases. */
 const DIGEST_FORMAT = "0.7.0";
 
@@ -42,43 +48,69 @@ const DIGEST_FORMAT = "0.7.0";
  * changes the system.
  */
 export function digestOfSettings(written: PlanInput, system: string, place: string): string {
-  const ordered = (_: string, value: unknown): unknown =>
-    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
-  return digestOf(JSON.stringify([DIGEST_FORMAT, system, place, written], ordered), 12);
+  return digestOf(canonicalJson([DIGEST_FORMAT, system, place, written]), 12);
+}
+
+/** The order of an object's fields makes no difference. */
+export function canonicalJson(whole: unknown): string {
+  return JSON.stringify(whole, (_, value: unknown) =>
+    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value,
+  );
+}
+
+export function kindOf({ hunt, explore, scenario }: Cell) {
+  return hunt ? "hunt" : explore ? "explore" : scenario ? "scenario" : "plan";
 }
 
 /** A hunt draws other plans each night, and scenarios and explored cases are too short to measure. */
-export function isMeasured({ hunt, explore, scenario }: Cell): boolean {
-  return !hunt && !explore && scenario === undefined;
+export function isMeasured(cell: Cell): boolean {
+  return kindOf(cell) === "plan";
 }
 
-/** Only valid runs count, since a run that fails may end early. */
-export function readingsOf(
-  cells: readonly Cell[],
-  trials: readonly Trial[],
-  settingsOf: (cell: Cell) => string,
-): readonly CellReadings[] {
-  const byCell = groupBy(
-    trials.filter(({ status }) => status === "valid"),
-    ({ cell }) => cell,
+/** Only a valid run has figures, since a run that fails may end early. They are rounded as they are stored. */
+export function measurementOf({ seed, status, figures = {}, lowerBounds }: Trial): Measurement {
+  const rounded = WATCHED.flatMap((name) =>
+    name in figures ? [[name, Number(figures[name]?.toPrecision(4))]] : [],
   );
-  return cells.filter(isMeasured).flatMap((cell) => {
-    const own = byCell.get(cell.id)?.slice(0, MOST_RUNS);
-    if (own === undefined) return [];
-    const of = (figure: string): Reading[] =>
-      own.flatMap(({ seed, figures = {} }) => {
-        const value = figures[figure];
-        return value === undefined ? [] : [[seed, Number(value.toPrecision(4))] as const];
-      });
-    const figures = Object.fromEntries(WATCHED.map((figure) => [figure, of(figure)]));
-    const bounds = WATCHED.map(
-      (metric) =>
-        [
-          metric,
-          own.flatMap(({ seed, lowerBounds }) => (lowerBounds?.includes(metric) ? seed : [])),
-        ] as const,
+  return status === "valid"
+    ? { seed, figures: Object.fromEntries(rounded), ...(lowerBounds && { lowerBounds }) }
+    : { seed };
+}
+
+export function readingsOf(
+  tests: readonly (readonly [Cell, readonly Measurement[]])[],
+  suite: Suite,
+  project: Registry,
+): readonly CellReadings[] {
+  const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));
+  return tests.flatMap(([cell, runs]) => {
+    const { id, plan } = cell;
+    const settings = digestOfSettings(
+      written.get(id) ?? {},
+      systemOf(plan, project).name,
+      plan.place ?? "simulated",
     );
-    const lowerBounds = Object.fromEntries(bounds.filter(([, seeds]) => seeds.length > 0));
-    return { id: cell.id, settings: settingsOf(cell), isReal: !isSimulated(cell), figures, lowerBounds };
+    const readings = (name: string) =>
+      runs.flatMap(({ seed, figures }) =>
+        figures?.[name] === undefined ? [] : [[seed, figures[name]] as const],
+      );
+    const bounds = (name: string) =>
+      runs.flatMap(({ seed, lowerBounds }) => (lowerBounds?.includes(name) ? seed : []));
+    const figures = Object.fromEntries(WATCHED.map((name) => [name, readings(name)]));
+    const cutOff = WATCHED.filter((name) => bounds(name).length > 0);
+    const lowerBounds = Object.fromEntries(cutOff.map((name) => [name, bounds(name)]));
+    return runs.length === 0 ? [] : { id, settings, isReal: !isSimulated(cell), figures, lowerBounds };
   });
+}
+
+/** Lowest seed first. */
+export function measurementsIn({ figures, lowerBounds = {} }: CellReadings): readonly Measurement[] {
+  const bySeed = new Map<number, Record<string, number>>();
+  for (const [name, readings] of Object.entries(figures))
+    for (const [seed, value] of readings) bySeed.set(seed, { ...bySeed.get(seed), [name]: value });
+  const boundsOf = (seed: number) =>
+    Object.keys(lowerBounds).filter((name) => lowerBounds[name]?.includes(seed));
+  return [...bySeed]
+    .sort(([a], [b]) => a - b)
+    .map(([seed, own]) => ({ seed, figures: own, lowerBounds: boundsOf(seed) }));
 }

@@ -19,8 +19,10 @@ import { scenarioSettings, scenariosOf } from "./scenarios.ts";
 
 const settings = z.record(z.string(), z.json());
 
-/** How many nights of a suite are shown and compared. */
+/** How many nights of a suite are shown. */
 export const NIGHTS = 30;
+
+const reference = z.string().min(1).optional();
 
 export const Matrix = z.strictObject({
   name: Name.describe("unique in the suite"),
@@ -61,6 +63,7 @@ export const Matrix = z.strictObject({
     )
     .optional()
     .describe("scenario files or folders, relative to the suite's file; each scenario is one test"),
+  reference: reference.describe("replaces the suite's `reference` for the tests of this matrix"),
 });
 export type Matrix = z.infer<typeof Matrix>;
 
@@ -78,11 +81,14 @@ export const Suite = z.strictObject({
     .describe(
       `for \`${WATCHED.slice(0, -1).join("`, `")}\` or \`${WATCHED.at(-1)}\`, the percentage by which it may become worse before the night fails`,
     ),
+  reference: reference.describe(
+    "what `maxSlowdown` refers to: the hash or tag of a commit, or a file of figures that ends in `.json`, relative to the suite's file; by default the commit of the first stored night",
+  ),
   compareSince: z
     .union([z.iso.date(SINCE), z.iso.datetime({ offset: true, error: SINCE })], SINCE)
     .optional()
     .describe(
-      "a date in UTC, or a time, that is not in the future; the figures of earlier nights are ignored, so set it to accept a slowdown as the new baseline",
+      "an older way to set `reference`: the first stored night at or after this time, or this date in UTC, gives the commit",
     ),
 });
 export type Suite = z.infer<typeof Suite>;
@@ -112,6 +118,11 @@ export interface Cell {
 
 /** Throws UsageError that begins with `source`. */
 export function parseSuite(value: unknown, source: string): Suite {
+  for (const part of [value, Object(value).matrices].flat())
+    if (typeof Object(part).reference === "number")
+      throw new UsageError(
+        `${source}: reference: YAML has read the hash as a number; put the hash in quotes`,
+      );
   const suite = parse(Suite, value, source);
   requireFewCells(
     suite.matrices.map(({ base, vary, scenarios }) => ({

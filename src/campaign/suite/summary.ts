@@ -21,10 +21,10 @@ import { declarationOf, passesOf, ScriptPasses, shortfallsIn } from "./bugs/resu
 import { Declaration } from "./declarations.ts";
 import { CellFigures } from "./figures.ts";
 import { IsolationRow, isolationTable } from "./isolation-table.ts";
+import { Trend } from "./limits/trend.ts";
 import { scopeOfSuite } from "./scope.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { Tested } from "./tested.ts";
-import { Trend } from "./trend.ts";
 import { failuresIn, keyOf, kindsOf, latest, Retry, type Trial, TrialFields } from "./trial.ts";
 import { declarationOfTest, declarationsOfNight, withDeclarations } from "./verdict.ts";
 

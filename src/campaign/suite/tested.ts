@@ -10,7 +10,7 @@ import { settingsOf } from "../../findings/settings.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import { idleSettings, layerOfSet } from "../../run/idle-settings.ts";
 import { resolve } from "../../run/resolve.ts";
-import { digestOfSettings, isMeasured } from "./readings.ts";
+import { digestOfSettings, isMeasured, kindOf } from "./readings.ts";
 import { scopeOfCell } from "./scope.ts";
 import type { Cell } from "./suite.ts";
 import type { Trial } from "./trial.ts";
@@ -28,7 +28,7 @@ export const Tested = z
     timeout: z.number().optional(),
     /** The options that the suite sets, each as "path=value". */
     settings: z.array(z.string()).readonly(),
-    /** The digest of the settings as the suite first had them. Figures are comparable only between nights that agree in it. */
+    /** The digest of the settings as the suite has them. */
     digest: z.string(),
     /** The faults that took effect, and the checkers that checked something, in the runs that have a verdict. */
     faults: z.array(z.string()).readonly(),
@@ -46,14 +46,14 @@ export function testedBy(
   trials: readonly Trial[],
   project: Registry,
 ): Tested {
-  const { plan, hunt, explore } = cell;
+  const { plan } = cell;
   const [system, place] = [systemOf(plan, project).name, plan.place ?? "simulated"];
   const whole = (isMeasured(cell) && unlessThrown(() => resolve(plan, project))) || plan;
   const { checked } = scopeOfCell(trials);
   const namesOf = (wanted: Checked["kind"]): string[] =>
     checked.flatMap(({ kind, what }) => (kind === wanted ? what : []));
   return {
-    kind: hunt ? "hunt" : explore ? "explore" : cell.scenario ? "scenario" : "plan",
+    kind: kindOf(cell),
     system,
     place,
     workload: whole.workload,

@@ -15,15 +15,8 @@ import { BEGUN, SuiteDirectory } from "./directory.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { READINGS } from "./readings.ts";
 import type { Unreadable } from "./summary.ts";
-import { BASELINES } from "./trend/baseline.ts";
 
-export const NIGHT_FILES: readonly JsonFile<unknown>[] = [
-  SUITES,
-  INTERRUPTED_NIGHTS,
-  BEGUN,
-  READINGS,
-  BASELINES,
-];
+export const NIGHT_FILES: readonly JsonFile<unknown>[] = [SUITES, INTERRUPTED_NIGHTS, BEGUN, READINGS];
 
 export function unreadableFindings(store: string): readonly Unreadable[] {
   return new FindingRecords(store).unreadable().map(({ path: location, problem }) => {

@@ -3,6 +3,7 @@
 import { stderr, stdout } from "node:process";
 import type { Command } from "commander";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { commitsHere } from "../../../against/reference.ts";
 import { QUEUE_TIMEOUT } from "../../../campaign/executor/open.ts";
 import { parseAddress, type QueueAddress } from "../../../campaign/executor/queue/address.ts";
 import { storeOfResumed } from "../../../campaign/lifecycle.ts";
@@ -34,6 +35,9 @@ export interface CampaignFlags extends ShrinkFlags {
   readonly shard?: string;
   readonly resume?: string;
   readonly jobs?: string;
+  readonly build?: string;
+  readonly allow?: readonly string[];
+  readonly saveReference?: string;
 }
 
 /** Flags that say how a campaign is run, not what: they may change when it is resumed. */
@@ -112,6 +116,8 @@ export function sessionOf<Own extends { readonly kind: string } = never>(
     shrinkBudget: shrinkBudget === undefined ? undefined : budgetOf(flags),
     signal: interruption(),
     rechecking,
+    commits: commitsHere(flags),
+    saveReference: flags.saveReference,
     notify: listener(flags, show as (event: unknown) => void),
   };
 }

@@ -26,6 +26,7 @@ export function mergeCommand(): Command {
   return addPageOptions(addJsonOption(addVerboseOption(new Command("merge"))))
     .description("join the shards of a hunt, sweep, suite, tuning or zoo into one verdict")
     .argument("<directories...>", "the stores of the shards, or a directory that holds them")
+    .option("--build <command>", "builds the commit to which the limits of a suite refer")
     .addOption(systemOption())
     .addOption(allowOption())
     .addOption(shrinkOption())

@@ -20,11 +20,9 @@ import type { CampaignFlags } from "./campaign.ts";
 
 interface Flags extends CampaignFlags, TrialFlags {
   readonly against: string;
-  readonly build?: string;
-  readonly allow?: readonly string[];
 }
 
-const REFUSED = ["--resume", "--shard", "--queue", "--queue-timeout"];
+const REFUSED = ["--resume", "--shard", "--queue", "--queue-timeout", "--save-reference"];
 
 /** `chosen` reads the suite of the working tree. Sets the exit code. */
 export async function suiteAgainst(

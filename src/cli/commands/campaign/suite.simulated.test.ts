@@ -130,7 +130,7 @@ describe("a suite", () => {
     writeFileSync(join(home, "mine.yaml"), text);
     expect(suite(["mine.yaml", "--jobs", "1"])).toMatchObject({
       status: 0,
-      stdout: expect.stringContaining("maxSlowdown"),
+      stdout: expect.stringContaining("the suite names no reference"),
     });
     const [first] = directories("store") as [string];
     const [, link] = /href="(runs[^"]*report\.html)"/.exec(read(first, "index.html"));

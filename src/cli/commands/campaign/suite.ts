@@ -12,7 +12,7 @@ import type { SuiteOutcome } from "../../../campaign/suite/conclusion.ts";
 import { checkOptionalTests, idleInSuite } from "../../../campaign/suite/idle.ts";
 import { isSuiteFile, suiteOf } from "../../../campaign/suite/named.ts";
 import { summaryOfSuite } from "../../../campaign/suite/output.ts";
-import { overrideFlags } from "../../../campaign/suite/series.ts";
+import { overrideFlags } from "../../../campaign/suite/overrides.ts";
 import { type Matrix, parseSuite, type Suite } from "../../../campaign/suite/suite.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
@@ -44,7 +44,6 @@ import { suiteAgainst } from "./suite-against.ts";
 interface SuiteFlags extends CampaignFlags, HostFlags, AttachFlags, TrialFlags {
   readonly system?: string;
   readonly against?: string;
-  readonly build?: string;
 }
 
 const BUILTIN_NAMES = builtinSuites.map(({ name }) => name).join(", ");
@@ -75,7 +74,11 @@ export function suiteCommand(): Command {
     )
     .option(
       "--build <command>",
-      "builds each side of --against (default: the system's build, or npm run build)",
+      "builds the commit of --against or of the reference (default: the system's build, or npm run build)",
+    )
+    .option(
+      "--save-reference <file>",
+      "write the figures of this night to a .json file, which the suite can name as its reference",
     )
     .option("--jobs <count>", "how many runs are made at once (default: one per core)");
   addTrialOptions(command, {
@@ -105,7 +108,10 @@ export function suiteCommand(): Command {
           throw new UsageError(
             `suite: this folder has no suite.yaml; name a file or a built-in suite (${BUILTIN_NAMES}), or run npx faultline init to write one`,
           );
-        return chosenSuite(name, command);
+        const chosen = chosenSuite(name, command);
+        if (flags.against === undefined && chosen.maxSlowdown === undefined)
+          warnIfGiven({ "--build": flags.build }, "there is neither --against nor a maxSlowdown");
+        return chosen;
       };
       if (flags.against !== undefined)
         return suiteAgainst(command, () => ({
@@ -113,8 +119,12 @@ export function suiteCommand(): Command {
           file: name !== undefined && isSuiteFile(name) ? name : undefined,
           read: (file) => chosenSuite(file, command, true),
         }));
-      warnIfGiven({ "--build": flags.build }, "there is no --against");
-      const session = { ...sessionOf(campaignFlags(command, ["budget"])), storesNoPass: AS_SIDE in env };
+      if (flags.saveReference !== undefined && flags.shard !== undefined)
+        throw new UsageError("--save-reference: a shard has only some of the runs; leave --shard out");
+      const session = {
+        ...sessionOf(campaignFlags(command, ["budget", "build", "saveReference"])),
+        storesNoPass: AS_SIDE in env,
+      };
       // Each finding names its shrunk run, so the run itself is not printed.
       const notify: typeof session.notify = (event) =>
         session.notify(event.kind === "shrunk" ? { kind: "stopped" } : event);

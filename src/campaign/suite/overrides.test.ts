@@ -9,7 +9,7 @@ import { findingsOf } from "../../serve/findings.ts";
 import { nightsOf } from "../../serve/nights.ts";
 import { hunt, suite } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
-import { overrideFlags } from "./series.ts";
+import { overrideFlags } from "./overrides.ts";
 
 const BASE = { system: "tiny", workload: "counter", faults: [], duration: 2 };
 const [RIGHT, WRONG] = [{ "tiny.miscounts": false }, { "tiny.miscounts": true }];

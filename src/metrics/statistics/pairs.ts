@@ -1,10 +1,11 @@
-/** Pairs the trials of two suites, so that neither the plan nor the drawn faults make a difference within a pair. */
-import { groupBy } from "../../core/history/group.ts";
-import type { Trial } from "../campaign/suite/trial.ts";
-import type { Pair } from "../metrics/statistics/ratio.ts";
+/** Pairs the runs of two sides, so that neither the plan nor the drawn faults make a difference within a pair. */
+import { groupBy } from "../../../core/history/group.ts";
+import type { Pair } from "./ratio.ts";
 
-export type ComparedTrial = Pick<Trial, "cell" | "seed" | "status" | "figures" | "failures" | "seen">;
-export type Pairable = Pick<Trial, "seed" | "figures">;
+export interface Pairable {
+  readonly seed: number;
+  readonly figures?: Readonly<Record<string, number>>;
+}
 
 /** What A and B have measured of one figure. The seed is that of B. */
 export interface Paired {

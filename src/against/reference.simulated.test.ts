@@ -1,0 +1,179 @@
+/** The limits of a night through the built command line, for a store whose speed is in a committed file and in an option. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { History } from "../bisect/testing/history.ts";
+import { CommandLine } from "../cli/testing/command-line.ts";
+
+const home = mkdtempSync(join(tmpdir(), "faultline-reference-test-"));
+const PATIENT = { timeout: 240_000 };
+const commandLine = new CommandLine();
+afterAll(async () => {
+  await commandLine.close();
+  rmSync(home, { recursive: true });
+});
+
+const CONFIG = `import { readFileSync } from "node:fs";
+import { defineSystem, request, serve, wait, z } from "faultline";
+export default { systems: [defineSystem({
+  name: "cell",
+  options: z.object({ extraMs: z.number().default(0) }),
+  defaults: { nodes: 1, workload: "register", duration: 1, rate: 10, faults: [] },
+  node(runtime, { options }) {
+    const [values, ms] = [new Map(), Number(readFileSync(new URL("ms.txt", import.meta.url), "utf8"))];
+    const slowly = (effect) => async (...all) => (await wait(runtime, 1e6 * (ms + options.extraMs)), effect(...all));
+    serve(runtime, {
+      read: slowly((key) => values.get(key) ?? null),
+      write: slowly((key, value) => void values.set(key, value)),
+    });
+  },
+  clients: { register: (node) => ({
+    read: (key) => request(node, "read", key),
+    write: (key, value) => request(node, "write", key, value),
+  }) },
+})] };
+`;
+const suiteOf = (fields = {}, matrices = [{ name: "m", seeds: 2 }]) => ({
+  "suite.yaml": JSON.stringify({ name: "s", maxSlowdown: { latency: 20 }, matrices, ...fields }),
+});
+
+function project() {
+  const history = new History(mkdtempSync(join(home, "repository-")));
+  const files = { ".gitignore": "store*\n", "faultline.config.mjs": CONFIG, "ms.txt": "10", ...suiteOf() };
+  const first = history.commit("Begin", files);
+  let seed = 0;
+  const call = async (line, cwd = history.top) => {
+    const { code, out, err } = await commandLine.run(`${line} --json`.split(" "), { cwd });
+    const result = out ? JSON.parse(out) : {};
+    return { code, err, ...result, limits: result.declarations?.filter(({ kind }) => kind === "limit") };
+  };
+  const night = (flags = "", cwd) => {
+    seed += 1000;
+    return call(`suite --jobs 1 --shrink-budget 0 --seed ${seed} ${flags}`.trim(), cwd);
+  };
+  const loseStore = () => rmSync(join(history.top, "store"), { recursive: true });
+  return { history, first, call, night, loseStore };
+}
+
+it("refers to the first night's commit until the printed line accepts a slowdown", PATIENT, async () => {
+  const { history, first, night, loseStore } = project();
+  const [{ pin }] = (await night()).trend.references;
+  expect(pin).toContain(`reference: "${first.slice(0, 12)}"`);
+  history.commit("Take a shortcut", { "ms.txt": "1" });
+  expect(await night()).toMatchObject({ code: 0 });
+  history.commit("Be a little slower", { "ms.txt": "11.5" });
+  expect(await night()).toMatchObject({ code: 0 });
+  history.commit("And again", { "ms.txt": "13.5" });
+  const slow = await night();
+  expect(slow).toMatchObject({ code: 1, limits: [{ name: "latency", test: "m", result: "broken" }] });
+  const [, reference] = /reference: "(\w+)"/.exec(slow.trend.references[0].renewal);
+  history.commit("Accept that", suiteOf({ reference }));
+  loseStore();
+  expect(await night()).toMatchObject({ code: 0, limits: [{ result: "held" }] });
+});
+
+it("follows edited tests, and gives both sides the flags", PATIENT, async () => {
+  const { history, first: reference, night, call } = project();
+  const tests = (base) => [
+    { name: "renamed", base: { duration: 3, ...base }, seeds: 2 },
+    { name: "new", base: { "cell.extraMs": 30, faults: ["pause"], faultInterval: 0.5, duration: 3 } },
+  ];
+  history.commit("Edit the suite", suiteOf({ reference }, tests({})));
+  const green = await night("--set cell.extraMs=5");
+  expect(green, green.err).toMatchObject({ code: 0, limits: [{ test: "renamed" }, { test: "new" }] });
+  history.commit("Edit a setting", suiteOf({ reference }, tests({ "cell.extraMs": 20 })));
+  for (const shard of [1, 2]) await call(`suite --jobs 1 --shard ${shard}/2 --store store-${shard}`);
+  expect(await call("merge store-1 store-2")).toMatchObject({
+    code: 1,
+    limits: [{ result: "broken" }, { result: "held" }],
+  });
+});
+
+it(
+  "does not pass without the figures of a named commit, and refuses a branch or a number",
+  PATIENT,
+  async () => {
+    const { history, night } = project();
+    const reference = history.commit("Break the config", { "faultline.config.mjs": "}" });
+    history.commit("Fix the config", { "faultline.config.mjs": CONFIG, ...suiteOf({ reference }) });
+    expect(await night()).toMatchObject({
+      code: 2,
+      limits: [{ step: expect.stringContaining("reference: ") }],
+    });
+    history.git("clone", "--quiet", "--depth=1", `file://${history.top}`, "../shallow");
+    expect(await night("", join(home, "shallow"))).toMatchObject({
+      code: 2,
+      limits: [{ step: expect.stringContaining("--unshallow") }],
+    });
+    for (const [reference, message] of [
+      ["main", /another commit tomorrow/],
+      [1234567, /in quotes/],
+      ["lost.json", /--save-reference lost.json/],
+    ]) {
+      history.write(suiteOf({ reference }));
+      expect(await night()).toMatchObject({ code: 254, err: expect.stringMatching(message) });
+    }
+  },
+);
+
+it(
+  "builds no commit that only a stored night names, and passes no damaged first night over",
+  PATIENT,
+  async () => {
+    const { history, night } = project();
+    history.git("checkout", "--quiet", "-b", "other");
+    history.commit("Work elsewhere", { "notes.txt": "" });
+    await night();
+    history.git("checkout", "--quiet", "main");
+    history.commit("Be slower", { "ms.txt": "30" });
+    expect(await night()).toMatchObject({ code: 1, trend: { references: [{ kind: "night" }] } });
+    const nights = join(history.top, "store/suites/s");
+    writeFileSync(join(nights, readdirSync(nights).sort()[0], "summary.json"), "{");
+    expect(await night()).toMatchObject({ code: 2, limits: [{ result: "not checked" }] });
+  },
+);
+
+it("checks code that a flag selects against the first night, or against a file", PATIENT, async () => {
+  const { history, night, loseStore } = project();
+  await night("--set cell.extraMs=1");
+  expect(await night("--set cell.extraMs=20")).toMatchObject({ code: 1 });
+  history.commit("Name a file", suiteOf({ reference: "figures.json" }));
+  expect(await night("--set cell.extraMs=1 --save-reference figures.json")).toMatchObject({ code: 0 });
+  loseStore();
+  expect(await night("--set cell.extraMs=20")).toMatchObject({
+    code: 1,
+    trend: { references: [{ kind: "file" }] },
+  });
+  expect(await night("--set cell.extraMs=1.5")).toMatchObject({ code: 0 });
+  history.write({ "package.json": "{}" });
+  expect(await night("--save-reference package.json")).toMatchObject({ code: 254 });
+  expect(readFileSync(join(history.top, "package.json"), "utf8")).toBe("{}");
+});
+
+it(
+  "lets a pull request add a test that the commit cannot run, but not drop one that is slower",
+  PATIENT,
+  async () => {
+    const { history, night } = project();
+    const config = CONFIG.replace("extraMs: z", "isNew: z.boolean().optional(), extraMs: z").replace(
+      "z.object",
+      "z.strictObject",
+    );
+    history.commit("Be strict", { "faultline.config.mjs": CONFIG.replace("z.object", "z.strictObject") });
+    const added = { name: "added", base: { "cell.isNew": true, workload: "register" } };
+    history.write({ "faultline.config.mjs": config, ...suiteOf({}, [{ name: "m" }, added]) });
+    const harmless = await night("--against HEAD --trials 12");
+    expect(harmless, harmless.err).toMatchObject({
+      code: 0,
+      limits: expect.arrayContaining([expect.objectContaining({ test: "m", result: "held" })]),
+    });
+    history.write({ "ms.txt": "30", ...suiteOf({}, [added]) });
+    expect(await night("--against HEAD --trials 12")).toMatchObject({
+      code: 1,
+      limits: expect.arrayContaining([
+        expect.objectContaining({ name: "latency", test: "m", result: "broken" }),
+      ]),
+    });
+  },
+);

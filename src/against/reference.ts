@@ -1,0 +1,261 @@
+/** Gives a night the figures of its reference. The commit is checked out, built and run as side A of `--against` is. */
+import { realpathSync, rmSync } from "node:fs";
+import { join, relative } from "node:path";
+import { digestOf } from "../../cluster/digest.ts";
+import { isFile, slashed } from "../../cluster/files.ts";
+import { unlessThrown } from "../../core/attempt.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { layoutOf } from "../bisect/layout.ts";
+import { Repository } from "../bisect/repository.ts";
+import { Scratch } from "../bisect/scratch.ts";
+import type { SuiteDirectory } from "../campaign/suite/directory.ts";
+import {
+  type Checkout,
+  type Commits,
+  type Ran,
+  type Seeds,
+  Unavailable,
+} from "../campaign/suite/limits/commits.ts";
+import { limitsOn } from "../campaign/suite/limits/declared.ts";
+import type { NightName } from "../campaign/suite/limits/trend.ts";
+import { canonicalJson } from "../campaign/suite/readings.ts";
+import { isSimulated, type Matrix, parseSuite, type Suite } from "../campaign/suite/suite.ts";
+import { suiteWith } from "../flags/overrides.ts";
+import { METHODS } from "../metrics/methods.ts";
+import { systemOf } from "../registry.ts";
+import { withDefaults } from "../run/resolve.ts";
+import type { Session } from "../run/session.ts";
+import { byPath, type Settings } from "../settings/spellings.ts";
+import { parseSettings } from "../settings/text.ts";
+import { wholeBuild } from "../store/build.ts";
+import { shortHash } from "../store/commit.ts";
+import { readText } from "../store/settings-file.ts";
+import { CheckoutRunner } from "./runner.ts";
+import { prepareSides, type Subject } from "./sides.ts";
+import type { Round } from "./tally.ts";
+import { type Batch, changesFrom, matchTests, relocated, type SideName, type Test } from "./tests.ts";
+
+/** The words of these flags. */
+interface Flags {
+  readonly build?: string | undefined;
+  readonly allow?: readonly string[] | undefined;
+}
+
+/** The commits of the repository around the working directory. */
+export function commitsHere(flags: Flags): Commits {
+  const around = (): Repository => Repository.around(".", "the suite");
+  return {
+    isShallow: () => unlessThrown(() => around().isShallow) ?? false,
+    mayMove(revision) {
+      const repository = unlessThrown(around);
+      const hash = repository?.commitOf(revision);
+      return hash !== undefined && !hash.startsWith(revision.toLowerCase()) && !repository?.isTag(revision);
+    },
+    open(revision, isStored, night, session) {
+      try {
+        return new ReferenceCheckout(around(), revision, isStored, night, { ...flags, session });
+      } catch (error) {
+        throw unavailable(error, revision);
+      }
+    },
+  };
+}
+
+class ReferenceCheckout implements Checkout {
+  readonly name: NightName;
+  readonly #subject: Subject;
+  readonly #commits: Record<SideName, string>;
+  readonly #tests: ReadonlyMap<string, Test>;
+  readonly #directory: string;
+  readonly #signal: AbortSignal;
+  /** What decides the commit's figures besides the test. Undefined if the commit has to borrow a file. */
+  readonly #context: unknown;
+  /** Whether a build may leave its result outside its checkout, where it replaces that of tonight's code. */
+  readonly #mayShareOutput: boolean;
+  #scratch: Scratch | undefined;
+  #prepared: Promise<{ runner: CheckoutRunner; tops: Record<SideName, string> }> | undefined;
+  #hasFailed = false;
+
+  /** Throws Unavailable or UsageError. */
+  constructor(
+    repository: Repository,
+    revision: string,
+    isStored: boolean,
+    { suite, origin, path }: SuiteDirectory,
+    { build, allow = [], session }: Flags & { readonly session: Session },
+  ) {
+    const { project, store, jobs, signal = new AbortController().signal } = session;
+    const [a, b] = [repository.commitOf(revision), repository.commitOf("HEAD")];
+    if (a === undefined || b === undefined)
+      throw repository.isShallow
+        ? new Unavailable(
+            `the reference ${revision} is not in this clone, which is shallow`,
+            "Get the history with `git fetch --unshallow --tags`, or with `fetch-depth: 0` in actions/checkout.",
+          )
+        : new Unavailable(`the reference ${revision} is no commit of this repository`);
+    const warn = (message: string): void => session.notify({ kind: "warning", message });
+    const file = origin && unlessThrown(() => realpathSync(origin));
+    // A stored night or shard is data, so it cannot have a commit built that neither tonight's history nor its file has.
+    if (!repository.isAncestor(a, b) && (isStored || !file || !readText(file).includes(revision)))
+      throw new Unavailable(
+        `the reference ${revision} is no ancestor of tonight's commit, and no suite file names it`,
+      );
+    const subject = { repository, project, suite, store, jobs, build, allow, warn, revision, set: [] };
+    // The tests come with their settings, so the checkouts need no suite file.
+    this.#subject = { ...subject, file: undefined, read: () => suite };
+    const earlier = (file && suiteAt(a, file, this.#subject)) || suite;
+    const tests = matchTests(earlier, suite, (plan) => withDefaults(plan, project))
+      .filter(({ cell, onlyIn }) => onlyIn !== "a" && limitsOn(cell, suite).length > 0)
+      .map(onTonightsMachines);
+    const systems = tests.map(({ cell }) => systemOf(cell.plan, project));
+    const { folder, flags, ownFiles } = layoutOf(this.#subject, systems, undefined);
+    const [lacking] = ownFiles.filter(
+      (name) => isFile(join(repository.top, name)) && !repository.has(a, name),
+    );
+    // Such a file may hold all the code under test, and tonight's code would then be compared with itself.
+    if (lacking !== undefined && isStored) throw new Unavailable(`commit ${shortHash(a)} has no ${lacking}`);
+    if (lacking !== undefined)
+      warn(`the reference has no ${lacking}, so it runs with the file of the working tree`);
+    const selecting = flags.filter((flag) => !flag.startsWith("--jobs"));
+    this.#context = lacking === undefined ? [a, folder, selecting, build, wholeBuild(), METHODS] : undefined;
+    this.#tests = new Map(tests.map((test) => [test.cell.id, test]));
+    this.#commits = { a, b };
+    this.#directory = join(path, `reference-${shortHash(a)}`);
+    this.#signal = signal;
+    this.#mayShareOutput = build !== undefined || systems.some((system) => system.build !== undefined);
+    const commit = { hash: a, isDirty: false, subject: repository.subjectOf(a) };
+    this.name = { started: repository.timeOf(a), commit };
+  }
+
+  keyOf(id: string): string | undefined {
+    const { cell, a } = this.#tests.get(id) as Test;
+    if (this.#context === undefined || !isSimulated(cell)) return undefined;
+    return digestOf(
+      canonicalJson([
+        this.#context,
+        byPath([a.base, ...Object.entries(a.vary).map(([path, [value]]) => ({ [path]: value }))]),
+      ]),
+      24,
+    );
+  }
+
+  get runsTonight(): boolean {
+    return this.#prepared !== undefined && this.#needsBothSides;
+  }
+
+  get #needsBothSides(): boolean {
+    return this.#mayShareOutput || [...this.#tests.values()].some(({ cell }) => !isSimulated(cell));
+  }
+
+  async run(side: SideName, wanted: readonly Seeds[], seconds: number): Promise<Ran> {
+    try {
+      this.#prepared ??= this.#prepare();
+      const { runner, tops } = await this.#prepared;
+      const batches = wanted.map(
+        ({ test, ...seeds }): Batch => ({
+          ...seeds,
+          test: relocated(this.#tests.get(test) as Test, tops, this.#subject.repository.top),
+        }),
+      );
+      const began = runner.spent().seconds;
+      let round: Round = { trials: [] };
+      runner.announce(batches);
+      await runner.run(side, batches, seconds, (ran) => {
+        round = ran;
+      });
+      const { trials, summary } = round;
+      this.#hasFailed ||= side === "b" && trials.some(({ status }) => status === "invalid");
+      const refused = (summary?.cells ?? []).flatMap(({ id, impossible, valid }) => {
+        const reason =
+          impossible ?? trials.find(({ cell, status }) => cell === id && status === "broken")?.summary;
+        return reason === undefined || valid > 0 ? [] : [[id, reason.split("\n")[0] as string] as const];
+      });
+      return {
+        trials,
+        methods: summary?.methods,
+        refused: new Map(refused),
+        seconds: runner.spent().seconds - began,
+      };
+    } catch (error) {
+      throw unavailable(error, this.#subject.revision);
+    }
+  }
+
+  async close(): Promise<void> {
+    try {
+      // What the commit's build has left outside its checkout, such as a tagged image, becomes tonight's again.
+      const { runner } = (this.runsTonight && (await this.#prepared?.catch(() => undefined))) || {};
+      const batches = [...this.#tests.values()].map((test) => ({ test, first: 0, seeds: 0 }));
+      await runner?.turnTo("b", batches);
+    } catch (error) {
+      if (!this.#signal.aborted && !(error instanceof UsageError)) throw error;
+      this.#subject.warn(
+        "the last build was that of the reference, so build your project again before you test it",
+      );
+    } finally {
+      await this.#scratch?.close();
+      if (!this.#hasFailed) rmSync(this.#directory, { recursive: true, force: true });
+    }
+  }
+
+  async #prepare() {
+    this.#scratch = new Scratch(this.#signal, Infinity);
+    const sides = await prepareSides(this.#subject, this.#commits, this.#scratch, this.#needsBothSides);
+    const runner = new CheckoutRunner(sides, this.#directory, { ...this.#subject, onProgress() {} });
+    return { runner, tops: { a: sides.a.copy.top, b: sides.b.copy.top } };
+  }
+}
+
+function unavailable(error: unknown, revision: string): unknown {
+  if (!(error instanceof UsageError)) return error;
+  return new Unavailable(
+    `the reference ${revision} gives no figures: ${error.message.replace(/^--against: /, "")}`,
+  );
+}
+
+/**
+ * The commit's version of the suite's `file`, unless the commit lacks the file. It gets what tonight's flags have changed,
+ * which is where tonight's suite differs from its own file. Throws UsageError.
+ */
+function suiteAt(
+  commit: string,
+  file: string,
+  { repository, suite, project, warn }: Subject,
+): Suite | undefined {
+  const name = slashed(relative(repository.top, file));
+  const text = name.startsWith("../") ? undefined : repository.textOf(commit, name);
+  if (text === undefined) return undefined;
+  const read = (content: string, source: string): Suite => {
+    const { $schema: _, ...fields } = Object(parseSettings(content, source));
+    const parsed = parseSuite(fields, source);
+    return { ...parsed, matrices: parsed.matrices.filter(({ scenarios }) => scenarios === undefined) };
+  };
+  const [earlier, own] = [read(text, `its ${name}`), read(readText(file), name)];
+  const sets = new Map(
+    own.matrices.map((matrix) => [
+      matrix.name,
+      changesFrom(matrix.base, suite.matrices.find((each) => each.name === matrix.name)?.base ?? {}),
+    ]),
+  );
+  const base = byPath([earlier.base, changesFrom(own.base, suite.base)]) as Suite["base"];
+  const matrices = earlier.matrices.flatMap((matrix) => {
+    const settings: Settings = sets.get(matrix.name) ?? Object.assign({}, ...sets.values());
+    const set = Object.entries(settings).map(([path, value]) => `${path}=${JSON.stringify(value)}`);
+    return suiteWith({ ...earlier, base, matrices: [matrix] }, { set }, { project, warn }).matrices;
+  });
+  return { ...earlier, base, matrices };
+}
+
+/** The figures of two backends cannot be compared, and the hosts that the commit names may serve another purpose by now. */
+function onTonightsMachines(test: Test): Test {
+  const machinesOf = ({ base, vary }: Matrix): string =>
+    canonicalJson(
+      [base, vary]
+        .flatMap(Object.entries)
+        .filter(([path]) => /^(place|ssh)\b/.test(path))
+        .map(([path, value]) => [path, [value].flat()])
+        .filter(([, value]) => String(value) !== "simulated")
+        .sort(),
+    );
+  return machinesOf(test.a) === machinesOf(test.b) ? test : { ...test, a: test.b };
+}

@@ -1,0 +1,144 @@
+/** Decides whether one metric of one test has kept its limit. Nights, `--against` and `compare` all decide here. */
+import { meanOf, pValue, sumOf } from "../../../../core/statistics.ts";
+import { counted } from "../../../../reports/html/format.ts";
+import { isMostlyBounds } from "../../../metrics/metric.ts";
+import { fewestPairs } from "../../../metrics/statistics/paired.ts";
+import { type Paired, paired, sharesBySeed } from "../../../metrics/statistics/pairs.ts";
+import { compare } from "../../../metrics/statistics/ratio.ts";
+import { COMPARED, type ComparedMetric } from "../../../metrics/table.ts";
+import type { Measurement } from "../readings.ts";
+import type { Obstacle } from "./trend.ts";
+
+/** The valid runs of one test: `a` on the earlier code, and `b` on the code that is checked. */
+export type Runs = Readonly<Record<"a" | "b", readonly Measurement[]>>;
+
+export interface Criteria {
+  /** In percent: the least slowdown that is reported, and the greatest that is allowed. */
+  readonly margin: number;
+  readonly limit: number;
+  /** The number of comparisons that share the level of significance. */
+  readonly rivals: number;
+  /** Whether the number of runs was fixed before they were made. */
+  readonly looksOnce: boolean;
+  /** Whether no further runs can be made. */
+  readonly isFinal: boolean;
+}
+
+export type Decision =
+  /** `absent`: the test does not measure the metric, as a test without elections measures no failover. */
+  | { readonly result: "held" | "absent" }
+  /** The typical values of both sides. */
+  | { readonly result: "broken"; readonly before: number; readonly after: number }
+  | Open;
+
+export interface Open {
+  readonly result: "open";
+  readonly obstacle: Obstacle;
+  /** The side that the obstacle lies with, if it lies with one. */
+  readonly side?: "a" | "b";
+  readonly why: string;
+  /** Whether further runs may decide. */
+  readonly wantsRuns: boolean;
+}
+
+/** The level of significance for counts of runs. It is a tenth of the usual level, since they are tested after each round. */
+export const RARE = 0.005;
+/** A test does not measure a metric if so many runs lack it, or if fewer than a `share` of `many` runs have it. */
+const INCIDENTAL = { none: 12, share: 0.1, many: 30 };
+
+/** How B compares with A. The interval `likely` has no correction for rivals or for repeated looks. */
+export function changeIn(
+  { least }: ComparedMetric,
+  pairs: readonly Paired[],
+  { margin, rivals, looksOnce }: Pick<Criteria, "margin" | "rivals" | "looksOnce">,
+) {
+  const shares = sharesBySeed(pairs, least);
+  const criteria = { better: "less", margin, configurations: 2, ignoresSmallDifferences: true } as const;
+  const { verdict, ratio, confidence } = compare(shares, { ...criteria, tests: rivals, looksOnce });
+  const isLarge = Math.abs(meanOf(pairs.map(({ a, b }) => b - a)) ?? least) >= least;
+  return {
+    ...{ shares, ratio, confidence, isLarge },
+    likely: compare(shares, { ...criteria, tests: 1, looksOnce: true }).ratio,
+    isSlower: verdict === "worse" && isLarge,
+    isBetter: verdict === "better" && isLarge,
+  };
+}
+
+/** `sides` is what a sentence calls the two sides. */
+export function decide(
+  metric: ComparedMetric,
+  runs: Runs,
+  criteria: Criteria,
+  sides: Readonly<Record<"a" | "b", string>>,
+): Decision {
+  const { limit, isFinal } = criteria;
+  const open = (obstacle: Obstacle, why: string, wantsRuns: boolean, side?: "a" | "b"): Open => ({
+    ...{ result: "open", obstacle, why, wantsRuns },
+    ...(side && { side }),
+  });
+  const count = { a: countIn(metric, runs.a), b: countIn(metric, runs.b) };
+  for (const side of ["b", "a"] as const)
+    if (count[side].tries === 0)
+      return open("not measured", `no run of ${sides[side]} has passed`, false, side);
+  if (isIncidental(count.a, isFinal) && isIncidental(count.b, isFinal)) return { result: "absent" };
+  const pairs = paired(metric.name, runs.a, runs.b);
+  const { shares, ratio, likely, isLarge, isSlower } = changeIn(metric, pairs, criteria);
+  const bound = 1 + limit / 100;
+  // A lower bound of B can prove that the limit is broken, and one of A that it has held, but never the opposite.
+  const [isCutInA, isCutInB] = [count.a, count.b].map(({ bounds, times }) => isMostlyBounds(bounds, times));
+  const isProven = isSlower && (isFinal ? ratio.value : likely.low) > bound;
+  if (isProven && !isCutInA) {
+    const before = typical(pairs.map(({ a }) => Math.max(a, metric.least)));
+    return { result: "broken", before, after: before * ratio.value };
+  }
+  if (isCutInB || isProven) {
+    const side = isCutInB ? "b" : "a";
+    const cause =
+      metric.percentile === undefined ? "lasted until the load ended" : "reached the clients' timeout";
+    const why = `it has ${cause} in ${count[side].bounds} of ${counted(count[side].times, "run")} of ${sides[side]}, so its true value is unknown`;
+    return open("lower bound", why, !isCutInA && ratio.value > bound, side);
+  }
+  // A failover that outlasts its fault is not measured at all.
+  const isRarer = 2 * count.b.times * count.a.tries < count.a.times * count.b.tries;
+  if (pairs.length === 0 || (isRarer && pValue(count.b, count.a) < RARE)) {
+    const why = `it was measured in ${count.a.times} of ${counted(count.a.tries, "run")} of ${sides.a}, and in ${count.b.times} of ${counted(count.b.tries, "run")} of ${sides.b}`;
+    const side = count.b.times === 0 || isRarer ? "b" : "a";
+    return open("not measured", why, count[side].tries < INCIDENTAL.many, side);
+  }
+  // The test weighs all seeds alike, so it overlooks a few very slow runs, which the plain means show.
+  const ofMeans = sumOf(pairs.map(({ b }) => b)) / sumOf(pairs.map(({ a }) => Math.max(a, metric.least)));
+  const isWithin = shares.length >= fewestPairs(1) && (!isLarge || Math.max(likely.high, ofMeans) <= bound);
+  if (isWithin || behavesAlike(runs)) return { result: "held" };
+  const change = Math.round(100 * (Math.max(ratio.value, ofMeans) - 1));
+  const why = `it has changed by ${change > 0 ? "+" : ""}${change}%, but ${counted(shares.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
+  return open("too few runs", why, true);
+}
+
+/** In the simulator, equal figures for every seed mean that the change has not touched what the test runs. */
+export function behavesAlike({ a, b }: Runs): boolean {
+  const before = new Map(a.map(({ seed, figures }) => [seed, figures]));
+  const shared = b.filter(({ seed }) => before.has(seed));
+  return (
+    shared.length > 0 &&
+    shared.every(({ seed, figures }) =>
+      COMPARED.every(({ name }) => before.get(seed)?.[name] === figures?.[name]),
+    )
+  );
+}
+
+/** How many of the runs have the metric, and how many of those have only a lower bound. */
+export function countIn({ name }: ComparedMetric, runs: readonly Measurement[]) {
+  const having = runs.filter(({ figures }) => figures?.[name] !== undefined);
+  const bounds = having.filter(({ lowerBounds }) => lowerBounds?.includes(name)).length;
+  return { times: having.length, tries: runs.length, bounds };
+}
+
+export function isIncidental({ times, tries }: ReturnType<typeof countIn>, isFinal: boolean): boolean {
+  if (times === 0) return isFinal || tries >= INCIDENTAL.none;
+  return tries >= INCIDENTAL.many && times < INCIDENTAL.share * tries;
+}
+
+/** Times differ by factors, so their mean is geometric. */
+function typical(values: readonly number[]): number {
+  return Math.exp(meanOf(values.map(Math.log)) ?? Number.NaN);
+}

@@ -1,0 +1,97 @@
+/** The limits and the references that a suite declares, and which of them are refused before the first run. */
+import { dirname, isAbsolute, join, resolve } from "node:path";
+import { slashed } from "../../../../cluster/files.ts";
+import { playedFaults } from "../../../../core/script/play.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { type ComparedMetric, WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
+import type { Session } from "../../../run/session.ts";
+import { isMeasured } from "../readings.ts";
+import type { Cell, Suite } from "../suite.ts";
+import { readFigures, requireReplaceable } from "./stored-figures.ts";
+
+export interface Limit {
+  readonly metric: ComparedMetric & { readonly name: Watched };
+  readonly percent: number;
+}
+
+/** A date begins up to so many milliseconds earlier in the user's time zone than in UTC. */
+const EARLIEST_ZONE = 14 * 3_600_000;
+
+/** The limits of the suite that this test may be able to measure. */
+export function limitsOn(cell: Cell, { maxSlowdown = {} }: Pick<Suite, "maxSlowdown">): readonly Limit[] {
+  const { faults, swarm } = cell.plan;
+  const hasFaults = faults?.length !== 0 || Boolean(swarm || playedFaults(cell.plan)?.length);
+  return WATCHED.flatMap((name) => {
+    const [metric, percent] = [{ ...watchedMetric(name), name }, maxSlowdown[name]];
+    const isPossible = isMeasured(cell) && metric.obstacle?.({ hasFaults }) === undefined;
+    return percent !== undefined && isPossible ? { metric, percent } : [];
+  });
+}
+
+/** Throws UsageError if the suite has a limit that none of its `cells` can ever measure. */
+export function requireMeasurable(suite: Suite, cells: readonly Cell[]): void {
+  const measurable = new Set(cells.flatMap((cell) => limitsOn(cell, suite)).map(({ metric }) => metric.name));
+  const name = WATCHED.find((each) => suite.maxSlowdown?.[each] !== undefined && !measurable.has(each));
+  if (name === undefined) return;
+  const remedy = cells.some(isMeasured)
+    ? "because no test with fixed settings injects a fault; give such a test faults"
+    : "because matrices with hunt, explore or scenarios are not measured; add a matrix without these fields";
+  throw new UsageError(
+    `${suite.name}: maxSlowdown.${name}: no test can measure the ${watchedMetric(name).noun}, ${remedy}, or remove the limit`,
+  );
+}
+
+/** The reference that the suite names for a test. `file` is its path, if it is a file of figures. */
+export function namedReference(cell: Cell, suite: Suite, origin = ".") {
+  const own = suite.matrices.find(({ name }) => name === cell.matrix)?.reference;
+  const value = own ?? suite.reference;
+  if (value === undefined) return undefined;
+  const path = isAbsolute(value) ? value : slashed(join(dirname(origin), value));
+  return { value, matrix: own && cell.matrix, file: value.endsWith(".json") ? path : undefined };
+}
+
+/** For a night that starts now. `origin` is the suite's file. Throws UsageError. */
+export function requireLimits(
+  suite: Suite,
+  cells: readonly Cell[],
+  origin: string | undefined,
+  { commits, saveReference, notify }: Session,
+): void {
+  const { name, compareSince } = suite;
+  requireMeasurable(suite, cells);
+  const latest = Date.now() + (compareSince?.includes("T") ? 0 : EARLIEST_ZONE);
+  if (compareSince && Date.parse(compareSince) > latest)
+    throw new UsageError(
+      `${name}: compareSince: ${compareSince} is in the future, so each night until then would be its own reference; remove the field, and name a commit as the reference`,
+    );
+  if (saveReference !== undefined) requireReplaceable(saveReference);
+  const limited = cells.filter((cell) => limitsOn(cell, suite).length > 0);
+  const checked = new Set<string>();
+  for (const cell of limited) {
+    const { value, file } = namedReference(cell, suite, origin) ?? {};
+    if (value !== undefined && file === undefined && cell.plan.place === "attached")
+      throw new UsageError(
+        `${name}: reference: ${cell.id} tests an attached cluster, which no checkout of ${value} can change; write reference: reference.json, and run the suite once with --save-reference and the path of that file`,
+      );
+    if (value === undefined || checked.has(value)) continue;
+    checked.add(value);
+    if (file === undefined && commits?.mayMove(value))
+      throw new UsageError(
+        `${name}: reference: ${value} may name another commit tomorrow, so slowdowns would never add up; write a tag, or the hash that git rev-parse prints`,
+      );
+    if (file !== undefined && (saveReference === undefined || resolve(saveReference) !== resolve(file)))
+      readFigures(file);
+  }
+  const idle = [
+    ...(suite.reference !== undefined && !checked.has(suite.reference) ? ["the suite's reference"] : []),
+    ...suite.matrices
+      .filter((each) => each.reference !== undefined && limited.every(({ matrix }) => matrix !== each.name))
+      .map((each) => `the reference of ${each.name}`),
+    ...(compareSince && limited.every((cell) => namedReference(cell, suite)) ? ["compareSince"] : []),
+  ];
+  for (const field of idle)
+    notify({
+      kind: "warning",
+      message: `${field} has no effect, because no limit of maxSlowdown refers to it`,
+    });
+}

@@ -1,0 +1,150 @@
+import { describe, expect, it } from "vitest";
+import { seededRandom } from "../../../../core/runtime/random.ts";
+import { cellsOf, parseSuite } from "../suite.ts";
+import { limitsOn, requireMeasurable } from "./declared.ts";
+import { counterparts, outlinesOf } from "./matching.ts";
+import { Measuring, REFERENCE_FIGURES } from "./measuring.ts";
+
+const suiteOf = (matrices, fields = {}) => parseSuite({ name: "s", matrices, ...fields }, "test");
+
+describe("a test of another version", () => {
+  const five = { name: "five", base: { nodes: 5 } };
+  const seven = { name: "seven", base: { nodes: 7 } };
+
+  it.each([
+    ["renamed", [five], [{ ...five, name: "big" }], { big: "five" }],
+    ["edited", [five], [{ ...seven, name: "five" }], { five: "five" }],
+    ["renamed and edited", [five], [seven], { seven: "five" }],
+    ["copied and edited", [five], [seven, five], { five: "five" }],
+    ["replaced by one with other faults", [five], [{ name: "x", base: { faults: ["pause"] } }], {}],
+    [
+      "given the name of its neighbour",
+      [five, seven],
+      [
+        { ...five, name: "seven" },
+        { ...seven, name: "five" },
+      ],
+      { five: "seven", seven: "five" },
+    ],
+    ["varied around a default", [{ name: "m" }], [{ name: "m", vary: { nodes: [7, 5, 3] } }], undefined],
+  ])("is matched rightly if it was %s", (_, before, after, expected) => {
+    const [tests, others] = [after, before].map((matrices) => outlinesOf(suiteOf(matrices)));
+    const usual = tests.find(({ settings }) => Object.keys(settings).length === 0)?.id;
+    const found = [...counterparts(tests, others)].map(([id, other]) => [id, other.id]);
+    expect(Object.fromEntries(found)).toEqual(expected ?? { [usual]: "m" });
+  });
+});
+
+it.each([
+  [{ latency: 20 }, { hunt: true }, /latency.*not measured/],
+  [{ failover: 20 }, { base: { faults: [] } }, /failover.*injects a fault/],
+])("refuses the limit %j in the matrix %j", (maxSlowdown, matrix, message) => {
+  const suite = suiteOf([{ name: "m", ...matrix }], { maxSlowdown });
+  const cells = cellsOf(suite, () => {});
+  expect(() => requireMeasurable(suite, cells)).toThrow(message);
+});
+
+describe("a limit of 20% on a test with two seeds", () => {
+  const suite = suiteOf([{ name: "m", seeds: 2 }], { maxSlowdown: { failover: 20 } });
+  const [cell] = cellsOf(suite, () => {});
+  const limits = limitsOn(cell, suite);
+
+  /** A version of a store, whose failover takes 0.5 to 1.5 times `mean`. Versions with another `change` draw other times. */
+  const store =
+    (change, mean = 1, more = {}) =>
+    (seed) => ({
+      figures: { failover: mean * (0.5 + seededRandom(seed).fork(change).below(1000) / 1000) },
+      ...more,
+    });
+  const trialsOf = (version, { first, seeds }) =>
+    Array.from({ length: seeds }, (_, i) => ({
+      cell: "m",
+      seed: first + i,
+      status: "valid",
+      ...version(first + i),
+    }));
+
+  async function night(reference, tonight, stored = {}) {
+    const runs = { reference: 0, tonight: 0 };
+    const checkout = {
+      keyOf: () => "key",
+      async run(_, [batch]) {
+        runs.reference += batch.seeds;
+        return {
+          trials: trialsOf(reference, batch),
+          methods: { failover: 2 },
+          refused: new Map(),
+          seconds: 0,
+        };
+      },
+    };
+    const runCells = async ([{ seeds }]) => {
+      runs.tonight += seeds.length;
+      return trialsOf(tonight, { first: seeds.first, seeds: seeds.length });
+    };
+    const earlier = [{ outcome: () => REFERENCE_FIGURES.schema.parse(stored) }];
+    const measuring = new Measuring([], earlier, { runCells, limits: 1, seconds: Infinity });
+    const check = { cell, limits, source: { checkout }, decisions: new Map() };
+    await measuring.decide([check]);
+    return {
+      ...check.decisions.get(limits[0]),
+      runs,
+      stored: measuring.figuresOfCommits,
+      failures: measuring.failures,
+    };
+  }
+
+  it.each([
+    [1, "held"],
+    [1.05, "held"],
+    [1.4, "broken"],
+    [3, "broken"],
+  ])(
+    "ends, for a failover that takes %d times as long, as %s in 50 of 50 drawn changes",
+    async (factor, result) => {
+      for (let i = 0; i < 50; i++)
+        expect(await night(store(`before ${i}`), store(`after ${i}`, factor))).toMatchObject({ result });
+    },
+  );
+
+  it("holds after the first round if the behaviour has not changed", async () => {
+    expect(await night(store("a"), store("a"))).toMatchObject({
+      result: "held",
+      runs: { reference: 12, tonight: 12 },
+    });
+  });
+
+  it("has the same result whatever earlier nights have stored", async () => {
+    let stored = {};
+    for (const [i, factor] of [1.2, 1, 1.25, 1.15, 2].entries()) {
+      const versions = [store("reference"), store(`change ${i}`, factor)];
+      const [{ runs: _, stored: __, ...afresh }, cached] = [
+        await night(...versions),
+        await night(...versions, stored),
+      ];
+      expect(cached).toMatchObject(afresh);
+      if (i > 0) expect(cached.runs.reference).toBe(0);
+      stored = cached.stored;
+    }
+  });
+
+  it.each([
+    ["lower bounds tonight", store("a"), store("a", 1, { lowerBounds: ["failover"] }), "lower bound"],
+    ["lower bounds before", store("a", 1, { lowerBounds: ["failover"] }), store("a", 3), "lower bound"],
+    ["failovers that never end", store("a"), () => ({ figures: {} }), "not measured"],
+    [
+      "a few very slow runs",
+      store("a"),
+      (seed) => store("a", seed % 12 === 0 ? 26 : 1)(seed),
+      "too few runs",
+    ],
+  ])("does not hold with %s", async (_, reference, tonight, obstacle) => {
+    expect(await night(reference, tonight)).toMatchObject({ result: "open", obstacle });
+  });
+
+  it("hands the first further run that fails on to the night", async () => {
+    const lost = { status: "invalid", failures: [{ checker: "set", anomaly: "lost" }] };
+    const { failures } = await night(store("a"), (seed) => (seed % 5 === 4 ? lost : store("a")(seed)));
+    expect(failures).toMatchObject([{ seed: 4 }]);
+  });
+});

@@ -1,0 +1,333 @@
+/** Checks each limit of a night on each test that can measure it. */
+import { unlessThrown } from "../../../../core/attempt.ts";
+import { groupBy } from "../../../../core/history/group.ts";
+import { asTask } from "../../../../core/runner/tasks.ts";
+import { isComparable, METHODS } from "../../../metrics/methods.ts";
+import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
+import { isInterrupted, type Session } from "../../../run/session.ts";
+import { plain } from "../../output/terminal.ts";
+import { broken, type Declaration, held, notChecked } from "../declarations.ts";
+import type { SuiteDirectory } from "../directory.ts";
+import { isMeasured, READINGS, readingsOf } from "../readings.ts";
+import { type Cell, isSimulated, NIGHTS } from "../suite.ts";
+import type { Trial } from "../trial.ts";
+import { Unavailable } from "./commits.ts";
+import { type Decision, decide, type Open } from "./decision.ts";
+import { type Limit, limitsOn, namedReference } from "./declared.ts";
+import { outlinesOf } from "./matching.ts";
+import { type Check, Measuring, REFERENCE_FIGURES, type RunCells, SEEDS } from "./measuring.ts";
+import { lineFor, References, type Source } from "./references.ts";
+import { figuresOfNight, writeFigures } from "./stored-figures.ts";
+import type { Reference, Trend } from "./trend.ts";
+import { slowdownInWords } from "./trend-words.ts";
+
+export interface CheckedLimits {
+  readonly declarations: readonly Declaration[];
+  readonly trend: Trend;
+  /** Further runs that have shown a new violation. They are recorded, and count as trials of the night. */
+  readonly failures: readonly Trial[];
+}
+
+export interface FurtherRuns {
+  readonly runCells: RunCells;
+  /** That of the night, in seconds. */
+  readonly budget?: number | undefined;
+}
+
+/** The result for one metric of one test. A metric without a `limit` is only reported. */
+interface Result {
+  readonly cell: Cell;
+  readonly figure: Watched;
+  readonly decision: Decision;
+  readonly source?: Source;
+  readonly limit?: number;
+  readonly step?: string | undefined;
+}
+
+/** In seconds: the time for further runs without `--budget`, and the least with it. A budget adds this `share`. */
+const TIME = { usual: 1_200, least: 300, share: 0.25 };
+/** Tonight is compared with the night before in every metric, so a report needs this many times the usual evidence. */
+const STRICTNESS = 20;
+
+export async function checkLimits(
+  night: SuiteDirectory,
+  cells: readonly Cell[],
+  trials: readonly Trial[],
+  session: Session,
+  { runCells, budget }: FurtherRuns,
+): Promise<CheckedLimits> {
+  const { suite } = night;
+  const ran = new Set(trials.flatMap(({ cell, status }) => (status === "broken" ? [] : cell)));
+  const tests = cells
+    .filter((cell) => isMeasured(cell) && ran.has(cell.id))
+    .map((cell) => ({ cell, limits: limitsOn(cell, suite) }));
+  const earlier = night.earlier();
+  const references = new References(night, session);
+  const measuring = new Measuring(
+    trials,
+    earlier.slice(0, NIGHTS).map(({ directory }) => directory),
+    {
+      runCells,
+      limits: tests.flatMap(({ limits }) => limits).length,
+      seconds: budget === undefined ? TIME.usual : Math.max(TIME.least, TIME.share * budget),
+      signal: session.signal,
+    },
+  );
+  if (session.saveReference !== undefined) {
+    await asTask("measuring the figures of the reference", () => measuring.fill(tests));
+    const byId = new Map(tests.map(({ cell }) => [cell.id, cell]));
+    const saved = outlinesOf(suite).map((outline) => {
+      const cell = byId.get(outline.id);
+      return { ...outline, place: cell?.plan.place ?? "simulated", runs: cell ? measuring.runsOf(cell) : [] };
+    });
+    if (!isInterrupted(session))
+      writeFigures(session.saveReference, { night: references.tonight, methods: METHODS, tests: saved });
+  }
+  const limited = tests.filter(({ limits }) => limits.length > 0);
+  const checks =
+    limited.length === 0
+      ? []
+      : await asTask("checking the limits", () =>
+          decided(limited, night, references, measuring, session),
+        ).finally(() => references.close());
+  for (const trial of measuring.failures) night.record(trial);
+  night.writeJson(
+    READINGS,
+    readingsOf(
+      tests.map(({ cell }) => [cell, measuring.runsOf(cell)]),
+      suite,
+      session.project,
+    ),
+  );
+  if (checks.some(({ source }) => source.checkout))
+    night.writeJson(REFERENCE_FIGURES, measuring.figuresOfCommits);
+  const results = checks.flatMap((check) => check.limits.map((limit) => resultOf(check, limit, references)));
+  const alike = earlier.filter(
+    ({ outcome }) => outcome?.trend && String(outcome.overrides ?? []) === String(night.overrides ?? []),
+  );
+  const reported = tests.flatMap(({ cell, limits }) =>
+    WATCHED.filter((figure) => limits.every(({ metric }) => metric.name !== figure)).map((figure) => ({
+      cell,
+      figure,
+    })),
+  );
+  const [last] = alike;
+  const besideLimits = reported.map(({ cell, figure }): Result => {
+    const { path = "" } = last?.directory ?? {};
+    const summary = last?.outcome;
+    const source =
+      summary && unlessThrown(() => references.inFigures(cell, path, () => figuresOfNight(path, summary)));
+    return {
+      cell,
+      figure,
+      ...(source && { source }),
+      decision: sinceLastNight(cell, figure, source, measuring, reported.length),
+    };
+  });
+  const first = alike.slice(0, NIGHTS - 1).at(-1)?.outcome;
+  const declarations = declarationsOf(results, night, references);
+  return {
+    declarations,
+    failures: measuring.failures,
+    trend: {
+      nights: Math.min(alike.length, NIGHTS - 1),
+      ...(first && { since: { started: first.started, ...(first.commit && { commit: first.commit }) } }),
+      ...figuresIn([...results, ...besideLimits], references),
+      unchecked: WATCHED.filter((figure) =>
+        declarations.some(({ name, result }) => name === figure && result === "not checked"),
+      ),
+      references: referencesOf(checks, night, references),
+    },
+  };
+}
+
+async function decided(
+  tests: readonly Pick<Check, "cell" | "limits">[],
+  { suite, overrides = [] }: SuiteDirectory,
+  references: References,
+  measuring: Measuring,
+  { commits }: Session,
+): Promise<readonly Check[]> {
+  const checksOf = async (all: typeof tests, find: (cell: Cell) => Source): Promise<readonly Check[]> => {
+    const checks = all.map(({ cell, limits }): Check => {
+      try {
+        return { cell, limits, decisions: new Map(), source: find(cell) };
+      } catch (failure) {
+        if (!(failure instanceof Unavailable)) throw failure;
+        return {
+          cell,
+          limits,
+          decisions: new Map(),
+          source: { kind: "night", night: references.tonight },
+          failure,
+        };
+      }
+    });
+    await measuring.decide(checks);
+    return checks;
+  };
+  const first = await checksOf(tests, (cell) => references.of(cell));
+  // If the commit of the first night gives no figures, the figures that this night has stored still do.
+  const failed = first.filter(
+    ({ cell, failure, decisions }) =>
+      namedReference(cell, suite) === undefined &&
+      (failure ||
+        [...decisions.values()].some(
+          (each) => each.result === "open" && each.side === "a" && each.obstacle === "not measured",
+        )),
+  );
+  const all = [
+    ...first.filter((each) => !failed.includes(each)),
+    ...(await checksOf(failed, (cell) => references.ofStoredNight(cell))),
+  ];
+  // Later nights fall back on the figures of the first night. They have to if it has no commit that their clones will have.
+  const firsts = all.filter(
+    ({ cell, source, failure }) =>
+      !failure &&
+      namedReference(cell, suite) === undefined &&
+      !source.runs &&
+      (source.kind === "night" || references.isFirstNight),
+  );
+  const mayLackCommit = commits?.isShallow() === true || overrides.length > 0;
+  await measuring.fill(
+    firsts.flatMap(({ cell, limits, source }) =>
+      source.kind === "night" || mayLackCommit
+        ? { cell, limits }
+        : isSimulated(cell)
+          ? { cell, limits: [] }
+          : [],
+    ),
+  );
+  return tests.flatMap(({ cell }) => all.find((each) => each.cell === cell) ?? []);
+}
+
+function resultOf(check: Check, limit: Limit, references: References): Result {
+  const { cell, source, failure, isOutOfTime } = check;
+  const { metric, percent } = limit;
+  const decision = (!failure && check.decisions.get(limit)) || {
+    ...({ result: "open", obstacle: "no reference", side: "a", wantsRuns: false } as const),
+    why: failure?.message ?? "the night was interrupted",
+  };
+  const stepFor = ({ obstacle, side }: Open): string => {
+    const renewal = `To take tonight as the reference, ${references.renewalFor(cell)}.`;
+    if (failure) return failure.step ?? renewal;
+    if (isOutOfTime) return "Give a larger `--budget`, since the limits get a quarter of that time on top.";
+    if (side === "a") return renewal;
+    if (obstacle === "lower bound")
+      return metric.percentile === undefined
+        ? "Raise the test's `duration`, or let its faults end sooner."
+        : "Raise the test's `timeout` above the length of its faults.";
+    if (obstacle === "not measured")
+      return "Open the report of the test, and fix what keeps its runs from passing or from showing that metric.";
+    const most = isSimulated(cell) ? SEEDS.most : SEEDS.mostReal;
+    const seeds = `\`seeds: ${2 * Math.max(most, cell.seeds.length)}\``;
+    return source.runs
+      ? `The reference has no further runs. Give the test ${seeds}, and ${references.renewalFor(cell)}.`
+      : `Give the test ${seeds}, or raise the limit.`;
+  };
+  const step = decision.result === "open" ? stepFor(decision) : undefined;
+  return { cell, figure: metric.name, decision, source, limit: percent, step };
+}
+
+function declarationsOf(
+  results: readonly Result[],
+  { suite }: SuiteDirectory,
+  references: References,
+): readonly Declaration[] {
+  const ofTests = results.flatMap((result): Declaration[] => {
+    const { cell, figure, decision, step = "" } = result;
+    const subject = { kind: "limit", name: figure, test: cell.id } as const;
+    if (decision.result === "absent") return [];
+    if (decision.result === "open") return [notChecked(subject, decision.why, step)];
+    const [slowdown] = figuresIn([result], references).slowdowns;
+    return [slowdown ? broken(subject, plain(slowdownInWords(slowdown))) : held(subject)];
+  });
+  const unmeasured = WATCHED.filter(
+    (figure) => suite.maxSlowdown?.[figure] !== undefined && ofTests.every(({ name }) => name !== figure),
+  );
+  return [
+    ...ofTests,
+    ...unmeasured.map((name) =>
+      notChecked(
+        { kind: "limit", name },
+        `no run has measured the ${watchedMetric(name).noun}`,
+        name === "failover"
+          ? "Add a test that kills the leader of a system which reports its leaders, or remove the limit."
+          : "Add a test whose runs measure that metric, or remove the limit.",
+      ),
+    ),
+  ];
+}
+
+/** A metric without a limit gets no further runs. */
+function sinceLastNight(
+  cell: Cell,
+  figure: Watched,
+  source: Source | undefined,
+  measuring: Measuring,
+  figures: number,
+): Decision {
+  const [metric, b] = [watchedMetric(figure), measuring.runsOf(cell)];
+  if (b.every((run) => run.figures?.[figure] === undefined)) return { result: "absent" };
+  if (source?.runs === undefined || !isComparable(source, figure))
+    return {
+      result: "open",
+      obstacle: source ? "other method" : "no earlier night",
+      why: "",
+      wantsRuns: false,
+    };
+  const margin = metric.margin[isSimulated(cell) ? "simulated" : "real"];
+  const criteria = { margin, limit: margin, rivals: STRICTNESS * figures, looksOnce: true, isFinal: true };
+  return decide(metric, { a: source.runs, b }, criteria, { a: "", b: "" });
+}
+
+function figuresIn(
+  results: readonly Result[],
+  { tonight }: References,
+): Pick<Trend, "compared" | "uncompared" | "slowdowns"> {
+  const sorted = results.toSorted((x, y) => WATCHED.indexOf(x.figure) - WATCHED.indexOf(y.figure));
+  const realOf = (cell: Cell) => !isSimulated(cell) && { isReal: true };
+  return {
+    compared: sorted.flatMap(({ cell, figure, decision: { result } }) =>
+      result === "held" || result === "broken" ? { cell: cell.id, figure } : [],
+    ),
+    uncompared: sorted.flatMap(({ cell, figure, decision }) =>
+      decision.result === "open" ? { cell: cell.id, figure, why: decision.obstacle, ...realOf(cell) } : [],
+    ),
+    slowdowns: sorted.flatMap(({ cell, figure, decision, source, limit }) =>
+      decision.result === "broken" && source
+        ? {
+            ...{ cell: cell.id, figure, before: decision.before, after: decision.after, ...realOf(cell) },
+            between: [source.night, tonight] as const,
+            ...(limit !== undefined && { exceeds: limit, isCumulative: true }),
+          }
+        : [],
+    ),
+  };
+}
+
+function referencesOf(
+  checks: readonly Check[],
+  { suite }: SuiteDirectory,
+  references: References,
+): readonly Reference[] {
+  const described = checks
+    .filter(({ failure }) => failure === undefined)
+    .map(({ cell, source: { kind, night, file } }) => {
+      const renewal = references.renewalFor(cell);
+      const hash = kind === "commit" ? night.commit?.hash : undefined;
+      const pin = hash === undefined ? renewal : `put this line into the suite's file: \`${lineFor(hash)}\``;
+      const reference = {
+        kind,
+        night,
+        ...(file && { file }),
+        renewal,
+        ...(!namedReference(cell, suite) && { pin }),
+      };
+      return { test: cell.id, reference };
+    });
+  return [...groupBy(described, ({ reference }) => JSON.stringify(reference)).values()].map((same) => ({
+    ...same[0].reference,
+    tests: same.map(({ test }) => test),
+  }));
+}

@@ -1,0 +1,60 @@
+/** Figures that were measured earlier: in a file that the user has committed, or in a stored night. */
+import { existsSync, mkdirSync } from "node:fs";
+import { dirname } from "node:path";
+import { z } from "zod";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { Methods } from "../../../metrics/methods.ts";
+import { quote } from "../../../run/repeat-line.ts";
+import { writeWhole } from "../../../store/run-files.ts";
+import { problemOf, readStored, storedText } from "../../../store/stored-json.ts";
+import { SuiteDirectory } from "../directory.ts";
+import { Measurement, measurementsIn, READINGS } from "../readings.ts";
+import type { SuiteSummary } from "../summary.ts";
+import { Outline, outlinesOf } from "./matching.ts";
+import { NightName } from "./trend.ts";
+
+const Figures = z.object({
+  /** The night that has measured them. */
+  night: NightName,
+  methods: Methods.optional(),
+  /** Tests that were not measured have no runs. */
+  tests: z.array(Outline.extend({ place: z.string(), runs: z.array(Measurement).readonly() })).readonly(),
+});
+export type Figures = z.infer<typeof Figures>;
+
+/** Throws UsageError. */
+export function readFigures(file: string): Figures {
+  if (!existsSync(file))
+    throw new UsageError(
+      `reference: ${file}: there is no such file; write it by running the suite once with --save-reference ${quote(file)}`,
+    );
+  return readStored(file, Figures);
+}
+
+/** Throws UsageError unless `file` is new, or is a file of figures. */
+export function requireReplaceable(file: string): void {
+  if (!file.endsWith(".json")) throw new UsageError(`--save-reference: ${file} must end in .json`);
+  if (existsSync(file) && problemOf(file, () => readFigures(file)) !== undefined)
+    throw new UsageError(
+      `--save-reference: ${file} exists, and is no file of figures; name another file, or delete that file first`,
+    );
+}
+
+/** Each test and each run begins a line, so that Git can show and merge the file. */
+export function writeFigures(file: string, figures: Figures): void {
+  mkdirSync(dirname(file), { recursive: true });
+  writeWhole(file, storedText(Figures, figures, file).replace(/\{"(id|seed)":/g, "\n$&"));
+}
+
+/** Throws UsageError. */
+export function figuresOfNight(path: string, { started, commit, methods, cells }: SuiteSummary): Figures {
+  const directory = SuiteDirectory.open(path);
+  const runs = new Map(directory.read(READINGS).map((each) => [each.id, measurementsIn(each)]));
+  const places = new Map(cells.map(({ id, tested }) => [id, tested?.place]));
+  const tests = outlinesOf(directory.suite).map((outline) => ({
+    ...outline,
+    place: places.get(outline.id) ?? "",
+    runs: runs.get(outline.id) ?? [],
+  }));
+  return { night: { started, ...(commit && { commit }) }, methods, tests };
+}

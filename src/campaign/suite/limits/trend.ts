@@ -1,0 +1,108 @@
+/** What a night has found out about its figures, as its summary stores it. */
+
+import { z } from "zod";
+import { WATCHED } from "../../../metrics/table.ts";
+import { Commit } from "../../../store/commit.ts";
+
+/** A night, by when it started and what it tested. */
+export const NightName = z.object({ started: z.string(), commit: Commit.optional() }).readonly();
+export type NightName = z.infer<typeof NightName>;
+
+/** One figure of one cell. */
+export const CellFigure = z.object({ cell: z.string(), figure: z.enum(WATCHED) }).readonly();
+export type CellFigure = z.infer<typeof CellFigure>;
+
+/** A figure of a cell that has become worse. */
+export const Slowdown = z
+  .object({
+    ...CellFigure.unwrap().shape,
+    /** The typical values of the runs before and tonight, in the figure's unit. */
+    before: z.number(),
+    after: z.number(),
+    /** The reference, or the night before for a figure without a limit, and tonight. */
+    between: z.tuple([NightName, NightName]).readonly(),
+    /** Only before release 0.9: the range that the runs leave open, if it is wider. */
+    atWidest: z.tuple([NightName, NightName]).readonly().exactOptional(),
+    /** True if `before` is that of the reference, so that all changes since then add up to the slowdown. */
+    isCumulative: z.boolean().exactOptional(),
+    /** True if the cell runs in real time, so that the machine may be the cause. */
+    isReal: z.boolean().exactOptional(),
+    /** Only before release 0.9: true if it exceeds its limit, although the night's own runs were within that limit. */
+    mayBeOver: z.boolean().exactOptional(),
+    /** The suite's `maxSlowdown` for this figure, if the slowdown exceeds it and so fails the night. */
+    exceeds: z.number().exactOptional(),
+  })
+  .readonly();
+export type Slowdown = z.infer<typeof Slowdown>;
+
+/** Why a figure could not be compared. Only releases before 0.9 gave "same commit", "same seeds" and "before compareSince". */
+export const Obstacle = z.enum([
+  "no earlier night",
+  "same commit",
+  "same seeds",
+  "too few runs",
+  "other method",
+  "before compareSince",
+  "lower bound",
+  "not measured",
+  "no reference",
+]);
+export type Obstacle = z.infer<typeof Obstacle>;
+
+const Uncompared = z
+  .object({
+    ...CellFigure.unwrap().shape,
+    why: Obstacle,
+    /** Only before release 0.9: after about how many more nights it could be compared. */
+    moreNights: z.number().optional(),
+    /** True if the cell runs in real time. */
+    isReal: z.boolean().exactOptional(),
+  })
+  .readonly();
+
+/** What the limits of some tests refer to. */
+const Reference = z
+  .object({
+    /** `night` is a stored night, whose figures count if the suite names no reference and no commit can be measured. */
+    kind: z.enum(["commit", "file", "night"]),
+    /** For a commit, `started` is the commit's own time. */
+    night: NightName,
+    file: z.string().exactOptional(),
+    tests: z.array(z.string()).readonly(),
+    /** How to make tonight the reference, and how to name this reference if the suite does not, both in Markdown. */
+    renewal: z.string(),
+    pin: z.string().exactOptional(),
+  })
+  .readonly();
+export type Reference = z.infer<typeof Reference>;
+
+const TrendFields = z.object({
+  /** How many of the last nights had tonight's flags, and the oldest of those nights. */
+  nights: z.number(),
+  since: NightName.exactOptional(),
+  /** The figures that had enough runs to show a slowdown, and the other figures that tonight has measured. */
+  compared: z.array(CellFigure).readonly(),
+  uncompared: z.array(Uncompared).readonly(),
+  /** The figures whose `maxSlowdown` was not checked in some cell, or in any cell. */
+  unchecked: z.array(z.enum(WATCHED)).readonly(),
+  slowdowns: z.array(Slowdown).readonly(),
+  /** Missing before release 0.9. */
+  references: z.array(Reference).readonly().exactOptional(),
+  /** Only in the results of release 0.7: large increases that were not significant. */
+  unconfirmed: z
+    .array(
+      z
+        .object({
+          ...CellFigure.unwrap().shape,
+          before: z.number(),
+          after: z.number(),
+          isOverLimit: z.boolean(),
+        })
+        .readonly(),
+    )
+    .readonly()
+    .exactOptional(),
+});
+/** What the comparison with the reference, and with the night before, has shown. */
+export interface Trend extends Readonly<z.infer<typeof TrendFields>> {}
+export const Trend: z.ZodType<Trend> = TrendFields;
