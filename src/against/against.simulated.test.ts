@@ -125,6 +125,21 @@ it(
   },
 );
 
+it("gives each side its own file where --set names one of the working tree", PATIENT, async () => {
+  const { history, cwd } = project(suiteOf({ name: "m", seeds: 2 }));
+  const config = CONFIG.replace("serve }", "serve, z }")
+    .replace("defaults:", 'options: z.object({ file: z.string().default("") }), defaults:')
+    .replace("node(runtime)", "node(runtime, { options })")
+    .replace("stored(value)", "Number(readFileSync(options.file, 'utf8')) || value");
+  history.commit("Read a file", {
+    "app/faultline.config.mjs": `import { readFileSync } from "node:fs";\n${config}`,
+    "app/wrong": "0",
+  });
+  history.write({ "app/wrong": "-1" });
+  const found = await against(`HEAD --set cell.file=${cwd}/wrong --trials 2 --shrink-budget 0`, cwd);
+  expect(found, found.err).toMatchObject({ code: 1 });
+});
+
 it("passes a harmless change, with a suite that the commit lacks", PATIENT, async () => {
   const { history, cwd } = project();
   history.write({ "app/other.yaml": suiteOf({ name: "m", seeds: 12, vary: { rate: [20, 30] } }) });

@@ -45,7 +45,7 @@ export async function runRound(side: Side, order: Order, record: (round: Round) 
   const own = origin && resolve(copy.cwd, origin);
   const file = own && isReachable(copy.top, own) ? own : `${copy.top}.json`;
   rmSync(file, { force: true });
-  writeFileSync(file, JSON.stringify(suite));
+  writeFileSync(file, copy.relocated(JSON.stringify(suite)));
   const failure = await copy
     .faultline(["suite", file, `--store=${resolve(store)}`, ...flags], { [AS_SIDE]: name })
     .then(

@@ -101,7 +101,9 @@ function reasonIn(log: string): string {
   const lines = text.split("\n").flatMap((line) => line.trim() || []);
   const own = lines.findLastIndex((line) => line.startsWith("faultline: "));
   const first = own < 0 ? lines.findIndex((line) => /error/i.test(line)) : own;
-  const quoted = lines.slice(first < 0 ? -QUOTED.lines : first).slice(0, QUOTED.lines);
+  // Yarn ends with a line that only says that there were errors.
+  const isTelling = first >= 0 && (own >= 0 || !/Failed with errors/.test(lines[first] ?? ""));
+  const quoted = lines.slice(isTelling ? first : -QUOTED.lines).slice(0, QUOTED.lines);
   return quoted
     .join(" ")
     .replace(/^faultline: /, "")

@@ -10,6 +10,8 @@ import { isInside, plainTextOf, type Relocation } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import { Untestable } from "./scratch.ts";
 
+/** A lock file pins such a package by its path and its hash. */
+const ARCHIVE = /\.tgz$/;
 const DOCKERFILE = /(Docker|Container)file[^/]*$/i;
 
 /** Whether the path of the working tree is so short, as /app is, that a text may mean a route or a container's folder by it. */
@@ -50,6 +52,7 @@ export function redirectPaths(relocation: Relocation, own: readonly string[]): v
       text,
       (path, moved, before) =>
         (existsSync(path) || existsSync(moved)) &&
+        !ARCHIVE.test(path) &&
         !(isAmbiguous && before === ":") &&
         !(isInDoubt && moved === target),
     );

@@ -103,7 +103,13 @@ export class WorkingCopy {
 
   /** Runs a command of Faultline on the project. Rejects with Untestable unless the command reaches a verdict. */
   faultline(words: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
-    return this.test([process.execPath, this.#main(), ...words, ...this.#recipe.flags], variables);
+    const flags = this.#recipe.flags.map((flag) => this.relocated(flag));
+    return this.test([process.execPath, this.#main(), ...words, ...flags], variables);
+  }
+
+  /** Gives the checkout's path to the files of the working tree that settings name, such as those of `--set`. */
+  relocated(settings: string): string {
+    return this.#relocation.text(settings, (path) => existsSync(path));
   }
 
   /** Runs a command in the environment of the tests. Rejects with Untestable unless its exit code is that of a verdict. */
@@ -164,12 +170,16 @@ export class WorkingCopy {
     return manifestIn(this.top).name === "faultline" && existsSync(join(this.top, `${MAIN}.ts`));
   }
 
-  /** The Raft KV is a part of Faultline, so a commit's own Faultline has the code under test. */
+  /**
+   * The Raft KV is a part of Faultline, so a commit's own Faultline has the code under test. Plug'n'Play needs the commit's
+   * own Faultline too, since one process cannot load the packages of two such installations.
+   */
   #main(): string {
     if (this.#isClone) return join(this.top, `dist/${MAIN}.js`);
-    const installed = [this.cwd, this.top]
+    const installed = [this.cwd, this.#packages.plugAndPlay ?? this.top]
       .flatMap((folder) => placesOf("faultline", folder))
       .map((folder) => join(folder, `dist/${MAIN}.js`));
-    return (this.#recipe.code === "faultline" && installed.find((file) => existsSync(file))) || program(MAIN);
+    const needsOwn = this.#recipe.code === "faultline" || this.#packages.plugAndPlay !== undefined;
+    return (needsOwn && installed.find((file) => existsSync(file))) || program(MAIN);
   }
 }

@@ -62,6 +62,16 @@ it.each([
     expect(fs.readFileSync(join(cwd, lock), "utf8").includes("ssh2")).toBe(true);
     expect(await sh(`${run} faultline run --system ./system.ts --seed 1`)).toMatch(/^VALID.*report\.html/s);
 
+    if (lock === ".pnp.cjs") {
+      fs.writeFileSync(join(cwd, ".gitignore"), ".cache\n.yarn\n.pnp.*\nstore\n");
+      fs.writeFileSync(join(cwd, "suite.yaml"), "{ name: s, matrices: [{ name: m }] }");
+      await sh("git init && git add . && git -c user.name=A -c user.email=a@example.invalid commit -m Begin");
+      const compared = await sh(
+        `${run} faultline suite --system ./system.ts --against HEAD --trials 1 --jobs 1`,
+      );
+      expect(compared).toMatch(/NOT WORSE|CANNOT TELL/);
+    }
+
     const daemon = createServer((_request, response) => response.writeHead(500).end("closed for today"));
     await once(daemon.listen(join(cwd, "docker.sock")), "listening");
     onTestFinished(() => void daemon.close());
