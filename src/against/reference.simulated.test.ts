@@ -177,3 +177,12 @@ it(
     });
   },
 );
+
+it("notices an edit of a suite that was committed only after its first night", PATIENT, async () => {
+  const { history, night } = project();
+  const later = (extraMs) => ({ "new.yaml": suiteOf({ base: { "cell.extraMs": extraMs } })["suite.yaml"] });
+  history.write(later(0));
+  expect(await night("new.yaml")).toMatchObject({ code: 0 });
+  history.commit("Add a suite", later(20));
+  expect(await night("new.yaml")).toMatchObject({ code: 1 });
+});

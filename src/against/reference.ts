@@ -103,8 +103,14 @@ class ReferenceCheckout implements Checkout {
     const subject = { repository, project, suite, store, jobs, build, allow, warn, revision, set: [] };
     // The tests come with their settings, so the checkouts need no suite file.
     this.#subject = { ...subject, file: undefined, read: () => suite };
-    const earlier = (file && suiteAt(a, file, this.#subject)) || suite;
-    const tests = matchTests(earlier, suite, (plan) => withDefaults(plan, project))
+    const earlier = file ? suiteAt(a, file, this.#subject) : undefined;
+    // The figures of the first night come from the tests as they were then, which this commit does not have.
+    if (earlier === undefined && isStored) throw new Unavailable(`commit ${shortHash(a)} lacks the suite`);
+    if (earlier === undefined && origin !== undefined)
+      warn(
+        `the reference has no ${origin}, so it runs tonight's tests, and no limit shows what an edited setting costs`,
+      );
+    const tests = matchTests(earlier ?? suite, suite, (plan) => withDefaults(plan, project))
       .filter(({ cell, onlyIn }) => onlyIn !== "a" && limitsOn(cell, suite).length > 0)
       .map(onTonightsMachines);
     const systems = tests.map(({ cell }) => systemOf(cell.plan, project));

@@ -5,7 +5,7 @@ import { renderJUnit } from "../output/junit.ts";
 import { renderMarkdown } from "../output/markdown.ts";
 import { renderPage } from "../output/page.ts";
 import { plain, terminalLines } from "../output/terminal.ts";
-import { broken, held } from "./declarations.ts";
+import { broken, held, notChecked } from "./declarations.ts";
 import { withLimits } from "./measured-night.ts";
 import { summaryOfSuite } from "./output.ts";
 import { pageOfNight } from "./page.ts";
@@ -169,6 +169,20 @@ describe("a night that has become slower", () => {
     expect(html).toContain("git log 0aaaaaa..2aaaaaa");
     expect(html).toMatch(/Slower <span>2<.*Passed <span>1</);
     expect(html).not.toContain("more finding");
+  });
+
+  it("is unknown, and says why, if a limit was not checked", () => {
+    const trend = { nights: 2, compared: [], uncompared: [], unchecked: ["failover"], slowdowns: [] };
+    const limit = notChecked({ kind: "limit", name: "failover" }, "no run has measured it", "Add a test.");
+    const declarations = [held({ kind: "test", name: "leaders <3>" }), limit];
+    const { exitCode, headline } = summaryOfSuite(
+      withLimits({ ...third, planned: third.done }, { trend, declarations }),
+      "",
+    );
+    expect([exitCode, headline]).toEqual([
+      2,
+      expect.stringMatching(/^(?!.*interrupted).*limit on failover time/),
+    ]);
   });
 
   it("fails only beyond its limit", async () => {

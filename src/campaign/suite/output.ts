@@ -276,7 +276,8 @@ function headlineOf(suite: SuiteSummary): string {
   if (suite.stale !== undefined) parts.push("a stale build");
   const undecided = whyUndecided(findingsIn(suite));
   if (undecided !== undefined && parts.length === 0) parts.push(undecided);
-  if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && parts.length === 0)))
+  const isExplained = parts.length > 0 || Boolean(suite.trend?.unchecked.length);
+  if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && !isExplained)))
     parts.push(INTERRUPTED);
   const all = [findingsInWords(findingsIn(suite)), listed(parts)].filter((part) => part !== "");
   const slower = slowdownTally(suite.trend);

@@ -73,7 +73,7 @@ export class Measuring {
     this.#own = groupBy(trials, ({ cell }) => cell);
     let stored: readonly z.infer<typeof REFERENCE_FIGURES.schema>[] | undefined;
     this.#cached = (key) => {
-      stored ??= earlier.flatMap((night) => night.outcome(REFERENCE_FIGURES) ?? []);
+      stored ??= earlier.map((night) => night.outcome(REFERENCE_FIGURES) ?? {});
       return stored.find((each) => key in each)?.[key];
     };
     this.#runCells = options.runCells;
