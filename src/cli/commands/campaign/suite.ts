@@ -74,7 +74,7 @@ export function suiteCommand(): Command {
     )
     .option(
       "--build <command>",
-      "builds the commit of --against or of the reference (default: the system's build, or npm run build)",
+      "builds the commit of --against or of the reference (default: the system's build, or the script build of package.json)",
     )
     .option(
       "--save-reference <file>",
