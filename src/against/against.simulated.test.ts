@@ -63,7 +63,7 @@ async function against(line: string, cwd: string, env = {}) {
 }
 
 it(
-  "finds a new bug in files that are neither committed nor built, and leaves them and the nights alone",
+  "finds a new bug in files that are neither committed nor built, leaves them alone, and adds the bug to the set",
   PATIENT,
   async () => {
     const { history, cwd } = project(suiteOf({ name: "m", seeds: 2 }));
@@ -74,7 +74,7 @@ it(
     expect(found, found.err).toMatchObject({ code: 1, state: "invalid", commits: { b: { isDirty: true } } });
     expect(state()).toEqual(before);
     expect(leftovers()).toEqual([]);
-    expect(readdirSync(join(cwd, "store"))).toEqual(["comparisons"]);
+    expect(readdirSync(join(cwd, "store"))).toEqual(["comparisons", "findings"]);
     expect(readFileSync(GITHUB_STEP_SUMMARY, "utf8").match(/^## \w+/gm)).toEqual(["## WORSE"]);
     expect(CampaignFiles.below(cwd, "store", "comparisons", "s")[0]?.read(COMPARISONS).tracked).toEqual(
       found.tracked,
@@ -124,6 +124,32 @@ it(
     expect(found, JSON.stringify(found.sections)).toMatchObject({ code: 0, tracked: [] });
   },
 );
+
+it("runs the script of a saved bug that the suite's own runs cannot show", PATIENT, async () => {
+  const { history, cwd } = project(suiteOf({ name: "m", seeds: 2 }));
+  const run = (line: string) => commandLine.run(line.split(" "), { cwd, env: { TMPDIR } });
+  // Only the script writes this value.
+  const wrong = codec("value === 9_999 ? -1 : value");
+  const plan = { system: "cell", script: [{ f: "write", value: 9_999 }, { f: "read" }] };
+  const bug = {
+    id: "F-000001",
+    system: "cell",
+    backend: "simulated",
+    scripts: [{ failed: 8, runs: 8, plan }],
+  };
+  history.write({ "app/built.mjs": wrong, "app/plan.json": JSON.stringify(plan) });
+  const [{ checker, anomalies }] = JSON.parse(
+    (await run("run --plan plan.json --shrink-budget 0 --json")).out,
+  ).verdicts.filter(({ validity }) => validity === "invalid");
+  const patterns = [{ signature: `${checker}: ${anomalies[0].name}` }];
+  history.commit("Save a bug", { "app/faultline.bugs/F-000001.yaml": JSON.stringify({ ...bug, patterns }) });
+  history.commit("Bring the bug back", { "app/source.mjs": wrong });
+  const back = await against("HEAD~1 --trials 12", cwd);
+  expect(back, back.err).toMatchObject({ code: 1, tracked: [{ id: bug.id }] });
+  const both = await against("HEAD --trials 12", cwd);
+  expect(both, both.err).toMatchObject({ code: 0, tracked: [] });
+  expect(both.sections.at(-1).differences).toMatchObject([{ name: bug.id, a: "fails", b: "fails" }]);
+});
 
 it("gives each side its own file where --set names one of the working tree", PATIENT, async () => {
   const { history, cwd } = project(suiteOf({ name: "m", seeds: 2 }));

@@ -11,7 +11,9 @@ import { notChecked, settle, uncheckedIn } from "../campaign/suite/declarations.
 import { requireMeasurable } from "../campaign/suite/limits/declared.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
 import { comparison, isUnknown } from "../compare/comparison.ts";
-import { unreachedIn } from "../compare/suites.ts";
+import { SCRIPTS, unreachedIn } from "../compare/suites.ts";
+import type { TrackedFinding } from "../findings/finding.ts";
+import { adoptBugs, readBugs } from "../findings/set/bug-set.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { withDefaults } from "../run/resolve.ts";
 import type { Complete } from "../settings/spellings.ts";
@@ -20,11 +22,13 @@ import { shortHash } from "../store/commit.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { declarationsOf } from "./declarations.ts";
 import { explainBugs } from "./findings.ts";
+import { compareScripts } from "./known-bugs.ts";
 import { COMPARISONS, type Outcome, SIDES, summaryOfOutcome } from "./outcome.ts";
 import { Rounds } from "./rounds.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { runRound } from "./side.ts";
 import { commitsOf, prepareSides, type Subject } from "./sides.ts";
+import type { Round } from "./tally.ts";
 import { matchTests, relocated, type SideName, type Test } from "./tests.ts";
 
 export interface Request extends Subject {
@@ -82,7 +86,7 @@ async function compareSides(
   sides: Awaited<ReturnType<typeof prepareSides>>,
   directory: string,
 ): Promise<Omit<Outcome, "started" | "seconds">> {
-  const { repository, suite, file, budget, isFixed, shrinkBudget, signal, warn } = request;
+  const { repository, suite, file, budget, isFixed, shrinkBudget, store, signal, warn } = request;
   const { isDirty } = repository;
   const tops = { a: sides.a.copy.top, b: sides.b.copy.top };
   // A test that only the commit has must not reach a cluster that the working tree's suite has not named.
@@ -105,21 +109,48 @@ async function compareSides(
       return error.message;
     throw error;
   });
-  const { accepted, ...bugs } = await explainBugs(rounds, async (batches, record) => {
+  const origin = file && relative(".", file);
+  const scripts = await compareScripts(
+    doubt ? [] : readBugs(store).bugs,
+    tests,
+    async (name, batches, fill) => {
+      const order = {
+        batches,
+        store: join(directory, `scripts-${name}`),
+        flags: ["--shrink-budget=0"],
+        origin,
+      };
+      const side = await runner.turnTo(name, batches);
+      let round: Round = { trials: [] };
+      fill(order.store);
+      await asTask(`running the scripts of known bugs on ${side.title}`, () =>
+        runRound(side, order, (played) => {
+          round = played;
+        }),
+      );
+      return round;
+    },
+  );
+  const { accepted, tracked, undecided } = await explainBugs(rounds, async (batches, record) => {
     if (doubt || Number(shrinkBudget) === 0) return;
     const flags = shrinkBudget === undefined ? [] : [`--shrink-budget=${shrinkBudget}`];
-    const order = { batches, store: join(directory, "found"), flags, origin: file && relative(".", file) };
+    const order = { batches, store: join(directory, "found"), flags, origin };
     await asTask("shrinking the failures of the working tree", async () =>
       runRound(await runner.turnTo("b", batches), order, record),
     ).catch((error: unknown) => signal.aborted || warn(`the failures were not shrunk: ${reasonOf(error)}`));
   });
   const { sections, scope, assessments } = rounds.compare(accepted);
+  // A bug whose known script fails would be found a second time.
+  const isNew = ({ signature }: TrackedFinding): boolean =>
+    scripts.tracked.every((each) => each.signature !== signature);
+  if (tracked.some(isNew)) adoptBugs(join(directory, "found"), store);
   const onlyInA = removed.map((what) => ({ what, why: `only in ${SIDES.a}` }));
   const ofRuns = mergeScopes(trialsOf("b").map((trial) => trial.scope));
   const moreTime = `Give ${budget === undefined ? "--budget 30m" : "a larger --budget"}`;
   const moreRuns = `${isFixed ? "Leave --trials out" : moreTime} to run more seeds.`;
   const declarations = [
     ...declarationsOf(assessments, suite, moreRuns),
+    ...scripts.declarations,
     ...(doubt ? [notChecked({ kind: "night", name: "incomplete" }, doubt, "Run the comparison again.")] : []),
   ];
   const state = settle(declarations);
@@ -128,7 +159,7 @@ async function compareSides(
       "suites",
       `commit ${shortHash(commits.a)} "${repository.subjectOf(commits.a)}"`,
       `the working tree, at commit ${shortHash(commits.b)}${isDirty ? " with uncommitted changes" : ""}`,
-      sections,
+      [...sections, { title: SCRIPTS, differences: scripts.rows }],
       {
         ...scope,
         notCompared: [...onlyInA, ...scope.notCompared, ...ofRuns.notCompared],
@@ -165,6 +196,7 @@ async function compareSides(
     declarations,
     commits: { a: { hash: commits.a, isDirty: false }, b: { hash: commits.b, isDirty } },
     trials: { a: trialsOf("a").length, b: trialsOf("b").length },
-    ...bugs,
+    tracked: [...scripts.tracked, ...tracked.filter(isNew)],
+    undecided,
   };
 }

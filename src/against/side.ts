@@ -29,7 +29,7 @@ export interface Side {
 
 interface Order {
   readonly batches: readonly Batch[];
-  /** A new folder, which is kept only if a trial has not passed. */
+  /** A folder of its own, which is kept only if a trial or a script has not passed. */
   readonly store: string;
   readonly flags: readonly string[];
   /** The user's suite file, if the findings are to take their settings from that file later. */
@@ -53,7 +53,8 @@ export async function runRound(side: Side, order: Order, record: (round: Round) 
       (error: unknown) => ({ error }),
     );
   const round = roundIn(store, suite.name, ids);
-  if (round.trials.every(({ status }) => status === "valid" || status === "broken"))
+  const hasFinding = round.summary?.tracked?.some(({ fails }) => fails);
+  if (!hasFinding && round.trials.every(({ status }) => status === "valid" || status === "broken"))
     rmSync(store, { recursive: true, force: true });
   else rmSync(join(store, SUITES.folder), { recursive: true, force: true });
   record(round);

@@ -11,7 +11,9 @@ import type { Test } from "./tests.ts";
 export interface Round {
   readonly trials: readonly Trial[];
   /** Missing if the round was interrupted. */
-  readonly summary?: Pick<SuiteSummary, "cells" | "findings" | "methods" | "tracked"> | undefined;
+  readonly summary?:
+    | Pick<SuiteSummary, "cells" | "declarations" | "findings" | "methods" | "tracked">
+    | undefined;
 }
 
 /** `tests` are those that the side has. The signatures of `accepted` findings fail nothing. */

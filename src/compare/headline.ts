@@ -17,7 +17,7 @@ import {
 import { namesOfFindings } from "./findings.ts";
 import { SUCCEEDED } from "./load.ts";
 import { ANOMALIES, VERDICTS, WHOLE_RUN } from "./runs.ts";
-import { FINDINGS, STATES } from "./suites.ts";
+import { FINDINGS, SCRIPTS, STATES } from "./suites.ts";
 import { isCutOff, lowerBoundOf } from "./timeouts.ts";
 
 export function headlineOf(compared: Comparison, { a, b } = LETTERS): string {
@@ -53,6 +53,7 @@ function clauseOf(row: Titled): string {
     const bug = findings?.length === 1 ? `the finding ${namesOfFindings(findings)}` : `the anomaly "${name}"`;
     return `${bug} is ${isNew ? "new" : isWorse ? "more frequent" : "rarer"}`;
   }
+  if (title === SCRIPTS) return `the known bug ${name} is back`;
   if (title === ANOMALIES) return `the anomaly "${name}" is ${isWorse ? "new" : "gone"}`;
   if (title === STATES) return `the test "${name}" is ${b === "unknown" ? "more often inconclusive" : b}`;
   if (title === VERDICTS) return `the verdict of ${name === WHOLE_RUN ? "the run" : name} is ${b}`;

@@ -25,6 +25,7 @@ import { compareFigures, isUntouched } from "./slowdowns.ts";
 
 export const STATES = "Cells whose state differs";
 export const FINDINGS = "Findings, % of the trials of their cells";
+export const SCRIPTS = "Scripts of known bugs";
 const CLIENTS = "Clients, in trials that both ran";
 const ALONE = "Exercised by one alone";
 const SHOWN_TITLES: { readonly [title: string]: string } = {

@@ -110,7 +110,7 @@ function outputsOf(job, id, env) {
 
 systemTest("derives all timeouts from the budget, and ends the suite before its job", () => {
   const text = workflow({});
-  expect(text).toMatch(/--budget \$\{\{ env.BUDGET_MINUTES \}\}m/);
+  expect(text).toMatch(/--budget \\?\$\{BUDGET_MINUTES\b/);
   expect(
     text.match(/timeout-minutes: .*/g).map((line) => /needs.limits.outputs.(\w+)/.exec(line)?.[1]),
   ).toEqual(["job", "step", "job", "step"]);
@@ -120,14 +120,11 @@ systemTest("derives all timeouts from the budget, and ends the suite before its 
   }
 });
 
-systemTest("gives each night and each of its attempts ten million seeds of its own", () => {
-  const firsts = [1, 2, 999_999].flatMap((GITHUB_RUN_NUMBER) =>
-    [1, 2, 50].map(
-      (GITHUB_RUN_ATTEMPT) => outputsOf("nightly", "seed", { GITHUB_RUN_NUMBER, GITHUB_RUN_ATTEMPT }).first,
-    ),
-  );
-  for (const [i, first] of firsts.entries()) expect(first - (firsts[i - 1] ?? 0)).toBeGreaterThanOrEqual(1e7);
-  expect(Number.isSafeInteger(firsts.at(-1))).toBe(true);
+it("gives each night a billion seeds of its own", () => {
+  const firstOf = (night) =>
+    Number(/--seed (\d+)/.exec(workflow({}).replace(/\$\{\{ github.run_number \}\}/, night))[1]);
+  expect(firstOf("2") - firstOf("1")).toBe(1e9);
+  expect(Number.isSafeInteger(firstOf("999999"))).toBe(true);
 });
 
 it("checks out all that an earlier commit needs, and keeps its results for longer than the cache does", () => {

@@ -27,8 +27,8 @@ export interface WorkflowParts {
   readonly build?: string | undefined;
 }
 
-// biome-ignore lint/suspicious/noTemplateCurlyInString: GitHub expands these expressions.
-const SUITE = "suite suite.yaml --budget ${{ env.BUDGET_MINUTES }}m --seed ${{ steps.seed.outputs.first }}";
+// biome-ignore lint/suspicious/noTemplateCurlyInString: GitHub and the shell expand these expressions.
+const SUITE = "suite suite.yaml --budget ${BUDGET_MINUTES:-60}m --seed ${{ github.run_number }}000000000";
 const AGAINST = "suite suite.yaml --against HEAD~1";
 
 /** An expression of GitHub cannot add, and the timeout of a job can use only the outputs of another job. */
@@ -36,9 +36,6 @@ const LIMITS = `{
   echo "step=$((BUDGET_MINUTES + 60))"
   echo "job=$((BUDGET_MINUTES + 90))"
 } >> "$GITHUB_OUTPUT"`;
-
-/** GitHub allows 50 attempts of a run. */
-const SEED = `echo "first=$((GITHUB_RUN_NUMBER * 1000000000 + GITHUB_RUN_ATTEMPT * 10000000))" >> "$GITHUB_OUTPUT"`;
 
 /**
  * GitHub evicts a cache after a week without use, and hides it from a new default branch. This script adds the results of
@@ -145,9 +142,7 @@ ${checkout(folder, true)}${setup}      # The results of earlier nights hold the 
         id: memory
         env: { GH_TOKEN: "\${{ github.token }}", CACHED: "\${{ steps.cache.outputs.cache-matched-key }}" }
         ${script(RECOVERY)}
-      - name: Choose seeds that no other night or attempt uses
-        id: seed
-        ${script(SEED)}
+      # Each night has a billion seeds of its own, and repeating a night repeats its seeds.
       # This starts only the Faultline that is installed above, and never downloads a package of that name.
       - run: ${faultline(SUITE)}
         ${timeout("step")}

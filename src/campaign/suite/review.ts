@@ -90,8 +90,9 @@ class SuiteReview {
       !isDeterministic({ place: backend }) &&
       all.some(({ plan }) => plan.place === backend) &&
       this.#cells.every(({ plan }) => plan.place !== backend);
+    // A comparison of commits gives a side the bugs that it is to test through the store of one round.
     const bugs = bugsOfNight(set, cells, origin, session.project).filter(
-      (bug) => !isSkipped(bug) && (!session.storesNoPass || bug.acceptance),
+      (bug) => !isSkipped(bug) && (!session.storesNoPass || bug.acceptance || bug.stored),
     );
     this.#taken = set.taken;
     this.#scripts = new ScriptRuns(bugs, commit, terms.realSeconds, session);
