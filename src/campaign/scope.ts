@@ -22,6 +22,9 @@ export const INTERRUPTED = "interrupted before the end";
 export const MORE_TIME = "Allow more time with a larger `--budget`.";
 export const MORE_TRIALS = "Allow more runs with a larger `--trials`.";
 
+/** The reason for the cases that a hunt has listed and not run. */
+export const HUNT_ENDED = "the hunt ended before it got to them";
+
 /** The scope of a campaign that has run all of its trials, so that more time would not help. */
 export function withMoreTrials(scope: Scope): Scope {
   const notTried = scope.notTried.map((each) =>

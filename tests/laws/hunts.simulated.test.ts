@@ -53,9 +53,7 @@ const searchIn = ({ strategies, uses }) => ({
 });
 const casesIn = ({ checked }) =>
   Object.fromEntries(checked.flatMap(({ kind, what, count }) => (kind === "case" ? [[what, count]] : [])));
-/** A night in shards lists unreached code only if its shards have missed the very same range. */
-const omittedIn = ({ notTried }, shards) =>
-  notTried.flatMap(({ what, why }) => (shards > 1 && why.endsWith("reached this code") ? [] : what));
+const omittedIn = ({ notTried }) => notTried.map(({ what }) => what);
 
 async function expectOneSearch({ plan, inherited, seed, trials, shards }, strategies) {
   const alone = await inShards(shards, (options) =>
@@ -71,7 +69,9 @@ async function expectOneSearch({ plan, inherited, seed, trials, shards }, strate
   );
   expect(casesIn(alone.scope)).not.toEqual({});
   expect(casesIn(night.scope)).toEqual(casesIn(alone.scope));
-  expect(omittedIn(night.scope, shards)).toEqual(expect.arrayContaining(omittedIn(alone.scope, shards)));
+  expect(omittedIn(night.scope)).toEqual(expect.arrayContaining(omittedIn(alone.scope)));
+  const isShort = night.scope.notTried.some(({ why }) => why.startsWith("the hunt was too short"));
+  if (alone.validity === "valid") expect(isShort).toBe(alone.rounds < 10);
   expect(night.state === "invalid").toBe(alone.validity === "invalid");
   return { alone, night };
 }

@@ -4,7 +4,6 @@ import { setMaxListeners } from "node:events";
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
-import { mergeScopes } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { ACCEPTED } from "../../findings/accepted.ts";
 import { hasAccepted, type Scope, scopeOf } from "../../findings/review.ts";
@@ -28,6 +27,7 @@ import { concludeHunt, type HuntEvent, type HuntOutcome } from "./conclusion.ts"
 import { SEEDS } from "./draft.ts";
 import { Hunter, seedOfShard } from "./hunter.ts";
 import { Explored } from "./ledger.ts";
+import { scopeOfParts } from "./scope.ts";
 import { Sizer } from "./size.ts";
 import { StoredCorpus } from "./stored-corpus.ts";
 import { HuntResult, type HuntTask, huntTrial } from "./trial.ts";
@@ -97,7 +97,10 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
     const trials = new OpenTrials(hunter);
     const explored = parts.flatMap((part) => part.explored ?? []);
     const coverage = coverageOfShards(explored.map((each) => each.coverage));
-    hunter.ledger.explored = coverage && { coverage, scope: mergeScopes(explored.map((each) => each.scope)) };
+    hunter.ledger.explored = coverage && {
+      coverage,
+      scope: scopeOfParts(explored.map((each) => each.scope)),
+    };
     return {
       absorb(entry) {
         if (!("case" in entry)) return trials.absorb(entry);

@@ -2,8 +2,19 @@
 
 import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
-import { unreachedWords } from "../observation/unreached.ts";
-import { cutShort, MORE_TIME, omitted, undecided, unmet, within, withMoreTrials } from "../scope.ts";
+import { sumOf } from "../../../core/statistics.ts";
+import { hasReached } from "../explore/scripts/drawn/reached.ts";
+import { type UnreachedLines, unreachedWords } from "../observation/unreached.ts";
+import {
+  cutShort,
+  HUNT_ENDED,
+  MORE_TIME,
+  omitted,
+  undecided,
+  unmet,
+  within,
+  withMoreTrials,
+} from "../scope.ts";
 import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "../space/space.ts";
 import type { Hunter } from "./hunter.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
@@ -33,7 +44,11 @@ export function scopeOfHunt(hunter: Hunter, coverage: HuntCoverage, ending: Endi
     ledger.explored?.scope,
     {
       notCompared: undecided("run", ledger.trials.unknown, ledger.trials.broken, lastUndecided),
-      notTried: [...unmet([ledger]), ...unreachedBy(hunter, coverage)],
+      notTried: [
+        ...unmet([ledger]),
+        ...unreachedBy(hunter, coverage),
+        ...unreachedCode(coverage.unreachedLines, !!(space.system.services && ledger.explored)),
+      ],
     },
   ]);
   return withRoutineFailures(ending === undefined ? withMoreTrials(scope) : scope);
@@ -60,9 +75,35 @@ export function undrawnBy({ ledger }: Hunter, coverage: HuntCoverage): Omission[
   ];
 }
 
-/** What the hunt may not draw, and the code and the scripts that it has not reached. */
+/** The cases of a service do not report their coverage. */
+export function unreachedCode(lines: readonly UnreachedLines[], hasCasesOfService: boolean): Omission[] {
+  const why = `no ${hasCasesOfService ? "random " : ""}run reached this code`;
+  return routine(omitted(unreachedWords(lines), why));
+}
+
+/**
+ * Joins the scopes of a hunt's shards or sittings, without the cases that one has left out and another has run. Each part
+ * runs the listed cases from their beginning, so only the part with the most cases knows how many are left.
+ */
+export function scopeOfParts(parts: readonly Scope[]): Scope {
+  const casesIn = ({ checked }: Scope): number =>
+    sumOf(checked.map(({ kind, count }) => (kind === "case" ? count : 0)));
+  const [furthest] = parts.toSorted((a, b) => casesIn(b) - casesIn(a));
+  const drawing = parts.filter(hasDrawnScripts);
+  const isLeft = ({ what, why }: Omission, part: Scope): boolean =>
+    why === HUNT_ENDED ? part === furthest : !drawing.some(({ notTried }) => hasReached(notTried, what));
+  return mergeScopes(
+    parts.map((part) => ({ ...part, notTried: part.notTried.filter((each) => isLeft(each, part)) })),
+  );
+}
+
+export function hasDrawnScripts({ checked }: Scope): boolean {
+  return checked.some(({ kind, what }) => kind === "case" && what === "drawn");
+}
+
+/** What the hunt may not draw, and the coverage points and the scripts that it has not reached. */
 export function unreachedBy({ ledger, space }: Hunter, coverage: HuntCoverage): Omission[] {
-  const { faults, points, leftOut, unreachedLines } = coverage;
+  const { faults, points, leftOut } = coverage;
   const undeclared = leftOut.filter(({ reason }) => reason === UNDECLARED).map(({ name }) => name);
   const wider = [...faults.covered, ...faults.missed, undeclared[0]].join(",");
   const unreached = omitted(points.missed, "no run reached these coverage points in the system's code");
@@ -72,14 +113,7 @@ export function unreachedBy({ ledger, space }: Hunter, coverage: HuntCoverage): 
       "the system does not declare that it survives these faults",
       `List them in the system's \`swarm.faults\`, or add \`--faults ${wider}\`.`,
     ).flatMap((each) => (isAskedFor(space, "fault", each.what) ? each : routine([each]))),
-    ...routine([
-      // The cases of a service do not report their coverage.
-      ...omitted(
-        unreachedWords(unreachedLines),
-        `no ${space.system.services && ledger.explored ? "random " : ""}run reached this code`,
-      ),
-      ...(ledger.explored?.coverage.events.drawn ? [] : withoutScripts(space)),
-    ]),
+    ...routine(ledger.explored?.coverage.events.drawn ? [] : withoutScripts(space)),
     ...(hasOwnSystem(space) ? unreached : routine(unreached)),
     ...leftOut.flatMap(({ kind, name, reason }) => {
       if (reason === UNDECLARED) return [];

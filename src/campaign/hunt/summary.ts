@@ -150,11 +150,19 @@ export function isMostlyUnknown(unknown: number, trials: number): boolean {
   return 4 * unknown > 3 * trials;
 }
 
+/** How many checked rounds a verdict needs, if the hunt has had fewer. More time does not help trials that cannot be decided. */
+export function roundsNeeded(
+  { rounds, unknown, total }: Record<"rounds" | "unknown" | "total", number>,
+  isSimulated: boolean,
+): number | undefined {
+  const enough = ENOUGH[isSimulated ? "simulated" : "real"];
+  return rounds >= enough || isMostlyUnknown(unknown, total) ? undefined : enough;
+}
+
 function whyTooShort({ space, ledger }: Hunter, budget: number | undefined): string | undefined {
   const { rounds, total, trials } = ledger;
-  const enough = ENOUGH[space.deterministic ? "simulated" : "real"];
-  // More time does not help trials that cannot be decided.
-  if (budget === undefined || rounds >= enough || isMostlyUnknown(trials.unknown, total)) return undefined;
+  const enough = roundsNeeded({ rounds, unknown: trials.unknown, total }, space.deterministic);
+  if (budget === undefined || enough === undefined) return undefined;
   const load = space.deterministic ? 0 : (space.fixed.duration ?? loadOf(space).short);
   const needed = MARGIN * enough * Math.max(load, Math.max(budget, STARTING) / Math.max(1, rounds));
   const flag = `--budget ${needed <= 50 ? `${10 * Math.ceil(needed / 10)}s` : `${Math.ceil(needed / 60)}m`}`;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { caveatsOf } from "../../../reports/scope/decisive.ts";
-import { scopeOfSuite } from "./scope.ts";
+import { scopeOfCell, scopeOfSuite } from "./scope.ts";
 
 it("only counts the slowed and unwritten runs of a hunt, and names those of another test", () => {
   const scope = {
@@ -15,4 +15,53 @@ it("only counts the slowed and unwritten runs of a hunt, and names those of anot
     );
   expect(named([{ id: "a", plan: {} }])).toEqual(["durability"]);
   expect(named([])).toEqual(["writes", "durability", "full speed between n1 and n2"]);
+});
+
+const searched = (search, more = {}) => ({
+  cell: "a",
+  status: "valid",
+  search,
+  elapsed: 0,
+  scope: { checked: [], notCompared: [], notTried: [] },
+  missed: [],
+  ...more,
+});
+
+it("says on the first screen that a hunt was too short, and what to raise", () => {
+  const remedies = (seeds, ...rounds) => {
+    const trials = rounds.map((checkedRounds, i) => searched(i, { checkedRounds }));
+    const hunt = { id: "a", matrix: "m", plan: {}, seeds: { length: seeds } };
+    const { notTried } = caveatsOf(scopeOfSuite([], new Map([["a", trials]]), false, [hunt])).decisive;
+    return notTried.map(({ what, remedy }) => `${what}: ${remedy}`);
+  };
+  expect(remedies(2, 1, 1)).toEqual(['8 more runs of the test "a": Give the matrix m more seeds.']);
+  expect(remedies(50, 9)).toEqual(['1 more run of the test "a": Allow more time with a larger `--budget`.']);
+  expect(remedies(50, 5, 5)).toEqual([]);
+});
+
+const untriedIn = (...trials) => scopeOfCell(trials).notTried.map(({ what }) => what);
+
+it("lists the lines that no shard has reached", () => {
+  const lines = (from, to) => ({ unreached: { "a.js": [[from * 10_000, to * 10_000]] } });
+  expect(untriedIn(searched(1, lines(1, 5)), searched(2, lines(3, 9)))).toEqual(["a.js:3 to line 5"]);
+});
+
+it("does not list as untried what another part of a hunt has run", () => {
+  const part = (count, left, ...situations) => {
+    const notTried = [
+      { what: `at least ${left} small test cases`, why: "the hunt ended before it got to them" },
+      ...situations.map((what) => ({ what, why: "no script got to this" })),
+    ];
+    const checked = [{ kind: "case", what: "drawn", count }];
+    return searched(count, { scope: { checked, notCompared: [], notTried } });
+  };
+  const [lagging, joined] = ["a follower", "a new member"].map((whom) => `a snapshot sent to ${whom}`);
+  const far = part(9, 20, lagging, joined);
+  const left = "at least 20 small test cases";
+  expect(untriedIn(part(5, 24, joined), far)).toEqual([joined, left]);
+  // A part without any snapshot has sent none either.
+  expect(untriedIn(part(5, 24, "a snapshot"), far)).toEqual([left, lagging, joined]);
+  const ofKilledSitting = searched(undefined, { workload: "set" });
+  const missed = ["set", "bank"].map((name) => ({ what: `workload ${name}`, why: "not run" }));
+  expect(untriedIn(ofKilledSitting, searched(1, { missed }))).toEqual(["workload bank"]);
 });

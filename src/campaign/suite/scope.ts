@@ -4,11 +4,26 @@ import { FULL_SPEED } from "../../../cluster/simulator/network/brake.ts";
 import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
 import { WRITES } from "../../../core/runner/stages/unwritten.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
-import { withUses } from "../hunt/accounts.ts";
+import { sumOf } from "../../../core/statistics.ts";
+import { counted } from "../../../reports/html/format.ts";
+import { EXPLORING, withUses } from "../hunt/accounts.ts";
+import { hasDrawnScripts, scopeOfParts, unreachedCode } from "../hunt/scope.ts";
 import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
-import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet, within } from "../scope.ts";
+import { roundsNeeded } from "../hunt/summary.ts";
+import { linesOf, unreachedInBoth } from "../observation/unreached.ts";
+import {
+  amount,
+  cutShort,
+  located,
+  MORE_TIME,
+  omitted,
+  scopeOfTrial,
+  undecided,
+  unmet,
+  within,
+} from "../scope.ts";
 import { accountsOf } from "./accounts.ts";
-import type { Cell } from "./suite.ts";
+import { type Cell, isSimulated } from "./suite.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Trial } from "./trial.ts";
 
@@ -18,7 +33,7 @@ export function scopeOfSuite(
   isInterrupted: boolean,
   hunts: readonly Cell[] = [],
 ): Scope {
-  const sum = (of: (cell: CellSummary) => number): number => cells.reduce((all, cell) => all + of(cell), 0);
+  const sum = (of: (cell: CellSummary) => number): number => sumOf(cells.map(of));
   const [unknown, broken] = [sum((cell) => cell.unknown), sum((cell) => cell.broken)];
   const unrun = cells.filter(({ state }) => state === "not run").map(({ id }) => id);
   const left = sum(({ id, planned }) => planned - (byCell.get(id)?.length ?? planned));
@@ -36,6 +51,7 @@ export function scopeOfSuite(
   return mergeScopes([
     {
       notTried: [
+        ...hunts.flatMap((hunt) => (isInterrupted ? [] : tooShort(hunt, byCell.get(hunt.id) ?? []))),
         ...cutShort([...unrun, ...amount(left, "further run")], isInterrupted ? "interruption" : "budget"),
         ...cells.flatMap(({ id, impossible }) =>
           impossible === undefined
@@ -61,6 +77,26 @@ export function nameOfTest(id: string): string {
   return `the test "${id}"`;
 }
 
+/** A hunt that is too short leaves the night's verdict as it is, since a suite may ask for a few seeds only. */
+function tooShort(hunt: Cell, trials: readonly Trial[]): Omission[] {
+  const stated = searchesIn(trials).flatMap(({ checkedRounds }) => checkedRounds ?? []);
+  const count = (wanted: Trial["status"]): number => trials.filter(({ status }) => status === wanted).length;
+  // A sitting that was killed has stated no rounds, but each of its valid trials had one.
+  const rounds = Math.max(sumOf(stated), count("valid"));
+  const needed = roundsNeeded({ rounds, unknown: count("unknown"), total: trials.length }, isSimulated(hunt));
+  if (stated.length === 0 || needed === undefined) return [];
+  const hasSeedsLeft = trials.length < hunt.seeds.length;
+  const steps = [
+    ...(hasSeedsLeft ? [MORE_TIME] : []),
+    ...(hasSeedsLeft && hunt.seeds.length >= needed ? [] : [`Give the matrix ${hunt.matrix} more seeds.`]),
+  ];
+  return omitted(
+    [`${counted(needed - rounds, "more run")} of ${nameOfTest(hunt.id)}`],
+    `the hunt was too short, since \`faultline hunt\` needs ${needed} checked runs within its budget to call a system valid`,
+    steps.join(" "),
+  );
+}
+
 /**
  * On every night, a few of a hunt's runs find nothing to hit with a fault that the hunt drew by itself, acknowledge no
  * write, or are slowed by the simulator. If no run acknowledges a write, the omission of that operation says so.
@@ -79,25 +115,31 @@ function withRoutineMishaps(scope: Scope, { plan }: Cell): Scope {
   });
 }
 
-/**
- * Only the last trial of a search counts, since it may have reached what earlier ones missed. A hunt in shards, or one that
- * was resumed, has several searches, and has missed only what all of them have.
- */
-export function scopeOfCell(trials: readonly Trial[]): Scope {
+/** The last trial of each search, which may have reached what earlier ones missed. */
+function searchesIn(trials: readonly Trial[]): Trial[] {
   const rounds = trials.filter(({ search }) => search !== undefined).sort((a, b) => a.elapsed - b.elapsed);
-  const searches = [...new Map(rounds.map((trial) => [trial.search, trial])).values()];
+  return [...new Map(rounds.map((trial) => [trial.search, trial])).values()];
+}
+
+/** A hunt in shards, or one that was resumed, has several searches, and has missed only what all of them have. */
+export function scopeOfCell(trials: readonly Trial[]): Scope {
+  const [searches, accounts] = [searchesIn(trials), accountsOf(trials)];
+  const unreached = searches.map((trial) => trial.unreached ?? {}).reduce(unreachedInBoth, {});
+  const hasCasesOfService = accounts?.strategies.some(({ strategy }) => strategy === EXPLORING) === true;
   const others = trials.filter(({ search }) => search === undefined);
   const [missed = [], ...missedToo] = searches.flatMap((trial) => (trial.missed ? [trial.missed] : []));
   const scope = mergeScopes([
-    ...searches.map((trial) => trial.scope),
+    scopeOfParts(searches.flatMap((trial) => trial.scope ?? [])),
     ...others.map((trial) => scopeOfTrial({ ...trial, validity: trial.status })),
     {
       notTried: missed.filter(({ what }) => missedToo.every((all) => all.some((each) => each.what === what))),
     },
+    { notTried: unreachedCode(linesOf(unreached), hasCasesOfService) },
   ]);
-  const hasDrawn = scope.checked.some(({ kind, what }) => kind === "case" && what === "drawn");
   // A suite that an earlier release has begun has the former name.
-  const names = hasDrawn ? [DRAWN_SCRIPTS, "drawn scripts"] : [];
-  const notTried = scope.notTried.filter(({ what }) => !names.includes(what));
-  return withUses({ ...scope, notTried }, accountsOf(trials));
+  const names = hasDrawnScripts(scope) ? [DRAWN_SCRIPTS, "drawn scripts"] : [];
+  // A sitting that was killed has not said what it missed.
+  const run = new Set(trials.flatMap(({ workload }) => (workload ? `workload ${workload}` : [])));
+  const notTried = scope.notTried.filter(({ what }) => !names.includes(what) && !run.has(what));
+  return withUses({ ...scope, notTried }, accounts);
 }

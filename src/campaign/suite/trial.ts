@@ -11,6 +11,7 @@ import { Seen } from "../../findings/sightings.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import { Accounts } from "../hunt/accounts.ts";
 import type { Observation } from "../observation/observation.ts";
+import { Unreached } from "../observation/unreached.ts";
 import { TalliesSchema } from "./phenomena.ts";
 
 /** A violation by its checker and anomaly alone, as a matrix lists it under `known`. */
@@ -75,6 +76,9 @@ export const TrialFields = z.object({
   search: z.number().exactOptional(),
   /** Beside `search`: what that search has never drawn or reached. Another shard may have done so. */
   missed: ScopeSchema.shape.notTried.exactOptional(),
+  /** Beside `search`: the code that the search has not reached, and how many rounds it has checked. */
+  unreached: Unreached.exactOptional(),
+  checkedRounds: z.number().exactOptional(),
   /** For a single run of a hunt: its strategy, its workload and its CPU time. Missing before release 0.8. */
   strategy: z.string().exactOptional(),
   workload: z.string().exactOptional(),

@@ -16,6 +16,7 @@ import {
   amount,
   cutShort,
   type End,
+  HUNT_ENDED,
   MORE_TIME,
   ONLY_SMALL_CASES,
   omitted,
@@ -133,7 +134,7 @@ export function unrunByHunt({ open, order }: ScriptExplorer): Omission[] {
   ];
   return omitted(
     cases.map((each) => `at least ${each}`),
-    "the hunt ended before it got to them",
+    HUNT_ENDED,
     MORE_TIME,
   );
 }

@@ -3,7 +3,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel, seededRandom } from "../../../../core/runtime/random.ts";
 import { type Omission, routine } from "../../../../core/scope.ts";
 import { type Stallable, type StallScenario, StallWriter } from "../../../search/scripts/stalls.ts";
-import { amount, MORE_TIME, ONLY_SMALL_CASES, omitted, RUN_A_HUNT } from "../../scope.ts";
+import { amount, HUNT_ENDED, MORE_TIME, ONLY_SMALL_CASES, omitted, RUN_A_HUNT } from "../../scope.ts";
 import { type Pending, RANKS } from "./cases.ts";
 import { SEEDS } from "./plans.ts";
 import { inOrder, isOnDisk, keyOfPoint } from "./stall-order.ts";
@@ -83,11 +83,7 @@ export class StallSearch {
       ...ofScenarios(unbegun, "more fault scenario"),
     ];
     return [
-      ...routine(
-        isHunt
-          ? omitted(left, "the hunt ended before it got to them", MORE_TIME)
-          : omitted(left, ONLY_SMALL_CASES, RUN_A_HUNT),
-      ),
+      ...routine(isHunt ? omitted(left, HUNT_ENDED, MORE_TIME) : omitted(left, ONLY_SMALL_CASES, RUN_A_HUNT)),
       ...omitted(
         ofScenarios(
           sum((each) => each.#unlisted.size),

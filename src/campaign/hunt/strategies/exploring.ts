@@ -11,7 +11,7 @@ import { ScriptExplorer } from "../../explore/scripts/explorer.ts";
 import { unrunByHunt } from "../../explore/scripts/scope.ts";
 import { type CaseSource, caseSourceOf, type FinishedCase } from "../../explore/source.ts";
 import { workOf } from "../../observation/cost.ts";
-import { amount, MORE_TIME, omitted } from "../../scope.ts";
+import { amount, HUNT_ENDED, MORE_TIME, omitted } from "../../scope.ts";
 import type { Space } from "../../space/space.ts";
 import type { Hunter, Limits } from "../hunter.ts";
 import type { Explored } from "../ledger.ts";
@@ -55,8 +55,7 @@ export const DRAWN_SCRIPTS = "random sequences of targeted faults";
 export function withoutScripts(space: Space): Omission[] {
   const { system, deterministic } = space;
   if (!deterministic || system.services) return [];
-  if (casesOfHunt(space, 0) !== undefined)
-    return omitted([DRAWN_SCRIPTS], "the hunt ended before it got to them", MORE_TIME);
+  if (casesOfHunt(space, 0) !== undefined) return omitted([DRAWN_SCRIPTS], HUNT_ENDED, MORE_TIME);
   return system.quorum === "majority"
     ? omitted(
         [DRAWN_SCRIPTS],
@@ -151,7 +150,7 @@ export class Exploring implements Strategy {
     );
     const left = amount(open, "small test case").map((cases) => `at least ${cases}`);
     const notTried = [
-      ...omitted(left, "the hunt ended before it got to them", MORE_TIME),
+      ...omitted(left, HUNT_ENDED, MORE_TIME),
       ...sources.flatMap((each) => (each instanceof ScriptExplorer ? unrunByHunt(each) : [])),
     ];
     const scope = mergeScopes([...sources.map((each) => each.scopeOfCases()), { notTried }]);

@@ -110,6 +110,8 @@ export class HuntedCell {
       search: hunter.seed,
       scope: { ...scope, notTried: this.#advised(scope.notTried) },
       missed: this.#advised([...undrawnBy(hunter, coverage), ...unreachedBy(hunter, coverage)]),
+      unreached: hunter.unreached,
+      checkedRounds: hunter.ledger.rounds,
       ...(cases.accounts && { accounts: cases.accounts }),
       ...(runs > 0 && { runs: runs + 1 }),
       operations: trial.operations + total.operations,

@@ -25,6 +25,8 @@ export const REQUESTS = {
   transfer: "a transfer of leadership",
 } as const;
 
+const SNAPSHOT = "a snapshot";
+const SENT = "a snapshot sent to";
 const RESTORED = "snapshot-restored";
 /** The position of the write with which each drawn script opens. */
 const FIRST_WRITE = 1;
@@ -187,7 +189,7 @@ export class Reached {
     const snapshots = all.filter((each) => isSnapshotEvent(each) || this.#ofSnapshots.has(kindOf(each)));
     if (snapshots.length === 0 && !faults.includes("snapshot"))
       missing.push({
-        ...never("a snapshot"),
+        ...never(SNAPSHOT),
         ...(this.mostWrites > 0 && { why: `none seen in ${counted(this.mostWrites, "write")}` }),
         remedy: "Lower the store's snapshot threshold, or declare `admin.snapshot`.",
       });
@@ -204,11 +206,7 @@ export class Reached {
         (state !== "joined" || (hasChanges && joins !== "never"))
       )
         missing.push({
-          ...never(
-            `a snapshot sent to ${whom}`,
-            "snapshot",
-            ...(state === "joined" ? ["members" as const] : []),
-          ),
+          ...never(`${SENT} ${whom}`, "snapshot", ...(state === "joined" ? ["members" as const] : [])),
           ...(received.length === 0 && { remedy: "Let the store keep fewer log entries after a snapshot." }),
         });
     const truncations = all.filter(({ name, target }) => name === EVENT && target === "log-truncated");
@@ -220,6 +218,14 @@ export class Reached {
       missing.push(never("a log truncation during a change of members", "members"));
     return missing;
   }
+}
+
+/** Whether a search that has drawn scripts, and that lists these omissions, has reached what another calls `what`. */
+export function hasReached(omissions: readonly Omission[], what: string): boolean {
+  const lacks = (name: string): boolean => omissions.some((each) => each.what === name);
+  // A search lists the recipients of snapshots only once it has had a snapshot and a change of members.
+  const isListable = what.startsWith(SENT) && ![SNAPSHOT, REQUESTS.snapshot, REQUESTS.membership].some(lacks);
+  return (what === SNAPSHOT || isListable) && !lacks(what);
 }
 
 function isSnapshotEvent({ name, target }: Situation): boolean {
