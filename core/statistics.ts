@@ -18,10 +18,6 @@ export const Interval = z
   .readonly();
 export type Interval = z.infer<typeof Interval>;
 
-export function sum(values: readonly number[]): number {
-  return values.reduce((total, each) => total + each, 0);
-}
-
 /** For an even number of values, returns the lower of the two in the middle; for none, NaN. */
 export function median(values: readonly number[]): number {
   return quantile(values, 0.5);

@@ -1,7 +1,7 @@
 /** A time axis that keeps the order of a few moments and not their distances, so that all of them can be distinguished. */
 
 import type { Nanos } from "../../core/history/op.ts";
-import { sum } from "../../core/statistics.ts";
+import { sumOf } from "../../core/statistics.ts";
 
 /** The number of pixels that are wanted between two of the moments. */
 export interface Demand {
@@ -38,10 +38,10 @@ export function timeScale(
   }));
   // Inner ones first: the room that they get counts for those around them.
   for (const { first, end, width } of ranges.sort((a, b) => a.end - a.first - (b.end - b.first))) {
-    const lack = width - sum(gaps.slice(first, end));
+    const lack = width - sumOf(gaps.slice(first, end));
     for (let i = first; i < end && lack > 0; i++) gaps[i] = (gaps[i] as number) + lack / (end - first);
   }
-  const spare = room - sum(gaps);
+  const spare = room - sumOf(gaps);
   if (spare < 0) return undefined;
   // By the number of digits of its microseconds: a longer time stays the wider one.
   const weights = gaps.map(
@@ -49,7 +49,7 @@ export function timeScale(
   );
   const xs = [gaps.length === 0 ? (left + right) / 2 : left + MARGIN];
   gaps.forEach((gap, i) => {
-    xs.push((xs[i] as number) + gap + (spare * (weights[i] as number)) / sum(weights));
+    xs.push((xs[i] as number) + gap + (spare * (weights[i] as number)) / sumOf(weights));
   });
   return {
     moments,

@@ -33,10 +33,7 @@ export function rateWithoutFaults(
     if (fault !== undefined) since = Math.max(since, fault.until + AFTERMATH);
   }
   const events = times.filter((time) => healthy.some(([a, b]) => time >= a && time < b));
-  return perHour(
-    events.length,
-    healthy.reduce((sum, [a, b]) => sum + b - a, 0),
-  );
+  return perHour(events.length, sumOf(healthy.map(([a, b]) => b - a)));
 }
 
 /** In seconds; undefined without any. The mean is a lower bound if most of its time is in durations that did not end. */
@@ -92,7 +89,7 @@ export function throughput(measured: Measured, requests: readonly Request[]): Sa
     return until > from ? { value: served.length / ((until - from) / SECOND) } : undefined;
   const lead = initialLatency(measured.requests, faults[0]?.from);
   const inTime = served.filter(({ due, latency, deadline }) => due + latency <= deadline + lead).length;
-  const seconds = run.arrivals.reduce((sum, each) => sum + each.until - each.from, 0) / SECOND;
+  const seconds = sumOf(run.arrivals.map((each) => each.until - each.from)) / SECOND;
   const offered = requests.filter(({ outcome }) => outcome !== "misdirected").length;
   const isLowerBound = inTime > 0 && inTime >= KEPT_UP * offered;
   return { value: inTime / seconds, ...(isLowerBound && { isLowerBound }) };

@@ -6,6 +6,7 @@ import { isObject } from "../../core/history/json.ts";
 import { type Spelling, spelledPaths } from "../../core/plan/facts.ts";
 import { flattened, merged, nested, type Settings, settingAt } from "../../core/plan/layers.ts";
 import { PlanFields, type PlanInput, withSetting } from "../../core/plan.ts";
+import { sumOf } from "../../core/statistics.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, tooDeep } from "./limits.ts";
 import { withoutForeignOptions } from "./workload-options.ts";
@@ -33,10 +34,7 @@ export function seconds(name: string, text: string | undefined): number | undefi
   const parts = [...text.matchAll(TIME_PART)];
   if (text === "" || parts.map(([part]) => part).join("") !== text)
     throw new UsageError(`${name}: ${text} is not a time; write 250ms, 60s, 5m or 1h`);
-  const total = parts.reduce(
-    (sum, [, count, unit = ""]) => sum + Number(count) * Number(MILLISECONDS[unit]),
-    0,
-  );
+  const total = sumOf(parts.map(([, count, unit = ""]) => Number(count) * Number(MILLISECONDS[unit])));
   // Rounds to the nanosecond, so that 1.1h is exactly 3960.
   return Math.round(total * 1e6) / 1e9;
 }

@@ -1,7 +1,7 @@
 /** Which checks a run of CI makes, and the budgets that keep it short. */
 
 import { posix } from "node:path";
-import { sum } from "../../core/statistics.ts";
+import { sumOf } from "../../core/statistics.ts";
 import type { Change } from "./change.ts";
 import { type Check, DOWNLOADS, laneOf } from "./costs.ts";
 
@@ -23,7 +23,7 @@ const INSTALL_MINUTES = 4;
 const OVERHEAD = 1.55;
 
 export function cpuMinutes(checks: readonly Check[]): number {
-  return sum(checks.map(({ cpuSeconds }) => cpuSeconds)) / 60;
+  return sumOf(checks.map(({ cpuSeconds }) => cpuSeconds)) / 60;
 }
 
 /** How long `.ci/run` takes to install everything and to run the checks. */
@@ -36,12 +36,12 @@ function runningMinutes(checks: readonly Check[]): number {
   const inLane = (lane: string): Check[] => checks.filter((check) => laneOf(check) === lane);
   const waits = (lane: string): number[] => inLane(lane).map(({ wallSeconds }) => wallSeconds / 60);
   const computing = (lane: string): number => (OVERHEAD * cpuMinutes(inLane(lane))) / CORES;
-  const real = Math.max(computing("real"), sum(waits("real")) / REAL_FILES_AT_ONCE, ...waits("real"));
+  const real = Math.max(computing("real"), sumOf(waits("real")) / REAL_FILES_AT_ONCE, ...waits("real"));
   const simulated = Math.max(
     computing("simulated"),
     ...inLane("simulated").map((check) => OVERHEAD * cpuMinutes([check])),
   );
-  return computing("step") + sum(waits("timed")) + real + simulated;
+  return computing("step") + sumOf(waits("timed")) + real + simulated;
 }
 
 /** A changed test concerns no other test, except that a unit test also runs in a `thorough` file. */

@@ -6,7 +6,7 @@ import { announcingCompaction } from "../../history/fault-compactions.ts";
 import { statingWholeNodes } from "../../history/fault-spans.ts";
 import { type Call, type Json, NEMESIS, type Op } from "../../history/op.ts";
 import type { FaultSummary } from "../../result.ts";
-import { sum } from "../../statistics.ts";
+import { sumOf } from "../../statistics.ts";
 
 interface Opened {
   readonly fault: Fault;
@@ -38,7 +38,7 @@ export class Injectors {
   /** With a `span`, only the hits of the spans that have had this number. */
   hitsOf(name: string, span?: number): number {
     const injectors = [...(this.#opened.get(name)?.injectors ?? [])];
-    return sum(injectors.map(([number, each]) => (number === (span ?? number) ? each.bites() : 0)));
+    return sumOf(injectors.map(([number, each]) => (number === (span ?? number) ? each.bites() : 0)));
   }
 
   /** Whether the fault's active injection is known to have had no effect so far. */
@@ -85,7 +85,7 @@ export class Injectors {
   summaries(events: readonly Op[]): FaultSummary[] {
     const errors = events.filter(({ process, type }) => process === NEMESIS && type === "info");
     return [...this.#opened].map(([name, { fault, injectors, starts, failures: failed }]) => {
-      const idle = sum([...injectors.values()].map((each) => each.idle()));
+      const idle = sumOf([...injectors.values()].map((each) => each.idle()));
       const hits = this.hitsOf(name);
       const summary = {
         fault: name,

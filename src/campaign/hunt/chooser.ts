@@ -3,6 +3,7 @@ import type { Fault } from "../../../core/fault.ts";
 import type { Json } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import type { Chooser } from "../space/draw.ts";
+import { pickWeighted } from "../space/draw.ts";
 import type { Draft } from "./draft.ts";
 
 export interface Preferences {
@@ -105,10 +106,5 @@ export class WeightedChooser implements Chooser {
 }
 
 function weightedIndex(weights: readonly number[], random: Random): number {
-  let left = random.next() * weights.reduce((sum, weight) => sum + weight, 0);
-  const index = weights.findIndex((weight) => {
-    left -= weight;
-    return left < 0;
-  });
-  return Math.max(0, index);
+  return pickWeighted(random, [...weights.keys()], (i) => weights[i] as number) ?? 0;
 }

@@ -84,18 +84,14 @@ export class RandomRuns {
   next(secondsLeft: number, essential: readonly string[]): Trial {
     const [hunter, original] = [this.#hunter, this.#original];
     this.#original = undefined;
+    // Without a budget, no plan may depend on the speed of the machine.
+    const isEstimated = secondsLeft === Infinity;
     if (original !== undefined) {
       const { seed, workload, faults } = original;
-      return {
-        plan: original,
-        draft: { seed, workload, faults, choices: {} },
-        isEstimated: secondsLeft === Infinity,
-      };
+      return { plan: original, draft: { seed, workload, faults, choices: {} }, isEstimated };
     }
     const number = ++this.#number;
     const random = this.#random.fork(number);
-    // Without a budget, no plan may depend on the speed of the machine.
-    const isEstimated = secondsLeft === Infinity;
     // Only the strategies of a hunt outlast the timers, leases and watches of a service.
     if (hunter.space.system.services && hunter.space.deterministic && number > 1 && random.chance(0.5))
       return { ...hunter.next(), isEstimated };

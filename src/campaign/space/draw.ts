@@ -6,7 +6,8 @@ import { settingsOf } from "../../../core/plan/hints.ts";
 import { withReplicas } from "../../../core/plan/services.ts";
 import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
 import { MALFUNCTIONS } from "../../../core/result/error-kinds.ts";
-import { seededRandom } from "../../../core/runtime/random.ts";
+import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import { drawNetwork, drawOptions, drawTimeout, timeoutForRegions } from "../../../systems/swarm.ts";
 import { builtins } from "../../registry.ts";
 import type { Space, WorkloadChoice } from "./space.ts";
@@ -181,4 +182,18 @@ function drawDuration(space: Space, { pick, longest }: Chooser): number {
 export function plainChooser(seed: number, faults: readonly Fault[]): Chooser {
   const random = seededRandom(seed);
   return { pick: (label, values) => random.fork(label).pick(values), faults: () => faults, longest: 0 };
+}
+
+/** Undefined if no item has any weight. */
+export function pickWeighted<Item>(
+  random: Random,
+  items: readonly Item[],
+  weightOf: (item: Item) => number,
+): Item | undefined {
+  const weights = items.map(weightOf);
+  let left = random.next() * sumOf(weights);
+  return items.find((_, i) => {
+    left -= weights[i] as number;
+    return left < 0;
+  });
 }

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { hashLabel } from "../../../core/runtime/random.ts";
 import { mergeScopes, routine, type Scope } from "../../../core/scope.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import { requireRunnable } from "../../run/resolve.ts";
@@ -223,8 +224,7 @@ class ZooRun
 
   #scope(): Scope {
     const { starts, control } = this.#settings;
-    const sum = (of: (each: Control) => number): number =>
-      this.#controls.reduce((all, each) => all + of(each), 0);
+    const sum = (of: (each: Control) => number): number => sumOf(this.#controls.map(of));
     const others = plantedIn(systemOf(this.#settings, this.#session.project), [])
       .map(({ name }) => name)
       .filter((name) => this.#bugs.every((bug) => bug.name !== name));

@@ -1,5 +1,5 @@
 /** Statistics for settings that were run with the same few seeds: means, differences, and how many more runs are needed. */
-import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { seededRandom } from "../../../core/runtime/random.ts";
 import { type Interval, sumOf } from "../../../core/statistics.ts";
 
 /** The significance level of all figures here. */
@@ -16,7 +16,7 @@ export function interval(values: readonly number[]): Interval {
   const { mean, deviation } = moments(values);
   if (n < 2) return { value: mean, low: Number.NEGATIVE_INFINITY, high: Number.POSITIVE_INFINITY };
   if (deviation === 0) return { value: mean, low: mean, high: mean };
-  const random = streamFor("bootstrap");
+  const random = seededRandom(0).fork("bootstrap");
   const errors = Array.from({ length: RESAMPLES }, () => {
     const drawn = moments(values.map(() => values[random.below(n)] as number));
     // Rare events are missing from some resamples, which would then seem to be sure of their mean.
@@ -59,9 +59,4 @@ function moments(values: readonly number[]): { readonly mean: number; readonly d
   const mean = sumOf(values) / values.length;
   const squares = values.reduce((total, value) => total + (value - mean) * (value - mean), 0);
   return { mean, deviation: Math.sqrt(squares / Math.max(1, values.length - 1)) };
-}
-
-/** A seeded stream, so that the same values always give the same conclusion. */
-function streamFor(purpose: string): Random {
-  return seededRandom(0).fork(purpose);
 }

@@ -2,6 +2,7 @@
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel, seededRandom } from "../../../../core/runtime/random.ts";
 import { type Omission, routine } from "../../../../core/scope.ts";
+import { sumOf } from "../../../../core/statistics.ts";
 import { type Stallable, type StallScenario, StallWriter } from "../../../search/scripts/stalls.ts";
 import { amount, HUNT_ENDED, MORE_TIME, ONLY_SMALL_CASES, omitted, RUN_A_HUNT } from "../../scope.ts";
 import { type Pending, RANKS } from "./cases.ts";
@@ -68,8 +69,7 @@ export class StallSearch {
 
   /** What the searches of all workloads have left out. */
   static notTried(searches: readonly StallSearch[], isHunt: boolean): Omission[] {
-    const sum = (count: (search: StallSearch) => number): number =>
-      searches.reduce((total, search) => total + count(search), 0);
+    const sum = (count: (search: StallSearch) => number): number => sumOf(searches.map(count));
     const ofScenarios = (count: number, noun: string): string[] =>
       amount(count, noun).map((scenarios) => `pausing a thread in ${scenarios}`);
     const unbegun = sum(

@@ -7,6 +7,7 @@ import type { Omission } from "../../../../../core/scope.ts";
 import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
 import { drawOptions } from "../../../../../systems/swarm.ts";
 import { builtins } from "../../../../registry.ts";
+import { pickWeighted } from "../../../space/draw.ts";
 import type { Space } from "../../../space/space.ts";
 import { type Pending, RANKS, type Subject, surveyOf } from "../cases.ts";
 import type { Job } from "../explorer.ts";
@@ -163,7 +164,7 @@ export class DrawnSearch {
     const share = AIMED_SHARE[untried.length > 0 ? "untried" : aims.some(isDue) ? "recovery" : "usual"];
     if (MOVES.restart.weight(store) === 0 || !random.chance(share)) return undefined;
     const keysOf = ({ situation }: Aim): string[] => [keyOf(situation), kindOf(situation)];
-    const aim = weighted(random, untried.length > 0 ? untried : aims, (each) => {
+    const aim = pickWeighted(random, untried.length > 0 ? untried : aims, (each) => {
       const { situation } = each;
       // An everyday call, such as a sync of the log, is as rare in a phase as the event of that phase is.
       const act = situation.phase === undefined ? situation : { name: EVENT, target: situation.phase };
@@ -188,7 +189,7 @@ export class DrawnSearch {
     const operation = random.fork("operation").pick([undefined, undefined, ...subject.operations.further]);
     const kinds = steered.filter((kind) => weightOf(kind) > 0);
     for (let more = random.pick([1, 2, 2, 3, 3]) - kinds.length; more > 0; more--) {
-      const drawn = weighted(random, MOVE_KINDS, (kind) => (kinds.includes(kind) ? 0 : weightOf(kind)));
+      const drawn = pickWeighted(random, MOVE_KINDS, (kind) => (kinds.includes(kind) ? 0 : weightOf(kind)));
       if (drawn !== undefined) kinds.push(drawn);
     }
     // A snapshot has to carry the members too, which is where many changes go wrong.
@@ -259,18 +260,4 @@ function isSameAct(one: Aim, other: Aim): boolean {
   const placeOf = ({ situation }: Aim): string =>
     [kindOf(situation), situation.step, situation.nodes, situation.nth].join();
   return one.script === other.script && placeOf(one) === placeOf(other);
-}
-
-/** Undefined if no item has any weight. */
-function weighted<Item>(
-  random: Random,
-  items: readonly Item[],
-  weightOf: (item: Item) => number,
-): Item | undefined {
-  const weights = items.map(weightOf);
-  let left = random.next() * weights.reduce((a, b) => a + b, 0);
-  return items.find((_, i) => {
-    left -= weights[i] as number;
-    return left < 0;
-  });
 }
