@@ -48,7 +48,7 @@ export const ValiditySchema = z.enum(["valid", "invalid", "unknown"]);
 
 const CheckedKind = z.enum(["checker", "operation", "fault", "case"]);
 
-const OmissionSchema = schemaOf<Omission>()({
+export const OmissionSchema = schemaOf<Omission>()({
   what: z.string(),
   why: z.string(),
   detail: z.string().exactOptional(),

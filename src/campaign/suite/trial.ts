@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { Tallies } from "../../../checkers/isolation/checker.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import { Failure, FailureFields } from "../../../core/result/failure.ts";
-import { ScopeSchema } from "../../../core/result/schemas.ts";
+import { OmissionSchema, ScopeSchema } from "../../../core/result/schemas.ts";
 import type { RunResult } from "../../../core/result.ts";
 import { FaultCount, RunResultFields } from "../../../core/result.ts";
 import { Seen } from "../../findings/sightings.ts";
@@ -75,7 +75,7 @@ export const TrialFields = z.object({
    */
   search: z.number().exactOptional(),
   /** Beside `search`: what that search has never drawn or reached. Another shard may have done so. */
-  missed: ScopeSchema.shape.notTried.exactOptional(),
+  missed: z.array(OmissionSchema).readonly().exactOptional(),
   /** Beside `search`: the code that the search has not reached, and how many rounds it has checked. */
   unreached: Unreached.exactOptional(),
   checkedRounds: z.number().exactOptional(),
