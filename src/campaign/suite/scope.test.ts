@@ -34,8 +34,10 @@ it("says on the first screen that a hunt was too short, and what to raise", () =
     const { notTried } = caveatsOf(scopeOfSuite([], new Map([["a", trials]]), false, [hunt])).decisive;
     return notTried.map(({ what, remedy }) => `${what}: ${remedy}`);
   };
-  expect(remedies(2, 1, 1)).toEqual(['8 more runs of the test "a": Give the matrix m more seeds.']);
-  expect(remedies(50, 9)).toEqual(['1 more run of the test "a": Allow more time with a larger `--budget`.']);
+  expect(remedies(2, 1, 1)).toEqual(['8 more random runs of the test "a": Give the matrix m more seeds.']);
+  expect(remedies(50, 9)).toEqual([
+    '1 more random run of the test "a": Allow more time with a larger `--budget`.',
+  ]);
   expect(remedies(50, 5, 5)).toEqual([]);
 });
 

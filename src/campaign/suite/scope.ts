@@ -85,14 +85,16 @@ function tooShort(hunt: Cell, trials: readonly Trial[]): Omission[] {
   const rounds = Math.max(sumOf(stated), count("valid"));
   const needed = roundsNeeded({ rounds, unknown: count("unknown"), total: trials.length }, isSimulated(hunt));
   if (stated.length === 0 || needed === undefined) return [];
+  // The night's count of runs includes the cases, which a verdict does not count.
+  const run = isSimulated(hunt) ? "random run" : "run";
   const hasSeedsLeft = trials.length < hunt.seeds.length;
   const steps = [
     ...(hasSeedsLeft ? [MORE_TIME] : []),
     ...(hasSeedsLeft && hunt.seeds.length >= needed ? [] : [`Give the matrix ${hunt.matrix} more seeds.`]),
   ];
   return omitted(
-    [`${counted(needed - rounds, "more run")} of ${nameOfTest(hunt.id)}`],
-    `the hunt was too short, since \`faultline hunt\` needs ${needed} checked runs within its budget to call a system valid`,
+    [`${counted(needed - rounds, `more ${run}`)} of ${nameOfTest(hunt.id)}`],
+    `the hunt was too short, since \`faultline hunt\` needs ${needed} checked ${run}s within its budget to call a system valid`,
     steps.join(" "),
   );
 }
