@@ -152,7 +152,7 @@ it("refuses beforehand a goal that no run could measure", async () => {
     metrics: ["latency"],
     goal: "outage",
   };
-  await expect(tune(study, { ...options("no-data"), config })).rejects.toThrow("the study has none");
+  await expect(tune(study, { ...options("no-data"), config })).rejects.toThrow("there are none");
   expect(existsSync(join(home, "no-data"))).toBe(false);
 });
 

@@ -17,13 +17,14 @@ export async function recordFailure(
   run: StoredRun,
   shrunk: ShrunkRun | undefined,
   given: PlanInput,
+  started: string,
   session: Session,
 ): Promise<void> {
   const [{ plan }, seen, play] = [run, seenIn(run), playOf(run.plan)];
   if (seen === undefined || play.kind !== "load" || play.schedule) return;
   const sightings = new Sightings();
   sightings.add(0, plan.workload, plan, { ...seen, stored: locationOf(run), shrunk });
-  const origin = { started: new Date().toISOString(), shard: WHOLE };
+  const origin = { started, shard: WHOLE };
   await bestEffort("the finding", async () =>
     reviewFindings(sightings.all, scopeOf(plan.system, plan.place, given, origin), {
       ...session,

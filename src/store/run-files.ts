@@ -37,14 +37,6 @@ export function foldersIn(path: string): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** Names of the links in a folder. */
-export function linksIn(path: string): readonly string[] {
-  if (!existsSync(path)) return [];
-  return readdirSync(path, { withFileTypes: true }).flatMap((entry) =>
-    entry.isSymbolicLink() ? entry.name : [],
-  );
-}
-
 /** Every regular file below `directory`, by path. Links are left out, and folders behind them. */
 export async function filesOf(directory: string): Promise<readonly StoredFile[]> {
   const paths = readdirSync(directory, { recursive: true, withFileTypes: true })

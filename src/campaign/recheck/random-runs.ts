@@ -96,7 +96,13 @@ export class RandomRuns {
     if (hunter.space.system.services && hunter.space.deterministic && number > 1 && random.chance(0.5))
       return { ...hunter.next(), isEstimated };
     const workload = hunter.space.workloads[0] as WorkloadChoice;
-    const trial = drawTrial(hunter, { number, random, workload, secondsLeft }, this.#drawFaults(random));
+    // A bug that has shown with the user's own timing of faults is looked for with that timing.
+    const isPlain = hunter.space.fixed.faultInterval !== undefined;
+    const trial = drawTrial(
+      hunter,
+      { number, random, workload, secondsLeft, isPlain },
+      this.#drawFaults(random),
+    );
     const essentialNodes = nodeNames(trial.plan.nodes ?? 0).filter((node) => essential.includes(node));
     const plan = essentialNodes.length > 0 ? { essentialNodes, ...trial.plan } : trial.plan;
     return { ...trial, plan, isEstimated };

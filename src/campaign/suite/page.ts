@@ -32,7 +32,7 @@ import {
   rangeInWords,
   renewalsIn,
 } from "./limits/trend-words.ts";
-import { caveatsOfNight, commitInWords, isUnfinished, SUITES, summaryOfSuite } from "./output.ts";
+import { caveatsOfNight, commitInWords, isUnfinished, SUITES, savingFact, summaryOfSuite } from "./output.ts";
 import { nameOfTest } from "./scope.ts";
 import { NIGHTS } from "./suite.ts";
 import type { CellSummary, SuiteSummary } from "./summary.ts";
@@ -82,7 +82,9 @@ export async function pageOfNight(
     totals: totalsOf(suite),
     caveats: [
       ...errors,
-      ...caveatsOfNight(suite, MOST_EXPLAINED).map(([first, ...rest]) => [capital(first), rest]),
+      ...caveatsOfNight(suite, MOST_EXPLAINED)
+        .concat(suite.unsaved ? [savingFact(suite.unsaved)] : [])
+        .map(([first, ...rest]) => [capital(first), rest]),
     ],
     unstated: unstatedIn(suite),
     slowdowns: trend && slowdownsOf(trend, nights, tests),

@@ -38,7 +38,7 @@ export function drawTrial(hunter: Hunter, turn: Turn, required?: readonly Fault[
   );
   // A real cluster also has to boot and to recover.
   const fitting = space.deterministic ? Infinity : secondsLeft / 2;
-  const mayBeDense = isStore(space) && isTimingOpen(space) && size === undefined;
+  const mayBeDense = isStore(space) && isTimingOpen(space) && size === undefined && !turn.isPlain;
   const failoverRatio = mayBeDense && (recalled ? recalled.failoverRatio : hunter.failover.ratio);
   const preferences: Preferences = {
     ...(failoverRatio && {

@@ -39,6 +39,8 @@ export interface Turn {
   readonly secondsLeft: number;
   /** Runs a case, and records its entries. */
   readonly engine?: Engine<CaseEntry> | undefined;
+  /** Set if the faults are to start at random times, as in a plain run, so that the run is not dense. */
+  readonly isPlain?: boolean;
 }
 
 export interface Finished {

@@ -55,7 +55,7 @@ it("says which run a report is of, if the command names none", async () => {
 it("makes a run anew if a flag changes it, and then tests the fix", async () => {
   expect(await call('repro sent --set bug="" --trials 2')).toMatchObject({
     code: 2,
-    out: expect.stringMatching(/^VALID.*\nCANNOT TELL .*66 passing runs .* are 2 so far/s),
+    out: expect.stringMatching(/^VALID.*\nCANNOT TELL .*66 passing runs .* were 2 /s),
   });
   expect(await call("repro sent --seed 2 --inspect")).toMatchObject({
     code: 254,
@@ -121,5 +121,5 @@ it.each([
   const ended = await call(line);
   expect(ended.code, ended.out + ended.err).toBe(code);
   expect(rowsOf(ended.out.trimEnd().split("\n")), ended.out).toBeLessThanOrEqual(HALF_SCREEN.rows);
-  expect(ended.out.split(/npx faultline (?!report)/).length).toBeLessThanOrEqual(2);
+  expect(ended.out.split(/npx faultline (?!report|save)/).length).toBeLessThanOrEqual(2);
 });

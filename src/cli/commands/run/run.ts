@@ -69,7 +69,10 @@ export function runCommand(): Command {
         const { recordFailure } = await import("../../../findings/of-run.ts");
         const { reproSession } = await import("./repro-gone.ts");
         const simulated = isDeterministic(executed.plan) ? (shrunk as ShrunkRun | undefined) : undefined;
-        await recordFailure(executed, simulated, asked, { ...reproSession(command), notify() {} });
+        await recordFailure(executed, simulated, asked, new Date().toISOString(), {
+          ...reproSession(command),
+          notify() {},
+        });
       }
       await printReport(shrunk ?? executed);
       printJson({ ...runJson(executed), shrunk: shrunk && runJson(shrunk), ...crossCheckJson(reduced) });
