@@ -33,6 +33,12 @@ export function forgetSecrets(): void {
   others = new Secrets();
 }
 
+/** All that are declared by now. This set also masks a plain word in a path. */
+export function declaredSecrets(): Secrets {
+  declareSettings({ ...process.env });
+  return new Secrets([...words, ...others.values()]);
+}
+
 export interface Masker {
   /** Masks text for a reader. A plain word stays where it is a part of a path. */
   text(text: string): string;

@@ -1,11 +1,14 @@
-/** A history in the format of other tools. Checking the export gives the same verdict. */
+/** A history in the format of other tools, without its secrets. Checking the export gives the same verdict. */
 import { closeSync, openSync, writeFileSync } from "node:fs";
-import { stdout } from "node:process";
 import { JepsenPrinter } from "../../core/history/formats/edn-print.ts";
 import { ORIGIN_FIELD, type Origin } from "../../core/history/formats/origin.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
+import { declaredSecrets } from "../../core/secrets/declared.ts";
+import { learnFrom, masked, maskedHistory } from "../../core/secrets/masking.ts";
+import type { Secrets } from "../../core/secrets/secrets.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { givenSecrets } from "../store/masks.ts";
 import { requireReplaceable } from "../store/replaceable.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { openHistory } from "./input.ts";
@@ -27,12 +30,19 @@ export const printers: { readonly [format: string]: (origin: Origin) => (event: 
   },
 };
 
-function ownHistory(run: RunDirectory): {
+/** Adds the secrets of the run to `secrets`. */
+function ownHistory(
+  run: RunDirectory,
+  secrets: Secrets,
+): {
   readonly history: History;
   readonly origin: Origin;
   readonly torn: boolean;
 } {
-  const { history, torn, plan: whole } = run.read({ trace: [], messages: [] });
+  const { history, torn, plan: whole, result } = run.read({ trace: [], messages: [] });
+  const masks = run.masks();
+  for (const secret of masks?.texts ?? givenSecrets(whole).values()) secrets.add(secret);
+  if (masks === undefined) learnFrom([whole, result], secrets);
   const { workload, workloadOptions, client, nodes, concurrency, timeout, seed } = whole;
   const plan = {
     workload,
@@ -58,8 +68,12 @@ export interface ExportFlags extends CheckFlags {
   readonly output?: string;
 }
 
-/** To the file `output`, or else to standard output. Throws UsageError. */
-export function exportHistory(path: string, flags: ExportFlags & CheckRequest): void {
+/** To the file `output`, or else to `show`. Throws UsageError. */
+export function exportHistory(
+  path: string,
+  flags: ExportFlags & CheckRequest,
+  show: (text: string) => void,
+): void {
   const { warn } = flags;
   const input = openHistory(path, flags);
   if (flags.output !== undefined) {
@@ -68,13 +82,14 @@ export function exportHistory(path: string, flags: ExportFlags & CheckRequest): 
   }
   for (const note of input.notes) warn(note);
   if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
-  const { history, origin, torn } = input.run === undefined ? input.read() : ownHistory(input.run);
+  const secrets = declaredSecrets();
+  const { history, origin, torn } = input.run === undefined ? input.read() : ownHistory(input.run, secrets);
   if (torn) warn(`${input.name} ends in the middle of a line, which is left out`);
-  const print = (printers[flags.format] as (typeof printers)[string])(origin);
-  const { write, close } = target(flags.output);
+  const print = (printers[flags.format] as (typeof printers)[string])(masked(origin, secrets));
+  const { write, close } = flags.output === undefined ? { write: show, close() {} } : fileAt(flags.output);
   let block = "";
-  for (const event of history.events) {
-    block += print(event);
+  for (const event of maskedHistory(history, secrets).events) {
+    block += print(masked(event, secrets));
     if (block.length < BLOCK) continue;
     write(block);
     block = "";
@@ -83,8 +98,7 @@ export function exportHistory(path: string, flags: ExportFlags & CheckRequest): 
   close();
 }
 
-function target(path: string | undefined): { write(text: string): void; close(): void } {
-  if (path === undefined) return { write: (text) => void stdout.write(text), close: () => {} };
+function fileAt(path: string): { write(text: string): void; close(): void } {
   const writing = <T>(write: () => T): T => {
     try {
       return write();

@@ -1,9 +1,16 @@
 /** `faultline export RUN`: a history in the format of other tools. */
 
+import { stdout } from "node:process";
 import { Command, Option } from "commander";
 import { type ExportFlags, exportHistory, printers } from "../../../check/export.ts";
 import { guardingHeap } from "../../heap-guard.ts";
 import { requestOf, withReadFlags } from "../../options/history-flags.ts";
+import { writeAsItIs } from "../../output/secrets.ts";
+
+/** The history is masked already, in a way that keeps its verdict. */
+function show(text: string): void {
+  writeAsItIs(() => stdout.write(text));
+}
 
 export function exportCommand(): Command {
   const command = new Command("export")
@@ -16,6 +23,6 @@ export function exportCommand(): Command {
     )
     .option("-o, --output <file>", "output file (default: stdout)");
   return withReadFlags(command).action(
-    guardingHeap((path, flags: ExportFlags) => exportHistory(path, requestOf(flags))),
+    guardingHeap((path, flags: ExportFlags) => exportHistory(path, requestOf(flags), show)),
   );
 }
