@@ -25,6 +25,34 @@ it("replaces the pages of this release and of every earlier one", () => {
     expect(replacing("page", page)).not.toThrow();
 });
 
+it("replaces the results of every release, but none of its plans and other stored files", () => {
+  const testdata = "tests/compatibility/testdata";
+  const stored = (pattern) =>
+    readdirSync(testdata, { recursive: true })
+      .filter((name) => pattern.test(name))
+      .map((name) => JSON.stringify(JSON.parse(readFileSync(join(testdata, name), "utf8")), null, 2));
+  const [results, others] = [
+    /\b(summary|result|tuning)\.json$/,
+    /\b(plan|package|campaign|F-\w+)\.json$/,
+  ].map(stored);
+  expect(Math.min(results.length, others.length)).toBeGreaterThan(20);
+  for (const text of results) expect(replacing("result", text)).not.toThrow();
+  for (const text of others) expect(replacing("result", text)).toThrow();
+});
+
+it.each([
+  { access_token: "a", scope: "read" },
+  { name: "shop", version: "1.0.0", summary: "A shop" },
+  { cluster: "production", hosts: ["a", "b"] },
+  { name: "stale-read", summary: "A read is stale", script: [] },
+  { validity: "365d", machine: "m5.large" },
+  [{ id: 1, state: "open" }],
+  [{ id: "a", file: "a.png" }],
+  { bug: "no-fsync" },
+])("keeps the user's %j", (value) => {
+  expect(replacing("result", `${JSON.stringify(value, null, 2)}\n`)).toThrow("exists");
+});
+
 it.each([
   ["page", ""],
   ["result", '{\n  "validity": "valid"\n}\n'],

@@ -1,5 +1,6 @@
 /** A flag that names a file replaces only what Faultline has written there before, so that a slip loses no file. */
 import { basename, resolve } from "node:path";
+import { z } from "zod";
 import { headOf, statsOf, textOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { ORIGIN_FIELD } from "../../core/history/formats/origin.ts";
@@ -9,11 +10,52 @@ const HEAD_BYTES = 65_536;
 /** Later releases name themselves. The pages of all earlier ones begin with the same policy. */
 const PAGE =
   /^<!doctype html>\s+<html lang="en">\s+<head>\s+<meta charset="utf-8">\s+<meta (name="generator" content="Faultline |http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; (script-src 'nonce-report'; )?img-src data:">)/;
-/** The result of each command has one of these fields, or is a list of such results. */
-const RESULT_FIELDS =
-  "validity verdict state presence scope findings summary headline machine cluster moments stdout file rated controls sections bug".split(
-    " ",
-  );
+/**
+ * The result of each command has all fields of one of these lists, or is an array of such results. One field alone, such
+ * as `scope` or `state`, is common in other files.
+ */
+const RESULTS = [
+  "validity verdicts",
+  "validity findings",
+  "seeds findings",
+  "trials findings",
+  "planned cells findings",
+  "worse sections",
+  "study rated",
+  "rows score",
+  "failure moments",
+  "status checks readOnly",
+  "verdict differences notCompared",
+  "machine features systems",
+  "id headline presence",
+  "id headline steps",
+  "scenario forms",
+  "node time stdout stderr",
+].map((fields) => fields.split(" "));
+
+/** The results that have few or common fields count only in their exact form. */
+const Text = z.string();
+const SmallResult = z.union([
+  z.null(),
+  z.object({ validity: z.enum(["valid", "invalid", "unknown"]) }),
+  z.strictObject({ id: Text, file: Text.regex(/\.(ya?ml|json)$/) }),
+  z.object({ scenarios: z.array(z.object({ scenario: Text, forms: z.array(z.unknown()) })).min(1) }),
+  z.strictObject({
+    hosts: z.array(z.object({ name: Text, features: z.object({}) })).min(1),
+    cluster: z.object({}),
+  }),
+]);
+/** What `list` and the shards of `hunt --all` give. */
+const Listing = z.array(
+  z.union([z.strictObject({ name: Text, summary: Text }), z.strictObject({ bug: Text })]),
+);
+
+function isResult(value: unknown): boolean {
+  const isOne = (each: unknown): boolean =>
+    SmallResult.safeParse(each).success ||
+    RESULTS.some((fields) => fields.every((name) => name in Object(each)));
+  return Listing.safeParse(value).success || [value].flat().every(isOne);
+}
 
 const KINDS = {
   page: (_path: string, head: string): boolean => PAGE.test(head),
@@ -22,9 +64,7 @@ const KINDS = {
     const value: unknown = unlessThrown(() => JSON.parse(text));
     // A result may have been printed, or written to a file.
     const isFormatted = [0, 2].some((indent) => JSON.stringify(value, null, indent) === text.trim());
-    const isResult = (each: unknown): boolean =>
-      each === null || RESULT_FIELDS.some((name) => name in Object(each));
-    return isFormatted && [value].flat().every(isResult);
+    return isFormatted && isResult(value);
   },
   // A run's journal is exported as it is.
   export: (path: string, head: string): boolean =>
