@@ -14,6 +14,7 @@ import { hasOwnPorts } from "../services/layout.ts";
 import { servicesOf } from "../services/services.ts";
 import { hiddenIn } from "../services/start/stores.ts";
 import { planOfNode } from "../services/versions.ts";
+import { used } from "../used-files.ts";
 import { composeLayout } from "./compose/services.ts";
 import type { Configured, ContainerSystem, Image } from "./definition.ts";
 import type { Host } from "./network/network.ts";
@@ -21,7 +22,7 @@ import type { Layout, Service } from "./service.ts";
 
 const Existing = z
   .union([z.string(), z.instanceof(URL)], "expected a path or a URL")
-  .transform((location) => (typeof location === "string" ? resolve(location) : fileURLToPath(location)))
+  .transform((location) => used(typeof location === "string" ? resolve(location) : fileURLToPath(location)))
   .refine((path) => fs.existsSync(path), { error: ({ input }) => `${input} does not exist` });
 const Absolute = z.string().startsWith("/", "expected an absolute path");
 

@@ -10,6 +10,7 @@ import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { textOf } from "../files.ts";
 import { addressesOf, portsAt, serviceAt, servicesOf } from "../services/services.ts";
+import { usedIn } from "../used-files.ts";
 import { requireOrder } from "./layout.ts";
 import type { NodeContext, NumberedPeer, Peer, Program, RealSystem, ServiceNodeContext } from "./program.ts";
 import { type Job, stepsOf } from "./start/job.ts";
@@ -207,6 +208,8 @@ export function launchOf(
     if (plan.place === "simulated" && fitted.project === undefined && commandsOf(launch).some(readsPwd))
       fitted = inProject({ ...launch, worksIn: "directory" }, plan);
     noteSecrets(fitted);
+    if (!isForeign && !image)
+      for (const text of [...commandsOf(fitted).flat(), ...Object.values(fitted.env)]) usedIn(text);
     const layout = service.layout?.() ?? new Map();
     requireOrder(layout, spec.name);
     return plan.place === "simulated" ? fitted : withOwnNetwork(fitted, layout, context);

@@ -4,8 +4,11 @@ import { join, relative } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
 import { isFile, slashed } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { layoutOf } from "../bisect/layout.ts";
+import { outsidersOf } from "../bisect/origins.ts";
+import { buildScriptIn } from "../bisect/packages.ts";
 import { Repository } from "../bisect/repository.ts";
 import { Scratch } from "../bisect/scratch.ts";
 import type { SuiteDirectory } from "../campaign/suite/directory.ts";
@@ -66,6 +69,7 @@ class ReferenceCheckout implements Checkout {
   readonly #subject: Subject;
   readonly #commits: Record<SideName, string>;
   readonly #tests: ReadonlyMap<string, Test>;
+  readonly #plans: readonly PlanInput[];
   readonly #directory: string;
   readonly #signal: AbortSignal;
   /** What decides the commit's figures besides the test. Undefined if the commit has to borrow a file. */
@@ -128,7 +132,11 @@ class ReferenceCheckout implements Checkout {
     this.#commits = { a, b };
     this.#directory = join(path, `reference-${shortHash(a)}`);
     this.#signal = signal;
-    this.#mayShareOutput = build !== undefined || systems.some((system) => system.build !== undefined);
+    this.#plans = tests.map(({ cell }) => cell.plan);
+    this.#mayShareOutput =
+      build !== undefined ||
+      systems.some((system) => system.build !== undefined) ||
+      (buildScriptIn(".") !== undefined && outsidersOf(this.#plans, project, repository.top).length > 0);
     const commit = { hash: a, isDirty: false, subject: repository.subjectOf(a) };
     this.name = { started: repository.timeOf(a), commit };
   }
@@ -206,7 +214,8 @@ class ReferenceCheckout implements Checkout {
 
   async #prepare() {
     this.#scratch = new Scratch(this.#signal, Infinity);
-    const sides = await prepareSides(this.#subject, this.#commits, this.#scratch, this.#needsBothSides);
+    const subject = { ...this.#subject, plans: this.#plans };
+    const sides = await prepareSides(subject, this.#commits, this.#scratch, this.#needsBothSides);
     const runner = new CheckoutRunner(sides, this.#directory, { ...this.#subject, onProgress() {} });
     return { runner, tops: { a: sides.a.copy.top, b: sides.b.copy.top } };
   }

@@ -74,7 +74,9 @@ export class CheckoutRunner implements Runner {
   async turnTo(name: SideName, batches: readonly Batch[]): Promise<Side> {
     const side = this.#sides[name];
     const mayBeShared =
-      this.#options.build !== undefined || batches.some(({ test }) => !isSimulated(test.cell));
+      side.copy.buildsOutside ||
+      this.#options.build !== undefined ||
+      batches.some(({ test }) => !isSimulated(test.cell));
     if (mayBeShared && this.#lastBuilt !== name) {
       const before = this.spent();
       await asTask(`building ${side.title}`, () => side.copy.build()).catch((error: unknown) =>

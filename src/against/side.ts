@@ -5,6 +5,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
+import { ForeignCode } from "../bisect/changes.ts";
 import { Untestable } from "../bisect/scratch.ts";
 import type { WorkingCopy } from "../bisect/working-copy.ts";
 import { SUITES } from "../campaign/suite/output.ts";
@@ -52,6 +53,10 @@ export async function runRound(side: Side, order: Order, record: (round: Round) 
       () => undefined,
       (error: unknown) => ({ error }),
     );
+  if (failure?.error instanceof ForeignCode) {
+    rmSync(store, { recursive: true, force: true });
+    throw untestable(side, failure.error);
+  }
   const round = roundIn(store, suite.name, ids);
   const hasFinding = round.summary?.tracked?.some(({ fails }) => fails);
   if (!hasFinding && round.trials.every(({ status }) => status === "valid" || status === "broken"))

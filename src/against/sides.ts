@@ -4,9 +4,11 @@
  */
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type Invocation, layoutOf } from "../bisect/layout.ts";
+import { outsidersOf } from "../bisect/origins.ts";
 import { isInside } from "../bisect/relocation.ts";
 import type { Repository } from "../bisect/repository.ts";
 import { type Scratch, Untestable } from "../bisect/scratch.ts";
@@ -27,6 +29,8 @@ export interface Subject extends Invocation, Pick<Recipe, "build" | "warn"> {
   /** The suite of the working tree as the flags change it, and its file unless it is built in. */
   readonly suite: Suite;
   readonly file: string | undefined;
+  /** The plans of the tests that will run, if those are not all of the suite. */
+  readonly plans?: readonly PlanInput[];
   /** Reads another form of that file, and applies the same flags. Throws UsageError. */
   read(file: string): Suite;
 }
@@ -69,6 +73,7 @@ export async function prepareSides(
   const ownFiles = layout.ownFiles.filter(
     (name) => isInside(top, resolve(top, name)) && existsSync(join(top, name)),
   );
+  const outsiders = outsidersOf(subject.plans ?? plansOf(suite), project, top);
   const warnings = new Set<string>();
   const warn = (message: string) => warnings.has(message) || (warnings.add(message) && subject.warn(message));
   const prepared = async (
@@ -77,7 +82,12 @@ export async function prepareSides(
     amend: (copy: WorkingCopy) => void,
     sibling?: WorkingCopy,
   ): Promise<Side> => {
-    const copy = new WorkingCopy(name, { ...layout, build, warn }, repository, scratch);
+    const copy = new WorkingCopy(
+      name,
+      { ...layout, build, store: resolve(store), outsiders, warn },
+      repository,
+      scratch,
+    );
     const side = { name, title, copy, suite };
     await asTask(`building ${title}`, async () => {
       await copy.prepare(commits[name], () => amend(copy), sibling);

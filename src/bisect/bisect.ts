@@ -3,6 +3,7 @@
 import { realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { slashed } from "../../cluster/files.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { SUITES } from "../campaign/suite/output.ts";
@@ -15,6 +16,7 @@ import { problemsOn } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
 import { type Invocation, layoutOf } from "./layout.ts";
 import { nightsOf } from "./nights.ts";
+import { outsidersOf } from "./origins.ts";
 import { isInside } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import { Scratch } from "./scratch.ts";
@@ -23,6 +25,8 @@ import { type Setup, Tester } from "./tester.ts";
 
 export interface Request extends Invocation, Pick<Setup, "record" | "build" | "seed" | "trials" | "warn"> {
   readonly store: string;
+  /** The settings of the finding in the working tree. */
+  readonly given: PlanInput;
   /** The words of these flags. */
   readonly good: string | undefined;
   readonly bad: string | undefined;
@@ -126,5 +130,8 @@ function setupOf(request: Request, { bad }: Start): Setup {
   const fixed = [...set, ...(suite?.set ?? [])].map((text) => `.${text.split("=")[0]}=`);
   const isFree = (setting: string): boolean => !fixed.some((path) => `.${setting}`.includes(path));
   const settings = (record.suite && patterns[0]?.settings.filter(isFree)) ?? [];
-  return { ...layout, record, build, settings, seed, trials, warn };
+  // Completing a plan would run the system's build in the working tree.
+  const plans = layout.code === "project" ? [{ ...request.given, place: record.backend }] : [];
+  const outsiders = outsidersOf(plans, project, repository.top);
+  return { ...layout, store: resolve(request.store), outsiders, record, build, settings, seed, trials, warn };
 }

@@ -172,3 +172,8 @@ function isInstalled(folder: string): boolean {
   if (lock !== undefined) return isCurrent(folder, lock);
   return declaredIn(folder).length === 0 || fs.existsSync(join(folder, MODULES));
 }
+
+/** The script `build` of a folder's package.json. */
+export function buildScriptIn(folder: string): string | undefined {
+  return Object(manifestIn(folder).scripts).build?.toString();
+}

@@ -1,13 +1,16 @@
 /** A temporary checkout of the project, with its packages and its build, in which Faultline's commands run. */
-import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, realpathSync, rmSync, utimesSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { isFile } from "../../cluster/files.ts";
+import { stampOf } from "../../cluster/digest.ts";
+import { isFile, statsOf } from "../../cluster/files.ts";
 import { onPath, program } from "../../cluster/installation.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { buildIn, loaderIn, placesOf, splitLoader } from "../project/package-manager.ts";
+import { Changes } from "./changes.ts";
 import { checkOut } from "./checkout.ts";
 import type { Layout } from "./layout.ts";
-import { manifestIn, Packages } from "./packages.ts";
+import type { Outsider } from "./origins.ts";
+import { buildScriptIn, manifestIn, Packages } from "./packages.ts";
 import { Python } from "./python.ts";
 import { isInside, pathsIn, plainTextOf, Relocation } from "./relocation.ts";
 import { Repository } from "./repository.ts";
@@ -18,6 +21,9 @@ import { isOfSystem, type Purpose, variablesFor } from "./variables.ts";
 export interface Recipe extends Layout {
   /** The line of `--build`. */
   readonly build: string | undefined;
+  /** The absolute path of the user's store. */
+  readonly store: string;
+  readonly outsiders: readonly Outsider[];
   warn(message: string): void;
 }
 
@@ -39,6 +45,8 @@ export class WorkingCopy {
   readonly #warnings = new Set<string>();
   /** What the tests get in place of the variables of this process. */
   #variables: NodeJS.ProcessEnv = {};
+  #changes: Changes | undefined;
+  #buildsOutside = false;
 
   /** `name` is that of its folder in `scratch`. */
   constructor(name: string, recipe: Recipe, repository: Repository, scratch: Scratch) {
@@ -58,12 +66,14 @@ export class WorkingCopy {
    * Rejects with Untestable, also if a test might run other code than that of the checkout.
    */
   async prepare(commit: string, amend?: () => void, sibling?: WorkingCopy): Promise<void> {
-    const { folder, build, ownFiles, warn } = this.#recipe;
+    const { folder, build, ownFiles, store, outsiders, warn } = this.#recipe;
     const { signal } = this.#scratch;
     rmSync(this.#annex, { recursive: true, force: true });
     await checkOut(this.#repository, commit, this.top, this.#scratch);
     amend?.();
     if (!existsSync(this.cwd)) throw new Untestable(`it has no folder ${folder}`);
+    const changes = new Changes(this.#repository, commit, this.top, store);
+    this.#changes = changes;
     for (const warning of copyVariables(this.#repository, commit, this.top, folder))
       if (!this.#warnings.has(warning) && this.#warnings.add(warning)) warn(warning);
     const checkout = new Repository(this.top);
@@ -77,7 +87,16 @@ export class WorkingCopy {
     }
     if (this.#isClone && (build === undefined || this.cwd !== this.top))
       await this.#run(UNBUILT, buildIn(this.top), this.top);
+    const stamps = outsiders.map(({ name }) => stampOf(name));
     await this.build();
+    // The script `build` may serve another part of the project, so it counts only for what it visibly makes.
+    const script = buildScriptIn(this.cwd) ?? "";
+    const isMade = ({ kind, name }: Outsider, i: number): boolean =>
+      kind === "image" ? script.includes(name.replace(/:[^/]*$/, "")) : stampOf(name) !== stamps[i];
+    const unbuilt = outsiders.filter((each, i) => build === undefined && !each.isBuilt && !isMade(each, i));
+    this.#buildsOutside = unbuilt.length < outsiders.length;
+    // The working tree does not differ from itself, but would run what the build of its sibling has left.
+    (sibling ? sibling.#changes : changes)?.refuse(unbuilt, ownFiles);
     this.#refuseOutsidePrograms();
     const variables = this.#variablesFor("test");
     const imports = this.#python.redirection(variables, this.#config);
@@ -87,6 +106,11 @@ export class WorkingCopy {
     this.#variables = { ...variables, ...(imports && { PYTHONPATH }) };
   }
 
+  /** Whether its build makes a program or an image outside the checkout, which another checkout's build replaces. */
+  get buildsOutside(): boolean {
+    return this.#buildsOutside;
+  }
+
   /** Faultline rewrites some files of a checkout, which must not make the results call its commit dirty. */
   ignoreOwnChanges(): void {
     new Repository(this.top).assumeUnchanged();
@@ -94,8 +118,13 @@ export class WorkingCopy {
 
   /** Runs the project's own build, if it has one. Rejects with Untestable. */
   async build(): Promise<void> {
-    const { code, build } = this.#recipe;
-    const hasScript = Object(manifestIn(this.cwd).scripts).build !== undefined;
+    const { code, build, ownFiles } = this.#recipe;
+    // A system's own `build` runs again only after a file has changed.
+    const [config] = ownFiles
+      .map((name) => join(this.top, name))
+      .filter((file) => statsOf(file, lstatSync)?.isFile());
+    if (this.#buildsOutside && config) utimesSync(config, new Date(), new Date());
+    const hasScript = buildScriptIn(this.cwd) !== undefined;
     const isBuilt = code !== "project" || (this.#isClone && this.cwd === this.top);
     const line = build ?? (hasScript && !isBuilt ? buildIn(this.cwd) : undefined);
     if (line) await this.#run(UNBUILT, line, this.cwd);
@@ -114,12 +143,16 @@ export class WorkingCopy {
 
   /** Runs a command in the environment of the tests. Rejects with Untestable unless its exit code is that of a verdict. */
   test(line: Line, variables: NodeJS.ProcessEnv = {}): Promise<void> {
-    // The summary of a CI job is for the result of the user's own command.
-    return this.#scratch.run("it does not run", line, this.cwd, [0, 1, 2], {
-      ...this.#variables,
-      ...variables,
-      GITHUB_STEP_SUMMARY: "",
-    });
+    const run = (watching: NodeJS.ProcessEnv): Promise<void> =>
+      this.#scratch.run("it does not run", line, this.cwd, [0, 1, 2], {
+        ...this.#variables,
+        ...variables,
+        ...watching,
+        // The summary of a CI job is for the result of the user's own command.
+        GITHUB_STEP_SUMMARY: "",
+      });
+    // The built-in systems have no path to compute.
+    return this.#changes && this.#recipe.code !== "faultline" ? this.#changes.watch(run) : run({});
   }
 
   #run(failure: string, line: Line, cwd: string): Promise<void> {
@@ -152,7 +185,9 @@ export class WorkingCopy {
     if (code !== "project" || isCommonPath(top)) return;
     const config = this.#config;
     const words = [...new Set(config.match(/(?<![\w./-])[a-z][\w.+-]*/gi))];
-    const origins = [top, ...(build === undefined ? [this.#scratch.path] : [])].map((each) => `${each}/`);
+    const origins = [top, ...(build === undefined && !this.#buildsOutside ? [this.#scratch.path] : [])].map(
+      (each) => `${each}/`,
+    );
     for (const file of [...words.flatMap((word) => onPath(word) ?? []), ...pathsIn(config)]) {
       if (!isFile(file) || isOfSystem(dirname(file)) || realpathSync(file) === process.execPath) continue;
       if (isInside(this.#scratch.path, file) || this.#relocation.path(file) || plainTextOf(file)) continue;

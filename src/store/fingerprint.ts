@@ -42,7 +42,7 @@ function entriesIn(flag: string): readonly string[] {
 }
 
 /** A file and all the code that it refers to, directly or not: imports, and the programs that its nodes run. */
-function filesFrom(entry: string): ReadonlyMap<string, string | Buffer> {
+export function filesFrom(entry: string): ReadonlyMap<string, string | Buffer> {
   const read = (path: string) =>
     SOURCE.test(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : readFileSync(path);
   const found = new Map([[entry, read(entry)]]);

@@ -8,6 +8,7 @@ import { Inode } from "../../disk/inode.ts";
 import { type Names, nameIn } from "../../disk/names.ts";
 import { namesIn, statsOf } from "../../files.ts";
 import { type ImageEntry, type ImageFolder, modeForOwner } from "../../services/image/tree.ts";
+import { used } from "../../used-files.ts";
 import { Errno } from "./errno.ts";
 import { guestPath, hostPath } from "./host-paths.ts";
 
@@ -166,7 +167,7 @@ export class Volume {
   contentsOf({ inode, origin }: Vnode): Inode {
     if (origin === undefined) return inode;
     const copy = new Inode(origin.path);
-    copy.append(origin.contents ?? readable(() => fs.readFileSync(hostPath(origin.path))));
+    copy.append(origin.contents ?? readable(() => fs.readFileSync(used(hostPath(origin.path)))));
     return copy;
   }
 
@@ -174,7 +175,7 @@ export class Volume {
   copyUp(node: Vnode): void {
     const { inode, origin } = node;
     if (origin === undefined) return;
-    inode.append(origin.contents ?? readable(() => fs.readFileSync(hostPath(origin.path))));
+    inode.append(origin.contents ?? readable(() => fs.readFileSync(used(hostPath(origin.path)))));
     inode.endSync(inode.beginSync());
     node.origin = undefined;
   }

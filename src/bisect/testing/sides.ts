@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import { copyUncommitted } from "../../against/uncommitted.ts";
+import type { Outsider } from "../origins.ts";
 import { Repository } from "../repository.ts";
 import { Scratch, Untestable } from "../scratch.ts";
 import { WorkingCopy } from "../working-copy.ts";
@@ -32,10 +33,12 @@ export async function outputs(
   revision: string,
   line: string,
   build?: string,
+  outsiders: readonly Outsider[] = [],
 ): Promise<string[]> {
   const repository = new Repository(top);
   const scratch = new Scratch(new AbortController().signal, 600);
-  const recipe = { folder: "", code: "project", ownFiles: [CONFIG], flags: [], build, warn() {} } as const;
+  const layout = { folder: "", code: "project", ownFiles: [CONFIG], flags: [] } as const;
+  const recipe = { ...layout, build, store: join(top, "store"), outsiders, warn() {} };
   const [a, b] = ["a", "b"].map((name) => new WorkingCopy(name, recipe, repository, scratch)) as [
     WorkingCopy,
     WorkingCopy,
@@ -47,7 +50,7 @@ export async function outputs(
   };
   try {
     await a.prepare(commit);
-    await b.prepare(head, () => copyUncommitted(repository, head, b.top, join(top, "store")), a);
+    await b.prepare(head, () => copyUncommitted(repository, head, b.top, recipe.store), a);
     return [await output(a), await output(b)];
   } catch (error) {
     if (!(error instanceof Untestable)) throw error;

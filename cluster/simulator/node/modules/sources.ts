@@ -10,6 +10,7 @@ import type { Block } from "../../../../core/cluster/coverage.ts";
 import type { Plan } from "../../../../core/plan.ts";
 import { noteGuestCode } from "../../../../core/runtime/heap.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { used } from "../../../used-files.ts";
 import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { debugging } from "../debugger.ts";
 import { GUEST_PATHS } from "../paths.ts";
@@ -97,7 +98,7 @@ export class Sources {
   read(file: string): string {
     let text = this.#fresh.get(file);
     if (text === undefined) {
-      const { mtimeMs, size } = statSync(hostPath(file));
+      const { mtimeMs, size } = statSync(used(hostPath(file)));
       const version = `${mtimeMs} ${size}`;
       const known = texts.get(file);
       text =

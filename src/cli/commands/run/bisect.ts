@@ -89,7 +89,7 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
   const timeoutSeconds = seconds("--timeout", timeout);
   if (timeoutSeconds === 0) throw new UsageError("--timeout: must be more than 0; write 60s, 5m or 1h");
   const jobs = threads === undefined ? undefined : jobsOf({ jobs: threads });
-  const { record } = locate(name, store, set, context());
+  const { record, given } = locate(name, store, set, context());
   const { id, headline } = record;
   const repository = Repository.around(".");
   const steps: Step[] = [];
@@ -103,6 +103,7 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
   const result = await bisect({
     ...flags,
     record,
+    given,
     repository,
     project: project(),
     signal,
