@@ -69,22 +69,25 @@ describe("a program that nothing builds", () => {
     { changed: ["embedded.yaml"], expected: REFUSED },
     { changed: ["main.go"], build: "true", expected: RUNS },
     { changed: ["main.go"], files: script("true"), expected: REFUSED },
-    { changed: ["main.go"], files: script("cp main.go $SERVER"), expected: RUNS },
+    { changed: ["main.go"], files: script("cp client.mjs $SERVER"), expected: RUNS },
     { changed: ["main.go"], beside: "code", expected: REFUSED },
     { changed: ["api.js"], beside: "code", expected: RUNS },
     { changed: [...Object.keys(FILES), "README.md", ".github/a.yml", "bug.yaml", "store/a"], expected: RUNS },
     { changed: ["other.yaml"], files: {}, expected: RUNS },
-  ])("%j", async ({ changed, files = { "lib.go": "" }, build, beside = "nothing", expected }) => {
-    const { top, home, history } = project();
-    const name = program(`${home}/server`);
-    vi.stubEnv("SERVER", name);
-    history.commit("Begin", { ...FILES, ...files });
-    history.write(
-      Object.fromEntries(changed.map((file) => [file, file === "bug.yaml" ? "script: []" : "1"])),
-    );
-    const outsiders = [{ kind: "program", name, beside, isBuilt: false }];
-    expect(await outputs(top, "HEAD", "true", build, outsiders)).toEqual(expected);
-  });
+  ])(
+    "case %#: $changed",
+    async ({ changed, files = { "lib.go": "" }, build, beside = "nothing", expected }) => {
+      const { top, home, history } = project();
+      const name = program(`${home}/server`);
+      vi.stubEnv("SERVER", name);
+      history.commit("Begin", { ...FILES, ...files });
+      history.write(
+        Object.fromEntries(changed.map((file) => [file, file === "bug.yaml" ? "script: []" : "1"])),
+      );
+      const outsiders = [{ kind: "program", name, beside, isBuilt: false }];
+      expect(await outputs(top, "HEAD", "true", build, outsiders)).toEqual(expected);
+    },
+  );
 });
 
 it.runIf(process.platform === "linux")(
@@ -109,8 +112,9 @@ describe("suite --against", { timeout: 120_000 }, () => {
       [CONFIG]: `import { defineConfig, defineSystem } from "faultline";
 export default defineConfig({ systems: [defineSystem({
   name: "own",
-  defaults: { place: "simulated", nodes: 1, duration: 1, workload: "none", faults: [] },
+  defaults: { place: "simulated", nodes: 1, duration: 1, rate: 5, faults: [] },
   ports: [80],
+  clients: { counter: ({ http }) => ({ add: () => http.get("/"), read: () => http.get("/") }) },
   program: () => ({ command: ["node", ${main}] }),
 })] });`,
       "suite.yaml": "name: s\nmatrices: [{ name: m, seeds: 1 }]",
