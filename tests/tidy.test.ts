@@ -219,6 +219,7 @@ const real = [
   "cluster/code-hash.ts",
   "cluster/digest.ts",
   "cluster/files.ts",
+  "cluster/used-files.ts",
   "cluster/full-disk.ts",
   "cluster/installation.ts",
   "cluster/within.ts",

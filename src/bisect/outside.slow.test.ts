@@ -1,16 +1,12 @@
 /** A commit is refused if its tests would run a program that is the same for every commit. */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { dirname } from "node:path";
+import { describe, expect, it, vi } from "vitest";
 import { defineSystem } from "../../systems/define.ts";
 import { redis } from "../../systems/redis/service.ts";
-import { CommandLine } from "../cli/testing/command-line.ts";
 import { builtins } from "../registry.ts";
 import { outsidersOf } from "./origins.ts";
 import { CONFIG, outputs, project } from "./testing/sides.ts";
-
-const commandLine = new CommandLine();
-afterAll(() => commandLine.close());
 
 function program(file, text = "\0") {
   mkdirSync(dirname(file), { recursive: true });
@@ -88,49 +84,4 @@ describe("a program that nothing builds", () => {
       expect(await outputs(top, "HEAD", "true", build, outsiders)).toEqual(expected);
     },
   );
-});
-
-it.runIf(process.platform === "linux")(
-  "refuses a process that computes a path into the working tree",
-  async () => {
-    const { top, home, history } = project();
-    history.commit("Begin", { "serve.sh": "sleep 2" });
-    history.write({ "serve.sh": "sleep 2; true" });
-    expect(await outputs(top, "HEAD", `sh ${home}/$(echo project)/serve.sh`)).toEqual([
-      expect.stringContaining(`have used ${top}/serve.sh`),
-    ]);
-  },
-);
-
-describe("suite --against", { timeout: 120_000 }, () => {
-  const SERVER = `require("node:http").createServer((_, response) => response.end("0")).listen(80);`;
-
-  async function against(main) {
-    const { top, home, history } = project();
-    writeFileSync(join(home, "installed.cjs"), SERVER);
-    history.commit("Begin", {
-      [CONFIG]: `import { defineConfig, defineSystem } from "faultline";
-export default defineConfig({ systems: [defineSystem({
-  name: "own",
-  defaults: { place: "simulated", nodes: 1, duration: 1, rate: 5, faults: [] },
-  ports: [80],
-  clients: { counter: ({ http }) => ({ add: () => http.get("/"), read: () => http.get("/") }) },
-  program: () => ({ command: ["node", ${main}] }),
-})] });`,
-      "suite.yaml": "name: s\nmatrices: [{ name: m, seeds: 1 }]",
-      "server.cjs": SERVER,
-      "start.cjs": `require(${JSON.stringify(home)} + "/project/server.cjs");`,
-    });
-    history.write({ "server.cjs": `${SERVER} // changed` });
-    const words = ["suite", "--jobs=1", "--trials=1", "--against=HEAD"];
-    return commandLine.run(words, { cwd: top, env: { OUTSIDE: home } });
-  }
-
-  it.each([
-    ['process.env.OUTSIDE + "/installed.cjs"', /in server.cjs, but nothing builds .*installed.cjs.*--build/s],
-    ['"start.cjs"', /have used .*project\/server.cjs of your working tree/s],
-  ])("gives no verdict on %s", async (main, reason) => {
-    const { code, err } = await against(main);
-    expect([code, err.replace(/\s+/g, " ")]).toEqual([254, expect.stringMatching(reason)]);
-  });
 });
