@@ -47,6 +47,7 @@ export class WorkingCopy {
   #variables: NodeJS.ProcessEnv = {};
   #changes: Changes | undefined;
   #buildsOutside = false;
+  #isClean = false;
 
   /** `name` is that of its folder in `scratch`. */
   constructor(name: string, recipe: Recipe, repository: Repository, scratch: Scratch) {
@@ -113,7 +114,7 @@ export class WorkingCopy {
 
   /** Faultline rewrites some files of a checkout, which must not make the results call its commit dirty. */
   ignoreOwnChanges(): void {
-    new Repository(this.top).assumeUnchanged();
+    this.#isClean = true;
   }
 
   /** Runs the project's own build, if it has one. Rejects with Untestable. */
@@ -132,6 +133,7 @@ export class WorkingCopy {
 
   /** Runs a command of Faultline on the project. Rejects with Untestable unless the command reaches a verdict. */
   faultline(words: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
+    if (this.#isClean) new Repository(this.top).assumeUnchanged();
     const flags = this.#recipe.flags.map((flag) => this.relocated(flag));
     return this.test([process.execPath, this.#main(), ...words, ...flags], variables);
   }
