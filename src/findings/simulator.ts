@@ -7,7 +7,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import type { Cause } from "../../core/result/cause.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { playOf } from "../../core/script/play.ts";
-import { builtins } from "../registry.ts";
+import { builtins, isDeterministic } from "../registry.ts";
 import { freshTest } from "../run/assemble.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { CpuBudget } from "../run/cpu-budget.ts";
@@ -196,19 +196,25 @@ export class Simulator {
       isTimed(sighting.plans[0]) === isTimed(record.plans[0] ?? {})
     )
       this.#causes.set(sighting.plans[0], causeFor(run, record.experiments));
-    if (rechecked.state === "there" || bug.further.length === 0 || record.plans.length === 0)
-      return rechecked;
-    return (
-      (await bestEffort(`the further scripts of ${record.id}`, () => this.#further(bug, terms, rechecked))) ??
-      rechecked
-    );
+    return this.withFurtherScripts(bug, terms, rechecked);
   }
 
-  /** Adds what the further scripts of a bug show. Each runs at least once. */
+  /**
+   * Adds what the further scripts of a bug show to the result of its `own` script. Each runs at least once. The hunts of
+   * `repro` find them in the simulator, even for the bug of a real backend.
+   */
+  async withFurtherScripts(bug: KnownBug, terms: Terms, own: Rechecked): Promise<Rechecked> {
+    const { record, further } = bug;
+    if (own.state === "there" || further.length === 0 || record.plans.length === 0) return own;
+    const all = await bestEffort(`the further scripts of ${record.id}`, () => this.#further(bug, terms, own));
+    return all ?? { ...own, state: "unknown", why: "an error has kept its further scripts from running" };
+  }
+
   async #further({ record, further }: KnownBug, terms: Terms, own: Rechecked): Promise<Rechecked> {
     const session = this.#session;
     const question = questionOf(record, terms, true, session);
     const hunted = huntedPlanOf(question, session.project);
+    if (!isDeterministic(hunted)) return own;
     const attribution = new Attribution(question, hunted, session);
     const { sighting, run } = await new LaterScripts(record.id, session, further).test(
       hunted,

@@ -52,9 +52,14 @@ it("runs the real scripts that failed last first, and then those that have waite
 it("lets only a real script that has passed before wait, and names it", async () => {
   const [open, fixed] = [bug("F-000001", "docker"), passed("F-000002", "2030-02-03")];
   const runs = new ScriptRuns([open, fixed], HEAD, 0, session);
-  expect(await runs.run(open, { passes: 9 })).toMatchObject({ state: "unknown", counted: 9, needed: 10 });
-  expect(await runs.run(open, { passes: 10 })).toMatchObject({ state: "gone" });
-  const evidence = await runs.run(fixed, {});
+  const simulator = { withFurtherScripts: (_bug, _terms, own) => own };
+  expect(await runs.run(open, { passes: 9 }, simulator)).toMatchObject({
+    state: "unknown",
+    counted: 9,
+    needed: 10,
+  });
+  expect(await runs.run(open, { passes: 10 }, simulator)).toMatchObject({ state: "gone" });
+  const evidence = await runs.run(fixed, {}, simulator);
   expect(shortfallsIn([{ id: "F-000002", state: evidence.state, evidence }])).toMatchObject([
     { what: "the scripts of F-000002" },
   ]);

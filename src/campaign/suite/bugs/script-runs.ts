@@ -69,7 +69,8 @@ export class ScriptRuns {
 
   /** The `passes` of the terms are those that real runs have made elsewhere. */
   async run(bug: KnownBug, terms: Terms, simulator: Simulator): Promise<Rechecked> {
-    if (!isDeterministic({ place: bug.record.backend })) return this.#runOnRealNodes(bug, terms);
+    if (!isDeterministic({ place: bug.record.backend }))
+      return simulator.withFurtherScripts(bug, terms, await this.#runOnRealNodes(bug, terms));
     const [cpuSeconds, spent] = [Math.min(SIMULATED.one, shareOf(this.#simulated)), cpuClock()];
     const rechecked = await simulator.recheck(bug, { ...terms, passes: 0, cpuSeconds });
     this.#simulated.seconds -= spent();
