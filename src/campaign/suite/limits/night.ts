@@ -125,7 +125,8 @@ export async function checkLimits(
     };
   });
   const first = alike.slice(0, NIGHTS - 1).at(-1)?.outcome;
-  const declarations = declarationsOf(results, night, references);
+  const untried = cells.filter(({ id, impossible }) => impossible === undefined && !ran.has(id));
+  const declarations = declarationsOf(results, untried, night, references);
   return {
     declarations,
     failures: measuring.failures,
@@ -229,8 +230,10 @@ function resultOf(check: Check, limit: Limit, references: References): Result {
   return { cell, figure: metric.name, decision, source, limit: percent, step };
 }
 
+/** `untried` are the tests that should have made runs, and have made none. */
 function declarationsOf(
   results: readonly Result[],
+  untried: readonly Cell[],
   { suite }: SuiteDirectory,
   references: References,
 ): readonly Declaration[] {
@@ -242,6 +245,15 @@ function declarationsOf(
     const [slowdown] = figuresIn([result], references).slowdowns;
     return [slowdown ? broken(subject, plain(slowdownInWords(slowdown))) : held(subject)];
   });
+  for (const cell of untried)
+    for (const { metric } of limitsOn(cell, suite))
+      ofTests.push(
+        notChecked(
+          { kind: "limit", name: metric.name, test: cell.id },
+          "the test has completed no run",
+          "Continue the night with --resume.",
+        ),
+      );
   const unmeasured = WATCHED.filter(
     (figure) => suite.maxSlowdown?.[figure] !== undefined && ofTests.every(({ name }) => name !== figure),
   );
