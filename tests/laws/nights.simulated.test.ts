@@ -1,300 +1,229 @@
-/** The law: a known bug keeps the night red until it is fixed or accepted. So does a slowdown beyond the suite's limit. */
-import { existsSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import fc from "fast-check";
+/**
+ * The law: the verdict of a night depends on its commit, its seeds and the committed files. Other nights can only add a
+ * script that really fails. This file tests the law for bugs, and `slowdowns.simulated.test.ts` tests it for limits.
+ */
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
-import { accept } from "../../src/findings/accept.ts";
-import { ACCEPTED } from "../../src/findings/accepted.ts";
 import { cases } from "./testing/cases.ts";
-import { type Expected, KnownBug } from "./testing/known-bug.ts";
-import { type Course, expectVerdict, NightlyProject } from "./testing/nightly-project.ts";
-import type { ToyBehaviour } from "./testing/toy-store.ts";
+import { type Dice, forStories } from "./testing/drawing.ts";
+import {
+  type Bug,
+  CORRECT,
+  type Course,
+  expectVerdict,
+  LUCKY,
+  NightlyProject,
+  UNLUCKY,
+  type Verdict,
+} from "./testing/nightly-project.ts";
+import { BUGS, type Script, Team, type Test } from "./testing/team.ts";
+import { toyStore } from "./testing/toy-store.ts";
 
-const weighted = <T extends string>(weights: Partial<Record<T, number>>): fc.Arbitrary<T> =>
-  fc.constantFrom(...Object.entries<number>(weights).flatMap(([value, weight]) => Array(weight).fill(value)));
-const oneIn = (count: number): fc.Arbitrary<boolean> => fc.nat(count - 1).map((n) => n === count - 1);
-const exactly = <T>(length: number, each: fc.Arbitrary<T>) =>
-  fc.array(each, { minLength: length, maxLength: length });
-/** Shrinking would replay hundreds of nights, so a failure names its day instead. */
-const DRAWING = { unbiased: true, endOnFailure: true };
+/**
+ * The oracle. `found` are the runs that fail tonight. It allows both verdicts where the model cannot know what a script
+ * does: after a partial fix, under a new name of the system, or under an acceptance that was given for other settings.
+ */
+function verdictsOf({ tree, unretired }: Team, found: readonly Script[], isHidden: boolean): Verdict[] {
+  const { code, tests, saved, accepted } = tree;
+  const isKnown = (bug: Bug): boolean => tests[bug].listsAsKnown && !tests[bug].isRemoved;
+  const suspects = [...found, ...saved, ...unretired].filter(
+    ({ bug }) => code.bugs[bug] > 0 && !isHidden && !isKnown(bug),
+  );
+  const fails = ({ bug, system, level }: Script): boolean =>
+    system === code.system && level <= code.bugs[bug] && accepted.every((each) => each.bug !== bug);
+  const isExcused = ({ id, bug, system, setting }: Script): boolean =>
+    accepted.some(
+      (each) =>
+        each.bug === bug &&
+        each.id === (id ?? each.id) &&
+        each.system === system &&
+        setting.startsWith(each.setting) &&
+        each.level >= code.bugs[bug],
+    );
+  return suspects.some(fails) ? ["invalid"] : suspects.every(isExcused) ? ["valid"] : ["valid", "invalid"];
+}
 
-const COURSE = weighted<Course>({
-  whole: 8,
-  sharded: 1,
-  starved: 1,
-  interrupted: 2,
-  resumed: 1,
-  killed: 2,
-  "resumed and killed": 1,
-});
-const SIGNATURES = { counter: "counter: value above the bounds", set: "set: unexpected element" };
-const TRAITS = fc.record({
-  isRare: oneIn(3).map((isCommon) => !isCommon),
-  isReal: oneIn(4),
-  hasOptions: oneIn(2),
-});
-const CHANGE = weighted({
-  none: 4,
-  "fix or break": 6,
-  accept: 4,
-  rename: 1,
-  "remove or restore": 2,
-  "list or unlist": 1,
-});
-const DAY = fc.record({
-  changes: fc.tuple(CHANGE, CHANGE),
-  incident: weighted({
-    none: 8,
-    loss: 3,
-    withdrawal: 1,
-    experiment: 1,
-    "damaged night": 1,
-    "damaged record": 1,
-  }),
-  course: COURSE,
-  isUnlucky: oneIn(4).map((isLucky) => !isLucky),
-});
-/** The option with which an experiment hides every bug. */
-const HIDING = { "disk.syncMs": 7 };
-
-function matrixOf({ name, workload, traits, isListedAsKnown }: KnownBug) {
-  const base = {
-    workload,
-    place: traits.isReal ? "processes" : "simulated",
-    ...(traits.hasOptions && { "network.latencyMs": 2 }),
+/** Does one thing that the team can do now, mostly to the bug that the story is about. */
+async function work(team: Team, project: NightlyProject, dice: Dice, bug: Bug, day: number): Promise<void> {
+  const { code, tests, saved } = team.tree;
+  const [level, test, isNamed] = [code.bugs[bug], tests[bug], team.named(bug).length > 0];
+  const isFound = [...saved, ...team.unretired].some((each) => each.bug === bug);
+  const isSaved = saved.some((each) => each.bug === bug);
+  const edit = (what: string, changes: () => void) => (): void => {
+    const where = dice.weighted({ committed: 3, "on a new branch": 3, "not committed": 2 });
+    project.note(`${what}, ${where}`);
+    if (where === "on a new branch") team.branchOff();
+    changes();
+    if (where !== "not committed") team.commit();
   };
-  // The anomaly of the other test excuses nothing here.
-  const known = Object.entries(SIGNATURES).flatMap(([its, signature]) =>
-    its !== workload || isListedAsKnown ? signature : [],
-  );
-  return { name, base, known, seeds: 2, reruns: 0 };
+  const setLevel = (what: string, to: number) =>
+    edit(`${what} ${bug}`, () => team.change({ code: { ...code, bugs: { ...code.bugs, [bug]: to } } }));
+  const editTest = (changes: Partial<Test>) =>
+    edit(`give the test of ${bug} ${JSON.stringify(changes)}`, () =>
+      team.change({ tests: { ...tests, [bug]: { ...test, ...changes } } }),
+    );
+  const step = (what: string, action: () => unknown) => (): unknown => {
+    project.note(what);
+    return action();
+  };
+  const branch = dice.oneOf(team.otherBranches);
+  const lost = dice.oneOf(["store", "store/findings", "store/suites"] as const);
+  const system = `toy-${day}`;
+  const steps: [weight: number | false, action: () => unknown][] = [
+    [level < 2 && (level === 0 ? 8 : 1), setLevel("break", 2)],
+    [level > 0 && isFound && 8, setLevel("fix", 0)],
+    [level === 2 && isFound && 5, setLevel("partly fix", 1)],
+    [1, editTest({ name: `${bug}-${day}` })],
+    [1, editTest({ duration: 3 - test.duration })],
+    [1, editTest({ hasOption: !test.hasOption })],
+    [test.listsAsKnown ? 4 : 1, editTest({ listsAsKnown: !test.listsAsKnown })],
+    [
+      (test.isRemoved || BUGS.every((each) => !tests[each].isRemoved)) && 2,
+      editTest({ isRemoved: !test.isRemoved }),
+    ],
+    [isFound && 1, edit("rename the system", () => team.change({ code: { ...code, system } }))],
+    [branch !== undefined && 6, step(`check out ${branch}`, () => team.checkOut(branch))],
+    [team.tree !== team.commits.at(-1) && 6, step("discard the changes", () => team.checkOut())],
+    [team.commits.length > 1 && 5, step("revert the last commit", () => team.revert())],
+    [level === 2 && (isFound ? 1 : 4), step(`sweep for ${bug}`, () => team.search("sweep", bug))],
+    [level > 0 && (isFound ? 1 : 4), step(`hunt for ${bug}`, () => team.search("hunt", bug))],
+    [level === 1 && isNamed && 12, step(`repro ${bug}`, () => team.search("repro", bug))],
+    [isNamed && (isSaved ? 1 : 6), step(`save ${bug}`, () => team.save(bug))],
+    [isSaved && 4, edit(`retire ${bug}`, () => team.retire(bug))],
+    [isNamed && 2, step(`accept ${bug}`, () => team.accept(bug))],
+    [isFound && (isSaved ? 6 : 2), step(`lose ${lost}`, () => team.lose(lost))],
+    [day > 1 && 1, step("damage the finished nights", () => team.damageFinishedNights())],
+  ];
+  await dice.oneOf(steps.flatMap(([weight, action]) => Array(Number(weight)).fill(action)))();
 }
 
-function expectFinding({ tracked }: SuiteOutcome, bug: KnownBug, expected: Expected | undefined): void {
-  const own = tracked.filter(
-    ({ signature, state }) => signature === SIGNATURES[bug.workload] && (expected || state !== "gone"),
-  );
-  bug.id ??= own[0]?.id;
-  expect(
-    own.map(({ id, state, fails, isUndecided, appeared }) => ({
-      id,
-      presence: state === "new" || state === "ongoing" ? "there" : state,
-      effect: fails ? "invalid" : isUndecided ? "unknown" : "valid",
-      commits: appeared && [appeared.after?.hash, appeared.at.hash],
-    })),
-    bug.workload,
-  ).toEqual(expected ? [{ id: bug.id, ...expected }] : []);
-}
-
-async function eachDay<Day>(
-  days: readonly Day[],
-  live: (day: Day, number: number) => Promise<void>,
-): Promise<void> {
-  for (const [i, day] of days.entries())
-    await live(day, i + 1).catch((cause: unknown) => {
-      throw new Error(`on day ${i + 1}: ${JSON.stringify(day)}`, { cause });
-    });
-}
-
-it("a known bug keeps the night red until it is fixed or accepted", async () => {
-  const lost = fc.constantFrom("nights", "records");
-  const law = fc.asyncProperty(TRAITS, TRAITS, lost, exactly(10, DAY), (ofCounter, ofSet, loses, days) => {
-    const bugs = [new KnownBug("counter", ofCounter), new KnownBug("set", ofSet)];
-    // A night that is red for one bug could not show that the other is overlooked.
-    bugs[1].isInCode = false;
-    const behaviourIn = ({ workload, seed, disk }) => {
-      const { isInCode, traits } = bugs.find((bug) => bug.workload === workload);
-      const isUnlucky = seed < 100_000 && seed % 1_000 < 2;
-      return {
-        isWrong: isInCode && (isUnlucky || !traits.isRare) && disk.syncMs !== HIDING["disk.syncMs"],
-      };
-    };
-    return NightlyProject.open(behaviourIn, async (project) => {
-      /** Undefined after a kill, when the user has not seen the findings, and only the night's trials have them. */
-      let last: SuiteOutcome | undefined;
-      await eachDay(days, async ({ changes, incident, course: drawn, isUnlucky: mayFind }, number) => {
-        for (const [i, bug] of bugs.entries()) {
-          const change = changes[i];
-          if (
-            change === "fix or break" ||
-            (change === "none" && bug.acceptance === "lapsed" && !bug.isInCode)
-          )
-            bug.isInCode = !bug.isInCode;
-          if (change === "list or unlist") bug.isListedAsKnown = !bug.isListedAsKnown;
-          if (change === "rename")
-            Object.assign(bug, { name: `${bug.workload}-${number}`, lastTested: undefined });
-          if (change === "remove or restore")
-            bug.isInSuite = !(bug.isOpen && bugs.every((each) => each.isInSuite));
-          if (change === "accept" && bug.isOpen && last && existsSync(`store/findings/${bug.id}.json`)) {
-            accept([bug.id], "to be fixed later", "store");
-            bug.acceptance = "in force";
-          }
-        }
-        const tests = bugs.filter(({ isInSuite }) => isInSuite);
-        project.write({ matrices: tests.map(matrixOf) });
-        // New seeds mostly miss a rare bug that is known, so that only the memory can keep the night red.
-        const isUnlucky = mayFind && tests.some(({ isInCode, isOpen }) => isInCode && !isOpen);
-        const [commit, first] = [project.commit(), 1_000 * number + (isUnlucky ? 0 : 500)];
-
-        if (last && incident === "withdrawal") {
-          rmSync(ACCEPTED, { force: true });
-          for (const bug of bugs) bug.acceptance = "none";
-        } else if (last && incident === "loss" && loses === "nights") {
-          project.prune();
-          for (const bug of bugs) bug.lastTested = undefined;
-        } else if (last && incident === "loss") rmSync("store/findings", { recursive: true, force: true });
-        else if (last && incident === "experiment") await project.night("whole", { first, settings: HIDING });
-        else if (last && incident.startsWith("damaged")) {
-          const ofNight = join(last.directory, last.isInterrupted ? "interrupted.json" : "summary.json");
-          const ofRecord = bugs.map(({ id }) => `store/findings/${id}.json`).find(existsSync);
-          await project.expectDamageToBlock((incident === "damaged record" && ofRecord) || ofNight, {
-            first,
-          });
-        }
-
-        // A merge starts no real cluster, so it would need many nights to decide about such a finding.
-        const course =
-          drawn === "sharded" && bugs.some(({ isOpen, traits }) => isOpen && traits.isReal) ? "whole" : drawn;
-        const night = {
-          ...{ commit, isUnlucky, hasSimulatedTest: tests.some(({ traits }) => !traits.isReal) },
-          hasTrials: course !== "starved",
-          isFinished: course !== "interrupted" && !course.endsWith("killed"),
-        };
-        if (course === "resumed and killed")
-          for (const bug of bugs) bug.after({ ...night, hasTrials: false, isFinished: true });
-        const expected = bugs.map((bug) => bug.after(night));
-        last = await project.night(course, { first });
-        if (last === undefined) return;
-        for (const [i, bug] of bugs.entries()) expectFinding(last, bug, expected[i]);
-        const effects = expected.map((each) => each?.effect);
-        const isUnknown = effects.includes("unknown") || !night.hasTrials || !night.isFinished;
-        expectVerdict(last, effects.includes("invalid") ? "invalid" : isUnknown ? "unknown" : "valid");
-        expect([last.commit?.hash, last.unreadable ?? []]).toEqual([commit, []]);
+async function night(team: Team, project: NightlyProject, dice: Dice, day: number): Promise<void> {
+  const { code, tests, saved } = team.tree;
+  // The option `isCareful` hides every bug, for one night.
+  const flag = dice.weighted({ none: 24, "--place simulated": 1, "--set latency": 4, "--set isCareful": 3 });
+  const settings = {
+    ...(flag === "--set latency" && { "network.latencyMs": 2 }),
+    ...(flag === "--set isCareful" && { [`${code.system}.isCareful`]: true }),
+  };
+  // A merge starts no real cluster, so only the shards can run the scripts of real backends.
+  const hasRealScript = team.stored.some(({ setting }) => setting.startsWith("processes"));
+  const course = flag.startsWith("--place")
+    ? "whole"
+    : dice.weighted<Course>({
+        whole: 16,
+        sharded: 1,
+        "sharded, with no store for the shards": !hasRealScript && 1,
+        "sharded, with no store for the merge": 2,
+        interrupted: 1,
+        resumed: 1,
+        killed: 2,
+        "resumed and killed": 1,
       });
-    });
+  // Most seeds miss a bug that has been found, so that only its script can fail the night.
+  const isNew = (bug: Bug): boolean => [...saved, ...team.unretired].every((each) => each.bug !== bug);
+  const whole = BUGS.filter((bug) => code.bugs[bug] === 2 && !tests[bug].isRemoved);
+  const isUnlucky = whole.some(isNew) ? !dice.oneIn(4) : dice.oneIn(8);
+  const [first, isHidden] = [(isUnlucky ? UNLUCKY : LUCKY) + 10 * day, flag === "--set isCareful"];
+  const found = (isUnlucky && !isHidden ? whole : []).map((bug) => {
+    const { place, hasOption } = tests[bug];
+    return team.scriptOf(bug, hasOption || flag === "--set latency" ? `${place} with an option` : place);
   });
-  await fc.assert(law, { ...DRAWING, numRuns: cases({ quick: 6, long: 24 }) });
-});
+  const allowed = verdictsOf(team, found, isHidden);
+  project.note(`night ${day}: ${course}, seed ${first}, flag ${flag}; expecting ${allowed.join(" or ")}`);
+  const line = `suite --jobs 1 --shrink-budget ${project.options.shrinkBudget} --json --seed ${first} ${flag}`;
+  const outcome: SuiteOutcome | undefined = flag.startsWith("--place")
+    ? JSON.parse((await project.command(line, 0, 1, 2)).out)
+    : await project.night(course, { first, settings });
+  if (!course.endsWith("no store for the merge")) team.learn(outcome?.tracked ?? [], found);
+  if (outcome === undefined) return;
+  // An interrupted night never passes, and need not have run any script.
+  const possible: Verdict[] =
+    course === "interrupted" ? ["unknown", ...allowed.filter((each) => each !== "valid")] : allowed;
+  expectVerdict(outcome, possible.find((each) => each === outcome.state) ?? (possible[0] as Verdict));
+}
 
-it.each<Course>(["whole", "sharded", "interrupted", "resumed", "killed", "resumed and killed"])(
+it("the verdict on bugs depends on the commit and the seeds, and other nights only add scripts that fail", () =>
+  forStories(cases({ quick: 4, long: 36 }), "bugs", (dice) =>
+    NightlyProject.open(async (project) => {
+      const testOf = (name: string): Test => ({
+        name,
+        place: dice.oneIn(4) ? "processes" : "simulated",
+        duration: 1,
+        hasOption: dice.oneIn(3),
+        isRemoved: false,
+        listsAsKnown: false,
+      });
+      // A night that is red for one bug could not show that the other is overlooked, so the other bug seldom appears.
+      const main = dice.oneOf(BUGS);
+      const code = { ...CORRECT, bugs: { ...CORRECT.bugs, [main]: 2 }, isRare: dice.oneIn(3) };
+      const team = new Team(project, code, { counter: testOf("counter"), set: testOf("set") });
+      // The shrinker never reaches this budget, so it takes the same steps on a slow machine.
+      const shrinkBudget = dice.oneIn(4) ? 600 : 0;
+      project.options = { ...project.options, shrinkBudget };
+      project.note(`begin with ${JSON.stringify({ code, shrinkBudget, tests: team.tree.tests })}`);
+      for (let day = 1; day <= cases({ quick: 8, long: 10 }); day++) {
+        for (let steps = dice.oneOf(day === 1 ? [0, 0, 1] : [0, 1, 1, 1, 2, 2, 3]); steps > 0; steps--)
+          await work(team, project, dice, dice.oneIn(6) ? dice.oneOf(BUGS) : main, day);
+        await night(team, project, dice, day);
+      }
+    }),
+  ));
+
+it.each<Course>(["sharded", "interrupted", "resumed", "killed", "resumed and killed"])(
   "a rare bug of a night that was %s also fails the next night",
   (course) =>
-    NightlyProject.open(
-      ({ seed }) => ({ isWrong: seed === 1_000 }),
-      async (project) => {
-        project.write({ matrices: [{ name: "m", seeds: 2, reruns: 0 }] });
-        await project.night(course, { first: 1_000 });
-        expectVerdict(await project.night("whole", { first: 2_000 }), "invalid");
-      },
-    ),
+    NightlyProject.open(async (project) => {
+      project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true });
+      project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0 }] });
+      await project.night(course, { first: UNLUCKY });
+      expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
+    }),
 );
 
-it.each<[past: string[], verdict: "valid" | "unknown"]>([
-  [[], "unknown"],
-  [["found"], "unknown"],
-  [["found", "fixed"], "unknown"],
-  [["found", "accepted", "fixed"], "unknown"],
-  [["found", "accepted", "left in"], "valid"],
-])("a fix that swaps a bug for one with the past %j leaves the night %s", async (past, verdict) => {
-  let behaviourAt: (seed: number) => ToyBehaviour;
-  await NightlyProject.open(
-    ({ seed }) => behaviourAt(seed),
-    async (project) => {
-      project.write({ matrices: [{ name: "m", base: { workload: "set" }, seeds: 1, reruns: 0 }] });
-      const night = (first: number, code: typeof behaviourAt): Promise<SuiteOutcome> => {
-        behaviourAt = code;
-        return project.night("whole", { first });
-      };
-      if (past.includes("found")) {
-        const { tracked } = await night(1_000, () => ({ isForgetful: true }));
-        if (past.includes("accepted")) accept([tracked[0].id], "to be fixed later", "store");
-      }
-      if (past.includes("fixed")) expectVerdict(await night(2_000, () => ({})), "valid");
-      const isOpen = !past.includes("fixed");
-      const before = await night(3_000, (seed) => ({
-        isWrong: seed !== 1_000,
-        isForgetful: isOpen && seed === 1_000,
-      }));
-      expectVerdict(before, "invalid");
-      // The trials miss the other bug. It shows in one of the runs that test the fix.
-      const seeds = past.includes("left in") ? [1_000, 3_000] : [3_000];
-      expectVerdict(await night(4_000, (seed) => ({ isForgetful: seeds.includes(seed) })), verdict);
-    },
-  );
-});
-
-/** One step of this factor stays within the limit, and two steps exceed it. */
-const [STEP, LIMIT] = [1.16, 25];
-const TIMED_DAY = fc.record({
-  steps: fc.constantFrom(0, 1, 1, 1, 2, -1, -2),
-  hasCommit: fc.boolean(),
-  incident: weighted({ none: 6, rename: 1, accept: 2, damage: 1 }),
-  course: weighted<Course>({ whole: 8, sharded: 1, starved: 1, interrupted: 1, killed: 1 }),
-});
-
-it.each(["all nights", "the last night"])(
-  "a slowdown keeps the night red until it is fixed or accepted, in a store with %s",
-  async (kept) => {
-    const law = fc.asyncProperty(exactly(12, TIMED_DAY), (days) => {
-      let slowness = 0;
-      return NightlyProject.open(
-        () => ({ ms: 150 * STEP ** slowness }),
-        async (project) => {
-          let [name, baseline, commit] = ["load", Infinity, project.commit()];
-          let compareSince: string | undefined;
-          let last:
-            | { readonly directory: string; readonly advice?: string; readonly slowness: number }
-            | undefined;
-          const comparable: string[] = [];
-          const measured = new Map<string, { readonly commit: string; readonly slowness: number }>();
-          await eachDay(days, async ({ steps, hasCommit, incident, course }, number) => {
-            slowness = Math.max(-4, Math.min(6, slowness + steps));
-            if (hasCommit) commit = project.commit();
-            if (incident === "rename") name = `load-${number}`;
-            if (kept === "the last night" && last) project.prune(last.directory);
-            if (incident === "accept" && last?.advice)
-              [compareSince, baseline] = [last.advice, last.slowness];
-            const matrices = [{ name, seeds: 9, base: { duration: 3, rate: 6 } }];
-            project.write({ maxSlowdown: { latency: LIMIT }, compareSince, matrices });
-            const first = 1_000 * number;
-            if (incident === "damage" && last)
-              await project.expectDamageToBlock(
-                join(last.directory, hasCommit ? "baselines.json" : "readings.json"),
-                { first },
-              );
-
-            const outcome = await project.night(course, { first });
-            if (outcome === undefined) return;
-            const isMeasured = course === "whole" || course === "sharded";
-            if (isMeasured) baseline = Math.min(baseline, slowness);
-            const printed = expectVerdict(
-              outcome,
-              !isMeasured ? "unknown" : slowness - baseline > 1 ? "invalid" : "valid",
-            );
-            if (isMeasured && kept === "all nights") {
-              expect(outcome.trend.nights).toBe(
-                comparable.filter((each) => each >= (compareSince ?? "")).length,
-              );
-              comparable.push(outcome.started);
-            }
-            if (course !== "interrupted")
-              last = {
-                directory: outcome.directory,
-                advice: /compareSince:\s(\S+)/.exec(printed)?.[1],
-                slowness,
-              };
-            measured.set(outcome.started, { commit, slowness });
-            if (outcome.state === "invalid") expect(last.advice).toBe(outcome.started);
-            for (const { between } of outcome.trend?.slowdowns ?? []) {
-              const [fast, slow] = between.map(({ started }) => measured.get(started));
-              expect(between.map((night) => night.commit.hash)).toEqual([fast.commit, slow.commit]);
-              expect(slow.slowness).toBeGreaterThan(fast.slowness);
-            }
-          });
-        },
-      );
-    });
-    await fc.assert(law, { ...DRAWING, numRuns: cases({ quick: 1, long: 4 }) });
-  },
+it.each([2, 0])("checks the real run that a killed night had under way (level of its bug: %i)", (counter) =>
+  NightlyProject.open(async (project) => {
+    project.writeCode({ bugs: { counter, set: 0 } });
+    project.writeSuite({ matrices: [{ name: "m", reruns: 0, base: { place: "processes" } }] });
+    await project.night("killed", { first: UNLUCKY });
+    writeFileSync(`store/suites/nightly/${readdirSync("store/suites/nightly")[0]}/trials.jsonl`, "");
+    rmSync(`store/counter/${readdirSync("store/counter")[0]}/result.json`);
+    expectVerdict(await project.night("whole", { first: LUCKY }), counter > 0 ? "invalid" : "valid");
+  }),
 );
+
+it("takes no removed bound for a fix, and says that a raised bound may be the only change", () =>
+  NightlyProject.open(async (project) => {
+    const night = (availability: object): Promise<SuiteOutcome> => {
+      const faultSchedule = [{ at: 1, fault: "pause", target: "n1", duration: 3 }];
+      const base = { duration: 5, rate: 5, timeout: 0.2, faultSchedule, availability };
+      project.writeSuite({ matrices: [{ name: "m", seeds: 2, base }] });
+      return project.night("whole", {});
+    };
+    expectVerdict(await night({ outage: 1 }), "invalid");
+    expectVerdict(await night({}), "invalid");
+    expect(expectVerdict(await night({ outage: 30 }), "valid")).toContain("after a limit was raised");
+  }));
+
+it("does not pass if a fix swaps a bug for another, which only the script of the first bug shows", () =>
+  NightlyProject.open(async (project) => {
+    project.writeSuite({ matrices: [{ name: "m", base: { workload: "set" }, reruns: 0 }] });
+    const night = (first: number, code: Parameters<typeof toyStore>[0]): Promise<SuiteOutcome> =>
+      project.night("whole", { first, config: { systems: [toyStore(code)] } });
+    expectVerdict(await night(UNLUCKY, () => ({ isWrong: true })), "invalid");
+    expectVerdict(await night(LUCKY, ({ seed }) => ({ isForgetful: seed === UNLUCKY })), "invalid");
+  }));
+
+it("runs the script by which repro has shown, in the simulator, that the fix of a real bug is partial", () =>
+  NightlyProject.open(async (project) => {
+    project.writeCode({ bugs: { counter: 2, set: 0 } });
+    project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0, base: { place: "processes" } }] });
+    const [{ id }] = (await project.night("whole", { first: UNLUCKY })).tracked;
+    project.writeCode({ bugs: { counter: 1, set: 0 } });
+    await project.command(`repro ${id} --jobs 1 --trials 40`, 1);
+    expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
+    project.writeCode(CORRECT);
+    expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
+    // The real script is still the bug's own.
+    expect(readFileSync(`store/findings/${id}.json`, "utf8")).not.toContain('"place":"simulated"');
+  }));

@@ -1,0 +1,118 @@
+/**
+ * The law of `nights.simulated.test.ts`, for limits: a night is compared with its reference, whatever other nights have
+ * measured. A night that is needlessly unknown breaks the law too.
+ *
+ * Only a project with a config file can have its reference measured in a checkout, and then each night costs seconds. A
+ * project whose config is in memory is compared with the figures that its first night has stored.
+ */
+import { rmSync } from "node:fs";
+import { it } from "vitest";
+import { cases } from "./testing/cases.ts";
+import { forStories } from "./testing/drawing.ts";
+import { CONFIG_FILE, type Course, expectVerdict, LUCKY, NightlyProject } from "./testing/nightly-project.ts";
+
+/** One step of this factor stays well within the limit, and two steps exceed it by far. */
+const [STEP, LIMIT] = [1.3, 50];
+
+interface Tree {
+  /** How many steps slower than at first the store is. */
+  readonly slowness: number;
+  readonly name: string;
+  readonly duration: number;
+  readonly reference?: Commit;
+}
+
+interface Commit {
+  readonly hash: string;
+  readonly tree: Tree;
+}
+
+it.each([
+  { config: "in memory", stories: cases({ quick: 1, long: 8 }), days: 7 },
+  { config: "in a file", stories: cases({ quick: 1, long: 3 }), days: cases({ quick: 2, long: 7 }) },
+])(
+  "the verdict on a limit depends on the commit and its reference, with a config $config",
+  ({ config, stories, days }) =>
+    forStories(stories, config, (dice) =>
+      NightlyProject.open(async (project) => {
+        const hasFile = config === "in a file";
+        const commit = (tree: Tree): Commit => {
+          project.writeCode({ ms: 50 * STEP ** tree.slowness });
+          project.writeSuite({
+            maxSlowdown: { latency: LIMIT },
+            ...(tree.reference && { reference: tree.reference.hash }),
+            matrices: [{ name: tree.name, seeds: 4, base: { duration: tree.duration, rate: 5 } }],
+          });
+          return { hash: project.commit(), tree };
+        };
+        let head = commit({ slowness: 0, name: "load", duration: 2 });
+        let firstNight = head;
+        const commits = [head];
+        for (let day = 1; day <= days; day++) {
+          const { tree } = head;
+          const slowness = dice.oneOf([-2, 0, 1, 2, 3].filter((each) => each !== tree.slowness));
+          const changes = {
+            "change the speed": () => commit({ ...tree, slowness }),
+            "change the speed, and edit the test": () =>
+              commit({ ...tree, slowness, duration: 5 - tree.duration }),
+            "change the speed, and rename the test": () => commit({ ...tree, slowness, name: `load-${day}` }),
+            "change the speed, and name a reference": () =>
+              commit({ ...tree, slowness, reference: dice.oneOf(commits) }),
+            "branch off an earlier commit"() {
+              const start = dice.oneOf(commits);
+              project.git("checkout", "-q", "-b", `topic-${day}`, start.hash);
+              return start;
+            },
+            "lose the store"() {
+              rmSync("store", { recursive: true });
+              firstNight = head;
+              return head;
+            },
+          };
+          const change = dice.weighted<keyof typeof changes>({
+            "change the speed": hasFile ? 1 : 4,
+            "change the speed, and edit the test": 2,
+            "change the speed, and rename the test": 1,
+            "change the speed, and name a reference": hasFile && 3,
+            "branch off an earlier commit": commits.length > 2 && 3,
+            "lose the store": 1,
+          });
+          if (day > 1) {
+            project.note(change);
+            head = changes[change]();
+          }
+          commits.push(head);
+          const steps = head.tree.slowness - (head.tree.reference ?? firstNight).tree.slowness;
+          const course = dice.weighted<Course>({ whole: 6, sharded: 1, resumed: !hasFile && 1 });
+          project.note(`night ${day}: ${course}, ${steps} steps slower than its reference`);
+          const options = { first: LUCKY + 100 * day, ...(hasFile && { configFile: CONFIG_FILE }) };
+          const outcome = await project.night(course, options);
+          if (outcome) expectVerdict(outcome, steps > 1 ? "invalid" : "valid");
+        }
+      }),
+    ),
+);
+
+it.each(["in memory", "in a file"].slice(0, cases({ quick: 1, long: 2 })))(
+  "twenty nights of a correct store pass, through ordinary edits and a lost store, with a config %s",
+  (config) =>
+    NightlyProject.open(async (project) => {
+      const hasFile = config === "in a file";
+      const maxSlowdown = { latency: 20, "latency-p99": 50 };
+      const matrices = [{ name: "counter", seeds: 2, base: { workload: "counter", duration: 1 } }];
+      let first: string | undefined;
+      for (let day = 1; day <= 20; day++) {
+        if (day === 5) matrices[0].name = "renamed";
+        if (day === 9) matrices[0].base.duration = 2;
+        if (day === 13) rmSync("store", { recursive: true });
+        if (day === 17) matrices.push({ name: "set", seeds: 2, base: { workload: "set", duration: 1 } });
+        // The team adds the line that the first nights print.
+        project.writeSuite({ maxSlowdown, matrices, ...(hasFile && day > 2 && { reference: first }) });
+        const hash = project.commit();
+        first ??= hash;
+        project.note(`night ${day}`);
+        const options = { first: LUCKY + 100 * day, ...(hasFile && { configFile: CONFIG_FILE }) };
+        expectVerdict(await project.night("whole", options), "valid");
+      }
+    }),
+);
