@@ -18,11 +18,11 @@ const CONFIG = `import { readFileSync } from "node:fs";
 import { defineSystem, request, serve, wait, z } from "faultline";
 export default { systems: [defineSystem({
   name: "cell",
-  options: z.object({ extraMs: z.number().default(0) }),
+  options: z.object({ extraMs: z.number().default(0), version: z.number().default(0) }),
   defaults: { nodes: 1, workload: "register", duration: 1, rate: 10, faults: [] },
   node(runtime, { options }) {
     const [values, ms] = [new Map(), Number(readFileSync(new URL("ms.txt", import.meta.url), "utf8"))];
-    const slowly = (effect) => async (...all) => (await wait(runtime, 1e6 * (ms + options.extraMs)), effect(...all));
+    const slowly = (effect) => async (...all) => (await wait(runtime, 1e6 * (ms + options.extraMs + options.version)), effect(...all));
     serve(runtime, {
       read: slowly((key) => values.get(key) ?? null),
       write: slowly((key, value) => void values.set(key, value)),
@@ -63,7 +63,11 @@ it("refers to the first night's commit until the printed line accepts a slowdown
   history.commit("Take a shortcut", { "ms.txt": "1" });
   expect(await night()).toMatchObject({ code: 0 });
   history.commit("Be a little slower", { "ms.txt": "11.5" });
-  expect(await night()).toMatchObject({ code: 0 });
+  const within = await night();
+  expect(within).toMatchObject({ code: 0 });
+  expect(readFileSync(join(history.top, within.directory, "junit.xml"), "utf8")).toMatch(
+    /name="latency in m"><skipped[^>]*>median latency .* does not fail the night/,
+  );
   history.commit("And again", { "ms.txt": "13.5" });
   const slow = await night();
   expect(slow).toMatchObject({ code: 1, limits: [{ name: "latency", test: "m", result: "broken" }] });
@@ -135,19 +139,28 @@ it(
 );
 
 it("checks code that a flag selects against the first night, or against a file", PATIENT, async () => {
-  const { history, night, loseStore } = project();
-  await night("--set cell.extraMs=1");
-  expect(await night("--set cell.extraMs=20")).toMatchObject({ code: 1 });
+  const { history, first, night, call, loseStore } = project();
+  await night("--set cell.version=1");
+  expect(await night("--set cell.version=20")).toMatchObject({ code: 1 });
+  history.commit("Name a commit", suiteOf({ reference: first }));
+  expect(await night("--set cell.version=20")).toMatchObject({
+    code: 2,
+    limits: [{ step: expect.stringContaining("--save-reference") }],
+  });
   history.commit("Name a file", suiteOf({ reference: "figures.json" }));
-  expect(await night("--set cell.extraMs=1 --save-reference figures.json")).toMatchObject({ code: 0 });
+  expect(await night("--set cell.version=1 --save-reference figures.json")).toMatchObject({ code: 0 });
   loseStore();
-  expect(await night("--set cell.extraMs=20")).toMatchObject({
+  expect(await night("--set cell.version=20")).toMatchObject({
     code: 1,
     trend: { references: [{ kind: "file" }] },
   });
-  expect(await night("--set cell.extraMs=1.5")).toMatchObject({ code: 0 });
+  expect(await night("--set cell.version=1.5")).toMatchObject({ code: 0 });
+  const experiment = await night("--set cell.version=1 --set cell.extraMs=20");
+  expect(experiment).toMatchObject({ code: 2, limits: [{ why: expect.stringContaining("other flags") }] });
   history.write({ "package.json": "{}" });
   expect(await night("--save-reference package.json")).toMatchObject({ code: 254 });
+  const resumed = await call(`suite --resume ${experiment.directory} --save-reference package.json`);
+  expect(resumed).toMatchObject({ code: 254 });
   expect(readFileSync(join(history.top, "package.json"), "utf8")).toBe("{}");
 });
 
@@ -177,6 +190,21 @@ it(
     });
   },
 );
+
+it("does not compare a night with one whose flags gave other settings", PATIENT, async () => {
+  const { night } = project();
+  await night("--set cell.extraMs=1");
+  expect(await night("--set cell.extraMs=20")).toMatchObject({ code: 0, limits: [{ result: "held" }] });
+});
+
+it("notices an edit of a test that is younger than the reference", PATIENT, async () => {
+  const { history, first: reference, night } = project();
+  const added = (base) => suiteOf({ reference }, [{ name: "m" }, { name: "new", base }]);
+  history.commit("Add a test, with a typo", added({ nodez: 1 }));
+  history.commit("Correct it", added({ "cell.extraMs": 5 }));
+  history.commit("Edit it", added({ "cell.extraMs": 30 }));
+  expect(await night()).toMatchObject({ code: 1, limits: [{ result: "held" }, { result: "broken" }] });
+});
 
 it("notices an edit of a suite that was committed only after its first night", PATIENT, async () => {
   const { history, night } = project();

@@ -22,7 +22,7 @@ import {
 import { limitsOn } from "../campaign/suite/limits/declared.ts";
 import type { NightName } from "../campaign/suite/limits/trend.ts";
 import { canonicalJson } from "../campaign/suite/readings.ts";
-import { isSimulated, type Matrix, parseSuite, type Suite } from "../campaign/suite/suite.ts";
+import { isSimulated, type Matrix, parseSuite, plansOf, type Suite } from "../campaign/suite/suite.ts";
 import { suiteWith } from "../flags/overrides.ts";
 import { METHODS } from "../metrics/methods.ts";
 import { systemOf } from "../registry.ts";
@@ -49,6 +49,7 @@ export function commitsHere(flags: Flags): Commits {
   const around = (): Repository => Repository.around(".", "the suite");
   return {
     isShallow: () => unlessThrown(() => around().isShallow) ?? false,
+    tracks: (file) => unlessThrown(() => around().tracks(realpathSync(file))) ?? false,
     mayMove(revision) {
       const repository = unlessThrown(around);
       const hash = repository?.commitOf(revision);
@@ -107,16 +108,22 @@ class ReferenceCheckout implements Checkout {
     const subject = { repository, project, suite, store, jobs, build, allow, warn, revision, set: [] };
     // The tests come with their settings, so the checkouts need no suite file.
     this.#subject = { ...subject, file: undefined, read: () => suite };
-    const earlier = file ? suiteAt(a, file, this.#subject) : undefined;
+    const inRepository = slashed(relative(repository.top, file ?? ".."));
+    const isInside = file && !inRepository.startsWith("../");
+    const versionAt = (commit: string) =>
+      isInside ? suiteAt(commit, inRepository, this.#subject) : undefined;
+    const earlier = versionAt(a);
     // The figures of the first night come from the tests as they were then, which this commit does not have.
     if (earlier === undefined && isStored) throw new Unavailable(`commit ${shortHash(a)} lacks the suite`);
-    if (earlier === undefined && origin !== undefined)
+    const later = isInside ? repository.between([a], b, [inRepository]).toReversed() : [];
+    if (earlier === undefined && later.length === 0 && origin !== undefined)
       warn(
-        `the reference has no ${origin}, so it runs tonight's tests, and no limit shows what an edited setting costs`,
+        `no commit has ${origin}, so the reference runs tonight's tests, and no limit shows what an edited setting costs`,
       );
-    const tests = matchTests(earlier ?? suite, suite, (plan) => withDefaults(plan, project))
-      .filter(({ cell, onlyIn }) => onlyIn !== "a" && limitsOn(cell, suite).length > 0)
-      .map(onTonightsMachines);
+    const tests = oldestVersions(this.#subject, [
+      () => earlier,
+      ...later.map((commit) => () => unlessThrown(() => versionAt(commit))),
+    ]).map(onTonightsMachines);
     const systems = tests.map(({ cell }) => systemOf(cell.plan, project));
     const { folder, flags, ownFiles } = layoutOf(this.#subject, systems, undefined);
     const [lacking] = ownFiles.filter(
@@ -229,23 +236,41 @@ function unavailable(error: unknown, revision: string): unknown {
 }
 
 /**
- * The commit's version of the suite's `file`, unless the commit lacks the file. It gets what tonight's flags have changed,
+ * Tonight's tests with limits. Side A of each is from the first of the suite's `versions` that has the test, so that an edit
+ * of a test which is younger than the reference is noticed too. Throws UsageError.
+ */
+function oldestVersions({ suite, project }: Subject, versions: readonly (() => Suite | undefined)[]): Test[] {
+  const matched = (version: Suite): Test[] =>
+    matchTests(version, suite, (plan) => withDefaults(plan, project)).filter(
+      ({ cell, onlyIn }) => onlyIn === undefined && limitsOn(cell, suite).length > 0,
+    );
+  const tonights = matched(suite);
+  const found = new Map<string, Test>();
+  for (const read of versions) {
+    const version = found.size < tonights.length ? read() : undefined;
+    for (const test of version ? matched(version) : [])
+      if (!found.has(test.cell.id)) found.set(test.cell.id, test);
+  }
+  return tonights.map((test) => found.get(test.cell.id) ?? test);
+}
+
+/**
+ * The commit's version of the suite's file, unless the commit lacks that file. It gets what tonight's flags have changed,
  * which is where tonight's suite differs from its own file. Throws UsageError.
  */
 function suiteAt(
   commit: string,
-  file: string,
+  name: string,
   { repository, suite, project, warn }: Subject,
 ): Suite | undefined {
-  const name = slashed(relative(repository.top, file));
-  const text = name.startsWith("../") ? undefined : repository.textOf(commit, name);
+  const text = repository.textOf(commit, name);
   if (text === undefined) return undefined;
   const read = (content: string, source: string): Suite => {
     const { $schema: _, ...fields } = Object(parseSettings(content, source));
     const parsed = parseSuite(fields, source);
     return { ...parsed, matrices: parsed.matrices.filter(({ scenarios }) => scenarios === undefined) };
   };
-  const [earlier, own] = [read(text, `its ${name}`), read(readText(file), name)];
+  const [earlier, own] = [read(text, `its ${name}`), read(readText(join(repository.top, name)), name)];
   const sets = new Map(
     own.matrices.map((matrix) => [
       matrix.name,
@@ -258,7 +283,10 @@ function suiteAt(
     const set = Object.entries(settings).map(([path, value]) => `${path}=${JSON.stringify(value)}`);
     return suiteWith({ ...earlier, base, matrices: [matrix] }, { set }, { project, warn }).matrices;
   });
-  return { ...earlier, base, matrices };
+  const version = { ...earlier, base, matrices };
+  // An invalid test is an error of this version, and not of the tests that are matched with it.
+  plansOf(version);
+  return version;
 }
 
 /** The figures of two backends cannot be compared, and the hosts that the commit names may serve another purpose by now. */

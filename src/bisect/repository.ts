@@ -61,9 +61,10 @@ export class Repository {
     return this.#lines("rev-list", "--first-parent", commit, "--");
   }
 
-  /** The commits that lead to `bad` and to none of `good`, each before its parents. */
-  between(good: readonly string[], bad: string): readonly string[] {
-    return this.#lines("rev-list", "--topo-order", bad, "--not", ...good, "--");
+  /** The commits that lead to `bad` and to none of `good`, each before its parents. With `paths`, only those that change one. */
+  between(good: readonly string[], bad: string, paths: readonly string[] = []): readonly string[] {
+    const literal = paths.map((path) => `:(literal)${path}`);
+    return this.#lines("rev-list", "--topo-order", bad, "--not", ...good, "--", ...literal);
   }
 
   /** The same commits in the order of `git bisect`: first those that divide them most evenly. */

@@ -22,15 +22,27 @@ const ENDINGS = ["", ".ts", ".mts", ".js", ".mjs", ".yaml", ".yml", "/index.ts",
 const COMMENT_LINE = /^\s*(\/\/|\/?\*|#).*$/gm;
 const WORD = /[\w@./-]+/g;
 
-export function fingerprintOf({ configFile, systemFiles = {} }: Project): Fingerprint {
+export function fingerprintOf(project: Project): Fingerprint {
   const files: Record<string, string> = {};
-  for (const entry of [configFile ?? [], Object.values(systemFiles)].flat().flatMap(entriesIn))
+  for (const entry of entriesOf(project))
     for (const [path, bytes] of filesFrom(entry)) {
       const hash = digestOf(bytes, 12);
       const name = relative(dirname(entry), path).replaceAll("\\", "/");
       files[(files[name] ?? hash) === hash ? name : `--system ${name}`] = hash;
     }
   return { build: wholeBuild(), files };
+}
+
+/** The words in the project's code, among which are the names of the variables that it reads. */
+export function wordsOfSources(project: Project): ReadonlySet<string> {
+  const texts = entriesOf(project).flatMap((entry) => [...filesFrom(entry).values()]);
+  return new Set(
+    texts.flatMap((text) => (typeof text === "string" && text.replace(COMMENT_LINE, "").match(/\w+/g)) || []),
+  );
+}
+
+function entriesOf({ configFile, systemFiles = {} }: Project): readonly string[] {
+  return [configFile ?? [], Object.values(systemFiles)].flat().flatMap(entriesIn);
 }
 
 /** `--system` names a file, or has a command in it: maelstrom:./node.py. */

@@ -40,6 +40,7 @@ import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
 import { requireLimits } from "./limits/declared.ts";
 import type { RunCells } from "./limits/measuring.ts";
+import { requireReplaceable } from "./limits/stored-figures.ts";
 import { isSuiteFile } from "./named.ts";
 import { SUITES } from "./output.ts";
 import { SuiteProgress } from "./progress.ts";
@@ -65,7 +66,12 @@ export async function runSuite(
   overrides: readonly string[] = [],
   named?: string,
 ): Promise<SuiteOutcome> {
-  const { resume: path } = session;
+  const { resume: path, saveReference, shard } = session;
+  if (saveReference !== undefined)
+    requireReplaceable(
+      saveReference,
+      path === undefined ? shard !== undefined : CampaignDirectory.isAt(path),
+    );
   if (path !== undefined) {
     const part = CampaignDirectory.isAt(path) ? reopenDirectory("suite", path, session) : undefined;
     const directory = openSuite(path, session.gate);

@@ -24,6 +24,7 @@ import { cellSection, isInconclusive, whyInconclusive } from "./cell-table.ts";
 import { type Declaration, type Unchecked, uncheckedIn } from "./declarations.ts";
 import { amountOf, countsInWords, countsOf } from "./figures.ts";
 import { isolationSection } from "./isolation-table.ts";
+import type { Slowdown } from "./limits/trend.ts";
 import { slowdownInWords, slowdownSection, slowdownTally, trendFacts } from "./limits/trend-words.ts";
 import { nameOfTest } from "./scope.ts";
 import { type CellSummary, findingsIn, SuiteSummary, type Unreadable } from "./summary.ts";
@@ -106,6 +107,10 @@ export function summaryOfSuite(
             })),
           ] as const,
       ),
+      [
+        "slowdowns",
+        (trend?.slowdowns ?? []).filter(({ exceeds }) => exceeds === undefined).map(slowdownTest),
+      ],
       ["store", unreadable.map(unreadableTest)],
       [
         "not checked",
@@ -148,6 +153,12 @@ function uncheckedSection(declarations: readonly Declaration[]): Section {
     return `${kind === "limit" ? `the limit on ${metrics} in ${where}: ${why}` : where}. ${step}`;
   });
   return { title: "Not checked, and what to do", from: "terminal", notes, isWhole: true };
+}
+
+/** A slowdown that fails nothing counts as skipped, because GitLab shows no text for a test that passes. */
+function slowdownTest(slowdown: Slowdown): TestCase {
+  const results = [{ type: "slowdown", message: plain(slowdownInWords(slowdown)) }];
+  return { name: `${slowdown.figure} in ${slowdown.cell}`, element: "skipped", results };
 }
 
 function uncheckedTest({ name, test, why, step }: Unchecked): TestCase {

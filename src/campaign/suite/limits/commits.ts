@@ -8,6 +8,7 @@ import type { NightName } from "./trend.ts";
 export interface Commits {
   /** Whether the clone lacks older commits, so that a later night may lack tonight's. */
   isShallow(): boolean;
+  tracks(file: string): boolean;
   /** Whether the revision is no hash and no tag, so that it may name another commit tomorrow. */
   mayMove(revision: string): boolean;
   /**

@@ -57,7 +57,10 @@ export function changeIn(
   const { verdict, ratio, confidence } = compare(shares, { ...criteria, tests: rivals, looksOnce });
   const isLarge = Math.abs(meanOf(pairs.map(({ a, b }) => b - a)) ?? least) >= least;
   return {
-    ...{ shares, ratio, confidence, isLarge },
+    shares,
+    ratio,
+    confidence,
+    isLarge,
     likely: compare(shares, { ...criteria, tests: 1, looksOnce: true }).ratio,
     isSlower: verdict === "worse" && isLarge,
     isBetter: verdict === "better" && isLarge,
@@ -73,7 +76,10 @@ export function decide(
 ): Decision {
   const { limit, isFinal } = criteria;
   const open = (obstacle: Obstacle, why: string, wantsRuns: boolean, side?: "a" | "b"): Open => ({
-    ...{ result: "open", obstacle, why, wantsRuns },
+    result: "open",
+    obstacle,
+    why,
+    wantsRuns,
     ...(side && { side }),
   });
   const count = { a: countIn(metric, runs.a), b: countIn(metric, runs.b) };

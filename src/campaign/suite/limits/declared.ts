@@ -7,7 +7,7 @@ import { type ComparedMetric, WATCHED, type Watched, watchedMetric } from "../..
 import type { Session } from "../../../run/session.ts";
 import { isMeasured } from "../readings.ts";
 import type { Cell, Suite } from "../suite.ts";
-import { readFigures, requireReplaceable } from "./stored-figures.ts";
+import { readFigures } from "./stored-figures.ts";
 
 export interface Limit {
   readonly metric: ComparedMetric & { readonly name: Watched };
@@ -64,15 +64,10 @@ export function requireLimits(
     throw new UsageError(
       `${name}: compareSince: ${compareSince} is in the future, so each night until then would be its own reference; remove the field, and name a commit as the reference`,
     );
-  if (saveReference !== undefined) requireReplaceable(saveReference);
   const limited = cells.filter((cell) => limitsOn(cell, suite).length > 0);
   const checked = new Set<string>();
   for (const cell of limited) {
     const { value, file } = namedReference(cell, suite, origin) ?? {};
-    if (value !== undefined && file === undefined && cell.plan.place === "attached")
-      throw new UsageError(
-        `${name}: reference: ${cell.id} tests an attached cluster, which no checkout of ${value} can change; write reference: reference.json, and run the suite once with --save-reference and the path of that file`,
-      );
     if (value === undefined || checked.has(value)) continue;
     checked.add(value);
     if (file === undefined && commits?.mayMove(value))

@@ -39,7 +39,7 @@ interface Result {
   readonly cell: Cell;
   readonly figure: Watched;
   readonly decision: Decision;
-  readonly source?: Source;
+  readonly source: Source | undefined;
   readonly limit?: number;
   readonly step?: string | undefined;
 }
@@ -56,7 +56,7 @@ export async function checkLimits(
   session: Session,
   { runCells, budget }: FurtherRuns,
 ): Promise<CheckedLimits> {
-  const { suite } = night;
+  const { suite, overrides } = night;
   const ran = new Set(trials.flatMap(({ cell, status }) => (status === "broken" ? [] : cell)));
   const tests = cells
     .filter((cell) => isMeasured(cell) && ran.has(cell.id))
@@ -81,7 +81,12 @@ export async function checkLimits(
       return { ...outline, place: cell?.plan.place ?? "simulated", runs: cell ? measuring.runsOf(cell) : [] };
     });
     if (!isInterrupted(session))
-      writeFigures(session.saveReference, { night: references.tonight, methods: METHODS, tests: saved });
+      writeFigures(session.saveReference, {
+        night: references.tonight,
+        methods: METHODS,
+        overrides,
+        tests: saved,
+      });
   }
   const limited = tests.filter(({ limits }) => limits.length > 0);
   const checks =
@@ -103,26 +108,21 @@ export async function checkLimits(
     night.writeJson(REFERENCE_FIGURES, measuring.figuresOfCommits);
   const results = checks.flatMap((check) => check.limits.map((limit) => resultOf(check, limit, references)));
   const alike = earlier.filter(
-    ({ outcome }) => outcome?.trend && String(outcome.overrides ?? []) === String(night.overrides ?? []),
-  );
-  const reported = tests.flatMap(({ cell, limits }) =>
-    WATCHED.filter((figure) => limits.every(({ metric }) => metric.name !== figure)).map((figure) => ({
-      cell,
-      figure,
-    })),
+    ({ outcome }) => outcome?.trend && String(outcome.overrides ?? []) === String(overrides ?? []),
   );
   const [last] = alike;
-  const besideLimits = reported.map(({ cell, figure }): Result => {
-    const { path = "" } = last?.directory ?? {};
-    const summary = last?.outcome;
+  const { path = "" } = last?.directory ?? {};
+  const summary = last?.outcome;
+  const reported = tests.flatMap(({ cell }) => {
     const source =
       summary && unlessThrown(() => references.inFigures(cell, path, () => figuresOfNight(path, summary)));
-    return {
-      cell,
-      figure,
-      ...(source && { source }),
-      decision: sinceLastNight(cell, figure, source, measuring, reported.length),
-    };
+    return WATCHED.map((figure): Result => {
+      const decision = sinceLastNight(cell, figure, source, measuring, WATCHED.length * tests.length);
+      const ofLimit = results.find((each) => each.cell === cell && each.figure === figure);
+      // A slowdown since the night before is reported, even if it stays within its limit.
+      const isNews = ofLimit?.decision.result === "held" && decision.result === "broken";
+      return ofLimit && !isNews ? ofLimit : { cell, figure, decision, source };
+    });
   });
   const first = alike.slice(0, NIGHTS - 1).at(-1)?.outcome;
   const untried = cells.filter(({ id, impossible }) => impossible === undefined && !ran.has(id));
@@ -133,7 +133,7 @@ export async function checkLimits(
     trend: {
       nights: Math.min(alike.length, NIGHTS - 1),
       ...(first && { since: { started: first.started, ...(first.commit && { commit: first.commit }) } }),
-      ...figuresIn([...results, ...besideLimits], references),
+      ...figuresIn(reported, references),
       unchecked: WATCHED.filter((figure) =>
         declarations.some(({ name, result }) => name === figure && result === "not checked"),
       ),
@@ -144,7 +144,7 @@ export async function checkLimits(
 
 async function decided(
   tests: readonly Pick<Check, "cell" | "limits">[],
-  { suite, overrides = [] }: SuiteDirectory,
+  { suite }: SuiteDirectory,
   references: References,
   measuring: Measuring,
   { commits }: Session,
@@ -189,15 +189,12 @@ async function decided(
       !source.runs &&
       (source.kind === "night" || references.isFirstNight),
   );
-  const mayLackCommit = commits?.isShallow() === true || overrides.length > 0;
+  const isShallow = commits?.isShallow();
   await measuring.fill(
-    firsts.flatMap(({ cell, limits, source }) =>
-      source.kind === "night" || mayLackCommit
-        ? { cell, limits }
-        : isSimulated(cell)
-          ? { cell, limits: [] }
-          : [],
-    ),
+    firsts.flatMap(({ cell, limits, source }) => {
+      if (source.kind === "night" || isShallow) return { cell, limits };
+      return isSimulated(cell) ? { cell, limits: [] } : [];
+    }),
   );
   return tests.flatMap(({ cell }) => all.find((each) => each.cell === cell) ?? []);
 }
@@ -205,8 +202,11 @@ async function decided(
 function resultOf(check: Check, limit: Limit, references: References): Result {
   const { cell, source, failure, isOutOfTime } = check;
   const { metric, percent } = limit;
-  const decision = (!failure && check.decisions.get(limit)) || {
-    ...({ result: "open", obstacle: "no reference", side: "a", wantsRuns: false } as const),
+  const decision: Decision = (!failure && check.decisions.get(limit)) || {
+    result: "open",
+    obstacle: "no reference",
+    side: "a",
+    wantsRuns: false,
     why: failure?.message ?? "the night was interrupted",
   };
   const stepFor = ({ obstacle, side }: Open): string => {
@@ -271,7 +271,7 @@ function declarationsOf(
   ];
 }
 
-/** A metric without a limit gets no further runs. */
+/** This comparison decides nothing, so it gets no further runs. */
 function sinceLastNight(
   cell: Cell,
   figure: Watched,
@@ -309,7 +309,11 @@ function figuresIn(
     slowdowns: sorted.flatMap(({ cell, figure, decision, source, limit }) =>
       decision.result === "broken" && source
         ? {
-            ...{ cell: cell.id, figure, before: decision.before, after: decision.after, ...realOf(cell) },
+            cell: cell.id,
+            figure,
+            before: decision.before,
+            after: decision.after,
+            ...realOf(cell),
             between: [source.night, tonight] as const,
             ...(limit !== undefined && { exceeds: limit, isCumulative: true }),
           }

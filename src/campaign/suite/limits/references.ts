@@ -14,6 +14,7 @@ import type { SuiteSummary } from "../summary.ts";
 import { type Checkout, Unavailable } from "./commits.ts";
 import { limitsOn, namedReference } from "./declared.ts";
 import { counterparts, type Outline, outlinesOf } from "./matching.ts";
+import { type Selection, selectionOf } from "./selection.ts";
 import { type Figures, figuresOfNight, readFigures } from "./stored-figures.ts";
 import type { NightName, Reference } from "./trend.ts";
 
@@ -22,6 +23,8 @@ export interface Source extends Pick<Reference, "kind" | "night" | "file"> {
   readonly checkout?: Checkout;
   readonly runs?: readonly Measurement[];
   readonly methods?: Methods | undefined;
+  /** The flags with which the `runs` were made. */
+  readonly overrides?: readonly string[] | undefined;
 }
 
 interface StoredNight {
@@ -39,6 +42,7 @@ export class References {
   readonly #outlines: readonly Outline[];
   readonly #checkouts = new Map<string, Checkout>();
   readonly #matched = new Map<string, (cell: Cell) => Source | undefined>();
+  readonly #selections = new Map<string, Selection>();
   #earlier: readonly StoredNight[] | undefined;
 
   constructor(night: SuiteDirectory, session: Session) {
@@ -58,17 +62,23 @@ export class References {
 
   /** Throws Unavailable. */
   of(cell: Cell): Source {
-    const named = namedReference(cell, this.#night.suite, this.#night.origin);
-    if (named === undefined) {
-      const { commit, overrides } = this.#firstNight() ?? this.#night;
-      // No commit says what an attached cluster runs, or an image whose tag changes from night to night.
-      const isElsewhere = cell.plan.place === "attached" || this.#setsOtherValues(overrides);
-      return commit && !isElsewhere ? this.#ofCommit(commit.hash, true) : this.ofStoredNight(cell);
+    const { value, file } = namedReference(cell, this.#night.suite, this.#night.origin) ?? {};
+    const { outside, isAlike } = this.#selectionOf(cell);
+    if (value === undefined) {
+      const { commit } = this.#firstNight() ?? this.#night;
+      return commit && !outside ? this.#ofCommit(commit.hash, true) : this.ofStoredNight(cell);
     }
-    const { value, file } = named;
-    if (file === undefined) return this.#ofCommit(value, false);
+    if (file === undefined) {
+      if (outside) throw new Unavailable(`the reference is a commit, and no commit says ${outside}`);
+      return this.#ofCommit(value, false);
+    }
     const source = this.inFigures(cell, file, () => readFigures(file));
     if (source === undefined) throw new Unavailable(`${file} has no figures of this test`);
+    if (!isAlike(source.overrides))
+      throw new Unavailable(
+        `${file} was measured with ${source.overrides?.join(" ") || "no flags"}, and tonight has other flags`,
+        `Run the suite as it was run then, or ${this.renewalFor(cell)}.`,
+      );
     return { ...source, kind: "file", file };
   }
 
@@ -81,7 +91,7 @@ export class References {
     for (const { directory, summary } of this.#candidates()) {
       if (summary === undefined) throw damaged(directory);
       const isAlike =
-        pathsSetBy(summary.overrides) === pathsSetBy(this.#night.overrides) &&
+        this.#selectionOf(cell).isAlike(summary.overrides) &&
         limits.every(({ metric }) => isComparable(summary, metric.name));
       const source =
         isAlike && this.inFigures(cell, directory.path, () => figuresOfNight(directory.path, summary));
@@ -103,16 +113,12 @@ export class References {
 
   /** How the user makes tonight the reference of this test, as the words after "To accept that, ". */
   renewalFor(cell: Cell): string {
-    const { commit, suite, origin, overrides } = this.#night;
+    const { commit, suite, origin } = this.#night;
     const { file, matrix } = namedReference(cell, suite, origin) ?? {};
     const save = (path: string) => `run the suite once with \`--save-reference ${quote(path)}\``;
     const where = matrix === undefined ? "the suite's file" : `the matrix ${matrix}`;
     if (file !== undefined) return `${save(file)}, and commit that file`;
-    const isElsewhere =
-      cell.plan.place === "attached" ||
-      (namedReference(cell, suite) === undefined &&
-        this.#setsOtherValues(this.#candidates()[0]?.summary?.overrides ?? overrides));
-    if (commit === undefined || isElsewhere || this.#session.commits === undefined)
+    if (commit === undefined || this.#selectionOf(cell).outside || this.#session.commits === undefined)
       return `${save(join(dirname(origin ?? "."), "reference.json"))}, commit that file, and put \`reference: reference.json\` into ${where}`;
     return commit.isDirty
       ? `commit your changes, and put the hash of that commit into ${where}, as \`reference: "HASH"\``
@@ -123,13 +129,13 @@ export class References {
     for (const checkout of this.#checkouts.values()) await checkout.close();
   }
 
-  #matching({ night, methods, tests }: Figures): (cell: Cell) => Source | undefined {
+  #matching({ tests, ...measured }: Figures): (cell: Cell) => Source | undefined {
     const matches = counterparts(this.#outlines, tests);
     const byId = new Map(tests.map((test) => [test.id, test]));
     return ({ id, plan }) => {
       const { runs = [], place } = byId.get(matches.get(id)?.id ?? "") ?? {};
       const isUsable = runs.length > 0 && place === (plan.place ?? "simulated");
-      return isUsable ? { kind: "night", night, methods, runs } : undefined;
+      return isUsable ? { ...measured, kind: "night", runs } : undefined;
     };
   }
 
@@ -155,10 +161,10 @@ export class References {
     return first?.summary;
   }
 
-  /** Whether these flags of an earlier night give other values to the settings that tonight's `--set` gives. */
-  #setsOtherValues(flags: readonly string[] | undefined): boolean {
-    const { overrides } = this.#night;
-    return pathsSetBy(flags) === pathsSetBy(overrides) && String(setsIn(flags)) !== String(setsIn(overrides));
+  #selectionOf(cell: Cell): Selection {
+    const selection = this.#selections.get(cell.id) ?? selectionOf(cell, this.#night, this.#session);
+    this.#selections.set(cell.id, selection);
+    return selection;
   }
 
   /** The finished nights before tonight that have measured anything, oldest first. */
@@ -191,12 +197,4 @@ function damaged({ path }: CampaignFiles): Unavailable {
     `the suite names no reference, and its stored night ${path} cannot be read`,
     "Restore that night, or name a commit as the suite's `reference`.",
   );
-}
-
-function setsIn(flags: readonly string[] = []): readonly string[] {
-  return flags.filter((flag) => flag.startsWith("--set "));
-}
-
-function pathsSetBy(flags: readonly string[] | undefined): string {
-  return String(setsIn(flags).map((flag) => /^--set '?([^=]*)/.exec(flag)?.[1]));
 }

@@ -17,6 +17,8 @@ const Figures = z.object({
   /** The night that has measured them. */
   night: NightName,
   methods: Methods.optional(),
+  /** The flags of that night. */
+  overrides: z.array(z.string()).readonly().optional(),
   /** Tests that were not measured have no runs. */
   tests: z.array(Outline.extend({ place: z.string(), runs: z.array(Measurement).readonly() })).readonly(),
 });
@@ -32,7 +34,8 @@ export function readFigures(file: string): Figures {
 }
 
 /** Throws UsageError unless `file` is new, or is a file of figures. */
-export function requireReplaceable(file: string): void {
+export function requireReplaceable(file: string, isShard: boolean): void {
+  if (isShard) throw new UsageError("--save-reference: a shard has only some of the runs; leave --shard out");
   if (!file.endsWith(".json")) throw new UsageError(`--save-reference: ${file} must end in .json`);
   if (existsSync(file) && problemOf(file, () => readFigures(file)) !== undefined)
     throw new UsageError(
@@ -47,7 +50,10 @@ export function writeFigures(file: string, figures: Figures): void {
 }
 
 /** Throws UsageError. */
-export function figuresOfNight(path: string, { started, commit, methods, cells }: SuiteSummary): Figures {
+export function figuresOfNight(
+  path: string,
+  { started, commit, methods, overrides, cells }: SuiteSummary,
+): Figures {
   const directory = SuiteDirectory.open(path);
   const runs = new Map(directory.read(READINGS).map((each) => [each.id, measurementsIn(each)]));
   const places = new Map(cells.map(({ id, tested }) => [id, tested?.place]));
@@ -56,5 +62,5 @@ export function figuresOfNight(path: string, { started, commit, methods, cells }
     place: places.get(outline.id) ?? "",
     runs: runs.get(outline.id) ?? [],
   }));
-  return { night: { started, ...(commit && { commit }) }, methods, tests };
+  return { night: { started, ...(commit && { commit }) }, methods, overrides, tests };
 }

@@ -126,7 +126,8 @@ function isManifold({ before, after }: Slowdown): boolean {
 export function slowdownInWords(slowdown: Slowdown): Text {
   const { figure, between, exceeds } = slowdown;
   const change = `${watchedMetric(figure).noun} ${changeOf(slowdown)} `;
-  return [change, rangeInWords(between), `, which exceeds the maxSlowdown of ${exceeds}%`];
+  const effect = exceeds === undefined ? "does not fail the night" : `exceeds the maxSlowdown of ${exceeds}%`;
+  return [change, rangeInWords(between), `, which ${effect}`];
 }
 
 export function slowdownSection(trend: Trend): Section {

@@ -19,7 +19,7 @@ export const Slowdown = z
     /** The typical values of the runs before and tonight, in the figure's unit. */
     before: z.number(),
     after: z.number(),
-    /** The reference, or the night before for a figure without a limit, and tonight. */
+    /** The reference, or the night before unless a limit is broken, and tonight. */
     between: z.tuple([NightName, NightName]).readonly(),
     /** Only before release 0.9: the range that the runs leave open, if it is wider. */
     atWidest: z.tuple([NightName, NightName]).readonly().exactOptional(),

@@ -119,8 +119,6 @@ export function suiteCommand(): Command {
           file: name !== undefined && isSuiteFile(name) ? name : undefined,
           read: (file) => chosenSuite(file, command, true),
         }));
-      if (flags.saveReference !== undefined && flags.shard !== undefined)
-        throw new UsageError("--save-reference: a shard has only some of the runs; leave --shard out");
       const session = {
         ...sessionOf(campaignFlags(command, ["budget", "build", "saveReference"])),
         storesNoPass: AS_SIDE in env,

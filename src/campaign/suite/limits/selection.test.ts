@@ -1,0 +1,66 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, expect, it, vi } from "vitest";
+import { z } from "zod";
+import { defineSystem } from "../../../../systems/define.ts";
+import { builtins } from "../../../registry.ts";
+import { overrideFlags } from "../overrides.ts";
+import { cellsOf, parseSuite } from "../suite.ts";
+import { selectionOf } from "./selection.ts";
+
+const home = mkdtempSync(join(tmpdir(), "faultline-selection-test-"));
+const configFile = join(home, "faultline.config.mjs");
+writeFileSync(configFile, "const { KV_IMAGE, NIGHTLY, LOG_LEVEL } = process.env;");
+afterEach(() => vi.unstubAllEnvs());
+afterAll(() => rmSync(home, { recursive: true }));
+
+const kv = defineSystem({
+  name: "kv",
+  options: z.object({
+    server: z.string().optional(),
+    engineVersion: z.enum(["old", "new"]).optional(),
+    major: z.number().default(16),
+    commitDelay: z.number().optional(),
+    reads: z.enum(["lease", "quorum"]).optional(),
+  }),
+  image: ({ major }) => `kv:${process.env.NIGHTLY ?? major}`,
+  program: () => ({ command: ["kv"] }),
+});
+const project = { ...builtins, systems: [...builtins.systems, kv], configFile };
+
+function selection({ set = {}, base = {}, env = {}, isCommitted = true }) {
+  for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
+  const matrices = [{ name: "m", base: { system: "kv", place: "docker", faults: [], ...base, ...set } }];
+  const suite = parseSuite({ name: "s", matrices }, "test");
+  const night = { suite, origin: "suite.yaml", overrides: overrideFlags({ settings: set }) };
+  return selectionOf(cellsOf(suite, () => {})[0], night, { project, commits: { tracks: () => isCommitted } });
+}
+
+it.each([
+  [{ set: { "kv.server": "/opt/kv's" } }, /--set kv.server/],
+  [{ set: { "kv.engineVersion": "new" } }, /--set kv.engineVersion/],
+  [{ set: { "kv.major": 17 } }, /--set kv.major/],
+  [{ base: { place: "attached" } }, /attached/],
+  [{ base: { "kv.server": "/opt/kv" }, isCommitted: false }, /kv.server/],
+  [{ env: { KV_IMAGE: "kv:2" } }, /KV_IMAGE/],
+  [{ env: { NIGHTLY: "2031-01-04" } }, /NIGHTLY/],
+])("knows that no commit has the code of %j", (given, words) => {
+  expect(selection(given).outside).toMatch(words);
+});
+
+it.each([
+  { set: { nodes: 7, "kv.commitDelay": 5, "kv.reads": "lease", "network.codec": true } },
+  { base: { "kv.server": "/opt/kv", "kv.major": 17 } },
+  { base: { nodes: 7, "kv.reads": "lease" }, isCommitted: false },
+  { env: { LOG_LEVEL: "debug", OTHER_IMAGE: "other:2" } },
+])("leaves the code of %j to the commit", (given) => {
+  expect(selection(given).outside).toBeUndefined();
+});
+
+it("takes nights as alike if their flags differ only in the code", () => {
+  const { isAlike } = selection({ set: { nodes: 7, "kv.server": "/opt/2" } });
+  expect(isAlike(["--place docker", "--set kv.server=/opt/1", "--set nodes=7"])).toBe(true);
+  expect(isAlike(["--set kv.server=/opt/2", "--set nodes=5"])).toBe(false);
+  expect(isAlike(["--system other", "--set nodes=7"])).toBe(false);
+});
