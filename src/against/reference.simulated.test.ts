@@ -148,7 +148,10 @@ it("checks code that a flag selects against the first night, or against a file",
     limits: [{ step: expect.stringContaining("--save-reference") }],
   });
   history.commit("Name a file", suiteOf({ reference: "figures.json" }));
-  expect(await night("--set cell.version=1 --save-reference figures.json")).toMatchObject({ code: 0 });
+  expect(await night("--set cell.version=1 --save-reference figures.json")).toMatchObject({
+    code: 0,
+    resume: expect.stringMatching(/--resume .* --save-reference figures.json/),
+  });
   loseStore();
   expect(await night("--set cell.version=20")).toMatchObject({
     code: 1,

@@ -48,6 +48,7 @@ interface Flags {
 export function commitsHere(flags: Flags): Commits {
   const around = (): Repository => Repository.around(".", "the suite");
   return {
+    build: flags.build,
     isShallow: () => unlessThrown(() => around().isShallow) ?? false,
     tracks: (file) => unlessThrown(() => around().tracks(realpathSync(file))) ?? false,
     mayMove(revision) {

@@ -239,9 +239,13 @@ export function resumeLine(
   command: string,
   path: string,
   plans: readonly PlanInput[],
-  session: Pick<Session, "project" | "queue">,
+  session: Pick<Session, "project" | "queue" | "commits" | "saveReference">,
 ): string {
-  const own = (session.project.flags ?? []).map((flag) => ` ${flag}`).join("");
+  const ofLimits = Object.entries({
+    build: session.commits?.build,
+    "save-reference": session.saveReference,
+  }).flatMap(([flag, value]) => (value === undefined ? [] : `--${flag} ${quote(value)}`));
+  const own = [...ofLimits, ...(session.project.flags ?? [])].map((flag) => ` ${flag}`).join("");
   const queue = session.queue === undefined ? "" : ` --queue ${quote(session.queue.address.shown)}`;
   return `npx faultline ${command} --resume ${quote(path)}${flagsToRead(plans, session)}${queue}${own}`;
 }

@@ -6,6 +6,8 @@ import type { Trial } from "../trial.ts";
 import type { NightName } from "./trend.ts";
 
 export interface Commits {
+  /** The command of `--build`. */
+  readonly build: string | undefined;
   /** Whether the clone lacks older commits, so that a later night may lack tonight's. */
   isShallow(): boolean;
   tracks(file: string): boolean;

@@ -52,7 +52,7 @@ export function selectionOf(
     return overridesOf({ set }, plan.system, { project, warn() {} });
   };
   const byFlags = selecting(settingsBy(overrides));
-  const isCommitted = origin !== undefined && commits?.tracks(origin);
+  const isCommitted = origin !== undefined && commits?.tracks(origin) !== false;
   const written = isCommitted ? undefined : cellsOf(suite, () => {}).find((cell) => cell.id === id);
   const isOwn = !builtins.systems.includes(systemOf(plan, project));
   const variables = Object.entries(isOwn ? process.env : {}).filter(
