@@ -5,6 +5,7 @@ import { digestOf } from "../../cluster/digest.ts";
 import { isFile, slashed } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import { combinations } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { layoutOf } from "../bisect/layout.ts";
 import { outsidersOf } from "../bisect/origins.ts";
@@ -152,13 +153,8 @@ class ReferenceCheckout implements Checkout {
   keyOf(id: string): string | undefined {
     const { cell, a } = this.#tests.get(id) as Test;
     if (this.#context === undefined || !isSimulated(cell)) return undefined;
-    return digestOf(
-      canonicalJson([
-        this.#context,
-        byPath([a.base, ...Object.entries(a.vary).map(([path, [value]]) => ({ [path]: value }))]),
-      ]),
-      24,
-    );
+    const settings = byPath([a.base, combinations(a.vary)[0]?.settings ?? {}]);
+    return digestOf(canonicalJson([this.#context, settings]), 24);
   }
 
   get runsTonight(): boolean {

@@ -89,21 +89,11 @@ export async function checkLimits(
       });
   }
   const limited = tests.filter(({ limits }) => limits.length > 0);
-  const checks =
-    limited.length === 0
-      ? []
-      : await asTask("checking the limits", () =>
-          decided(limited, night, references, measuring, session),
-        ).finally(() => references.close());
+  const checking = () => decided(limited, night, references, measuring, session);
+  const checks = await asTask("checking the limits", checking).finally(() => references.close());
   for (const trial of measuring.failures) night.record(trial);
-  night.writeJson(
-    READINGS,
-    readingsOf(
-      tests.map(({ cell }) => [cell, measuring.runsOf(cell)]),
-      suite,
-      session.project,
-    ),
-  );
+  const measured = tests.map(({ cell }) => [cell, measuring.runsOf(cell)] as const);
+  night.writeJson(READINGS, readingsOf(measured, suite, session.project));
   if (checks.some(({ source }) => source.checkout))
     night.writeJson(REFERENCE_FIGURES, measuring.figuresOfCommits);
   const results = checks.flatMap((check) => check.limits.map((limit) => resultOf(check, limit, references)));
@@ -132,7 +122,7 @@ export async function checkLimits(
     failures: measuring.failures,
     trend: {
       nights: Math.min(alike.length, NIGHTS - 1),
-      ...(first && { since: { started: first.started, ...(first.commit && { commit: first.commit }) } }),
+      ...(first && { since: { started: first.started, commit: first.commit } }),
       ...figuresIn(reported, references),
       unchecked: WATCHED.filter((figure) =>
         declarations.some(({ name, result }) => name === figure && result === "not checked"),
@@ -151,17 +141,12 @@ async function decided(
 ): Promise<readonly Check[]> {
   const checksOf = async (all: typeof tests, find: (cell: Cell) => Source): Promise<readonly Check[]> => {
     const checks = all.map(({ cell, limits }): Check => {
+      const check = { cell, limits, decisions: new Map() };
       try {
-        return { cell, limits, decisions: new Map(), source: find(cell) };
+        return { ...check, source: find(cell) };
       } catch (failure) {
         if (!(failure instanceof Unavailable)) throw failure;
-        return {
-          cell,
-          limits,
-          decisions: new Map(),
-          source: { kind: "night", night: references.tonight },
-          failure,
-        };
+        return { ...check, source: { kind: "night", night: references.tonight }, failure };
       }
     });
     await measuring.decide(checks);
@@ -333,14 +318,8 @@ function referencesOf(
       const renewal = references.renewalFor(cell);
       const hash = kind === "commit" ? night.commit?.hash : undefined;
       const pin = hash === undefined ? renewal : `put this line into the suite's file: \`${lineFor(hash)}\``;
-      const reference = {
-        kind,
-        night,
-        ...(file && { file }),
-        renewal,
-        ...(!namedReference(cell, suite) && { pin }),
-      };
-      return { test: cell.id, reference };
+      const reference = { kind, night, ...(file && { file }), renewal };
+      return { test: cell.id, reference: namedReference(cell, suite) ? reference : { ...reference, pin } };
     });
   return [...groupBy(described, ({ reference }) => JSON.stringify(reference)).values()].map((same) => ({
     ...same[0].reference,

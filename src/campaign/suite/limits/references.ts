@@ -52,8 +52,7 @@ export class References {
   }
 
   get tonight(): NightName {
-    const { started, commit } = this.#night;
-    return { started, ...(commit && { commit }) };
+    return { started: this.#night.started, commit: this.#night.commit };
   }
 
   get isFirstNight(): boolean {

@@ -62,5 +62,5 @@ export function figuresOfNight(
     place: places.get(outline.id) ?? "",
     runs: runs.get(outline.id) ?? [],
   }));
-  return { night: { started, ...(commit && { commit }) }, methods, overrides, tests };
+  return { night: { started, commit }, methods, overrides, tests };
 }
