@@ -18,7 +18,7 @@ const CONFIG = `import { readFileSync } from "node:fs";
 import { defineSystem, request, serve, wait, z } from "faultline";
 export default { systems: [defineSystem({
   name: "cell",
-  options: z.object({ extraMs: z.number().default(0), version: z.number().default(0) }),
+  options: z.object({ extraMs: z.number().default(0), version: z.number().default(0), password: z.string().optional() }),
   defaults: { nodes: 1, workload: "register", duration: 1, rate: 10, faults: [] },
   node(runtime, { options }) {
     const [values, ms] = [new Map(), Number(readFileSync(new URL("ms.txt", import.meta.url), "utf8"))];
@@ -148,10 +148,13 @@ it("checks code that a flag selects against the first night, or against a file",
     limits: [{ step: expect.stringContaining("--save-reference") }],
   });
   history.commit("Name a file", suiteOf({ reference: "figures.json" }));
-  expect(await night("--set cell.version=1 --save-reference figures.json")).toMatchObject({
+  expect(
+    await night("--set cell.version=1 --set cell.password=4f9a1c77e2d05b38 --save-reference figures.json"),
+  ).toMatchObject({
     code: 0,
     resume: expect.stringMatching(/--resume .* --save-reference figures.json/),
   });
+  expect(readFileSync(join(history.top, "figures.json"), "utf8")).not.toContain("4f9a1c77e2d05b38");
   loseStore();
   expect(await night("--set cell.version=20")).toMatchObject({
     code: 1,

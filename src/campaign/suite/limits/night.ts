@@ -17,6 +17,7 @@ import { type Limit, limitsOn, namedReference } from "./declared.ts";
 import { outlinesOf } from "./matching.ts";
 import { type Check, Measuring, REFERENCE_FIGURES, type RunCells, SEEDS } from "./measuring.ts";
 import { lineFor, References, type Source } from "./references.ts";
+import { withoutSecretFlags } from "./selection.ts";
 import { figuresOfNight, writeFigures } from "./stored-figures.ts";
 import type { Reference, Trend } from "./trend.ts";
 import { slowdownInWords } from "./trend-words.ts";
@@ -84,7 +85,7 @@ export async function checkLimits(
       writeFigures(session.saveReference, {
         night: references.tonight,
         methods: METHODS,
-        overrides,
+        overrides: withoutSecretFlags(overrides),
         tests: saved,
       });
   }

@@ -51,6 +51,7 @@ it.each([
 
 it.each([
   { set: { nodes: 7, "kv.commitDelay": 5, "kv.reads": "lease", "network.codec": true } },
+  { set: { "etcd.binary": "/opt/etcd" } },
   { base: { "kv.server": "/opt/kv", "kv.major": 17 } },
   { base: { nodes: 7, "kv.reads": "lease" }, isCommitted: false },
   { env: { LOG_LEVEL: "debug", OTHER_IMAGE: "other:2" } },
@@ -60,7 +61,7 @@ it.each([
 
 it("takes nights as alike if their flags differ only in the code", () => {
   const { isAlike } = selection({ set: { nodes: 7, "kv.server": "/opt/2" } });
-  expect(isAlike(["--place docker", "--set kv.server=/opt/1", "--set nodes=7"])).toBe(true);
+  expect(isAlike(["--place docker", "--set server=/opt/1", "--set nodes=7"])).toBe(true);
   expect(isAlike(["--set kv.server=/opt/2", "--set nodes=5"])).toBe(false);
   expect(isAlike(["--system other", "--set nodes=7"])).toBe(false);
 });

@@ -2,13 +2,12 @@
  * What a night is given besides its commit. A checkout of the reference would get the same flags and variables, so if they
  * select the code under test, both sides would run the same code.
  */
-import { split } from "shlex";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
+import { withoutSecrets } from "../../../../core/secrets/declared.ts";
 import { optionsOf } from "../../../../core/system.ts";
+import type { SystemDefinition } from "../../../../systems/define.ts";
 import { parsePlan } from "../../../../systems/plan.ts";
-import { overridesOf } from "../../../flags/overrides.ts";
-import type { Project } from "../../../project/config.ts";
 import { builtins, systemOf } from "../../../registry.ts";
 import { schemaOf } from "../../../run/gate/declarations.ts";
 import { guardedValues, type Leaf, leavesOf } from "../../../run/gate/guarded-values.ts";
@@ -16,6 +15,7 @@ import type { Session } from "../../../run/session.ts";
 import { layered, type Settings } from "../../../settings/spellings.ts";
 import { wordsOfSources } from "../../../store/fingerprint.ts";
 import type { SuiteDirectory } from "../directory.ts";
+import { settingsSetBy } from "../overrides.ts";
 import { canonicalJson } from "../readings.ts";
 import { type Cell, cellsOf } from "../suite.ts";
 
@@ -35,7 +35,8 @@ export function selectionOf(
   { suite, origin, overrides }: SuiteDirectory,
   { project, commits }: Session,
 ): Selection {
-  const names = namesOfCode(plan, project);
+  const system = systemOf(plan, project);
+  const names = namesOfCode(plan, system);
   const isInName = (value: unknown): boolean => names.has(String(value));
   const selecting = (settings: Settings): readonly string[] =>
     Object.entries(layered([settings])).flatMap(([field, all]) => {
@@ -47,21 +48,19 @@ export function selectionOf(
         ...options.filter((option) => isNamedAsCode(option) || isInName(option.value)),
       ].map(({ path }) => path.join("."));
     });
-  const settingsBy = (flags: readonly string[] = []): Settings => {
-    const set = flags.flatMap((flag) => (flag.startsWith("--set ") ? split(flag).slice(1) : []));
-    return overridesOf({ set }, plan.system, { project, warn() {} });
-  };
-  const byFlags = selecting(settingsBy(overrides));
+  const byFlags = selecting(settingsSetBy(overrides, system));
   const isCommitted = origin !== undefined && commits?.tracks(origin) !== false;
   const written = isCommitted ? undefined : cellsOf(suite, () => {}).find((cell) => cell.id === id);
-  const isOwn = !builtins.systems.includes(systemOf(plan, project));
+  const isOfSystem = (path: string): boolean =>
+    project.systems.every((other) => other === system || !path.startsWith(`${other.name}.`));
+  const isOwn = !builtins.systems.includes(system);
   const variables = Object.entries(isOwn ? process.env : {}).filter(
     ([name, value]) => value && (isNamedAsCode({ path: [name] }) || isInName(value)),
   );
   const words = variables.length === 0 ? undefined : wordsOfSources(project);
   const [outside] = [
     ...(plan.place === "attached" ? ["what an attached cluster runs"] : []),
-    ...byFlags.map((path) => `which code --set ${path} selects`),
+    ...byFlags.filter(isOfSystem).map((path) => `which code --set ${path} selects`),
     ...selecting({ ...written?.plan }).map((path) => `which code ${path} selects in an uncommitted suite`),
     ...variables.flatMap(([name]) => (words?.has(name) ? `which code the variable ${name} selects` : [])),
   ];
@@ -69,9 +68,18 @@ export function selectionOf(
   const experimentOf = (flags: readonly string[] = []): string =>
     canonicalJson([
       flags.filter((flag) => !/^--(set|place) /.test(flag)),
-      Object.entries(settingsBy(flags)).filter(([path]) => !byFlags.includes(path)),
+      Object.fromEntries(
+        Object.entries(settingsSetBy(withoutSecretFlags(flags), system)).filter(
+          ([path]) => !byFlags.includes(path),
+        ),
+      ),
     ]);
   return { outside, isAlike: (flags) => unlessThrown(() => experimentOf(flags)) === experimentOf(overrides) };
+}
+
+/** A file of figures is committed, so it records no flag that has a secret. */
+export function withoutSecretFlags(flags: readonly string[] = []): readonly string[] {
+  return flags.filter((flag) => withoutSecrets(flag) === flag);
 }
 
 function isNamedAsCode({ path, value }: Pick<Leaf, "path"> & Partial<Leaf>): boolean {
@@ -80,8 +88,7 @@ function isNamedAsCode({ path, value }: Pick<Leaf, "path"> & Partial<Leaf>): boo
 }
 
 /** The images of the plan's system and the options that are named like code, each also as its tag and the parts of that tag. */
-function namesOfCode(plan: PlanInput, project: Project): ReadonlySet<string> {
-  const system = systemOf(plan, project);
+function namesOfCode(plan: PlanInput, system: SystemDefinition): ReadonlySet<string> {
   const options = unlessThrown(() => optionsOf(system, plan));
   const images = [system, ...Object.values(system.services ?? {})].map(({ image }) =>
     typeof image === "function" ? unlessThrown(() => image(options, parsePlan(plan))) : image,
