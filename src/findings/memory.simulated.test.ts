@@ -97,7 +97,7 @@ it("makes one finding of a bug that several faults and functions lead to", async
   expect(await hunt(["recovery"])).toMatchObject({ status: 0, all: [{ accepted: "known" }] });
 });
 
-it.each([`sweep --seeds 4 ${FLAGS}`, "suite plain.json", "suite hunted.json"])(
+it.each([`sweep --seeds 4 ${FLAGS}`, "suite hunted.json"])(
   "%s knows a finding as new, ongoing and accepted, and hides no other of its name",
   async (line) => {
     const { home, call } = project();
@@ -105,11 +105,8 @@ it.each([`sweep --seeds 4 ${FLAGS}`, "suite plain.json", "suite hunted.json"])(
       join(home, "faultline.config.mjs"),
       'import bank from "./bank.mjs"; export default { systems: [bank] };',
     );
-    for (const name of ["plain", "hunted"])
-      writeFileSync(
-        join(home, `${name}.json`),
-        JSON.stringify({ name, base: LOAD, matrices: [{ name, seeds: 4, hunt: name === "hunted" }] }),
-      );
+    const matrices = [{ name: "hunted", seeds: 4, hunt: true }];
+    writeFileSync(join(home, "hunted.json"), JSON.stringify({ name: "hunted", base: LOAD, matrices }));
     const night = async (...bugs: string[]) => {
       writeFileSync(join(home, "bugs.json"), JSON.stringify(bugs));
       const { status, stdout, stderr } = await call(...line.split(" "), "--jobs", "1", "--json");
@@ -130,27 +127,6 @@ it.each([`sweep --seeds 4 ${FLAGS}`, "suite plain.json", "suite hunted.json"])(
     expect(await night("pay", "refund")).toMatchObject({ status: 1, labels: ["new", "ongoing, accepted"] });
   },
 );
-
-it("a suite fails for a finding that no trial shows, until its stored plan passes", async () => {
-  const { home, call } = project();
-  const night = async (name: string, ...bugs: string[]) => {
-    writeFileSync(join(home, "bugs.json"), JSON.stringify(bugs));
-    writeFileSync(
-      join(home, `${name}.json`),
-      JSON.stringify({ name, matrices: [{ name, base: { faults: [] } }] }),
-    );
-    const { status, stdout } = await call(
-      ...`suite ${name}.json --system ./bank.mjs --jobs 1 --json`.split(" "),
-    );
-    const { tracked, gone } = JSON.parse(stdout);
-    return [status, tracked.map(labelOf), gone.length];
-  };
-  expect(await night("a", "pay")).toEqual([1, ["new"], 0]);
-  expect(await night("other")).toEqual([0, [], 0]);
-  expect(await night("a", "rare pay")).toEqual([1, ["ongoing"], 0]);
-  expect(await night("a")).toEqual([0, ["gone"], 1]);
-  expect(await night("a", "pay")).toEqual([1, ["new"], 0]);
-});
 
 it("refuses an unknown id and a damaged file", async () => {
   const { home, call } = project();

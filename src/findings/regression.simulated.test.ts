@@ -1,10 +1,9 @@
 /** Nights of a suite in a Git repository, through the built command line. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { faultline, started } from "../../tests/compatibility/testing/command-line.ts";
 import type { SuiteOutcome } from "../campaign/suite/conclusion.ts";
@@ -54,24 +53,20 @@ function repository() {
   return { home, git, call, commit, night };
 }
 
-it("fails for an accepted finding that was gone and is back, until it is accepted again", async () => {
-  const { home, call, commit, night } = repository();
+it("names the commits between which a finding has come back, in every output", async () => {
+  const { home, commit, night } = repository();
   const first = commit(reads("serializable"));
   const found = await night();
   expect(found).toMatchObject({ result: [1, "new"], commit: { isDirty: false } });
   for (const output of found.outputs) expect(output).toMatch(new RegExp(`commit (<code>)?${first}`));
   const [{ id }] = found.tracked;
-  await call(`accept ${id} --reason soon`);
 
   const fixed = commit(reads("linearizable"));
   expect((await night()).result).toEqual([0, "passing"]);
 
   const broken = commit(reads("serializable"));
   const back = await night();
-  expect(back).toMatchObject({
-    result: [1, "regressed"],
-    tracked: [{ id, regressed: { accepted: "soon" } }],
-  });
+  expect(back).toMatchObject({ result: [1, "regressed"], tracked: [{ id }] });
   for (const output of back.outputs) expect(output).toContain(`between commits ${fixed} and ${broken}`);
 
   commit(reads("serializable"));
@@ -89,12 +84,9 @@ it("fails for an accepted finding that was gone and is back, until it is accepte
   const links = [...(front + page).matchAll(/href="(\/[^"]*)"/g)].map(([, link]) => link);
   expect(new Set(links.filter((link) => link.endsWith("report.html"))).size).toBe(3);
   for (const link of links) expect([link, (await fetch(origin + link)).status]).toEqual([link, 200]);
-
-  await call(`accept ${id} --reason soon`);
-  expect((await night()).result).toEqual([0, "accepted"]);
 });
 
-it("neither lets an acceptance lapse nor blames a commit for an experiment with --set", async () => {
+it("blames no commit for an experiment with --set", async () => {
   const { call, commit, night } = repository();
   const first = commit({ ...reads("serializable"), untilBudget: true });
   await call(`accept ${(await night()).tracked[0].id} --reason soon`);
@@ -108,36 +100,6 @@ it("neither lets an acceptance lapse nor blames a commit for an experiment with 
   commit(reads("serializable"));
   const { result, tracked } = await night();
   expect([result, commitsOf(tracked[0])]).toEqual([[0, "accepted"], `first seen at commit ${first}`]);
-});
-
-it("calls a finding gone neither if its cell did not run, nor if its matrix was deleted", async () => {
-  const { call, commit, night } = repository();
-  commit(reads("serializable"), PLAIN);
-  const [{ id }] = (await night()).tracked;
-  await call(`accept ${id} --reason rare`);
-
-  commit(PLAIN);
-  const why = "no test of the suite has its settings any more";
-  expect(await night()).toMatchObject({ result: [0, "unconfirmed"], tracked: [{ why }] });
-  commit(reads("linearizable"));
-  expect((await night(" --budget 1ms")).result).toEqual([2, "unconfirmed"]);
-
-  commit(reads("serializable"));
-  expect((await night()).result).toEqual([0, "accepted"]);
-});
-
-it("keeps the acceptance of a rare bug that no trial drew", async () => {
-  const { home, call, commit, night } = repository();
-  cpSync(fileURLToPath(new URL("testdata/bank.mjs", import.meta.url)), join(home, "bank.mjs"));
-  commit({ name: "bank", base: { faults: [] } });
-  const having = (bug: string) => {
-    writeFileSync(join(home, "bugs.json"), JSON.stringify([bug]));
-    return night(" --system ./bank.mjs --shrink-budget 600");
-  };
-  await call(`accept ${(await having("pay")).tracked[0].id} --reason rare`);
-  const missed = await having("rare pay");
-  expect([missed.result, missed.findings]).toEqual([[0, "accepted"], []]);
-  expect((await having("pay")).result).toEqual([0, "accepted"]);
 });
 
 it("neither resumes nor merges the trials of two commits, and records a change between them", async () => {

@@ -72,6 +72,10 @@ const OBSTACLES: Record<string, Obstacle> = {
     blocked: { suite: { reference: "0123456789abcdef0123456789abcdef01234567" } },
     mayBeRefused: true,
   },
+  "the figures of the first night, which is the reference, cannot be read": {
+    kind: "limit",
+    damaged: () => `store/suites/nightly/${readdirSync("store/suites/nightly")[0]}/readings.json`,
+  },
   "the checker that found a bug is removed": {
     kind: "bug",
     finding: RUDE,

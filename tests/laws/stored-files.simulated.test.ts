@@ -1,5 +1,6 @@
 /**
- * The law: what was written is read again, whole. What cannot be read is named, and keeps a night from passing.
+ * The law: what was written is read again, whole. What cannot be read, and may be the only copy of a failure, is named
+ * and keeps a night from passing.
  * `tests/stored-files.setup.ts` adds that a schema knows every field that was written.
  */
 import fs from "node:fs";
@@ -30,10 +31,10 @@ function optionsFor(store: string, behaviour: ToyBehaviour = {}): CampaignOption
 }
 
 /** Each night has seeds of its own, as in a real project. */
-function night(options: CampaignOptions, seeds = 2): Promise<SuiteOutcome> {
+function night(options: CampaignOptions, seeds = 2, hasLimit = true): Promise<SuiteOutcome> {
   const matrices = [{ name: "toy", base, seeds }];
   return suite(
-    { name: "nightly", maxSlowdown: { latency: 50 }, matrices },
+    { name: "nightly", ...(hasLimit && { maxSlowdown: { latency: 50 } }), matrices },
     { ...options, seed: 100 * nights++ },
   );
 }
@@ -130,14 +131,7 @@ describe("a store whose bug is fixed", () => {
 
   /** Leaves what SIGKILL leaves: the first files that a night writes, and a part of the next one. */
   function kill(directory: string, files: number, bytes = Infinity): void {
-    const order = [
-      "suite.json",
-      "trials.jsonl",
-      "readings.json",
-      "baselines.json",
-      "summary.json",
-      "junit.xml",
-    ];
+    const order = ["suite.json", "trials.jsonl", "readings.json", "summary.json", "junit.xml"];
     for (const name of fs.readdirSync(directory)) {
       const path = join(directory, name);
       if (name === order[files]) {
@@ -164,10 +158,10 @@ describe("a store whose bug is fixed", () => {
   }
 
   /** Returns the path that the night offers to delete. */
-  async function expectNamed(store: string, path: string, isWrong = false): Promise<string> {
-    const outcome = await night(optionsFor(store, { isWrong }));
+  async function expectNamed(store: string, path: string): Promise<string> {
+    const outcome = await night(optionsFor(store), 2, false);
     const shown = summaryOfSuite(outcome, "");
-    expect([outcome.state, shown.exitCode], path).toEqual(isWrong ? ["invalid", 1] : ["unknown", 2]);
+    expect([outcome.state, shown.exitCode], path).toEqual(["unknown", 2]);
     const textOf = (file: string): string => fs.readFileSync(join(outcome.directory, file), "utf8");
     const terminal = terminalLines(shown, { isVerbose: false, isRemote: false, rest: "index.html" })
       .map(plain)
@@ -181,54 +175,62 @@ describe("a store whose bug is fixed", () => {
     return outcome.unreadable?.[0]?.path ?? "";
   }
 
-  async function expectValid(store: string): Promise<void> {
-    const { state, unreadable } = await night(optionsFor(store));
-    expect({ state, unreadable }).toEqual({ state: "valid" });
+  async function expectValid(store: string, hasLimit = false): Promise<void> {
+    const { declarations, unreadable } = await night(optionsFor(store), 2, hasLimit);
+    expect([declarations.filter(({ result }) => result !== "held"), unreadable]).toEqual([[], undefined]);
+    expect(declarations.map(({ kind }) => kind)).toContain("bug");
   }
 
-  it.each(["oldest", "interrupted", "killed", "newest", "finding"])(
-    "passes no night while a file is damaged: %s",
+  it.each(["killed", "finding"])("passes no night while a file is damaged: %s", async (place) => {
+    const files = dataFilesIn(original).filter((path) => dirname(path) === places[place]);
+    expect(files).not.toEqual([]);
+    for (const [i, path] of files.entries()) {
+      const isTrials = basename(path) === "trials.jsonl";
+      // An unfinished night may have ended before its first trial.
+      const possible = damages.filter(({ kind }) => !(isTrials && kind === "emptied"));
+      await fc.assert(
+        fc.asyncProperty(possible, fc.boolean(), async (how, isRestored) => {
+          const store = copy();
+          damage(join(store, path), how);
+          const offered = await expectNamed(store, path);
+          // Reporting a file once does not settle it.
+          if (i === 0) await expectNamed(store, path);
+          if (!isTrials) expect(findingsOf(store).caveats.join()).toContain(path);
+          fs.rmSync(isRestored ? join(store, path) : offered, { recursive: true });
+          if (isRestored) fs.copyFileSync(join(original, path), join(store, path));
+          const { state, unreadable } = await night(optionsFor(store), 2, false);
+          expect({ state, unreadable }).toEqual({ state: "valid" });
+        }),
+        {
+          numRuns: place === "finding" ? 2 * numRuns : numRuns,
+          seed: 10 * place.charCodeAt(0) + i,
+          endOnFailure: true,
+        },
+      );
+    }
+  });
+
+  it.each(["oldest", "interrupted", "newest"])(
+    "passes although a night that has ended is damaged: %s",
     async (place) => {
-      const files = dataFilesIn(original).filter((path) => dirname(path) === places[place]);
-      expect(files).not.toEqual([]);
-      for (const [i, path] of files.entries()) {
-        const isTrials = basename(path) === "trials.jsonl";
-        // An unfinished night may have ended before its first trial.
-        const possible = damages.filter(
-          ({ kind }) => !(isTrials && kind === "emptied" && /interrupted|killed/.test(place)),
-        );
-        await fc.assert(
-          fc.asyncProperty(possible, fc.boolean(), async (how, isRestored) => {
-            const store = copy();
-            damage(join(store, path), how);
-            const offered = await expectNamed(store, path);
-            // Reporting a file once does not settle it.
-            if (i === 0) await expectNamed(store, path);
-            if (!isTrials) expect(findingsOf(store).caveats.join()).toContain(path);
-            fs.rmSync(isRestored ? join(store, path) : offered, { recursive: true });
-            if (isRestored) fs.copyFileSync(join(original, path), join(store, path));
-            await expectValid(store);
-          }),
-          {
-            numRuns: place === "finding" ? 2 * numRuns : numRuns,
-            seed: 10 * place.charCodeAt(0) + i,
-            endOnFailure: true,
-          },
-        );
-      }
+      for (const [i, path] of dataFilesIn(original).entries())
+        if (dirname(path) === places[place])
+          await fc.assert(
+            fc.asyncProperty(fc.option(damages, { freq: 4 }), async (how) => {
+              const store = copy();
+              if (how === null) fs.rmSync(join(store, path));
+              else damage(join(store, path), how);
+              await expectValid(store);
+            }),
+            { numRuns, seed: i, endOnFailure: true },
+          );
     },
   );
 
-  it.each([
-    ["newest", "summary.json", false],
-    ["newest", "readings.json", true],
-    ["newest", "baselines.json", true],
-    ["oldest", "suite.json", false],
-    ["killed", "suite.json", false],
-  ])("passes no night while the %s night lacks %s", async (place, file, isWrong) => {
-    const [store, path] = [copy(), `${places[place]}/${file}`];
+  it("passes no night while a killed night lacks its suite", async () => {
+    const [store, path] = [copy(), `${places.killed}/suite.json`];
     fs.rmSync(join(store, path));
-    await expectNamed(store, path, isWrong);
+    await expectNamed(store, path);
   });
 
   it("passes no night while the suite of a killed night is not a suite", async () => {
@@ -247,15 +249,7 @@ describe("a store whose bug is fixed", () => {
     await expectNamed(store, join(store, "findings"));
   });
 
-  it("passes no night while a finished night has lost trials", async () => {
-    const [store, path] = [copy(), `${places.newest}/trials.jsonl`];
-    fs.truncateSync(join(store, path), fs.statSync(join(store, path)).size - 9);
-    await expectNamed(store, path);
-    fs.rmSync(join(store, path));
-    await expectValid(store);
-  });
-
-  it.each([0, 1, 2, 3, 4, 5])("passes after a night that was killed when it had written %i files", (files) =>
+  it.each([0, 1, 2, 3, 4])("passes after a night that was killed when it had written %i files", (files) =>
     fc.assert(
       fc.asyncProperty(fc.nat(2_000), async (bytes) => {
         const store = copy();
@@ -269,7 +263,7 @@ describe("a store whose bug is fixed", () => {
   it("passes with the fields that a later release has added", async () => {
     const store = copy();
     for (const path of dataFilesIn(store)) addLaterFields(join(store, path));
-    await expectValid(store);
+    await expectValid(store, true);
     // The night has copied parts of earlier nights, with the fields that no schema knows.
     fs.rmSync(process.env.FAULTLINE_SCHEMA_LOG ?? "", { force: true });
   });

@@ -116,7 +116,7 @@ export function damage(path: string, { kind, at }: Damage): void {
 }
 
 /** The objects whose keys are data, such as the names of figures, or are the fields of a plan. */
-const MAPS = /^(suite|plans?|limits|figures|files|methods|suites)$/;
+const MAPS = /^(suite|plans?|limits|figures|lowerBounds|files|methods|suites)$/;
 
 /** Adds a field to each object of the file, as a later release might. */
 export function addLaterFields(path: string): void {
