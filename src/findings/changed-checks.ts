@@ -3,10 +3,11 @@
 import { settingAt } from "../../core/plan/layers.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { ASSERTIONS } from "../../core/result/assertions/verdict.ts";
+import { listed } from "../../reports/html/format.ts";
 import { BOOKKEEPING } from "../../reports/scope/guarantees.ts";
 import type { Registry } from "../registry.ts";
 import type { FindingRecord } from "./records.ts";
-import { isCondition, planWith } from "./settings.ts";
+import { isCondition, planWith, settingsOf } from "./settings.ts";
 
 /** The setting that each kind of violation depends on, and the value that turns its check off. */
 const CHECKS = [
@@ -33,6 +34,17 @@ export function whyUnchecked(record: FindingRecord, given: PlanInput, project: R
   // The steps of a script have a time limit even without the minority test.
   if (check.off === false && record.plans[0]?.scriptSteps !== undefined) return undefined;
   return `the check that found the bug is off, since ${check.path} is ${check.off ?? "not set"}; restore that setting to test a fix`;
+}
+
+/** Says so if the script runs without an option that the bug was seen with, since its code may then be unchanged. */
+export function changedOptionsOf({ patterns }: FindingRecord, given: PlanInput): string | undefined {
+  const now = settingsOf(given);
+  const lost = settingsOf(planWith(patterns[0]?.settings ?? [], (field) => !isCondition(field))).filter(
+    (each) => !now.includes(each),
+  );
+  return lost.length === 0
+    ? undefined
+    : `the script now runs without ${listed(lost)}, with which it had failed`;
 }
 
 /** Says so if the limit that the finding exceeded is higher with the settings of `given`. */

@@ -112,6 +112,8 @@ const OnOneBackend = z.object({
   excess: z.string().exactOptional(),
   /** If it is gone, but under a higher limit than the one that it exceeded: that change, in words. */
   raisedLimit: z.string().exactOptional(),
+  /** If it is gone, but without an option that it was seen with: that change, in words. */
+  changedOptions: z.string().exactOptional(),
   /**
    * Set if the finding was gone and has come back. Its `state` is then "new", and "ongoing" in later campaigns. `gone`
    * is the start time of the campaign that marked the finding as gone. `accepted` is the reason of an

@@ -194,6 +194,7 @@ class Inquiry {
     });
     this.#runs = earlier.runs + own.runs;
     if (own.state === "there" || own.runs === 0) return own;
+    if (earlier.problem !== undefined) return unknown(own, earlier.problem);
     if (isInterrupted(this.#session)) return unknown(own, "its runs were interrupted");
     this.#hasFailedBefore = this.#attribution.others.some(isNew);
     const limit = this.#limitAfter(0);

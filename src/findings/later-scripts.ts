@@ -5,7 +5,8 @@
  */
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
-import { bestEffort } from "../run/best-effort.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { bestEffort, reasonOf } from "../run/best-effort.ts";
 import type { Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import type { Attribution } from "./attribution.ts";
@@ -18,6 +19,15 @@ import { variationOf } from "./timings.ts";
 
 /** How many seeds and timings each script gets. */
 const VARIATIONS = 4;
+
+interface Tested {
+  readonly runs: number;
+  /** What a script has shown, and its run. */
+  readonly sighting?: Sighting;
+  readonly run?: Run;
+  /** Why a script could not be run, if so. */
+  readonly problem?: string | undefined;
+}
 
 export class LaterScripts {
   readonly #key: string;
@@ -53,22 +63,23 @@ export class LaterScripts {
     hunted: PlanInput,
     attribution: Attribution,
     mayRun: (runs: number, variation: number) => boolean,
-  ): Promise<{ readonly runs: number; readonly sighting?: Sighting; readonly run?: Run }> {
+  ): Promise<Tested> {
     let runs = 0;
-    for (const stored of this.#scripts) {
-      const failed = await bestEffort(`a further script of ${this.#key}`, async () => {
+    let problem: string | undefined;
+    for (const stored of this.#scripts)
+      try {
         const plan = readPlan(stored, { given: hunted, source: this.#file }, this.#session);
         for (let i = 0; i < VARIATIONS && mayRun(runs, i); i++) {
           const varied = variationOf(plan, i);
           const run = await runInMemory(varied, this.#session.project);
           runs++;
           const sighting = await attribution.firstCounting(sightingsOf(seenIn(run), varied, hunted));
-          if (sighting !== undefined) return { sighting, run };
+          if (sighting !== undefined) return { runs, sighting, run };
         }
-        return undefined;
-      });
-      if (failed !== undefined) return { runs, ...failed };
-    }
-    return { runs };
+      } catch (error) {
+        if (!(error instanceof UsageError)) throw error;
+        problem ??= `a further script of it cannot be run: ${reasonOf(error)}`;
+      }
+    return { runs, problem };
   }
 }

@@ -216,7 +216,7 @@ export class Simulator {
     const hunted = huntedPlanOf(question, session.project);
     if (!isDeterministic(hunted)) return own;
     const attribution = new Attribution(question, hunted, session);
-    const { sighting, run } = await new LaterScripts(record.id, session, further).test(
+    const { sighting, run, problem } = await new LaterScripts(record.id, session, further).test(
       hunted,
       attribution,
       (_, variation) => !isInterrupted(session) && (variation === 0 || !terms.isTimeUp?.()),
@@ -232,7 +232,8 @@ export class Simulator {
         run,
       };
     const others = attribution.others.map((other) => under(other.sighting));
-    return { ...own, otherSightings: [...(own.otherSightings ?? []), ...others] };
+    const otherSightings = [...(own.otherSightings ?? []), ...others];
+    return { ...own, otherSightings, ...(problem && { state: "unknown", why: problem }) };
   }
 
   /** How often the script of an accepted bug fails now. */

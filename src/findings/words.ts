@@ -146,11 +146,13 @@ export function extentOf({
 
 /** What has changed about a finding, and what the user has to do. These lines are never left out. */
 export function changesOf(finding: TrackedFinding): string[] {
-  const { state, accepted, acceptedAs, excess, raisedLimit, isUndecided, why, step } = finding;
+  const { state, accepted, acceptedAs, excess, raisedLimit, changedOptions, isUndecided, why, step } =
+    finding;
   return [
     acceptedAs ? `when accepted, it was "${acceptedAs}"` : [],
     excess ? `the bug is much worse than when you accepted it: ${excess}` : [],
     raisedLimit ?? [],
+    changedOptions ?? [],
     state === "gone" && accepted !== undefined
       ? `remove its entry from ${ACCEPTED}, which would excuse the bug if it came back`
       : [],

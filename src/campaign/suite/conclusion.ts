@@ -71,7 +71,12 @@ export async function concludeSuite(
   const limits = hasLimits ? await checkLimits(directory, cells, made, session, further) : undefined;
   const trials = [...made, ...(limits?.failures ?? [])];
   const ordered = canonical(cells, trials);
-  const terms = { accepted, isWhole, realSeconds, passes: shards.flatMap(({ scripts = [] }) => scripts) };
+  const terms = {
+    accepted,
+    isWhole,
+    realSeconds,
+    passes: shards[0] && shards.flatMap(({ scripts = [] }) => scripts),
+  };
   const all = isWhole ? cells : withOtherShards(cells, suite, session);
   const reviewed = withScriptsOfShards(await reviewSuite(directory, all, ordered, terms, session), shards);
   const bare = summarize(suite, cells, trials, started, reviewed, isInterrupted(session), {

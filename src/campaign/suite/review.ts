@@ -17,6 +17,7 @@ import { isDeterministic, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { hasOwnTimings } from "../../scenarios/scenario.ts";
+import { byPath } from "../../settings/spellings.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { withCommits } from "./bugs/appeared.ts";
 import { homeOf, settingsFor, type Written } from "./bugs/home.ts";
@@ -206,13 +207,18 @@ class SuiteReview {
   }
 
   #retest(record: FindingRecord): Retest | string {
-    const { origin, overrides = [], stale } = this.#directory;
+    const { suite, origin, overrides = [], stale } = this.#directory;
     const home = this.#homeOf(record);
     const wasDeclared = record.by === "suite" && record.suite?.file === origin && !record.suite?.set.length;
     const cells = this.#cellsOf(record.system);
     if (this.#session.project.systems.every(({ name }) => name !== record.system))
       return `the project has no system ${record.system} any more`;
-    const given = settingsFor(record, home, cells, wasDeclared);
+    // What the user sets for all tests may be a fix.
+    const general = [...Object.keys(byPath([suite.base])), ...this.#assignments()];
+    const isGeneral = (setting: string): boolean =>
+      general.some((each) => each.split("=")[0] === setting.split("=")[0]);
+    const kept = wasDeclared ? (record.patterns[0]?.settings ?? []).filter((each) => !isGeneral(each)) : [];
+    const given = settingsFor(record, home, cells, kept);
     const declared = cells.flatMap((cell) => Object.entries(cell.given));
     // Without a home, some options come from the record, which is data.
     const gate = this.#session.gate.allowing(declared);
@@ -244,11 +250,22 @@ class SuiteReview {
   }
 
   #whereIs(cell: string): FindingRecord["suite"] {
-    const { origin: file, overrides = [] } = this.#directory;
-    const set = overrides
+    const { origin: file } = this.#directory;
+    const own = this.#cells.find(({ id }) => id === cell)?.plan.workload;
+    const beside = this.#cells
+      .filter(({ id, plan: { workload } }) => id !== cell && (!own || !workload || workload === own))
+      .map(({ id }) => id);
+    return file === undefined
+      ? undefined
+      : { file, cell, set: this.#assignments(), ...(beside.length > 0 && { beside }) };
+  }
+
+  /** The values of the flags `--set`. */
+  #assignments(): string[] {
+    const { overrides = [] } = this.#directory;
+    return overrides
       .map((flag) => split(flag))
       .flatMap(([flag, value = ""]) => (flag === "--set" ? value : []));
-    return file === undefined ? undefined : { file, cell, set };
   }
 
   /** What the review may ask about trials, which it knows by their positions in `failing`. */
@@ -296,7 +313,7 @@ class SuiteReview {
     const placed = inCells(finding, home ? [home] : [], isKnown);
     if (bug === undefined || finding.state !== "unconfirmed" || finding.accepted !== undefined) return placed;
     if (isKnown) return { ...placed, known: true };
-    const step = stepFor(finding, bug, this.#session);
+    const step = stepFor(finding, bug, this.#terms.passes !== undefined, this.#session);
     return { ...placed, isUndecided: true, step, accept: acceptCommand(finding.id, this.#session.store) };
   }
 }

@@ -3,7 +3,7 @@ import { isDeterministic } from "../../registry.ts";
 import { allowFlags, projectFlags, quote } from "../../run/repeat-line.ts";
 import type { Session } from "../../run/session.ts";
 import { acceptCommand } from "../accept.ts";
-import { raisedLimitOf } from "../changed-checks.ts";
+import { changedOptionsOf, raisedLimitOf } from "../changed-checks.ts";
 import { conditionsOf } from "../conditions.ts";
 import type { Bug, TrackedFinding } from "../finding.ts";
 import type { Pattern } from "../pattern.ts";
@@ -30,6 +30,7 @@ export function trackedOf(
   const isUndecided = counts && why !== undefined && presence !== undefined && isDeterministic(scope);
   const where = store === "store" ? "" : ` --store ${quote(store)}`;
   const raisedLimit = isGone && raisedLimitOf(record, givenTo(bug, scope), project);
+  const changedOptions = isGone && changedOptionsOf(record, givenTo(bug, scope));
   const isNew = first === started && acceptance === undefined && !(known?.saved && !known.stored);
   const conditions = conditionsOf(record, cases, defaultSettings({ ...given, system, place }, project));
   // A record is data, so only what this campaign was given or has run is allowed.
@@ -48,6 +49,7 @@ export function trackedOf(
     ...(acceptance && { accepted: acceptance.reason }),
     ...(acceptance?.headline && acceptance.headline !== headline && { acceptedAs: acceptance.headline }),
     ...(raisedLimit && { raisedLimit }),
+    ...(changedOptions && { changedOptions }),
     ...(wasGone !== undefined &&
       !isGone && { regressed: { gone: wasGone, ...(known?.lapsed && { accepted: known.lapsed.reason }) } }),
     ...(why !== undefined && { why }),

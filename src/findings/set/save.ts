@@ -45,7 +45,7 @@ function fileFor({ record, further, saved }: KnownBug): SavedBug {
     system,
     definedIn,
     backend,
-    suite: suite && { file: suite.file, cell: suite.cell, set: suite.set },
+    suite: suite && { file: suite.file, cell: suite.cell, set: suite.set, beside: suite.beside },
     by,
     // The options of that search may hold a password, and the suite gives today's options anyway.
     foundBy: foundBy && { ...foundBy, limits: { ...withoutGroups(foundBy.limits) } },

@@ -29,7 +29,12 @@ const SavedBug = z.strictObject({
   backend: z.string(),
   /** The suite's file and the test whose settings the scripts get. */
   suite: z
-    .strictObject({ file: z.string(), cell: z.string(), set: z.array(z.string()).default([]) })
+    .strictObject({
+      file: z.string(),
+      cell: z.string(),
+      set: z.array(z.string()).default([]),
+      beside: z.array(z.string()).optional(),
+    })
     .optional(),
   by: z.string().optional(),
   foundBy: FoundBy.optional(),

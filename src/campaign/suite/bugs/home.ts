@@ -13,6 +13,7 @@ export type Written = Cell & { readonly given: PlanInput };
 /**
  * Among the tests with the bug's workload, it is first one that still has the settings that the bug was seen with, so
  * that a fix of another test's settings hides nothing. Then come the test that found the bug, and the most similar one.
+ * A test that stood beside the finder with other options is no new name of the finder, and so cannot take its place.
  */
 export function homeOf(record: FindingRecord, cells: readonly Written[]): Written | undefined {
   const { plans, patterns, backend, suite } = record;
@@ -29,21 +30,28 @@ export function homeOf(record: FindingRecord, cells: readonly Written[]): Writte
       -own.length,
     ];
   };
+  const options = settingsOf(optionsAmong(seen));
+  const isRival = ({ id, given }: Written): boolean =>
+    suite?.beside?.includes(id) === true &&
+    !suite.isApproximate &&
+    !suite.set.length &&
+    !isSubset(options, settingsOf(given));
   return cells
+    .filter((cell) => !isRival(cell))
     .filter(({ plan: { workload } }) => !workload || !plans[0] || workload === plans[0].workload)
     .map((cell) => ({ cell, ranks: ranksOf(cell) }))
     .sort((a, b) => b.ranks.map((rank, i) => rank - (a.ranks[i] ?? 0)).find(Boolean) ?? 0)[0]?.cell;
 }
 
 /**
- * The settings for the script of a bug. Without a `home`, they are the system's options that all `cells` share. If the
- * suite itself has declared the options that the bug was seen with, deleting their test is no fix, so it `keepsOptions`.
+ * The settings for the script of a bug. Without a `home`, they are the system's options that all `cells` share. Deleting a
+ * test is no fix, so the settings that are `kept` stay too.
  */
 export function settingsFor(
-  { system, backend: place, patterns }: FindingRecord,
+  { system, backend: place }: FindingRecord,
   home: Written | undefined,
   cells: readonly Written[],
-  keepsOptions: boolean,
+  kept: readonly string[],
 ): PlanInput {
   if (home !== undefined && (home.plan.place ?? "simulated") === place) return home.given;
   // The conditions of one backend may mean nothing to another.
@@ -51,7 +59,10 @@ export function settingsFor(
     return { ...planWith(settingsOf(home.given), (field) => !isCondition(field)), system, place };
   const [first = [], ...others] = cells.map(({ given }) => settingsOf(given));
   const shared = first.filter((setting) => others.every((each) => each.includes(setting)));
-  const seen = keepsOptions ? (patterns[0]?.settings ?? []) : [];
-  const own = planWith(seen, (field) => !isCondition(field) && field !== "bug");
-  return { ...merged(own, planWith(shared, isOfSystem)), system, place };
+  return { ...merged(planWith(shared, isOfSystem), optionsAmong(kept)), system, place };
+}
+
+/** The options of the system and of its clients. A planted bug is not among them. */
+function optionsAmong(settings: readonly string[]): PlanInput {
+  return planWith(settings, (field) => !isCondition(field) && field !== "bug");
 }

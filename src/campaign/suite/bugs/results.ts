@@ -6,6 +6,7 @@ import { counted, listed } from "../../../../reports/html/format.ts";
 import { acceptCommand } from "../../../findings/accept.ts";
 import type { TrackedFinding } from "../../../findings/finding.ts";
 import type { KnownBug } from "../../../findings/set/bug-set.ts";
+import { saveCommand } from "../../../findings/set/save.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import type { Session } from "../../../run/session.ts";
@@ -39,12 +40,19 @@ export function declarationOf({
 }
 
 /** What settles a bug whose script has decided nothing. */
-export function stepFor({ id, evidence, why }: TrackedFinding, bug: KnownBug, session: Session): string {
+export function stepFor(
+  { id, evidence, why }: TrackedFinding,
+  bug: KnownBug,
+  isMerge: boolean,
+  session: Session,
+): string {
   const { backend } = bug.record;
   const isShort = !isDeterministic({ place: backend }) && /^(too few runs|the budget)/.test(why ?? "");
   if (!isShort)
     return `If the bug is fixed, retire it with: rm ${quote(bug.source)}. Otherwise restore what its script needs, or run ${acceptCommand(id, session.store)}`;
   const runs = counted(evidence?.needed ?? 0, "run");
+  if (isMerge && !evidence?.counted)
+    return `Only the shards run real scripts, so give them the folder store/findings, or run ${saveCommand([id], session.store)}`;
   if (session.project.backends.some((each) => each.name === backend && each.isShared))
     return `Run the test that found it on the backend ${backend} once with --trials ${evidence?.needed}`;
   return session.queue === undefined

@@ -5,7 +5,7 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import type { Block } from "../../../campaign/output/half-screen.ts";
-import { raisedLimitOf } from "../../../findings/changed-checks.ts";
+import { changedOptionsOf, raisedLimitOf } from "../../../findings/changed-checks.ts";
 import { type Allowance, type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
@@ -190,7 +190,8 @@ function blocksOf(
       : settings.length > 0
         ? [`the bug was seen with ${settings.join(", ")}; if your fix changes a setting, give it with --set`]
         : [];
-  const raised = state === "gone" && raisedLimitOf(record, given, project());
+  const raised =
+    state === "gone" && (raisedLimitOf(record, given, project()) ?? changedOptionsOf(record, given));
   const title = shown && (shown.plan.scriptSteps || foundIn || newFailure) ? headlineOf(shown) : headline;
   const [evidence, ...steps] = evidenceBlocks(presence, shown);
   return [

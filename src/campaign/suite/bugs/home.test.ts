@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import { homeOf, settingsFor } from "./home.ts";
+
+const cell = (id, options = {}) => {
+  const given = { system: "kv", workload: "register", kv: options };
+  return { id, plan: given, given };
+};
+const SEEN = ["kv.cache=true"];
+const record = {
+  system: "kv",
+  backend: "simulated",
+  plans: [{ workload: "register" }],
+  patterns: [{ settings: SEEN }],
+  suite: { file: "suite.yaml", cell: "cached", set: [], beside: ["plain"] },
+};
+const plain = cell("plain", { cache: false });
+
+it.each([
+  ["the test that found it, after a fix of its option", [plain, cell("cached")], "cached"],
+  ["that test under a new name", [plain, cell("renamed")], "renamed"],
+  ["another test that still has the option", [cell("cached"), cell("plain", { cache: true })], "plain"],
+  ["no test if only its neighbour is left", [plain], undefined],
+])("the script of a bug gets the settings of %s", (_, cells, id) => {
+  expect(homeOf(record, cells)?.id).toBe(id);
+});
+
+it("keeps the options of a deleted test, whatever the other tests set", () => {
+  expect(settingsFor(record, undefined, [plain], SEEN).kv).toEqual({ cache: true });
+  expect(settingsFor(record, undefined, [plain], []).kv).toEqual({ cache: false });
+});
