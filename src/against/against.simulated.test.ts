@@ -143,9 +143,11 @@ it("runs the script of a saved bug that the suite's own runs cannot show", PATIE
   ).verdicts.filter(({ validity }) => validity === "invalid");
   const patterns = [{ signature: `${checker}: ${anomalies[0].name}` }];
   history.commit("Save a bug", { "app/faultline.bugs/F-000001.yaml": JSON.stringify({ ...bug, patterns }) });
-  history.commit("Bring the bug back", { "app/source.mjs": wrong });
+  history.git("rm", "-q", "app/faultline.bugs/F-000001.yaml");
+  history.commit("Retire the bug, and bring it back", { "app/source.mjs": wrong });
   const back = await against("HEAD~1 --trials 12", cwd);
   expect(back, back.err).toMatchObject({ code: 1, tracked: [{ id: bug.id }] });
+  history.git("checkout", "HEAD~1", "--", "app/faultline.bugs");
   const both = await against("HEAD --trials 12", cwd);
   expect(both, both.err).toMatchObject({ code: 0, tracked: [] });
   expect(both.sections.at(-1).differences).toMatchObject([{ name: bug.id, a: "fails", b: "fails" }]);

@@ -22,7 +22,7 @@ import { shortHash } from "../store/commit.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { declarationsOf } from "./declarations.ts";
 import { explainBugs } from "./findings.ts";
-import { compareScripts } from "./known-bugs.ts";
+import { compareScripts, retiredSince } from "./known-bugs.ts";
 import { COMPARISONS, type Outcome, SIDES, summaryOfOutcome } from "./outcome.ts";
 import { Rounds } from "./rounds.ts";
 import { CheckoutRunner } from "./runner.ts";
@@ -110,8 +110,11 @@ async function compareSides(
     throw error;
   });
   const origin = file && relative(".", file);
+  const { bugs } = readBugs(store);
+  const retired = retiredSince(sides.a.copy.cwd, bugs);
   const scripts = await compareScripts(
-    doubt ? [] : readBugs(store).bugs,
+    doubt ? [] : bugs,
+    doubt ? [] : retired,
     tests,
     async (name, batches, fill) => {
       const order = {

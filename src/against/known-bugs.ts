@@ -1,10 +1,13 @@
 /** Runs the scripts of the known bugs on the working tree. Those that fail there also run on the commit. */
+import { join } from "node:path";
+import { unlessThrown } from "../../core/attempt.ts";
 import { broken, type Declaration, held, notChecked } from "../campaign/suite/declarations.ts";
 import { isSimulated } from "../campaign/suite/suite.ts";
 import type { Difference } from "../compare/comparison.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
 import { FindingRecords } from "../findings/records.ts";
 import type { KnownBug } from "../findings/set/bug-set.ts";
+import { readSaved, recordOfSaved, SAVED } from "../findings/set/saved.ts";
 import { isDeterministic } from "../registry.ts";
 import type { Round } from "./tally.ts";
 import type { Batch, SideName, Test } from "./tests.ts";
@@ -20,14 +23,26 @@ export interface KnownBugs {
 /** Runs a round in a store that `fill` has prepared. */
 type Play = (side: SideName, batches: readonly Batch[], fill: (store: string) => void) => Promise<Round>;
 
+type Script = Pick<KnownBug, "record" | "further">;
+
 const WORDS = { held: "passes", broken: "fails", "not checked": "not checked" } as const;
 
+/** The bugs that are saved in this `folder` of the commit, and that the working tree has retired. */
+export function retiredSince(folder: string, bugs: readonly KnownBug[]): readonly Script[] {
+  return unlessThrown(() => readSaved(join(folder, SAVED)), [])
+    .filter(({ id }) => bugs.every(({ record }) => record.id !== id))
+    .map((saved) => ({ record: recordOfSaved(saved, undefined), further: saved.further }));
+}
+
+/** A change may not both retire a bug and bring it back. But the `retired` bugs need not be checked. */
 export async function compareScripts(
-  bugs: readonly KnownBug[],
+  known: readonly KnownBug[],
+  retired: readonly Script[],
   tests: readonly Test[],
   play: Play,
 ): Promise<KnownBugs> {
-  const resultsOn = async (side: SideName, wanted: readonly KnownBug[]) => {
+  const bugs = [...known.filter(({ acceptance }) => acceptance === undefined), ...retired];
+  const resultsOn = async (side: SideName, wanted: readonly Script[]) => {
     if (wanted.length === 0) return { results: [], findings: [] };
     // A script takes its settings from the tests, so a round needs one run of each.
     const isSimulatedOnly =
@@ -41,14 +56,13 @@ export async function compareScripts(
       kind === "bug" && wanted.some(({ record }) => record.id === name);
     return { results: summary?.declarations?.filter(isWanted) ?? [], findings: summary?.tracked ?? [] };
   };
-  const b = await resultsOn(
-    "b",
-    bugs.filter(({ acceptance }) => acceptance === undefined),
-  );
-  const isFailing = ({ record }: KnownBug): boolean =>
+  const b = await resultsOn("b", bugs);
+  const isFailing = ({ record }: Script): boolean =>
     b.results.some(({ name, result }) => name === record.id && result === "broken");
   const a = await resultsOn("a", bugs.filter(isFailing));
-  const compared = b.results.map((own) => {
+  const isDue = ({ name, result }: Declaration): boolean =>
+    result === "broken" || retired.every(({ record }) => record.id !== name);
+  const compared = b.results.filter(isDue).map((own) => {
     const before = a.results.find(({ name }) => name === own.name);
     const finding = b.findings.find(({ id }) => id === own.name);
     return { own, before, finding, declaration: declarationOf(own, before) };
@@ -87,7 +101,7 @@ function declarationOf(own: Declaration, before: Declaration | undefined): Decla
 }
 
 /** What nights have seen of a bug says nothing about either side. */
-function copyInto(records: FindingRecords, bugs: readonly KnownBug[]): void {
+function copyInto(records: FindingRecords, bugs: readonly Script[]): void {
   for (const { record, further } of bugs) {
     records.write({ ...record, isSaved: undefined, gone: undefined, campaigns: 0 });
     records.addLater(record.id, further);

@@ -85,7 +85,7 @@ class SuiteReview {
     this.#trials = trials;
     this.#terms = terms;
     this.#session = session;
-    const set = readBugs(session.store, terms.accepted);
+    const set = readBugs(session.store, terms.accepted, !session.storesNoPass);
     // The user has declared that the tests of such a backend, and so its bugs, may be skipped.
     const isSkipped = ({ record: { backend } }: KnownBug): boolean =>
       !isDeterministic({ place: backend }) &&

@@ -9,7 +9,7 @@ import { withQuote } from "../pattern.ts";
 import { type FindingRecord, FindingRecords, reproducersIn } from "../records.ts";
 import type { StoredPlan } from "../reproducer.ts";
 import { sorted } from "../traits.ts";
-import { retiredIds } from "./retired.ts";
+import { retiredIds, revertedBugs } from "./retired.ts";
 import { readSaved, recordOfSaved, type SavedBug } from "./saved.ts";
 
 export interface KnownBug {
@@ -34,12 +34,17 @@ export interface BugSet {
 /** Ids that an error lists. */
 const NAMED = 10;
 
-/** Warns of a record that cannot be read. Throws UsageError if a file of the repository is damaged. */
-export function readBugs(store: string, accepted = readAccepted()): BugSet {
-  const [records, allSaved] = [new FindingRecords(store), readSaved()];
+/**
+ * Unless it `retires` bugs, every record of the store counts. Warns of a record that cannot be read. Throws UsageError if a
+ * file of the repository is damaged.
+ */
+export function readBugs(store: string, accepted = readAccepted(), retires = true): BugSet {
+  const [records, present] = [new FindingRecords(store), readSaved()];
   const ids = bestEffort("the earlier findings", () => records.ids()) ?? [];
   const allStored = ids.flatMap((id) => bestEffort(`the record of ${id}`, () => records.read(id)) ?? []);
-  const retired = retiredIds(allStored.filter(({ id }) => allSaved.every((each) => each.id !== id)));
+  const unsaved = allStored.filter(({ id }) => present.every((each) => each.id !== id));
+  const retired = retires ? retiredIds(unsaved) : new Set<string>();
+  const allSaved = [...present, ...revertedBugs().filter(({ id }) => !retired.has(id))];
   const all = sorted([...allStored, ...allSaved, ...accepted].map(({ id }) => id));
   const bugs = all.flatMap((id): KnownBug[] => {
     const own = <Entry extends { id: string }>(entries: readonly Entry[]) =>
@@ -77,9 +82,9 @@ export function requireBug(name: string, store: string): KnownBug {
   );
 }
 
-/** Whether the loss of the store would lose a script of the bug. */
+/** Whether a script of the bug is in no file of the working tree. */
 export function isOnlyInStore({ record, further, saved, acceptance }: KnownBug): boolean {
-  if (saved !== undefined) return without(further, saved.further).length > 0;
+  if (saved !== undefined) return saved.isReverted ?? without(further, saved.further).length > 0;
   return acceptance === undefined && record.plans.length > 0;
 }
 

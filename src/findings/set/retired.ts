@@ -3,11 +3,27 @@
  * that never had the file and still has the bug. So Git's history says whether a file was deleted.
  */
 import { basename } from "node:path";
+import { unlessThrown } from "../../../core/attempt.ts";
 import { gitBeside } from "../../store/commit.ts";
 import type { FindingRecord } from "../records.ts";
-import { SAVED } from "./saved.ts";
+import { parseSaved, SAVED, type SavedBug } from "./saved.ts";
 
 const PATHS = ["--name-only", "--no-renames", "--relative", "--", SAVED];
+
+const REVERT = "--grep=^Revert";
+
+/** A commit may have brought both a fix and the file of its bug. Its revert brings the bug back, and so retires nothing. */
+export function revertedBugs(): readonly SavedBug[] {
+  const git = gitBeside(SAVED);
+  const log = git("log", "--no-show-signature", "--format=%x00%H", "--diff-filter=D", REVERT, ...PATHS) ?? "";
+  return log.split("\0").flatMap((entry) => {
+    const [commit, ...files] = entry.split("\n").filter(Boolean);
+    return files.flatMap((file) => {
+      const saved = unlessThrown(() => parseSaved(git("show", `${commit}^:./${file}`) ?? "", file));
+      return saved === undefined ? [] : { ...saved, isReverted: true };
+    });
+  });
+}
 
 /** The ids of the retired bugs. `unsaved` are the records that have no file now. */
 export function retiredIds(unsaved: readonly FindingRecord[]): ReadonlySet<string> {
@@ -19,8 +35,7 @@ export function retiredIds(unsaved: readonly FindingRecord[]): ReadonlySet<strin
   const log = ["log", "--no-show-signature", "--format="];
   const deleted = [
     ...idsIn("diff", "HEAD", "--diff-filter=D"),
-    // A commit may have brought both the fix and the file, and its revert brings the bug back.
-    ...idsIn(...log, "--diff-filter=D", "--invert-grep", "--grep=^Revert"),
+    ...idsIn(...log, "--diff-filter=D", "--invert-grep", REVERT),
   ];
   const onceSaved = unsaved.filter(({ id, isSaved }) => isSaved && !deleted.includes(id));
   if (onceSaved.length === 0 || git("rev-parse", "--is-shallow-repository") === "true")

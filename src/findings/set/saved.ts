@@ -44,18 +44,22 @@ const SavedBug = z.strictObject({
   /** Each of these has shown the bug too, for example after a partial fix, and has to pass too. */
   further: z.array(StoredPlan).default([]),
 });
-export type SavedBug = z.infer<typeof SavedBug> & { readonly file: string };
+export type SavedBug = z.infer<typeof SavedBug> & {
+  readonly file: string;
+  /** Set if only Git's history has the file. */
+  readonly isReverted?: true;
+};
 
 const HEADER = ` A bug that every night tests, written by "faultline save". To retire the bug, delete this file.`;
 /** The fields whose entries get a line each. */
 const LISTS = ["patterns", "scripts", "plan", "further", "script", "scriptSteps", "faultSchedule"];
 
 /** Throws UsageError. */
-export function readSaved(): readonly SavedBug[] {
-  if (!existsSync(SAVED)) return [];
+export function readSaved(folder = SAVED): readonly SavedBug[] {
+  if (!existsSync(folder)) return [];
   try {
-    const files = readdirSync(SAVED).filter((name) => /^[^.].*\.(ya?ml|json)$/i.test(name));
-    const all = files.sort().map((name) => readFile(`${SAVED}/${name}`));
+    const names = readdirSync(folder).filter((name) => /^[^.].*\.(ya?ml|json)$/i.test(name));
+    const all = names.sort().map((name) => parseSaved(readText(`${folder}/${name}`), `${folder}/${name}`));
     for (const { id, file } of all) {
       const first = all.find((each) => each.id === id);
       if (first?.file !== file) throw new UsageError(`${file}: ${id} is also in ${first?.file}`);
@@ -66,8 +70,9 @@ export function readSaved(): readonly SavedBug[] {
   }
 }
 
-function readFile(file: string): SavedBug {
-  return { ...parse(SavedBug, parseSettings(readText(file), file, "is not YAML"), file), file };
+/** Throws UsageError. */
+export function parseSaved(text: string, file: string): SavedBug {
+  return { ...parse(SavedBug, parseSettings(text, file, "is not YAML"), file), file };
 }
 
 export function savedFileOf(id: string): string {
@@ -96,7 +101,7 @@ export function writeSaved({ file, patterns, further, ...bug }: SavedBug): void 
 
 /** The file decides what the bug is, and how it is tested. The store adds when and how often the bug was seen. */
 export function recordOfSaved(saved: SavedBug, own: FindingRecord | undefined): FindingRecord {
-  const { file: _file, further: _further, scripts, ...fields } = saved;
+  const { file: _file, isReverted: _isReverted, further: _further, scripts, ...fields } = saved;
   const unseen = { isProven: false, given: 0, first: "", last: "", campaigns: 0, trials: 0, misses: 0 };
   const isSame = JSON.stringify(own?.reproducers?.[0]?.plan) === JSON.stringify(scripts[0]?.plan);
   return {

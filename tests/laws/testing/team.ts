@@ -40,6 +40,8 @@ export interface Tree {
   readonly tests: Readonly<Record<Bug, Test>>;
   readonly saved: readonly Script[];
   readonly accepted: readonly Script[];
+  /** The saved scripts whose files a revert has removed. */
+  readonly reverted: readonly Script[];
   /** The ids of the saved files that this line of commits has deleted. */
   readonly retired: readonly string[];
 }
@@ -54,7 +56,7 @@ export class Team {
 
   constructor(project: NightlyProject, code: Code, tests: Tree["tests"]) {
     this.#project = project;
-    this.tree = { code, tests, saved: [], accepted: [], retired: [] };
+    this.tree = { code, tests, saved: [], accepted: [], reverted: [], retired: [] };
     this.change({});
     this.commit();
   }
@@ -67,11 +69,13 @@ export class Team {
     return [...this.#branches.keys()].filter((name) => name !== this.#branch);
   }
 
-  /** The scripts in the store that the working tree has not retired. */
+  /** The scripts in the store and in the history of reverts that the working tree has not retired. */
   get unretired(): readonly Script[] {
     const { retired, saved } = this.tree;
     const isRetired = (id = ""): boolean => retired.includes(id) && !idsOf(saved).includes(id);
-    return this.stored.filter(({ id = "", despite }) => !isRetired(id) || despite.includes(id));
+    return [...this.stored, ...this.tree.reverted].filter(
+      ({ id = "", despite }) => !isRetired(id) || despite.includes(id),
+    );
   }
 
   /** The scripts of this bug that a command can be given by their ids. */
@@ -116,7 +120,11 @@ export class Team {
   revert(): void {
     this.checkOut();
     this.#project.git("revert", "--no-commit", "HEAD");
-    this.change({ ...this.commits.at(-2), retired: this.tree.retired });
+    const [before, { saved, reverted, retired }] = [this.commits.at(-2) as Tree, this.tree];
+    const removed = saved.filter((each) => !before.saved.includes(each));
+    // A file that stays loses what the reverted commit has added to it.
+    const gone = removed.filter(({ id = "" }) => !idsOf(before.saved).includes(id));
+    this.change({ ...before, reverted: [...reverted, ...gone], retired });
     this.commit(`Revert "${this.#project.git("log", "-1", "--format=%s")}"`);
   }
 
