@@ -50,9 +50,10 @@ const read = (...path: string[]): string => readFileSync(join(home, ...path), "u
 const summaryOf = (directory: string) => JSON.parse(read(directory, "summary.json")) as SuiteSummary;
 
 /** Without what two runs of a suite may differ in. */
-function essence({ started: _, elapsed: _1, tracked: _3, findings, ...rest }: SuiteSummary) {
+function essence({ started: _, elapsed: _1, tracked: _3, unsaved, findings, ...rest }: SuiteSummary) {
   return {
     ...rest,
+    unsaved: unsaved?.ids,
     cells: rest.cells.map(({ report, elapsed: _4, ...cell }) => ({
       ...cell,
       hasReport: report !== undefined,
