@@ -220,3 +220,30 @@ it("notices an edit of a suite that was committed only after its first night", P
   history.commit("Add a suite", later(20));
   expect(await night("new.yaml")).toMatchObject({ code: 1 });
 });
+
+it("measures the reference again in another environment", PATIENT, async () => {
+  const { history } = project();
+  const config = CONFIG.replace("(ms +", "(ms + Number(process.env.DELAY) +");
+  const reference = history.commit("Read a variable", { "faultline.config.mjs": config });
+  history.commit("Name the reference", suiteOf({ reference }));
+  for (const DELAY of ["0", "30"]) {
+    const { code, out } = await commandLine.run(["suite", "--jobs", "1"], {
+      cwd: history.top,
+      env: { DELAY },
+    });
+    expect(code, out).toBe(0);
+  }
+});
+
+it("checks the limit of a test whose runs all fail for a known bug", PATIENT, async () => {
+  const { history, night } = project();
+  const config = CONFIG.replace("values.get(key) ?? null", "-1");
+  history.commit("Break it", { "faultline.config.mjs": config });
+  const { findings } = await night();
+  const matrices = [{ name: "m", seeds: 2, known: findings.map(({ signature }) => signature) }];
+  const reference = history.commit("List the bug", suiteOf({}, matrices));
+  history.commit("Name the reference", suiteOf({ reference }, matrices));
+  expect(await night()).toMatchObject({ code: 0, limits: [{ result: "held" }] });
+  history.commit("Be slower", { "ms.txt": "30" });
+  expect(await night()).toMatchObject({ code: 1, limits: [{ result: "broken" }] });
+});

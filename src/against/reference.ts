@@ -33,6 +33,7 @@ import { byPath, type Settings } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
 import { wholeBuild } from "../store/build.ts";
 import { shortHash } from "../store/commit.ts";
+import { wordsOfSources } from "../store/fingerprint.ts";
 import { readText } from "../store/settings-file.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { prepareSides, type Subject } from "./sides.ts";
@@ -65,6 +66,18 @@ export function commitsHere(flags: Flags): Commits {
       }
     },
   };
+}
+
+/** The variables that shells and CI servers set anew for each command or job. */
+const PER_JOB =
+  /^(_|OLDPWD|PWD|SHLVL|TMPDIR|INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|EXECUTOR_NUMBER|(ACTIONS|BUILD|CI|GITHUB|GITLAB|JENKINS|RUN|RUNNER|SSH|npm)_.*)$/;
+
+/** A node may read any variable, so the stored figures of a commit hold only in the same environment. */
+function environmentOf(project: Session["project"]): object {
+  const words = wordsOfSources(project);
+  return Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !PER_JOB.test(name) || (name !== "_" && words.has(name))),
+  );
 }
 
 class ReferenceCheckout implements Checkout {
@@ -136,7 +149,10 @@ class ReferenceCheckout implements Checkout {
     if (lacking !== undefined)
       warn(`the reference has no ${lacking}, so it runs with the file of the working tree`);
     const selecting = flags.filter((flag) => !flag.startsWith("--jobs"));
-    this.#context = lacking === undefined ? [a, folder, selecting, build, wholeBuild(), METHODS] : undefined;
+    this.#context =
+      lacking === undefined
+        ? [a, folder, selecting, build, wholeBuild(), METHODS, environmentOf(project)]
+        : undefined;
     this.#tests = new Map(tests.map((test) => [test.cell.id, test]));
     this.#commits = { a, b };
     this.#directory = join(path, `reference-${shortHash(a)}`);

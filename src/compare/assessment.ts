@@ -9,7 +9,7 @@ import type { Difference, Sides } from "./comparison.ts";
 
 export type ComparedTrial = Pick<
   Trial,
-  "cell" | "seed" | "status" | "figures" | "lowerBounds" | "failures" | "seen"
+  "cell" | "seed" | "status" | "isWhole" | "figures" | "lowerBounds" | "failures" | "seen"
 >;
 
 export interface ComparedCell

@@ -11,6 +11,7 @@ import {
   isIncidental,
   RARE,
 } from "../campaign/suite/limits/decision.ts";
+import { hasFigures } from "../campaign/suite/trial.ts";
 import { methodOf } from "../metrics/methods.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
@@ -101,11 +102,7 @@ export function isUntouched(a: ComparedSuite, b: ComparedSuite): boolean {
 
 /** A hunt draws other plans on each side, and scenarios and explored cases are too short to measure. */
 function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
-  const validIn = ({ trials }: ComparedSuite) =>
-    groupBy(
-      trials.filter(({ status }) => status === "valid"),
-      ({ cell }) => cell,
-    );
+  const validIn = ({ trials }: ComparedSuite) => groupBy(trials.filter(hasFigures), ({ cell }) => cell);
   const [before, after] = [validIn(a), validIn(b)];
   return b.summary.cells.flatMap(({ id, tested }) => {
     const [x, y] = [before.get(id), after.get(id)];

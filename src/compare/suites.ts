@@ -1,8 +1,10 @@
 /** Compares two runs of a suite, or two suites with cells in common. */
+
 import type { Scope } from "../../core/scope.ts";
 import { pValue } from "../../core/statistics.ts";
 import { RARE } from "../campaign/suite/limits/decision.ts";
 import type { CellState } from "../campaign/suite/summary.ts";
+import { hasFigures } from "../campaign/suite/trial.ts";
 import {
   type Assessment,
   type ComparedCell,
@@ -64,8 +66,11 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
     [CLIENTS]: compareFigures(a, b, rules),
   };
   const all = Object.values(parts).flat();
-  const failing = [...a.summary.cells, ...b.summary.cells].filter(
-    ({ valid, invalid }) => valid === 0 && invalid > 0,
+  const failing = [a, b].flatMap(({ summary, trials }) =>
+    summary.cells.filter(
+      ({ id, valid, invalid }) =>
+        valid === 0 && invalid > 0 && !trials.some((trial) => trial.cell === id && hasFigures(trial)),
+    ),
   );
   const unmeasured = [...new Set(failing.map(({ id }) => id))].map((id) => ({
     what: `the figures of ${id}`,

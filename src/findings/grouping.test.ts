@@ -40,7 +40,7 @@ async function grouped(
   };
   const lab: Lab = {
     shrink: async ({ plans: [{ seed }] }) =>
-      shrinks ? { shows: minimal(seed), isMinimal: true, isProven } : undefined,
+      shrinks ? { shows: minimal(seed), isMinimal: true, isProven, shrunk: { result: {} } } : undefined,
     without: async () => [],
     withOnly: async ({ plans: [{ seed }] }, effects) =>
       minimal(seed)[0].traits.faults.every((fault) => effects.includes(fault)) ? minimal(seed) : [],

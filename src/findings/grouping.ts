@@ -134,6 +134,9 @@ class Grouping {
       if (fewer.some((evidence) => explains(pattern, evidence))) continue;
       const shrunk = await this.#shrink(failing);
       if (shrunk?.isMinimal !== true) continue;
+      // A script may keep a fault that only makes its failure likelier.
+      const tested = shrunk.shrunk.result.cause?.faults ?? [];
+      if (tested.length > 0 && tested.every(({ without }) => without.failed > 0)) continue;
       const { faults } = this.#patternOf(shrunk.shows[0], failing);
       if (patterns.some((each) => isSubset(faults, each.faults))) continue;
       cases.splice(cases.indexOf(failing), 1);

@@ -8,6 +8,7 @@ import { FINAL } from "../../checkers/properties/settling.ts";
 import { ASSERTIONS } from "../../core/result/assertions/verdict.ts";
 import { CRASH } from "../../core/result.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
+import { playOf } from "../../core/script/play.ts";
 import { listed } from "../../reports/html/format.ts";
 import { crashMessage, isInstance, logMessage, quoteIn } from "./last-words.ts";
 import type { Sighting } from "./sightings.ts";
@@ -45,8 +46,12 @@ const NEEDS = ["faults", "services", "functions", "settings"] as const;
 /** Faults that only change timing: slow messages alone can have the same effects inside a cluster. */
 const TIMING: readonly string[] = ["network", "pause"];
 
-export function explains(pattern: Pattern, { violation, traits, settings }: Sighting): boolean {
-  const has = { ...traits, settings };
+export function explains(pattern: Pattern, { violation, traits, settings, plans }: Sighting): boolean {
+  // The probes at the end of a random run call each operation that has a weight, and the history lacks those calls.
+  const probed = pattern.functions.filter(
+    (f) => Number(plans[0].workloadOptions?.[f]) > 0 && playOf(plans[0]).kind === "load",
+  );
+  const has = { ...traits, functions: [...traits.functions, ...probed], settings };
   return (
     isOfKind(pattern, violation) &&
     NEEDS.every((kind) => isSubset(pattern[kind], has[kind])) &&

@@ -43,10 +43,11 @@ function historyOf({ id, state, seen, why, step, evidence }: TrackedFinding): st
   const lastSeen = campaigns === 0 ? [] : [`last seen ${day(last)}`];
   const parts = {
     new: [],
-    ongoing: [
-      `since ${day(first)}`,
-      `seen by ${counted(campaigns, "campaign")} in ${counted(trials, "run")}`,
-    ],
+    // The file of a saved bug has no history.
+    ongoing:
+      trials === 0
+        ? []
+        : [`since ${day(first)}`, `seen by ${counted(campaigns, "campaign")} in ${counted(trials, "run")}`],
     gone: [
       evidence === undefined ? "no run shows it any more" : evidenceInWords(evidence),
       ...lastSeen,

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { byName } from "../../../core/result/schemas.ts";
+import { cameToItsEnd } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { meanOf, median, sumOf } from "../../../core/statistics.ts";
@@ -40,7 +41,7 @@ export const CellFigures = z
   .readonly();
 export type CellFigures = z.infer<typeof CellFigures>;
 
-export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds"> {
+export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" | "isWhole"> {
   const measured = new Measured(run);
   const { timeline, failovers } = measured;
   const longest = timeline.longestOutage;
@@ -57,7 +58,10 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds">
     }),
     ...(failovers.length > 0 && { failovers: failovers.length }),
   };
-  return { figures, ...(lowerBounds.length > 0 && { lowerBounds }) };
+  const { validity, phases, nodeEnds } = run.result;
+  const isWhole =
+    validity === "invalid" && cameToItsEnd({}, phases) && nodeEnds.every(({ kind }) => kind !== "crash");
+  return { figures, ...(lowerBounds.length > 0 && { lowerBounds }), ...(isWhole && { isWhole }) };
 }
 
 /** Sums up the trials of one cell. Broken trials made no run, and so do not count. */

@@ -11,7 +11,7 @@ import { WATCHED } from "../../metrics/table.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
 import { type Cell, cellsOf, isSimulated, type Suite } from "./suite.ts";
-import type { Trial } from "./trial.ts";
+import { hasFigures, type Trial } from "./trial.ts";
 
 /** What one run has measured. */
 export const Measurement = z.object({
@@ -67,12 +67,13 @@ export function isMeasured(cell: Cell): boolean {
   return kindOf(cell) === "plan";
 }
 
-/** Only a valid run has figures, since a run that fails may end early. They are rounded as they are stored. */
-export function measurementOf({ seed, status, figures = {}, lowerBounds }: Trial): Measurement {
+/** The figures are rounded as they are stored. */
+export function measurementOf(trial: Trial): Measurement {
+  const { seed, figures = {}, lowerBounds } = trial;
   const rounded = WATCHED.flatMap((name) =>
     name in figures ? [[name, Number(figures[name]?.toPrecision(4))]] : [],
   );
-  return status === "valid"
+  return hasFigures(trial)
     ? { seed, figures: Object.fromEntries(rounded), ...(lowerBounds && { lowerBounds }) }
     : { seed };
 }

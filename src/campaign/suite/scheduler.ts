@@ -315,6 +315,7 @@ function trialOf(
     ...(attempt.missedSteps && { missedSteps: attempt.missedSteps }),
     figures,
     ...(attempt.lowerBounds && { lowerBounds: attempt.lowerBounds }),
+    ...(attempt.isWhole && { isWhole: true }),
     ...(phenomena && { phenomena }),
     ...(kept && { run: kept.run, repeat: kept.repeat }),
     ...(failed && { failed }),

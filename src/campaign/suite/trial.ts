@@ -29,7 +29,7 @@ type Found = z.infer<typeof Found>;
 export interface Attempt
   extends Observation,
     Pick<RunResult, "traceHash">,
-    Pick<Trial, "runs" | "injections" | "lowerBounds"> {
+    Pick<Trial, "runs" | "injections" | "lowerBounds" | "isWhole"> {
   readonly failures: readonly Found[];
   /** What the run measured, by name: the figures that nights compare, `unserved`, `longest-outage`, and some counts. */
   readonly figures: { readonly [metric: string]: number };
@@ -117,6 +117,8 @@ export const TrialFields = z.object({
   figures: z.record(z.string(), z.number()).readonly().exactOptional(),
   /** The metrics among `figures` whose true values may be far higher. Missing before release 0.9. */
   lowerBounds: z.array(z.string()).readonly().exactOptional(),
+  /** Set if the run has failed, and yet has come to its end with all its nodes. */
+  isWhole: z.literal(true).exactOptional(),
   phenomena: TalliesSchema.exactOptional(),
   /** Where the run is kept, and the line that repeats it; missing if it was not kept. */
   run: z.string().exactOptional(),
@@ -131,6 +133,11 @@ export const TrialFields = z.object({
 });
 export interface Trial extends Readonly<z.infer<typeof TrialFields>> {}
 export const Trial: z.ZodType<Trial> = TrialFields;
+
+/** A run that fails may end early, and its figures then do not count. An accepted bug may fail every run of a test. */
+export function hasFigures({ status, isWhole }: Pick<Trial, "status" | "isWhole">): boolean {
+  return status === "valid" || (status === "invalid" && isWhole === true);
+}
 
 export function failuresIn({ failure, failures, summary }: Trial): readonly Found[] {
   return failures ?? (failure === undefined ? [] : [{ ...failure, summary }]);

@@ -5,6 +5,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { Document, isCollection, isPair, isScalar, visit } from "yaml";
 import { z } from "zod";
+import { slashed } from "../../../cluster/files.ts";
 import { parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { reasonOf } from "../../run/best-effort.ts";
@@ -58,7 +59,9 @@ const LISTS = ["patterns", "scripts", "plan", "further", "script", "scriptSteps"
 export function readSaved(folder = SAVED): readonly SavedBug[] {
   if (!existsSync(folder)) return [];
   try {
-    const names = readdirSync(folder).filter((name) => /^[^.].*\.(ya?ml|json)$/i.test(name));
+    const names = readdirSync(folder, { recursive: true, encoding: "utf8" })
+      .map(slashed)
+      .filter((name) => /(^|\/)[^./][^/]*\.(ya?ml|json)$/i.test(name));
     const all = names.sort().map((name) => parseSaved(readText(`${folder}/${name}`), `${folder}/${name}`));
     for (const { id, file } of all) {
       const first = all.find((each) => each.id === id);

@@ -41,7 +41,7 @@ export function withCommits(
         night.cells.some((cell) => cells?.includes(cell.id) && cell.valid + cell.invalid > 0) &&
         isOfThisBranch(night),
     )?.commit;
-    const isFirst = mentions.length === 0 && (state === "new" || finding.fails);
+    const isFirst = mentions.length === 0 && (state === "new" || (finding.fails && seen.first !== started));
     const appeared = isFirst
       ? commit && { ...(after && { after }), at: commit }
       : mentions.find((each) => each.appeared)?.appeared;
