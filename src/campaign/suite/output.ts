@@ -231,7 +231,7 @@ export function caveatsOfNight(
     span("code", overrides.join(" ")),
     trend?.references?.some(({ kind }) => kind === "commit")
       ? ", and so did its reference; if the flags select the code under test, use --save-reference"
-      : ", so its charts show only such nights",
+      : ", and the charts of its trends leave out nights with other flags",
   ];
   return [
     ...(unbuilt ? [unbuiltFact(unbuilt)] : []),

@@ -10,7 +10,7 @@ import { reasonOf } from "../../../run/best-effort.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import { withDefaults } from "../../../run/resolve.ts";
 import type { Session } from "../../../run/session.ts";
-import { TRIALS } from "../../../store/campaign-files.ts";
+import { type CampaignFiles, TRIALS } from "../../../store/campaign-files.ts";
 import { reopenRun } from "../../executor/abandoned-run.ts";
 import { type BegunRun, BegunRuns } from "../../executor/begun-runs.ts";
 import { PAGE } from "../../output/files.ts";
@@ -20,7 +20,7 @@ import { INTERRUPTED_NIGHTS, SUITES } from "../output.ts";
 import { reviewSuite } from "../review.ts";
 import { abandonedTrial } from "../scheduler.ts";
 import { type Cell, cellsOf, plansOf } from "../suite.ts";
-import { canonical, summarize, type Unreadable } from "../summary.ts";
+import { canonical, findingsIn, summarize, type Unreadable } from "../summary.ts";
 import { keyOf, type Trial } from "../trial.ts";
 import { keptOf } from "../trial-kind.ts";
 import { problemOfNight } from "../unreadable.ts";
@@ -40,9 +40,9 @@ export async function reviewKilledNights(
     shrinkBudget: 0,
     notify() {},
   };
-  const unfinished = nightsBeside(tonight).filter(
-    (night) => night.name !== tonight.name && !night.has(SUITES.file),
-  );
+  const others = nightsBeside(tonight).filter((night) => night.name !== tonight.name);
+  const last = others.find((night) => night.has(SUITES.file));
+  const unfinished = others.filter((night) => !night.has(SUITES.file) || (night === last && lacksIds(night)));
   const unreviewed: Unreadable[] = [];
   for (const night of unfinished.reverse())
     try {
@@ -61,6 +61,12 @@ export async function reviewKilledNights(
       });
     }
   return unreviewed;
+}
+
+/** A finished night has failures without ids if its review has broken down, or if release 0.1.0 has run it. */
+function lacksIds(night: CampaignFiles): boolean {
+  const summary = night.outcome(SUITES);
+  return summary !== undefined && findingsIn(summary).some(({ id, fails }) => id === "" && fails);
 }
 
 /** The failing real runs that the night did not live to record. Their histories are checked as `--resume` does. */
@@ -109,6 +115,7 @@ async function conclude(
     { accepted, isWhole: true, realSeconds: 0 },
     session,
   );
+  if (night.outcome(SUITES) !== undefined) return;
   night.writeJson(INTERRUPTED_NIGHTS, {
     ...withFigures(summarize(suite, cells, trials, started, reviewed, true), suite, cells, trials, project),
     ...(commit && { commit }),
