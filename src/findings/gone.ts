@@ -179,7 +179,11 @@ class Inquiry {
       this.#limitAfter(runs) === undefined && !isInterrupted(this.#session);
     const earlier = await this.#later.test(this.#hunted, this.#attribution, mayRun);
     if (earlier.sighting !== undefined)
-      return { ...there({ ...NO_PLAN, runs: earlier.runs }, earlier.sighting), foundIn: "an earlier hunt" };
+      return {
+        ...there({ ...NO_PLAN, runs: earlier.runs }, earlier.sighting),
+        foundIn: "an earlier hunt",
+        shrunk: realRunOf(earlier.sighting),
+      };
     const { trials, secondsLeft = () => Infinity } = this.#allowance;
     // A rare bug needs many passes, and the hunt does not wait for them. A count of runs must not depend on the machine.
     const mayWait = trials === undefined && isDeterministic(this.#question.plan);
@@ -223,7 +227,7 @@ class Inquiry {
   async conclude(own: Answer): Promise<Answer> {
     const answer = await withOthers(own, this.#attribution.others, this.#session);
     const { newFailure, failing, hunt } = answer;
-    return newFailure && failing && isDeterministic(failing) && hunt && !this.#hasFailedBefore
+    return newFailure && failing && hunt && !this.#hasFailedBefore
       ? { ...answer, isKept: this.#later.keep(failing, this.#hunted) }
       : answer;
   }
@@ -297,7 +301,10 @@ class Inquiry {
   }
 
   async #shrink(own: Rechecked, failing: Sighting): Promise<Answer> {
-    if (!isDeterministic(this.#hunted)) return { ...there(own, failing), shrunk: realRunOf(failing) };
+    if (!isDeterministic(this.#hunted)) {
+      const isKept = this.#later.keep(failing.plans[0], this.#hunted);
+      return { ...there(own, failing), shrunk: realRunOf(failing), isKept };
+    }
     const { shrinkBudget = SHRINKING } = this.#session;
     const seconds = Math.floor(Math.min(shrinkBudget, this.#allowance.secondsLeft?.() ?? Infinity));
     const simulator = new Simulator(this.#session, Math.max(0, seconds));

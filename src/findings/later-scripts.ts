@@ -6,19 +6,23 @@
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { isDeterministic } from "../registry.ts";
 import { bestEffort, reasonOf } from "../run/best-effort.ts";
 import type { Session } from "../run/session.ts";
-import { runInMemory } from "../run/stored-run.ts";
+import { runAndStore, runInMemory, type StoredRun } from "../run/stored-run.ts";
 import type { Attribution } from "./attribution.ts";
 import { readPlan } from "./recheck.ts";
 import { FindingRecords } from "./records.ts";
 import type { StoredPlan } from "./reproducer.ts";
 import { withoutSettings } from "./settings.ts";
-import { type Sighting, seenIn, sightingsOf } from "./sightings.ts";
+import { locationOf, type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { variationOf } from "./timings.ts";
 
 /** How many seeds and timings each script gets. */
 const VARIATIONS = 4;
+
+/** A run on real nodes cannot be made again, so it is stored at once. */
+export type RealRun = (plan: PlanInput) => Promise<StoredRun>;
 
 interface Tested {
   readonly runs: number;
@@ -63,6 +67,7 @@ export class LaterScripts {
     hunted: PlanInput,
     attribution: Attribution,
     mayRun: (runs: number, variation: number) => boolean,
+    runReal: RealRun = (plan) => runAndStore(plan, this.#session.project, this.#session.store),
   ): Promise<Tested> {
     let runs = 0;
     let problem: string | undefined;
@@ -71,9 +76,13 @@ export class LaterScripts {
         const plan = readPlan(stored, { given: hunted, source: this.#file }, this.#session);
         for (let i = 0; i < VARIATIONS && mayRun(runs, i); i++) {
           const varied = variationOf(plan, i);
-          const run = await runInMemory(varied, this.#session.project);
+          const real = isDeterministic(varied) ? undefined : await runReal(varied);
+          const run = real ?? (await runInMemory(varied, this.#session.project));
           runs++;
-          const sighting = await attribution.firstCounting(sightingsOf(seenIn(run), varied, hunted));
+          const all = sightingsOf(seenIn(run), varied, hunted);
+          const sighting = await attribution.firstCounting(
+            real ? all.map((each) => ({ ...each, stored: locationOf(real) })) : all,
+          );
           if (sighting !== undefined) return { runs, sighting, run };
         }
       } catch (error) {

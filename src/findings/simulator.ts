@@ -20,7 +20,7 @@ import { commitOf } from "../store/commit.ts";
 import { ACCEPTED, type Acceptance } from "./accepted.ts";
 import { Attribution } from "./attribution.ts";
 import type { Reduction } from "./finding.ts";
-import { LaterScripts } from "./later-scripts.ts";
+import { LaterScripts, type RealRun } from "./later-scripts.ts";
 import { areApart, type Pattern } from "./pattern.ts";
 import { type Lab, rateOf } from "./presence.ts";
 import { huntedPlanOf, questionOf } from "./question.ts";
@@ -201,25 +201,39 @@ export class Simulator {
 
   /**
    * Adds what the further scripts of a bug show to the result of its `own` script. Each runs at least once. The hunts of
-   * `repro` find them in the simulator, even for the bug of a real backend.
+   * `repro` find them in the simulator, even for the bug of a real backend. For a system that the simulator cannot run,
+   * they need `runReal`, and wait without it.
    */
-  async withFurtherScripts(bug: KnownBug, terms: Terms, own: Rechecked): Promise<Rechecked> {
+  async withFurtherScripts(
+    bug: KnownBug,
+    terms: Terms,
+    own: Rechecked,
+    runReal?: RealRun,
+  ): Promise<Rechecked> {
     const { record, further } = bug;
     if (own.state === "there" || further.length === 0 || record.plans.length === 0) return own;
-    const all = await bestEffort(`the further scripts of ${record.id}`, () => this.#further(bug, terms, own));
+    const all = await bestEffort(`the further scripts of ${record.id}`, () =>
+      this.#further(bug, terms, own, runReal),
+    );
     return all ?? { ...own, state: "unknown", why: "an error has kept its further scripts from running" };
   }
 
-  async #further({ record, further }: KnownBug, terms: Terms, own: Rechecked): Promise<Rechecked> {
+  async #further(
+    { record, further }: KnownBug,
+    terms: Terms,
+    own: Rechecked,
+    runReal: RealRun | undefined,
+  ): Promise<Rechecked> {
     const session = this.#session;
     const question = questionOf(record, terms, true, session);
     const hunted = huntedPlanOf(question, session.project);
-    if (!isDeterministic(hunted)) return own;
+    if (!isDeterministic(hunted) && runReal === undefined) return { ...own, counted: 0 };
     const attribution = new Attribution(question, hunted, session);
     const { sighting, run, problem } = await new LaterScripts(record.id, session, further).test(
       hunted,
       attribution,
       (_, variation) => !isInterrupted(session) && (variation === 0 || !terms.isTimeUp?.()),
+      runReal,
     );
     const under = (each: Sighting): Sighting => ({ ...each, given: terms.given });
     if (sighting !== undefined)

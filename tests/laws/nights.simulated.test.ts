@@ -214,16 +214,21 @@ it("does not pass if a fix swaps a bug for another, which only the script of the
     expectVerdict(await night(LUCKY, ({ seed }) => ({ isForgetful: seed === UNLUCKY })), "invalid");
   }));
 
-it("runs the script by which repro has shown, in the simulator, that the fix of a real bug is partial", () =>
+it.each([
+  ["in the simulator", false],
+  ["on real nodes", true],
+])("runs the script by which repro has shown, %s, that the fix of a real bug is partial", (_, isOnlyReal) =>
   NightlyProject.open(async (project) => {
-    project.writeCode({ bugs: { counter: 2, set: 0 } });
+    project.writeCode({ bugs: { counter: 2, set: 0 }, isOnlyReal });
     project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0, base: { place: "processes" } }] });
     const [{ id }] = (await project.night("whole", { first: UNLUCKY })).tracked;
-    project.writeCode({ bugs: { counter: 1, set: 0 } });
+    project.writeCode({ bugs: { counter: 1, set: 0 }, isOnlyReal });
     await project.command(`repro ${id} --jobs 1 --trials 40`, 1);
+    expect((await project.command(`repro ${id} --jobs 1`, 1)).out).toContain("an earlier repro found");
     expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
-    project.writeCode(CORRECT);
+    project.writeCode({ isOnlyReal });
     expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
     // The real script is still the bug's own.
     expect(readFileSync(`store/findings/${id}.json`, "utf8")).not.toContain('"place":"simulated"');
-  }));
+  }),
+);

@@ -46,7 +46,7 @@ export function configOf({ defineSystem, request, serve, simulatedBackend, wait,
       // This backend is simulated too, but campaigns treat its runs as those of a real cluster.
       places: { processes: (connect) => simulatedBackend.place(system, connect) },
     });
-    return system;
+    return code.isOnlyReal ? { ...system, node: undefined } : system;
   };
   // Node evaluates a config once, and a test runs many commands in one process.
   return {

@@ -42,6 +42,8 @@ export interface Code {
   readonly bugs: Readonly<Record<Bug, number>>;
   /** If true, a bug's script fails only with its own seed. */
   readonly isRare?: boolean;
+  /** If true, the store runs only on the backend `processes`. */
+  readonly isOnlyReal?: boolean;
   /** If true, the store offers no client for the workload `set`. */
   readonly hasNoSet?: boolean;
   /** If set, the project has a checker of its own, which gives every run this verdict. */

@@ -69,8 +69,7 @@ export class ScriptRuns {
 
   /** The `passes` of the terms are those that real runs have made elsewhere. */
   async run(bug: KnownBug, terms: Terms, simulator: Simulator): Promise<Rechecked> {
-    if (!isDeterministic({ place: bug.record.backend }))
-      return simulator.withFurtherScripts(bug, terms, await this.#runOnRealNodes(bug, terms));
+    if (!isDeterministic({ place: bug.record.backend })) return this.#runOnRealNodes(bug, terms, simulator);
     const [cpuSeconds, spent] = [Math.min(SIMULATED.one, shareOf(this.#simulated)), cpuClock()];
     const rechecked = await simulator.recheck(bug, { ...terms, passes: 0, cpuSeconds });
     this.#simulated.seconds -= spent();
@@ -85,7 +84,7 @@ export class ScriptRuns {
     );
   }
 
-  async #runOnRealNodes(bug: KnownBug, terms: Terms): Promise<Rechecked> {
+  async #runOnRealNodes(bug: KnownBug, terms: Terms, simulator: Simulator): Promise<Rechecked> {
     const { project, store, signal } = this.#session;
     const { record } = bug;
     const [pool, reproducers] = [this.#real, reproducersIn(record)];
@@ -94,9 +93,13 @@ export class ScriptRuns {
     const [takesTurns, end] = [!this.#hasFailedLast(bug), pool.seconds - shareOf(pool)];
     // A stored plan may have faults that the user has not confirmed for a cluster of their own.
     const isShared = project.backends.some((each) => each.name === record.backend && each.isShared);
-    if (reproducers.length === 0) return credited;
+    if (reproducers.length === 0) return simulator.withFurtherScripts(bug, terms, credited);
     if (isShared || pool.seconds <= 0)
-      return takesTurns ? { ...credited, state: "gone", why: undefined } : credited;
+      return simulator.withFurtherScripts(
+        bug,
+        terms,
+        takesTurns ? { ...credited, state: "gone", why: undefined } : credited,
+      );
     let last: StoredRun | undefined;
     const run = async (plan: PlanInput): Promise<StoredRun> => {
       const began = performance.now();
@@ -112,7 +115,8 @@ export class ScriptRuns {
       recheck(record, { ...terms, ...limit, passes: credited.counted, run }, this.#session),
     );
     this.#passes.set(key, (this.#passes.get(key) ?? 0) + Math.max(0, presence.counted - credited.counted));
-    return { ...presence, sighting: sighting && { ...sighting, stored: last && locationOf(last) } };
+    const own = { ...presence, sighting: sighting && { ...sighting, stored: last && locationOf(last) } };
+    return simulator.withFurtherScripts(bug, { ...terms, isTimeUp: () => pool.seconds <= end }, own, run);
   }
 }
 
