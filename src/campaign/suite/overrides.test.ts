@@ -34,14 +34,13 @@ it("spells overrides in one way", () => {
 });
 
 systemTest(
-  "an experiment leaves the findings of the plain nights as they are, and every output names it",
+  "a passing experiment does not close the finding of the plain nights, and every output names it",
   async () => {
     const { store, night, records } = project();
     expect((await night(WRONG)).labels).toEqual(["new"]);
-    const before = records();
     expect((await night(WRONG, { duration: 3 })).labels).toEqual(["ongoing"]);
     const { labels, directory } = await night(WRONG, RIGHT);
-    expect([labels, records()]).toEqual([[], before]);
+    expect([labels, records().map((record) => record?.gone)]).toEqual([[], [undefined]]);
     for (const file of ["index.html", "summary.md", "summary.json", "junit.xml"])
       expect(readFileSync(join(directory, file), "utf8")).toContain("--set tiny.miscounts=false");
     const { series, caveats } = findingsOf(store);

@@ -11,7 +11,7 @@ import type { FindingRecord } from "../../findings/records.ts";
 import { hasSettingsOf } from "../../findings/review/recall.ts";
 import { reviewFindings, type Scope } from "../../findings/review.ts";
 import { type KnownBug, readBugs } from "../../findings/set/bug-set.ts";
-import { hashOf, settingsOf } from "../../findings/settings.ts";
+import { hashOf, planWith, settingsOf } from "../../findings/settings.ts";
 import { isNamed } from "../../findings/violation.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
@@ -226,8 +226,11 @@ class SuiteReview {
       ? undefined
       : problemOf(record.id, () => gate.require([{ ...given, place: undefined }], record.id));
     if (refusal !== undefined) return refusal;
-    const closes =
-      stale === undefined && ((wasDeclared && overrides.length === 0) || hasSettingsOf(record, given));
+    // A flag such as `--set duration=3` leaves the system as the suite's file declares it.
+    const isExperiment =
+      overrides.length > this.#assignments().length ||
+      settingsOf(planWith(this.#assignments(), () => true)).length > 0;
+    const closes = stale === undefined && ((wasDeclared && !isExperiment) || hasSettingsOf(record, given));
     return { given, counts: true, closes, suite: home && this.#whereIs(home.id) };
   }
 
