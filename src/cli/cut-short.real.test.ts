@@ -59,7 +59,7 @@ it.each([
   await expectViolation(command, status);
   expect(latest()).toMatchObject({ validity: "invalid", cutShort: { by: "interruption" } });
   expect(fs.existsSync(at("store/latest/report.html"))).toBe(true);
-  expect(fs.existsSync(at("store/findings"))).toBe(!line.startsWith("run"));
+  expect(fs.existsSync(at("store/findings"))).toBe(true);
 });
 
 it("a node that the same signal has ended is no crash", async () => {

@@ -198,8 +198,10 @@ class SuiteReview {
       covers: (record) => {
         const home = this.#homeOf(record);
         const planted = record.patterns[0]?.settings.find((each) => each.startsWith("bug="));
-        // Without its planted bug, a script may not even reach its situation.
-        if (planted !== undefined && !settingsOf(home?.given ?? {}).includes(planted)) return true;
+        // Without its planted bug, a script may not even reach its situation. A suite's real trial always does.
+        const isRealTrial = record.by === "suite" && !isDeterministic({ place: record.backend });
+        if (planted !== undefined && !isRealTrial && !settingsOf(home?.given ?? {}).includes(planted))
+          return true;
         const isWhole = home?.explore === true && home.plan.faults === undefined;
         return isWhole && record.plans[0]?.exploredCase !== undefined && this.#validIn(home).length > 0;
       },
