@@ -21,10 +21,11 @@ const kv = defineSystem({
     server: z.string().optional(),
     engineVersion: z.enum(["old", "new"]).optional(),
     major: z.number().default(16),
+    channel: z.enum(["latest", "nightly"]).optional(),
     commitDelay: z.number().optional(),
     reads: z.enum(["lease", "quorum"]).optional(),
   }),
-  image: ({ major }) => `kv:${process.env.NIGHTLY ?? major}`,
+  image: ({ major, channel }) => `localhost:5000/kv:${process.env.NIGHTLY ?? channel ?? major}`,
   program: () => ({ command: ["kv"] }),
 });
 const project = { ...builtins, systems: [...builtins.systems, kv], configFile };
@@ -45,6 +46,8 @@ it.each([
   [{ base: { "kv.server": "/opt/kv" }, isCommitted: false }, /kv.server/],
   [{ env: { KV_IMAGE: "kv:2" } }, /KV_IMAGE/],
   [{ env: { NIGHTLY: "2031-01-04" } }, /NIGHTLY/],
+  [{ base: { "kv.channel": "latest" } }, /image .*kv:latest/],
+  [{ base: { "kv.channel": "nightly" } }, /image .*kv:nightly/],
 ])("knows that no commit has the code of %j", (given, words) => {
   expect(selection(given).outside).toMatch(words);
 });
@@ -53,6 +56,7 @@ it.each([
   { set: { nodes: 7, "kv.commitDelay": 5, "kv.reads": "lease", "network.codec": true } },
   { set: { "etcd.binary": "/opt/etcd" } },
   { base: { "kv.server": "/opt/kv", "kv.major": 17 } },
+  { base: { "kv.channel": "latest", place: "processes" } },
   { base: { nodes: 7, "kv.reads": "lease" }, isCommitted: false },
   { env: { LOG_LEVEL: "debug", OTHER_IMAGE: "other:2" } },
 ])("leaves the code of %j to the commit", (given) => {

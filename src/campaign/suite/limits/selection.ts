@@ -2,6 +2,7 @@
  * What a night is given besides its commit. A checkout of the reference would get the same flags and variables, so if they
  * select the code under test, both sides would run the same code.
  */
+import type { Image } from "../../../../cluster/docker/definition.ts";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { withoutSecrets } from "../../../../core/secrets/declared.ts";
@@ -58,11 +59,13 @@ export function selectionOf(
     ([name, value]) => value && (isNamedAsCode({ path: [name] }) || isInName(value)),
   );
   const words = variables.length === 0 ? undefined : wordsOfSources(project);
+  const moving = isOwn && commits?.build === undefined ? movingImages(plan, system) : [];
   const [outside] = [
     ...(plan.place === "attached" ? ["what an attached cluster runs"] : []),
     ...byFlags.filter(isOfSystem).map((path) => `which code --set ${path} selects`),
     ...selecting({ ...written?.plan }).map((path) => `which code ${path} selects in an uncommitted suite`),
     ...variables.flatMap(([name]) => (words?.has(name) ? `which code the variable ${name} selects` : [])),
+    ...moving.map((image) => `which code the image ${image} has`),
   ];
   // The backend of a test is stored with its figures, so `--place` need not be equal.
   const experimentOf = (flags: readonly string[] = []): string =>
@@ -87,14 +90,27 @@ function isNamedAsCode({ path, value }: Pick<Leaf, "path"> & Partial<Leaf>): boo
   return typeof value !== "boolean" && NAMES_CODE.test(name.toLowerCase());
 }
 
+function imagesOf(plan: PlanInput, system: SystemDefinition): readonly (Image | undefined)[] {
+  const options = unlessThrown(() => optionsOf(system, plan));
+  return [system, ...Object.values(system.services ?? {})]
+    .map(({ image }) =>
+      typeof image === "function" ? unlessThrown(() => image(options, parsePlan(plan))) : image,
+    )
+    .map((image) => (typeof image === "string" ? { name: image } : image));
+}
+
+/** If the repository gives the containers no code: their images whose tag names no version, such as `latest`. */
+function movingImages(plan: PlanInput, system: SystemDefinition): readonly string[] {
+  const images = imagesOf(plan, system).flatMap((image) => image ?? []);
+  if (plan.place !== "docker" || system.build || images.some(({ build, copy }) => build ?? copy)) return [];
+  return images.flatMap(({ name }) => name ?? []).filter((name) => !/:[^/]*\d[^/]*$/.test(name));
+}
+
 /** The images of the plan's system and the options that are named like code, each also as its tag and the parts of that tag. */
 function namesOfCode(plan: PlanInput, system: SystemDefinition): ReadonlySet<string> {
   const options = unlessThrown(() => optionsOf(system, plan));
-  const images = [system, ...Object.values(system.services ?? {})].map(({ image }) =>
-    typeof image === "function" ? unlessThrown(() => image(options, parsePlan(plan))) : image,
-  );
   const names = [
-    ...images.flatMap((image) => (typeof image === "object" ? image.name : image) ?? []),
+    ...imagesOf(plan, system).flatMap((image) => image?.name ?? []),
     ...leavesOf({ options, services: plan.services }, [])
       .filter(isNamedAsCode)
       .flatMap(({ value }) => (typeof value === "string" ? value : [])),
