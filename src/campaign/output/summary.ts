@@ -22,6 +22,8 @@ export interface Summary extends SummaryPage {
   readonly findings?: readonly Shown[];
   /** The test cases for build servers, by their group. One for the verdict is added if there are none, or if they hide that it fails. */
   readonly tests?: Iterable<readonly [group: string, cases: readonly TestCase[]]>;
+  /** How many of the last facts a terminal never leaves out. The default is 1. */
+  readonly vitalFacts?: number;
 }
 
 export interface Shown extends TrackedFinding {

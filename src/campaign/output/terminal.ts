@@ -77,7 +77,7 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
     // The first fact says how much has run, and the last one how to go on.
     ...indented(facts).map((line, i) => ({
       lines: [line],
-      rank: i === 0 || i === facts.length - 1 ? undefined : RANKS.facts,
+      rank: i === 0 || i >= facts.length - (summary.vitalFacts ?? 1) ? undefined : RANKS.facts,
     })),
     // A campaign that fails has mostly ended at its first finding, so only what its runs have altered matters.
     {

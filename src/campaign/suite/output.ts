@@ -60,6 +60,7 @@ export function summaryOfSuite(
   const matrices = [...groupBy(cells, ({ matrix }) => matrix)];
   const findings = withPictures(findingsIn(suite), pictures);
   const { commit, trend, unsaved, unreadable = [], declarations = [] } = suite;
+  const caveats = caveatsOfNight(suite);
   // Beside a failure, the speed matters only if it has changed.
   const isSpeedShown =
     trend !== undefined && (trend.slowdowns.length > 0 || !findings.some(({ fails }) => fails));
@@ -77,10 +78,12 @@ export function summaryOfSuite(
       ...(commit ? [["commit ", commitInWords(commit)]] : []),
       ...(isSpeedShown ? trendFacts(trend) : []),
       ...scriptFacts(suite),
-      ...caveatsOfNight(suite),
+      ...caveats,
       ...(unsaved ? [savingFact(unsaved)] : []),
       ...(isUnfinished(suite) ? [["resume: ", span("code", resume)]] : []),
     ],
+    // The command that saves the bugs must not displace the last caveat.
+    vitalFacts: unsaved && caveats.length > 0 ? 2 : 1,
     findings,
     sections: [
       unreadableSection(unreadable),
