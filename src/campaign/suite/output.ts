@@ -60,7 +60,6 @@ export function summaryOfSuite(
   const matrices = [...groupBy(cells, ({ matrix }) => matrix)];
   const findings = withPictures(findingsIn(suite), pictures);
   const { commit, trend, unsaved, unreadable = [], declarations = [] } = suite;
-  const caveats = caveatsOfNight(suite);
   // Beside a failure, the speed matters only if it has changed.
   const isSpeedShown =
     trend !== undefined && (trend.slowdowns.length > 0 || !findings.some(({ fails }) => fails));
@@ -78,12 +77,12 @@ export function summaryOfSuite(
       ...(commit ? [["commit ", commitInWords(commit)]] : []),
       ...(isSpeedShown ? trendFacts(trend) : []),
       ...scriptFacts(suite),
-      ...caveats,
+      ...caveatsOfNight(suite),
       ...(unsaved ? [savingFact(unsaved)] : []),
       ...(isUnfinished(suite) ? [["resume: ", span("code", resume)]] : []),
     ],
-    // The command that saves the bugs must not displace the last caveat.
-    vitalFacts: unsaved && caveats.length > 0 ? 2 : 1,
+    // The command that saves the bugs must not displace the caveat that a scenario has failed only in a variation.
+    vitalFacts: unsaved && cells.some(({ variation }) => variation) ? 2 : 1,
     findings,
     sections: [
       unreadableSection(unreadable),
