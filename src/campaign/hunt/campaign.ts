@@ -99,7 +99,7 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
     const coverage = coverageOfShards(explored.map((each) => each.coverage));
     hunter.ledger.explored = coverage && {
       coverage,
-      scope: scopeOfParts(explored.map((each) => each.scope)),
+      scope: scopeOfParts(explored),
     };
     return {
       absorb(entry) {

@@ -60,7 +60,12 @@ export const Rerun = z.object({
 export type Rerun = z.infer<typeof Rerun>;
 
 /** What the cases of a hunt have covered. */
-export const Explored = z.object({ coverage: ExploreCoverage, scope: ScopeSchema });
+export const Explored = z.object({
+  coverage: ExploreCoverage,
+  scope: ScopeSchema,
+  /** What the cases have reached, under the names by which the scope of another shard may list it as not tried. */
+  reached: z.array(z.string()).readonly().optional(),
+});
 export type Explored = z.infer<typeof Explored>;
 
 export class Ledger {

@@ -3,7 +3,6 @@
 import { withRoutineFailures } from "../../../core/runner/run-scope.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../core/scope.ts";
 import { sumOf } from "../../../core/statistics.ts";
-import { hasReached } from "../explore/scripts/drawn/reached.ts";
 import { type UnreachedLines, unreachedWords } from "../observation/unreached.ts";
 import {
   cutShort,
@@ -17,6 +16,7 @@ import {
 } from "../scope.ts";
 import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "../space/space.ts";
 import type { Hunter } from "./hunter.ts";
+import type { Explored } from "./ledger.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
 import type { Ending, HuntCoverage } from "./summary.ts";
 
@@ -82,18 +82,22 @@ export function unreachedCode(lines: readonly UnreachedLines[], hasCasesOfServic
 }
 
 /**
- * Joins the scopes of a hunt's shards or sittings, without the cases that one has left out and another has run. Each part
- * runs the listed cases from their beginning, so only the part with the most cases knows how many are left.
+ * Joins the scopes of a hunt's shards or sittings, without what one part has left out and another has reached. The parts
+ * order their cases differently, so only a single part knows how many cases it has left.
  */
-export function scopeOfParts(parts: readonly Scope[]): Scope {
+export function scopeOfParts(parts: readonly Pick<Explored, "scope" | "reached">[]): Scope {
   const casesIn = ({ checked }: Scope): number =>
     sumOf(checked.map(({ kind, count }) => (kind === "case" ? count : 0)));
-  const [furthest] = parts.toSorted((a, b) => casesIn(b) - casesIn(a));
-  const drawing = parts.filter(hasDrawnScripts);
-  const isLeft = ({ what, why }: Omission, part: Scope): boolean =>
-    why === HUNT_ENDED ? part === furthest : !drawing.some(({ notTried }) => hasReached(notTried, what));
+  const scopes = parts.map(({ scope }) => scope);
+  const [furthest, next] = scopes.toSorted((a, b) => casesIn(b) - casesIn(a));
+  const reached = new Set(parts.flatMap(({ reached = [] }) => reached));
+  const where = next && casesIn(next) > 0 ? " in the part of the hunt that got furthest" : "";
+  const left = (each: Omission, scope: Scope): Omission[] => {
+    if (each.why !== HUNT_ENDED) return reached.has(each.what) ? [] : [each];
+    return scope === furthest ? [{ ...each, what: each.what + where }] : [];
+  };
   return mergeScopes(
-    parts.map((part) => ({ ...part, notTried: part.notTried.filter((each) => isLeft(each, part)) })),
+    scopes.map((scope) => ({ ...scope, notTried: scope.notTried.flatMap((each) => left(each, scope)) })),
   );
 }
 

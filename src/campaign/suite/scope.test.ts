@@ -49,20 +49,22 @@ it("lists the lines that no shard has reached", () => {
 });
 
 it("does not list as untried what another part of a hunt has run", () => {
-  const part = (count, left, ...situations) => {
+  const part = (count, left, situations, reached) => {
     const notTried = [
       { what: `at least ${left} small test cases`, why: "the hunt ended before it got to them" },
       ...situations.map((what) => ({ what, why: "no script got to this" })),
     ];
     const checked = [{ kind: "case", what: "drawn", count }];
-    return searched(count, { scope: { checked, notCompared: [], notTried } });
+    return searched(count, { scope: { checked, notCompared: [], notTried }, reached });
   };
   const [lagging, joined] = ["a follower", "a new member"].map((whom) => `a snapshot sent to ${whom}`);
-  const far = part(9, 20, lagging, joined);
-  const left = "at least 20 small test cases";
-  expect(untriedIn(part(5, 24, joined), far)).toEqual([joined, left]);
+  const truncation = "a log truncation during a change of members";
+  const far = part(9, 20, [lagging, joined, truncation], ["a snapshot"]);
+  expect(untriedIn(far)).toEqual(["at least 20 small test cases", lagging, joined, truncation]);
+  const left = "at least 20 small test cases in the part of the hunt that got furthest";
+  expect(untriedIn(part(5, 24, [joined], ["a snapshot", lagging, truncation]), far)).toEqual([joined, left]);
   // A part without any snapshot has sent none either.
-  expect(untriedIn(part(5, 24, "a snapshot"), far)).toEqual([left, lagging, joined]);
+  expect(untriedIn(part(5, 24, ["a snapshot"], []), far)).toEqual([left, lagging, joined, truncation]);
   const ofKilledSitting = searched(undefined, { workload: "set" });
   const missed = ["set", "bank"].map((name) => ({ what: `workload ${name}`, why: "not run" }));
   expect(untriedIn(ofKilledSitting, searched(1, { missed }))).toEqual(["workload bank"]);

@@ -131,7 +131,7 @@ export function scopeOfCell(trials: readonly Trial[]): Scope {
   const others = trials.filter(({ search }) => search === undefined);
   const [missed = [], ...missedToo] = searches.flatMap((trial) => (trial.missed ? [trial.missed] : []));
   const scope = mergeScopes([
-    scopeOfParts(searches.flatMap((trial) => trial.scope ?? [])),
+    scopeOfParts(searches.flatMap(({ scope, reached }) => (scope ? { scope, reached } : []))),
     ...others.map((trial) => scopeOfTrial({ ...trial, validity: trial.status })),
     {
       notTried: missed.filter(({ what }) => missedToo.every((all) => all.some((each) => each.what === what))),

@@ -76,6 +76,8 @@ export const TrialFields = z.object({
   search: z.number().exactOptional(),
   /** Beside `search`: what that search has never drawn or reached. Another shard may have done so. */
   missed: z.array(OmissionSchema).readonly().exactOptional(),
+  /** Beside `search`: what its cases have reached, of the things that another shard may list as not tried. */
+  reached: z.array(z.string()).readonly().exactOptional(),
   /** Beside `search`: the code that the search has not reached, and how many rounds it has checked. */
   unreached: Unreached.exactOptional(),
   checkedRounds: z.number().exactOptional(),

@@ -102,6 +102,14 @@ export function scopeOfRun(result: FinishedScript["result"]): Partial<Scope> {
   };
 }
 
+const LEADER_FAULTS = "faults on a leader";
+
+/** What the scripts have reached, of the things that another search may list as not tried. */
+export function reachedBy({ drawn, style, finished }: ScriptExplorer): string[] {
+  const hasInjected = finished.some((each) => isChecked(each) && each.job.event !== "no fault");
+  return [...drawn.reached.milestones, ...(style.hasLeader && hasInjected ? [LEADER_FAULTS] : [])];
+}
+
 const unless = (holds: boolean, omission: Omission): Omission[] => (holds ? [] : [omission]);
 
 /** The scripts that a store's style rules out, in a hunt too. Only a definition that speaks of a leader gets advice on one. */
@@ -111,7 +119,7 @@ export function ruledOutBy(
 ): Omission[] {
   return [
     ...unless(style.hasLeader || (protocol ?? admin?.transfer) === undefined, {
-      what: "faults on a leader",
+      what: LEADER_FAULTS,
       why: "Faultline could not tell which node is the leader",
       remedy: "Declare `leads` in the system's definition.",
     }),

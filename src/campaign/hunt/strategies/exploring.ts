@@ -8,7 +8,7 @@ import { kindOf } from "../../../findings/violation.ts";
 import type { CaseEntry } from "../../explore/explorer.ts";
 import { RANKS } from "../../explore/scripts/cases.ts";
 import { ScriptExplorer } from "../../explore/scripts/explorer.ts";
-import { unrunByHunt } from "../../explore/scripts/scope.ts";
+import { reachedBy, unrunByHunt } from "../../explore/scripts/scope.ts";
 import { type CaseSource, caseSourceOf, type FinishedCase } from "../../explore/source.ts";
 import { workOf } from "../../observation/cost.ts";
 import { amount, HUNT_ENDED, MORE_TIME, omitted } from "../../scope.ts";
@@ -154,6 +154,7 @@ export class Exploring implements Strategy {
       ...sources.flatMap((each) => (each instanceof ScriptExplorer ? unrunByHunt(each) : [])),
     ];
     const scope = mergeScopes([...sources.map((each) => each.scopeOfCases()), { notTried }]);
-    return sources[0] && { coverage: sources[0].coverage(), scope };
+    const reached = sources.flatMap((each) => (each instanceof ScriptExplorer ? reachedBy(each) : []));
+    return sources[0] && { coverage: sources[0].coverage(), scope, reached };
   }
 }

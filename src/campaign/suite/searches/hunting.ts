@@ -110,6 +110,7 @@ export class HuntedCell {
       search: hunter.seed,
       scope: { ...scope, notTried: this.#advised(scope.notTried) },
       missed: this.#advised([...undrawnBy(hunter, coverage), ...unreachedBy(hunter, coverage)]),
+      reached: hunter.ledger.explored?.reached ?? [],
       unreached: hunter.unreached,
       checkedRounds: hunter.ledger.rounds,
       ...(cases.accounts && { accounts: cases.accounts }),

@@ -26,14 +26,14 @@ export const REQUESTS = {
 } as const;
 
 const SNAPSHOT = "a snapshot";
-const SENT = "a snapshot sent to";
+const TRUNCATION = "a log truncation during a change of members";
 const RESTORED = "snapshot-restored";
 /** The position of the write with which each drawn script opens. */
 const FIRST_WRITE = 1;
 const RECIPIENTS: readonly (readonly [State, string])[] = [
-  ["lagging", "a follower that fell behind"],
-  ["former leader", "a former leader"],
-  ["joined", "a new member"],
+  ["lagging", "a snapshot sent to a follower that fell behind"],
+  ["former leader", "a snapshot sent to a former leader"],
+  ["joined", "a snapshot sent to a new member"],
 ];
 
 export class Reached {
@@ -165,8 +165,39 @@ export class Reached {
     ];
   }
 
+  /** The important situations that some script has reached, under the names that `missing` gives them. */
+  get milestones(): string[] {
+    return [
+      ...Object.entries(REQUESTS).flatMap(([fault, what]) => (this.#faults.get(fault) ? what : [])),
+      ...(this.#snapshots.length > 0 ? [SNAPSHOT] : []),
+      ...RECIPIENTS.flatMap(([state, what]) =>
+        this.#received.some((each) => each.state === state) ? what : [],
+      ),
+      ...(this.#truncations.some(({ state }) => state === "changing members") ? [TRUNCATION] : []),
+    ];
+  }
+
+  get #snapshots(): Situation[] {
+    return [...this.situations.values()].filter(
+      (each) => isSnapshotEvent(each) || this.#ofSnapshots.has(kindOf(each)),
+    );
+  }
+
+  /** Where events tell of snapshots, a snapshot that a node has taken by itself is not mistaken for one that it got. */
+  get #received(): Situation[] {
+    const snapshots = this.#snapshots;
+    return snapshots.some(isSnapshotEvent) && this.events.includes("snapshot-sent")
+      ? snapshots.filter(({ target }) => target === RESTORED)
+      : snapshots.filter(isOnFile);
+  }
+
+  get #truncations(): Situation[] {
+    return [...this.situations.values()].filter(
+      ({ name, target }) => name === EVENT && target === "log-truncated",
+    );
+  }
+
   missing({ faults, failsOver, joins }: Pick<Knowledge, "faults" | "failsOver" | "joins">): Missing[] {
-    const all = [...this.situations.values()];
     const never = (what: string, ...moves: MoveKind[]): Missing => ({
       what,
       why: "no script got to this",
@@ -186,46 +217,27 @@ export class Reached {
       ...request("membership", "members"),
       ...request("transfer", "transfer"),
     ];
-    const snapshots = all.filter((each) => isSnapshotEvent(each) || this.#ofSnapshots.has(kindOf(each)));
-    if (snapshots.length === 0 && !faults.includes("snapshot"))
+    const { milestones } = this;
+    const hasSnapshot = milestones.includes(SNAPSHOT);
+    if (!hasSnapshot && !faults.includes("snapshot"))
       missing.push({
         ...never(SNAPSHOT),
         ...(this.mostWrites > 0 && { why: `none seen in ${counted(this.mostWrites, "write")}` }),
         remedy: "Lower the store's snapshot threshold, or declare `admin.snapshot`.",
       });
     const hasChanges = this.#faults.get("membership") === true;
-    const restored = snapshots.filter(({ target }) => target === RESTORED);
-    // Where events tell of snapshots, one that a node has taken by itself is not mistaken for one that it got.
-    const received =
-      snapshots.some(isSnapshotEvent) && this.events.includes("snapshot-sent")
-        ? restored
-        : snapshots.filter(isOnFile);
-    for (const [state, whom] of snapshots.length > 0 && failsOver ? RECIPIENTS : [])
-      if (
-        !received.some((each) => each.state === state) &&
-        (state !== "joined" || (hasChanges && joins !== "never"))
-      )
+    for (const [state, what] of hasSnapshot && failsOver ? RECIPIENTS : [])
+      if (!milestones.includes(what) && (state !== "joined" || (hasChanges && joins !== "never")))
         missing.push({
-          ...never(`${SENT} ${whom}`, "snapshot", ...(state === "joined" ? ["members" as const] : [])),
-          ...(received.length === 0 && { remedy: "Let the store keep fewer log entries after a snapshot." }),
+          ...never(what, "snapshot", ...(state === "joined" ? ["members" as const] : [])),
+          ...(this.#received.length === 0 && {
+            remedy: "Let the store keep fewer log entries after a snapshot.",
+          }),
         });
-    const truncations = all.filter(({ name, target }) => name === EVENT && target === "log-truncated");
-    if (
-      hasChanges &&
-      truncations.length > 0 &&
-      !truncations.some(({ state }) => state === "changing members")
-    )
-      missing.push(never("a log truncation during a change of members", "members"));
+    if (hasChanges && this.#truncations.length > 0 && !milestones.includes(TRUNCATION))
+      missing.push(never(TRUNCATION, "members"));
     return missing;
   }
-}
-
-/** Whether a search that has drawn scripts, and that lists these omissions, has reached what another calls `what`. */
-export function hasReached(omissions: readonly Omission[], what: string): boolean {
-  const lacks = (name: string): boolean => omissions.some((each) => each.what === name);
-  // A search lists the recipients of snapshots only once it has had a snapshot and a change of members.
-  const isListable = what.startsWith(SENT) && ![SNAPSHOT, REQUESTS.snapshot, REQUESTS.membership].some(lacks);
-  return (what === SNAPSHOT || isListable) && !lacks(what);
 }
 
 function isSnapshotEvent({ name, target }: Situation): boolean {

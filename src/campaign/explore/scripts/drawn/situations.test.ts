@@ -55,6 +55,7 @@ it("knows a snapshot by its new calls, whatever the name of its file, and who ha
   const { reached } = observed(act(3, "n1", "rename", "base", 500), act(5, "n3", "rename", "base"));
   expect(reached.writesPerSnapshot).toBe(500);
   expect(reached.missing(STORE)).toMatchObject([{ what: "a snapshot sent to a former leader" }]);
+  expect(reached.milestones).toEqual(["a snapshot", "a snapshot sent to a follower that fell behind"]);
 });
 
 it("aims a crash at a situation by the name of its node", () => {
