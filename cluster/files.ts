@@ -1,7 +1,11 @@
 /** Questions about this machine's files. A file may be missing or out of reach, or a text no path, so none throws. */
+import { isUtf8 } from "node:buffer";
 import fs from "node:fs";
-import { sep } from "node:path";
+import { isAbsolute, relative, sep } from "node:path";
 import { unlessThrown } from "../core/attempt.ts";
+
+/** A larger file is data or a binary. */
+const LONGEST_TEXT = 2 ** 21;
 
 /** A path as links, stored data and printed commands have it. Windows takes slashes too, and no shell needs them quoted. */
 export function slashed(path: string): string {
@@ -42,4 +46,17 @@ export function headOf(file: string, bytes: number): Buffer | undefined {
   const length = unlessThrown(() => fs.readSync(descriptor, head), 0);
   fs.closeSync(descriptor);
   return head.subarray(0, length);
+}
+
+export function isInside(folder: string, path: string): boolean {
+  const way = relative(folder, path);
+  return way.split(sep)[0] !== ".." && !isAbsolute(way);
+}
+
+/** The content of a file that may be a script or a list of settings. Any other file has none. */
+export function plainTextOf(file: string): string | undefined {
+  const stats = statsOf(file);
+  if (!stats?.isFile() || stats.size > LONGEST_TEXT) return undefined;
+  const bytes = unlessThrown(() => fs.readFileSync(file));
+  return bytes && isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
 }

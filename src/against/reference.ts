@@ -8,7 +8,6 @@ import type { PlanInput } from "../../core/plan.ts";
 import { combinations } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { layoutOf } from "../bisect/layout.ts";
-import { outsidersOf } from "../bisect/origins.ts";
 import { buildScriptIn } from "../bisect/packages.ts";
 import { Repository } from "../bisect/repository.ts";
 import { Scratch } from "../bisect/scratch.ts";
@@ -27,6 +26,7 @@ import { isSimulated, type Matrix, parseSuite, plansOf, type Suite } from "../ca
 import { suiteWith } from "../flags/overrides.ts";
 import { METHODS } from "../metrics/methods.ts";
 import { systemOf } from "../registry.ts";
+import { outsidersOf } from "../run/origins.ts";
 import { withDefaults } from "../run/resolve.ts";
 import type { Session } from "../run/session.ts";
 import { byPath, type Settings } from "../settings/spellings.ts";

@@ -4,18 +4,18 @@
  */
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { isInside } from "../../cluster/files.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type Invocation, layoutOf } from "../bisect/layout.ts";
-import { outsidersOf } from "../bisect/origins.ts";
-import { isInside } from "../bisect/relocation.ts";
 import type { Repository } from "../bisect/repository.ts";
 import { type Scratch, Untestable } from "../bisect/scratch.ts";
 import { type Recipe, WorkingCopy } from "../bisect/working-copy.ts";
 import { plansOf, type Suite } from "../campaign/suite/suite.ts";
 import { findConfig } from "../project/load.ts";
 import { systemOf } from "../registry.ts";
+import { outsidersOf } from "../run/origins.ts";
 import { quote } from "../run/repeat-line.ts";
 import { shortHash } from "../store/commit.ts";
 import { type Side, untestable } from "./side.ts";

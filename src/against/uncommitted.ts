@@ -1,7 +1,7 @@
 /** Brings files of the user's working tree into a checkout. */
 import { cpSync, lstatSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isInside } from "../bisect/relocation.ts";
+import { isInside } from "../../cluster/files.ts";
 import { Repository } from "../bisect/repository.ts";
 import { isClone } from "../bisect/submodules.ts";
 

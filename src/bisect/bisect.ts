@@ -2,7 +2,7 @@
 
 import { realpathSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { slashed } from "../../cluster/files.ts";
+import { isInside, slashed } from "../../cluster/files.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -11,13 +11,12 @@ import type { FindingRecord } from "../findings/records.ts";
 import { reproducersIn } from "../findings/records.ts";
 import { trustedShareOf } from "../findings/reproducer.ts";
 import { systemOf } from "../registry.ts";
+import { outsidersOf } from "../run/origins.ts";
 import type { Bisection } from "../store/bisection.ts";
 import { problemsOn } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
 import { type Invocation, layoutOf } from "./layout.ts";
 import { nightsOf } from "./nights.ts";
-import { outsidersOf } from "./origins.ts";
-import { isInside } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import { Scratch } from "./scratch.ts";
 import { type Bounds, type Start, type Step, search } from "./search.ts";

@@ -3,14 +3,13 @@ import { readFileSync, rmSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { cacheDirectory } from "../../cluster/cache-directory.ts";
 import { hasCode } from "../../cluster/docker/dockerfile/local-files.ts";
-import { isFile, slashed, statsOf, targetOf, textOf } from "../../cluster/files.ts";
+import { isFile, isInside, plainTextOf, slashed, statsOf, targetOf, textOf } from "../../cluster/files.ts";
 import { program } from "../../cluster/installation.ts";
 import { readProc, treeOf } from "../../cluster/proc.ts";
 import { WATCHING } from "../../cluster/used-files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import type { Outsider } from "../run/origins.ts";
 import { filesFrom } from "../store/fingerprint.ts";
-import type { Outsider } from "./origins.ts";
-import { isInside, plainTextOf } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import { Untestable } from "./scratch.ts";
 

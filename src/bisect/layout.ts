@@ -1,11 +1,11 @@
 /** Where the project of the working directory lies in its repository, so that a checkout can stand in for it. */
 import { realpathSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { isInside } from "../../cluster/files.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { BUILTIN_PREFIX, MAELSTROM_PREFIX } from "../project/load.ts";
 import { builtins } from "../registry.ts";
-import { isInside } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 
 export interface Layout {

@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from "vitest";
 import { defineSystem } from "../../systems/define.ts";
 import { redis } from "../../systems/redis/service.ts";
 import { builtins } from "../registry.ts";
-import { outsidersOf } from "./origins.ts";
+import { outsidersOf } from "../run/origins.ts";
 import { CONFIG, outputs, project } from "./testing/sides.ts";
 
 function program(file, text = "\0") {

@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
-import { statsOf, textOf } from "../../cluster/files.ts";
+import { isInside, statsOf, textOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import {
   copiesFolders,
@@ -14,7 +14,7 @@ import {
   isCurrent,
   lockIn,
 } from "../project/package-manager.ts";
-import { isInside, Relocation } from "./relocation.ts";
+import { Relocation } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import type { Scratch } from "./scratch.ts";
 

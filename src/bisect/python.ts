@@ -3,10 +3,10 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { namesIn, textOf } from "../../cluster/files.ts";
+import { isInside, namesIn, plainTextOf, textOf } from "../../cluster/files.ts";
 import { upwards } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
-import { isInside, pathsIn, plainTextOf, type Relocation } from "./relocation.ts";
+import { pathsIn, type Relocation } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import { Untestable } from "./scratch.ts";
 

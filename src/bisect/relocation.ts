@@ -1,32 +1,15 @@
 /** Turns whatever leads into the user's working tree, by its path or through symbolic links, to the same place in a checkout. */
-import { isUtf8 } from "node:buffer";
 import fs from "node:fs";
 import { homedir } from "node:os";
-import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
-import { statsOf, targetOf } from "../../cluster/files.ts";
+import { dirname, join, relative, resolve } from "node:path";
+import { isInside, plainTextOf, statsOf, targetOf } from "../../cluster/files.ts";
 import { upwards } from "../../cluster/services/start/packages.ts";
-import { unlessThrown } from "../../core/attempt.ts";
 
 const MOST_LINKS = 40;
-/** A larger file is data or a binary. */
-const LONGEST_TEXT = 2 ** 21;
 /** What comes before a path in a command, a list of folders or a string of a program, and what a path consists of. */
 const BEFORE = String.raw`(?<=^|[\s"'\x60=,:;<>[(]|#!|file://|(?:^|\s)-[A-Za-z])`;
 const INSIDE = String.raw`[^\s"'\x60,:;)\]}$]`;
 const HOME = String.raw`(?<!["'\x60])~|\$HOME|\$\{HOME\}`;
-
-export function isInside(folder: string, path: string): boolean {
-  const way = relative(folder, path);
-  return way.split(sep)[0] !== ".." && !isAbsolute(way);
-}
-
-/** The content of a file that may be a script or a list of settings. Any other file has none. */
-export function plainTextOf(file: string): string | undefined {
-  const stats = statsOf(file);
-  if (!stats?.isFile() || stats.size > LONGEST_TEXT) return undefined;
-  const bytes = unlessThrown(() => fs.readFileSync(file));
-  return bytes && isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
-}
 
 /** The absolute paths that a text mentions. */
 export function pathsIn(text: string): string[] {

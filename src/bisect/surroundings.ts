@@ -1,12 +1,12 @@
 /** What a commit needs of the user's machine: the path of the working tree, and files of variables that Git does not track. */
 import fs, { copyFileSync, existsSync, lstatSync, mkdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { statsOf, targetOf, textOf } from "../../cluster/files.ts";
+import { isInside, plainTextOf, statsOf, targetOf, textOf } from "../../cluster/files.ts";
 import { upwards } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { parseSettings } from "../settings/text.ts";
 import { isVirtualEnvironment } from "./python.ts";
-import { isInside, plainTextOf, type Relocation } from "./relocation.ts";
+import type { Relocation } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import { Untestable } from "./scratch.ts";
 

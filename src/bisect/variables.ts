@@ -1,9 +1,9 @@
 /** The environment of the commands in a checkout, in which no variable leads into the working tree. */
 import fs from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join } from "node:path";
-import { headOf, isFile, namesIn, statsOf } from "../../cluster/files.ts";
+import { headOf, isFile, namesIn, plainTextOf, statsOf } from "../../cluster/files.ts";
 import { quoted } from "../../cluster/shell.ts";
-import { plainTextOf, type Relocation } from "./relocation.ts";
+import type { Relocation } from "./relocation.ts";
 
 /** These lead to the user's credentials, caches and settings, and to no code, even if those lie in the working tree. */
 const PERSONAL = [

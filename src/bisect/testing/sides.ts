@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import { copyUncommitted } from "../../against/uncommitted.ts";
-import type { Outsider } from "../origins.ts";
+import type { Outsider } from "../../run/origins.ts";
 import { Repository } from "../repository.ts";
 import { Scratch, Untestable } from "../scratch.ts";
 import { WorkingCopy } from "../working-copy.ts";

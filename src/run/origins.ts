@@ -3,7 +3,7 @@ import { realpathSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { hasCode } from "../../cluster/docker/dockerfile/local-files.ts";
 import { layoutOf, sampleSpec } from "../../cluster/docker/layout.ts";
-import { allows, headOf, isFile, targetOf } from "../../cluster/files.ts";
+import { allows, headOf, isFile, isInside, plainTextOf, targetOf } from "../../cluster/files.ts";
 import { onPath } from "../../cluster/installation.ts";
 import { launchOf } from "../../cluster/services/launch.ts";
 import { type Service, servicesOf } from "../../cluster/services/services.ts";
@@ -14,8 +14,7 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import type { Project } from "../project/config.ts";
 import { MAELSTROM_PREFIX } from "../project/load.ts";
 import { builtins, systemOf } from "../registry.ts";
-import { resolve as resolvePlan } from "../run/resolve.ts";
-import { isInside, plainTextOf } from "./relocation.ts";
+import { resolve as resolvePlan } from "./resolve.ts";
 
 /** A program or an image outside the repository, which may be the user's own as well as somebody else's. */
 export interface Outsider {
