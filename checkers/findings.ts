@@ -5,7 +5,7 @@
  * the same words; all are counted.
  */
 import { attempt } from "../core/attempt.ts";
-import type { Anomaly, Facts, Verdict } from "../core/checker.ts";
+import type { Anomaly, Excused, Facts, Verdict } from "../core/checker.ts";
 import type { Operation } from "../core/history/history.ts";
 import type { Json, NodeId, Process } from "../core/history/op.ts";
 import { detailOf } from "./details.ts";
@@ -102,6 +102,7 @@ export class Findings {
     options: {
       readonly doubt?: string | undefined;
       readonly reads?: readonly Operation[];
+      readonly excused?: readonly Excused[];
       readonly evidence?: { readonly [field: string]: Json };
     } = {},
   ): Verdict {
@@ -109,6 +110,7 @@ export class Findings {
       checker,
       checked,
       anomalies: this.anomalies.map((each) => this.#withLastRight(each, options.reads)),
+      ...(options.excused && { excused: options.excused }),
     };
     const evidence = { ...options.evidence, ...(this.none ? {} : { anomalies: this.counts }) };
     if (!this.none) {

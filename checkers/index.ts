@@ -3,7 +3,14 @@
  * and nothing of Node's is imported.
  */
 
-export { type Anomaly, Budget, type Checker, type Validity, type Verdict } from "../core/checker.ts";
+export {
+  type Anomaly,
+  Budget,
+  type Checker,
+  type Excused,
+  type Validity,
+  type Verdict,
+} from "../core/checker.ts";
 export { FormatError } from "../core/history/formats/text-source.ts";
 export { History, MalformedHistory, type Operation } from "../core/history/history.ts";
 export { parseHistory, printHistory } from "../core/history/notation.ts";

@@ -4,6 +4,7 @@ import { detectFormat, recordingOf } from "../core/history/formats/format.ts";
 import { FormatError, TextSource } from "../core/history/formats/text-source.ts";
 import type { History } from "../core/history/history.ts";
 import type { Signature } from "../core/history/op.ts";
+import { afterExcuses } from "../core/result/excused.ts";
 import { linearizable, type Translation } from "./linearizable/checker.ts";
 import type { Model } from "./linearizable/model.ts";
 import { listAppendChecker, rwRegisterChecker } from "./transactions/checker.ts";
@@ -59,7 +60,7 @@ export function checkTransactions(
  * checkWatch(watches);
  */
 export function checkWatch(history: History<WatchSignature>): Verdict {
-  return watchChecker.check(history, new Budget(STEPS));
+  return afterExcuses(watchChecker.check(history, new Budget(STEPS)));
 }
 
 /**

@@ -81,6 +81,27 @@ export function precedence({ guarantee, witness }: Pick<Anomaly, "guarantee" | "
   return witness.length > 0 ? 0 : 1;
 }
 
+/**
+ * How much of the evidence for one guarantee a checker has excused, and why. If it has excused more items than it has
+ * checked, the scope lists the guarantee as not checked.
+ */
+export interface Excused {
+  /** The guarantee, as its anomalies name it. */
+  readonly guarantee: string;
+  /** The plural of what is counted, such as "watches". */
+  readonly unit: string;
+  /** How many items could have shown a violation, and were not excused. */
+  readonly checked: number;
+  /** How many items were excused, by cause. A cause is a clause, such as "a fault hit their node". */
+  readonly causes: { readonly [cause: string]: number };
+  /** A sentence that says how to get more evidence. */
+  readonly remedy?: string;
+  /** True if the checker checks nothing else. Without all such guarantees, the checker is not listed as checked. */
+  readonly isWhole?: boolean;
+  /** True if the workload exists for this guarantee. Without all such guarantees, the verdict is unknown. */
+  readonly isEssential?: boolean;
+}
+
 /** What one checker concluded. */
 export interface Verdict {
   readonly checker: string;
@@ -94,6 +115,8 @@ export interface Verdict {
   readonly anomalies: readonly Anomaly[];
   /** What the checker masked, or was told to waive. */
   readonly notCompared?: readonly Omission[];
+  /** What the checker could not hold against the system, by guarantee. */
+  readonly excused?: readonly Excused[];
   /** Further data for the report: counts, distributions, verdicts by key. */
   readonly evidence?: Json;
 }

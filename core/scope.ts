@@ -48,6 +48,8 @@ export interface Checked {
   readonly unit?: "injections";
   /** For a checker that can check several guarantees, such as levels of isolation: those that it has checked. */
   readonly guarantees?: readonly string[];
+  /** For a checker that counts its excuses: the guarantees whose evidence it has mostly checked. */
+  readonly parts?: readonly string[];
   readonly kind: "checker" | "operation" | "fault" | "case";
 }
 
@@ -97,7 +99,10 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
     const key = `${each.kind} ${each.what}`;
     if (each.count > 0) checked.set(key, sumOf(checked.get(key), each));
   }
-  const listed = new Set(checked.keys());
+  const parts = [...checked.values()].flatMap(({ kind, parts = [] }) =>
+    parts.map((part) => `${kind} ${part}`),
+  );
+  const listed = new Set([...checked.keys(), ...parts]);
   const remaining = (part: keyof Omissions): Omission[] => {
     const kept = new Map<string, Omission>();
     for (const each of scopes.flatMap((scope) => scope?.[part] ?? [])) {
@@ -114,9 +119,13 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
 }
 
 function sumOf(known: Checked | undefined, more: Checked): Checked {
-  const sum = { ...more, count: more.count + (known?.count ?? 0) };
-  if (known?.guarantees === undefined) return sum;
-  return { ...sum, guarantees: [...new Set([...known.guarantees, ...(more.guarantees ?? [])])] };
+  const union = (a: readonly string[], b: readonly string[] = []): string[] => [...new Set([...a, ...b])];
+  return {
+    ...more,
+    count: more.count + (known?.count ?? 0),
+    ...(known?.guarantees && { guarantees: union(known.guarantees, more.guarantees) }),
+    ...(known?.parts && { parts: union(known.parts, more.parts) }),
+  };
 }
 
 function tellsMore(

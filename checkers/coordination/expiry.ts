@@ -5,13 +5,8 @@
  * time counts from its last renewal, or from when the store became steady. A jump of the time of day hinders nothing, since
  * a TTL is a duration. Times are those of the tester.
  */
-import {
-  coreIsolationOf,
-  type FaultSpan,
-  faultSpans,
-  fields,
-  hitsWholeNodes,
-} from "../../core/history/fault-spans.ts";
+import { takesNodesOut } from "../../core/fault.ts";
+import { coreIsolationOf, type FaultSpan, faultSpans, fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
@@ -84,7 +79,7 @@ export class Expiry {
       if (isHarmless(span)) return [];
       // A leader that keeps committing writes is no victim of a fault that stops or cuts off whole nodes. Any other fault
       // may hold up the expiry alone, as a stalled thread does.
-      return stamped.length > 0 && hitsWholeNodes(span) ? gapsIn(span, nextWrite, slack / 2) : [span];
+      return stamped.length > 0 && takesNodesOut(span.effect) ? gapsIn(span, nextWrite, slack / 2) : [span];
     });
     const isolation = coreIsolationOf(history as History);
     const failures = errors.map(({ invokeTime: from, completeTime: until }) => ({ from, until }));
@@ -136,9 +131,10 @@ export class Expiry {
   }
 }
 
-function isHarmless({ fault, did }: FaultSpan): boolean {
+function isHarmless({ effect, needs = [], did }: FaultSpan): boolean {
   const { kind, rate } = fields(did);
-  return fault === "clock" && (JUMPS.includes(kind) || (kind === "drift" && Number(rate) >= 1));
+  const isOfClocks = effect === "degraded" && needs.includes("clocks");
+  return isOfClocks && (JUMPS.includes(kind) || (kind === "drift" && Number(rate) >= 1));
 }
 
 /** The parts of the span in which the store may have committed nothing for more than `longest`. */

@@ -2,11 +2,13 @@
  * Reads from the nemesis's operations in a history which faults were injected, and on which nodes. The times are the
  * bounds that the history proves, for checkers. What is shown or measured has those of `core/timeline/in-force.ts`.
  */
+import { type Declaration, declaredIn } from "./declared.ts";
 import { endsSpan, faultCall, spanKey } from "./fault-call.ts";
 import type { History } from "./history.ts";
 import type { Json, Nanos, NodeId, Op } from "./op.ts";
 
-export interface FaultSpan {
+/** One injection of a fault, with what that fault has declared. */
+export interface FaultSpan extends Declaration {
   readonly fault: string;
   readonly from: Nanos;
   /** When the fault was healed; the end of the history if it never was. */
@@ -45,21 +47,6 @@ const INSTANT: ReadonlySet<string> = new Set(["compact", "defragment", "restore"
 /** An operator's action (`instant: true`) is over when it completes: it leaves nothing to heal. */
 function isInstant(fault: string, did: Json): boolean {
   return fields(did).instant === true || INSTANT.has(fault);
-}
-
-/** The histories of all releases leave it to these names to say that a fault stops or cuts off whole nodes. */
-const OF_WHOLE_NODES: ReadonlySet<string> = new Set(["partition", "kill", "stop", "power", "pause"]);
-
-/** Whether the fault has declared that it stops or cuts off whole nodes, and does nothing else. */
-export function hitsWholeNodes({ fault, did }: Pick<FaultSpan, "fault" | "did">): boolean {
-  const { wholeNodes } = fields(did);
-  return typeof wholeNodes === "boolean" ? wholeNodes : OF_WHOLE_NODES.has(fault);
-}
-
-/** The evidence of a start, such that `hitsWholeNodes` reads `wholeNodes` from it. Only a map or null has room for that. */
-export function statingWholeNodes(fault: string, did: Json, wholeNodes: boolean): Json {
-  const hasRoom = typeof did === "object" && !Array.isArray(did);
-  return hasRoom && hitsWholeNodes({ fault, did }) !== wholeNodes ? { ...did, wholeNodes } : did;
 }
 
 export type Fields = { readonly [field: string]: Json };
@@ -118,13 +105,13 @@ export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan
 }
 
 /** A fault may have found no process, connection or clock. Only a heal of its own counts its effects. */
-export function tookEffect({ fault, refused, hits, did, nodes }: FaultSpan): boolean {
+export function tookEffect({ needs, refused, hits, did, nodes }: FaultSpan): boolean {
   const { effects, connections, offsets = null, byMs, rate } = fields(did);
   const isUnmoved = (node: NodeId): boolean => fields(offsets)[node] === 0 || byMs === 0 || rate === 1;
   const isEmpty =
     (effects !== undefined && nodes.length === 0) ||
     connections === 0 ||
-    (fault === "clock" && hits === undefined && "nodes" in fields(did) && nodes.every(isUnmoved));
+    (needs?.includes("clocks") && hits === undefined && "nodes" in fields(did) && nodes.every(isUnmoved));
   return refused === undefined && hits !== 0 && !isEmpty;
 }
 
@@ -146,7 +133,10 @@ export interface CoreIsolation {
   readonly core: readonly NodeId[];
 }
 
-export function coreIsolationOf({ nemesis, end }: History): CoreIsolation | undefined {
+export function coreIsolationOf({
+  nemesis,
+  end,
+}: Pick<History, "nemesis" | "end">): CoreIsolation | undefined {
   const asked = nemesis.find(({ f, type }) => f === "heal-core" && type === "invoke");
   const healed = nemesis.find(({ f, type }) => f === "heal-core" && type === "ok");
   if (asked === undefined || healed === undefined) return undefined;
@@ -188,7 +178,8 @@ export function spanOf(fault: string, event: Pick<Op, "time" | "index" | "value"
 function complete(spans: FaultSpan[], open: Map<string, number>, key: string, event: Op): void {
   const position = open.get(key);
   if (position === undefined) return;
-  const span = spans[position] as FaultSpan;
+  const begun = spans[position] as FaultSpan;
+  const span = { ...begun, ...declaredIn(begun.fault, event.value as Json) };
   if (event.type !== "ok") {
     open.delete(key);
     const error = event.type === "invoke" ? "" : event.error;

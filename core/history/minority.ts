@@ -51,7 +51,7 @@ export interface MinorityStage extends Minority {
   readonly isBypassed: boolean;
 }
 
-export function minorityStagesIn({ nemesis }: History): MinorityStage[] {
+export function minorityStagesIn({ nemesis }: Pick<History, "nemesis">): MinorityStage[] {
   const calls = nemesis.filter(
     ({ f, type }) => (f === AWAIT_MAJORITY || f === END_MINORITY) && type === "ok",
   );

@@ -5,6 +5,7 @@ import type { History } from "../history/history.ts";
 import type { Json, Signature } from "../history/op.ts";
 import { UsageError } from "../usage-error.ts";
 import { assertionMessage, FAILED_ASSERTION } from "./assertions/thrown.ts";
+import { afterExcuses } from "./excused.ts";
 
 /** Thrown by a checker for a history that it cannot read: the message is the reason of its `unknown`. */
 export class Uncheckable extends Error {}
@@ -54,6 +55,8 @@ function combine(name: string, verdicts: readonly Verdict[]): Verdict {
       ? `all of ${verdicts.map((verdict) => verdict.checker).join(", ")} hold`
       : decisive.map((verdict) => `${verdict.checker}: ${verdict.reason}`).join("; ");
   const notCompared = verdicts.flatMap((verdict) => verdict.notCompared ?? []);
+  // What is all of one checker is only a part of the combination.
+  const excused = verdicts.flatMap((verdict) => verdict.excused ?? []).map(({ isWhole, ...part }) => part);
   return {
     checker: name,
     validity,
@@ -61,6 +64,7 @@ function combine(name: string, verdicts: readonly Verdict[]): Verdict {
     checked: verdicts.reduce((sum, verdict) => sum + verdict.checked, 0),
     anomalies: verdicts.flatMap((verdict) => verdict.anomalies),
     ...(notCompared.length > 0 && { notCompared }),
+    ...(excused.length > 0 && { excused }),
     evidence: Object.fromEntries(verdicts.map((verdict) => [verdict.checker, summary(verdict)])),
   };
 }
@@ -89,7 +93,7 @@ function ifApplying<S extends Signature>(checker: Checker<S>, history: History<S
 
 function guarded<S extends Signature>(checker: Checker<S>, history: History<S>, budget: Budget): Verdict {
   try {
-    return checker.check(history, budget);
+    return afterExcuses(checker.check(history, budget));
   } catch (error) {
     if (error instanceof UsageError) throw error;
     const reason = assertionMessage(error);

@@ -3,7 +3,7 @@
  * here: `faultline/checkers` and the programs in containers import those, and must not depend on Zod.
  */
 import { z } from "zod";
-import type { Anomaly, Facts, Prefix, Verdict } from "../checker.ts";
+import type { Anomaly, Excused, Facts, Prefix, Verdict } from "../checker.ts";
 import type { CallSite, FileOperation } from "../cluster/call-site.ts";
 import type { ClusterEvent } from "../cluster.ts";
 import { isObject } from "../history/json.ts";
@@ -64,6 +64,7 @@ const CheckedSchema = schemaOf<Checked>()({
   what: z.string(),
   count: numberOr(0).default(0),
   guarantees: z.array(z.string()).readonly().exactOptional(),
+  parts: z.array(z.string()).readonly().exactOptional(),
   unit: z.literal("injections").exactOptional(),
   kind: CheckedKind,
 });
@@ -100,6 +101,16 @@ const AnomalySchema = schemaOf<Anomaly>()({
   prefix: PrefixSchema.exactOptional(),
 });
 
+const ExcusedSchema = schemaOf<Excused>()({
+  guarantee: z.string(),
+  unit: z.string(),
+  checked: numberOr(0),
+  causes: z.record(z.string(), numberOr(0)),
+  remedy: z.string().exactOptional(),
+  isWhole: z.boolean().exactOptional(),
+  isEssential: z.boolean().exactOptional(),
+});
+
 export const VerdictSchema = schemaOf<Verdict>()({
   checker: z.string(),
   guarantee: z.string().exactOptional(),
@@ -108,6 +119,7 @@ export const VerdictSchema = schemaOf<Verdict>()({
   checked: numberOr(0).default(0),
   anomalies: z.array(AnomalySchema).readonly(),
   notCompared: z.array(OmissionSchema).readonly().exactOptional(),
+  excused: z.array(ExcusedSchema).readonly().exactOptional(),
   evidence: AnyJson.exactOptional(),
 });
 

@@ -4,6 +4,7 @@ import type { Verdict } from "../checker.ts";
 import { TYPES } from "../history/columns.ts";
 import type { History } from "../history/history.ts";
 import { withNodeNames } from "../plan/services.ts";
+import { partsOf } from "../result/excused.ts";
 import { mostTelling, type Unsuccessful } from "../result/unsuccessful.ts";
 import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
@@ -55,25 +56,23 @@ export function scopeOfRun(
 }
 
 export function scopeOfVerdicts(verdicts: readonly Verdict[]): Scope {
-  return mergeScopes(
-    verdicts.map(
-      ({ checker: what, guarantee, validity, reason, checked, notCompared = [] }): Partial<Scope> => {
-        const count = validity === "invalid" ? Math.max(1, checked) : checked;
-        if (validity !== "unknown" && count > 0)
-          return {
-            checked: [{ kind: "checker", what, count, ...(guarantee && { guarantees: [guarantee] }) }],
-            notCompared,
-          };
-        const detail = reason.split("\n", 1)[0] as string;
-        return {
-          notCompared: [
-            { kind: "checker", what, why: "the checker reached no verdict", detail },
-            ...notCompared,
-          ],
-        };
-      },
-    ),
-  );
+  return mergeScopes(verdicts.map(scopeOfVerdict));
+}
+
+function scopeOfVerdict(verdict: Verdict): Partial<Scope> {
+  const { checker: what, guarantee, validity, reason, checked } = verdict;
+  const { checked: parts, omitted } = partsOf(verdict);
+  const notCompared = [...omitted, ...(verdict.notCompared ?? [])];
+  const count = validity === "invalid" ? Math.max(1, checked) : checked;
+  if (validity !== "unknown" && count > 0) {
+    const names = { ...(guarantee && { guarantees: [guarantee] }), ...(parts.length > 0 && { parts }) };
+    return { checked: [{ kind: "checker", what, count, ...names }], notCompared };
+  }
+  if (omitted.length > 0) return { notCompared };
+  const detail = reason.split("\n", 1)[0] as string;
+  return {
+    notCompared: [{ kind: "checker", what, why: "the checker reached no verdict", detail }, ...notCompared],
+  };
 }
 
 /** A pass rests only on faults whose effects were counted, which some faults do when they are healed. */

@@ -1,9 +1,9 @@
 /** The injectors of a run's faults. Spans of one fault that overlap have an injector each. */
 
-import { type Fault, type Injector, NotInjectedError, takesNodesOut } from "../../fault.ts";
+import { type Fault, type Injector, NotInjectedError } from "../../fault.ts";
+import { declaring } from "../../history/declared.ts";
 import { faultCall, spanNumberOf } from "../../history/fault-call.ts";
 import { announcingCompaction } from "../../history/fault-compactions.ts";
-import { statingWholeNodes } from "../../history/fault-spans.ts";
 import { type Call, type Json, NEMESIS, type Op } from "../../history/op.ts";
 import type { FaultSummary } from "../../result.ts";
 import { sumOf } from "../../statistics.ts";
@@ -68,7 +68,7 @@ export class Injectors {
 
   /**
    * Adds to an event what its fault has declared, since checkers have only the history. An invocation announces that the
-   * fault may compact the store, and the completion of a start says whether the fault's effect is on whole nodes.
+   * fault may compact the store, and the completion of a start has the fault's effect.
    */
   announced(event: Op): Op {
     if (event.process !== NEMESIS) return event;
@@ -77,8 +77,8 @@ export class Injectors {
     if (fault === undefined || verb === "heal") return event;
     if (event.type === "invoke" && fault.needs.includes("admin"))
       return { ...event, value: announcingCompaction(event.value) };
-    if (event.type !== "ok" || verb !== "start") return event;
-    return { ...event, value: statingWholeNodes(name, event.value, takesNodesOut(fault.effect)) };
+    if (event.type === "invoke" || verb !== "start") return event;
+    return { ...event, value: declaring(fault, event.value) };
   }
 
   /** The errors come from the history's `events`, which are free of secrets. */

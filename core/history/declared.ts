@@ -1,0 +1,72 @@
+/**
+ * What a fault has declared about itself, as a history records it. Checkers have only the history, and go by this
+ * declaration and never by the fault's name.
+ *
+ * The completion of a start has the declaration in its field `declared`. A history without that field, such as one of an
+ * earlier release or of Jepsen, gets the declaration of the stock fault of that name. The runner leaves the field out
+ * where it would repeat the stock declaration, so that a run of an earlier release replays with the same events.
+ */
+import type { Ability } from "../cluster.ts";
+import type { Fault, FaultEffect } from "../fault.ts";
+import type { Json } from "./op.ts";
+
+/** The abilities that say what a fault changes, beyond its effect on nodes and links. */
+const RECORDED = ["backups", "clocks", "memberChanges", "power", "quotas"] as const satisfies Ability[];
+
+export type Declaration = {
+  /** It is missing if the fault declares none. Such a fault may do anything, and may stop the whole system. */
+  readonly effect?: FaultEffect;
+  /** Which of the abilities `backups`, `clocks`, `memberChanges`, `power` and `quotas` the fault needs. */
+  readonly needs?: readonly (typeof RECORDED)[number][];
+};
+
+const DEGRADING = [
+  ...["delay", "loss", "duplicate", "reorder", "rate", "corrupt", "reset", "slowdown", "idle-drop"],
+  ...["lost-request", "lost-reply", "late-reply", "error-reply", "split-reply", "cut-reply"],
+];
+
+/** Stored histories rely on these entries, so an entry never changes, even if the built-in fault of its name does. */
+const STOCK: ReadonlyMap<string, Declaration> = new Map<string, Declaration>([
+  ["kill", { effect: "down" }],
+  ["stop", { effect: "down" }],
+  ["power", { effect: "down", needs: ["power"] }],
+  ["pause", { effect: "paused" }],
+  ["partition", { effect: "cut" }],
+  ["flapping", { effect: "flapping" }],
+  ["stall", { effect: "stalled" }],
+  ["clock", { effect: "degraded", needs: ["clocks"] }],
+  ["lying-sync", { needs: ["power"] }],
+  ["membership", { needs: ["memberChanges"] }],
+  ["quota", { needs: ["quotas"] }],
+  ["restore", { needs: ["backups"] }],
+  ...DEGRADING.map((name): [string, Declaration] => [name, { effect: "degraded" }]),
+]);
+
+export function declarationOf({ effect, needs }: Pick<Fault, "effect" | "needs">): Declaration {
+  const recorded = RECORDED.filter((ability) => needs.includes(ability));
+  return { ...(effect && { effect }), ...(recorded.length > 0 && { needs: recorded }) };
+}
+
+/** The declaration of the fault `name`, whose start has completed with `value`. */
+export function declaredIn(name: string, value: Json): Declaration {
+  const { declared, wholeNodes, cut }: { readonly [field: string]: Json } = isMap(value) ? value : {};
+  if (isMap(declared)) {
+    const { effect, needs } = declared as Declaration;
+    return declarationOf({ effect, needs: Array.isArray(needs) ? needs : [] });
+  }
+  const stock = STOCK.get(name) ?? {};
+  // Earlier releases recorded only whether the effect was one of "down", "paused" and "cut".
+  if (wholeNodes === true) return { effect: Array.isArray(cut) ? "cut" : "down", ...stock };
+  return wholeNodes === false ? {} : stock;
+}
+
+/** The value of the completion of a start, such that `declaredIn` reads the declaration of `fault` from it. */
+export function declaring(fault: Pick<Fault, "name" | "effect" | "needs">, value: Json): Json {
+  const declared = declarationOf(fault);
+  if (JSON.stringify(declared) === JSON.stringify(declaredIn(fault.name, value))) return value;
+  return isMap(value) ? { ...value, declared } : { ...(value !== null && { value }), declared };
+}
+
+function isMap(value: Json | undefined): value is { readonly [field: string]: Json } {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
