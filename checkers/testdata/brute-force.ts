@@ -83,35 +83,38 @@ function play<S extends Signature>(
   return new History(events as unknown as Op<S>[]);
 }
 
+/** Whether one operation has to take effect before another. */
+export type Precedes<S extends Signature = Signature> = (a: Operation<S>, b: Operation<S>) => boolean;
+
+/** An operation of unknown outcome precedes nothing, since it may take effect at any later time. */
+export function inRealTime<S extends Signature>(a: Operation<S>, b: Operation<S>): boolean {
+  return a.type === "ok" && a.completeIndex < b.invokeIndex;
+}
+
 /**
- * Linearizability as defined by Herlihy and Wing: some order of the operations respects real time and explains
- * every answer. `step` gives the state after an operation, or undefined if it cannot happen in that state; one of
- * unknown outcome may also never happen, and its `output` is undefined.
+ * Whether some order of the operations respects `precedes` and explains every result. By default, that is
+ * linearizability as defined by Herlihy and Wing. `step` gives the state after an operation, or undefined if it cannot
+ * happen in that state; one of unknown outcome may also never happen, and its `output` is undefined. A state is JSON.
  */
 export function someOrder<S extends Signature, State>(
-  history: History<S>,
+  { client }: { readonly client: readonly Operation<S>[] },
   start: State,
   step: (state: State, operation: Operation<S>) => State | undefined,
+  precedes: Precedes<S> = inRealTime,
 ): boolean {
-  const operations = history.client.filter(({ type }) => type !== "fail");
-  const left = new Set(operations);
-  const explain = (state: State): boolean => {
-    let open = false;
-    const deadline = Math.min(
-      ...[...left].map(({ completeIndex, type }) =>
-        type === "ok" ? completeIndex : Number.POSITIVE_INFINITY,
-      ),
-    );
-    for (const operation of [...left]) {
-      if (operation.type === "ok") open = true;
-      if (operation.invokeIndex > deadline) continue;
-      const next = step(state, operation);
-      if (next === undefined) continue;
-      left.delete(operation);
-      if (explain(next)) return true;
-      left.add(operation);
-    }
-    return !open;
+  const deadEnds = new Set<string>();
+  const explain = (state: State, left: readonly Operation<S>[]): boolean => {
+    if (left.every(({ type }) => type !== "ok")) return true;
+    const position = JSON.stringify([state, left.map(({ invokeIndex }) => invokeIndex)]);
+    if (deadEnds.has(position)) return false;
+    deadEnds.add(position);
+    return left.some((operation, i) => {
+      const next = left.some((other) => precedes(other, operation)) ? undefined : step(state, operation);
+      return next !== undefined && explain(next, left.toSpliced(i, 1));
+    });
   };
-  return explain(start);
+  return explain(
+    start,
+    client.filter(({ type }) => type !== "fail"),
+  );
 }

@@ -1,0 +1,105 @@
+/**
+ * Law: a corrupted history is convicted, unless the guarantee allows the corruption. The corruptions know no checker,
+ * and an oracle that follows the manual says what is allowed. An unknown verdict is neither a pass nor a conviction.
+ *
+ * With SABOTAGE_TABLE=FILE, the test writes to FILE how the corruptions have ended for each checker. SABOTAGE_SEED sets
+ * the first seed, and SABOTAGE_RUNS the number of runs of each workload.
+ */
+import { writeFileSync } from "node:fs";
+import { afterAll, expect, it } from "vitest";
+import { builtins, clientOf } from "../../src/registry.ts";
+import { cases } from "./testing/cases.ts";
+import { nameOf } from "./testing/sabotage/subject.ts";
+import { SUBJECTS } from "./testing/sabotage/subjects.ts";
+import { tablesOf } from "./testing/sabotage/table.ts";
+import { type Trial, trialsOf } from "./testing/sabotage/trials.ts";
+
+const { SABOTAGE_TABLE, SABOTAGE_SEED = 1, SABOTAGE_RUNS = cases({ quick: 2, long: 16 }) } = process.env;
+const CORRUPTIONS_PER_RUN = cases({ quick: 40, long: 120 });
+
+/** These workloads still lack an oracle. Whoever adds an oracle removes its line. */
+const WITHOUT_ORACLE = `
+register/etcd
+kv/etcd
+api/etcd
+watch/etcd
+mirror/etcd
+lock/etcd
+election/etcd
+lease/etcd
+registry/etcd
+rights/etcd
+replica/etcd
+quiet/etcd
+snapshot/etcd
+config/etcd
+monotonic/etcd
+sequential/etcd
+causal/etcd
+lapse/etcd-server
+lock/lock
+watch/watch
+sequential/zookeeper-server
+watch/zookeeper-server
+session/zookeeper-server
+
+set/etcd
+bank/etcd
+append/etcd
+wr/etcd
+counter/etcd
+unique-ids/etcd
+queue/etcd
+long-fork/etcd
+g2/etcd
+set/set
+counter/counter
+unique-ids/unique-ids
+queue/queue
+bank/bank
+append/list-append
+wr/rw-register
+isolation/transaction
+log/log
+ack-queue/ack-queue
+jobs/jobs
+outbox/outbox
+leader/own
+echo/maelstrom
+unique-ids/maelstrom
+broadcast/maelstrom
+g-set/maelstrom
+g-counter/maelstrom
+pn-counter/maelstrom
+txn-list-append/maelstrom
+txn-rw-register/maelstrom
+kafka/maelstrom
+`.split("\n");
+
+it("has an oracle for every built-in workload", () => {
+  // The workload `none` has no operations and never passes.
+  const lacking = builtins.workloads
+    .filter(({ name }) => name !== "none")
+    .map((workload) => `${workload.name}/${clientOf(workload)}`)
+    .filter((name) => !SUBJECTS.some(({ workload, client }) => `${workload}/${client}` === name));
+  expect(lacking.filter((name) => !WITHOUT_ORACLE.includes(name))).toEqual([]);
+});
+
+const trialsBySubject = new Map<string, Trial[]>();
+
+for (const subject of SUBJECTS)
+  it(`convicts the illegal corruptions of ${nameOf(subject)}`, async () => {
+    const trials: Trial[] = [];
+    trialsBySubject.set(nameOf(subject), trials);
+    for (let run = 0; run < Number(SABOTAGE_RUNS); run++)
+      trials.push(...(await trialsOf(subject, Number(SABOTAGE_SEED) + run, CORRUPTIONS_PER_RUN)));
+    const failures = trials.flatMap(({ counterexample }) => counterexample ?? []);
+    const [shortest] = failures.sort((a, b) => a.length - b.length);
+    if (shortest) expect.fail(`${failures.length} of ${trials.length} corruptions, such as: ${shortest}`);
+    const count = (outcome: string) => trials.filter((each) => each.outcome === outcome).length;
+    expect(count("convicted"), "convictions, against unknown verdicts").toBeGreaterThan(count("unknown"));
+  });
+
+afterAll(() => {
+  if (SABOTAGE_TABLE) writeFileSync(SABOTAGE_TABLE, tablesOf(trialsBySubject));
+});

@@ -1,0 +1,129 @@
+/** Corrupts the passing histories of a subject, and compares the checkers' verdicts with the oracle's. */
+import { Budget, type Checker, type Verdict } from "../../../../core/checker.ts";
+import { History } from "../../../../core/history/history.ts";
+import { printHistory } from "../../../../core/history/notation.ts";
+import type { Op } from "../../../../core/history/op.ts";
+import type { Plan, PlanInput } from "../../../../core/plan.ts";
+import { checkAll, worst } from "../../../../core/result/compose.ts";
+import { seededRandom } from "../../../../core/runtime/random.ts";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { builtins } from "../../../../src/registry.ts";
+import { checkersOfPlan } from "../../../../src/run/assemble.ts";
+import { resolve } from "../../../../src/run/resolve.ts";
+import { runInMemory } from "../../../../src/run/stored-run.ts";
+import { parsePlan } from "../../../../systems/plan.ts";
+import { CORRUPTIONS } from "./corruptions.ts";
+import { partsOf, same } from "./parts.ts";
+import type { Oracle, Subject } from "./subject.ts";
+
+/** How a corruption ended. The last three outcomes break the law. */
+export type Outcome = "convicted" | "legal" | "unknown" | "survived" | "false alarm" | "crashed";
+
+export interface Trial {
+  readonly corruption: string;
+  readonly outcome: Outcome;
+  readonly verdicts: readonly Pick<Verdict, "checker" | "validity">[];
+  /** If the trial breaks the law, this text has the seed, the verdicts, the changed events and the whole history. */
+  readonly counterexample?: string;
+}
+
+/** A short run. Every other seed has faults, and its short timeout leaves some outcomes unknown. */
+function planOf({ workload, client, options = {}, plan }: Subject, seed: number): PlanInput {
+  const faults = seed % 2 === 0 ? { faults: ["kill", "pause"], faultInterval: 0.3 } : { faults: [] };
+  const load = { nodes: 3, concurrency: 3, duration: 1, rate: 20, timeout: 0.5 };
+  return { workload, client, workloadOptions: options, seed, ...load, ...faults, ...plan };
+}
+
+async function passingRun(subject: Subject, seed: number): Promise<{ plan: Plan; history: History }> {
+  const input = planOf(subject, seed);
+  if (subject.history) return { plan: parsePlan(input), history: subject.history(seed) };
+  const registry = subject.registry?.() ?? builtins;
+  return { plan: resolve(input, registry), history: (await runInMemory(input, registry)).history };
+}
+
+/**
+ * Makes one run, and up to `count` different corruptions of its history. A corrupted history that is legal and passes
+ * sometimes becomes the next target, so that corruptions also meet the stale reads that a weak level allows.
+ */
+export async function trialsOf(subject: Subject, seed: number, count: number): Promise<Trial[]> {
+  const { plan, history: original } = await passingRun(subject, seed);
+  const { oracle } = subject;
+  const checkers = checkersOfPlan(plan).workload;
+  const random = seededRandom(seed).fork("sabotage");
+  const trial = (corruption: string, history: History): Trial => {
+    const [outcome, verdicts] = compared(history, plan, checkers, oracle);
+    const found = {
+      corruption,
+      outcome,
+      verdicts: verdicts.map(({ checker, validity }) => ({ checker, validity })),
+    };
+    const isLawful = corruption === "none" ? ["legal", "unknown"] : ["convicted", "legal", "unknown"];
+    if (isLawful.includes(outcome)) return found;
+    const lines = [
+      `${outcome} with seed ${seed} and the corruption "${corruption}"`,
+      ...verdicts.map(({ checker, validity, reason }) => `${checker} is ${validity}: ${reason}`),
+      ...original.events
+        .filter((event) => !same(event, history.events[event.index]))
+        .map(({ index, type, value }) => `event ${index} was: ${type} ${JSON.stringify(value)}`),
+      ...printHistory(history)
+        .trimEnd()
+        .split("\n")
+        .map((line, index) => `${String(index).padStart(3)} ${line}`),
+    ];
+    return { ...found, counterexample: lines.join("\n") };
+  };
+  const untouched = trial("none", original);
+  if (untouched.outcome !== "legal") return untouched.counterexample ? [untouched] : [];
+  const trials: Trial[] = [];
+  const seen = new Set([JSON.stringify(original.events)]);
+  let target = { history: original, parts: partsOf(original), random };
+  for (let attempt = 0; attempt < 4 * count && trials.length < count; attempt++) {
+    const [name, corrupt] = random.pick(Object.entries(CORRUPTIONS));
+    const events = corrupt(target);
+    const text = JSON.stringify(events);
+    if (seen.has(text)) continue;
+    seen.add(text);
+    const history = new History(events);
+    if (oracle.isPossible?.(history, plan) === false) continue;
+    trials.push(trial(name, history));
+    if (trials.at(-1)?.outcome !== "legal" || !random.chance(0.3)) continue;
+    const next = random.chance(0.75) ? history : original;
+    target = { history: next, parts: partsOf(next), random };
+  }
+  return trials;
+}
+
+function compared(
+  history: History,
+  plan: Plan,
+  checkers: readonly Checker[],
+  oracle: Oracle,
+): [Outcome, readonly Verdict[]] {
+  const check = (checked: History): readonly Verdict[] =>
+    checkAll(checkers, checked, new Budget(plan.budget));
+  const validityOf = (all: readonly Verdict[]): string => worst(all.map(({ validity }) => validity));
+  const isLegal = oracle.isLegal(history, plan);
+  const first = check(history);
+  const verdicts = !isLegal && validityOf(first) === "unknown" ? check(readAgain(history)) : first;
+  if (verdicts.some(({ reason }) => reason.startsWith("the checker failed"))) return ["crashed", verdicts];
+  if (validityOf(verdicts) === "unknown") return ["unknown", verdicts];
+  if (validityOf(verdicts) === "valid") return [isLegal ? "legal" : "survived", verdicts];
+  return [isLegal && (oracle.mustPass?.(history, plan) ?? true) ? "false alarm" : "convicted", verdicts];
+}
+
+/** A run repeats final reads that look stale. In this continuation, they return the same results for two minutes. */
+function readAgain(history: History): History {
+  const healed = history.nemesis.findLast(({ f }) => f === "heal-all")?.index ?? Infinity;
+  const events: Op[] = [...history.events];
+  const reads = history.client.filter(
+    ({ f, type, invokeIndex }) => f === "read" && type === "ok" && invokeIndex > healed,
+  );
+  for (let pass = 1; pass <= 12; pass++)
+    for (const { invokeIndex, completeIndex } of reads)
+      for (const event of [events[invokeIndex], events[completeIndex]] as Op[]) {
+        const index = events.length;
+        const process = event.process + 1_000 * history.events.length;
+        events.push({ ...event, index, process, time: history.end + pass * 10 * SECOND + index });
+      }
+  return new History(events);
+}
