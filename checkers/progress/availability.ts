@@ -5,7 +5,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { operationAt } from "../../core/history/operation.ts";
 import { SECOND, seconds } from "../../core/runtime/runtime.ts";
-import type { Duration, Outage } from "../../core/timeline/outages.ts";
+import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { periodAt } from "../../core/timeline/periods.ts";
 import type { Recovery } from "../../core/timeline/recovery.ts";
 import { isPlain, symptomOf } from "../../core/timeline/symptoms.ts";
@@ -81,10 +81,11 @@ export function availability({ outage = Infinity, recovery = Infinity, timeout =
 function addLongOutage(history: History, limit: Nanos, findings: Findings): void {
   const timeline = timelineOf(history);
   const tooLong = timeline.outages.filter(({ least }) => least > limit);
-  // Once the limit is certainly broken, the verdict names the same outage as every other output.
-  const outage = tooLong.length > 0 ? timeline.longestOutage : undefined;
+  const outage = longest(tooLong);
   if (outage === undefined) return;
-  const { from, length, most, isOpen, f, misses } = outage;
+  const { from, least, most, isOpen, f, misses } = outage;
+  // The clients may have waited for lost requests long after the system was back.
+  const length = isPrecise({ ...outage, most: 0, isOpen: false }) ? outage.length : least;
   const mayBeLonger = isOpen || most > 1.1 * length;
   const [error, unavoidable] = [commonestErrorOf(misses), timeline.unavoidable(outage)];
   const sentences = [

@@ -2,7 +2,15 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { seededRandom } from "../runtime/random.ts";
-import { historyOf, LATENCY, type Request, type Response, steady, TIMEOUT } from "./testing/model-server.ts";
+import {
+  closedLoop,
+  historyOf,
+  LATENCY,
+  type Request,
+  type Response,
+  steady,
+  TIMEOUT,
+} from "./testing/model-server.ts";
 import { timelineOf } from "./timeline.ts";
 
 const WAYS = ["refuses", "hangs", "drops", "serves only reads", "lets only writes hang"] as const;
@@ -78,4 +86,51 @@ it("finds each outage once under a steady load, with bounds that are at most two
     }),
     { seed: 1, numRuns: 300 },
   );
+});
+
+/** Outages follow each other closely, so that a client whose request was lost in one outage may ask again in the next. */
+const closeOutages = fc
+  .array(fc.record({ way: fc.constantFrom(...WAYS), rest: seconds(1.5, 5), length: seconds(0.5, 7) }), {
+    minLength: 2,
+    maxLength: 5,
+  })
+  .map((all) => {
+    let until = 8;
+    return all.map(({ way, rest, length }) => {
+      until += rest + length;
+      return { way, length, from: until - length, until };
+    });
+  });
+
+it("bounds each outage, and names a kind that was not served, if all clients wait for lost requests", () => {
+  let proven = 0;
+  fc.assert(
+    fc.property(closeOutages, clusters, fc.boolean(), fc.nat(), (all, nodes, isOneWay, seed) => {
+      const random = seededRandom(seed);
+      const truths = isOneWay ? all.map((each) => ({ ...each, way: all[0].way })) : all;
+      const next = () => ({ f: random.pick(["read", "read", "write"]), think: 0.4 * random.next() });
+      const answer = (request: Request) => respond(truths, request);
+      const requests = closedLoop(truths.at(-1).until + 10, [...nodes, ...nodes, ...nodes], next, answer);
+      // A brief fault causes each outage.
+      const faults = truths.flatMap(({ from }) => [
+        [from, "start-blip"] as const,
+        [from + 0.1, "heal-blip"] as const,
+      ]);
+      const history = historyOf(requests, answer, faults);
+      for (const { inner, outer, least, most, f, from, until } of timelineOf(history).outages) {
+        const met = truths.filter((each) => each.from < outer.until / 1e9 && each.until > inner.from / 1e9);
+        expect(least / 1e9).toBeLessThanOrEqual(Math.max(...met.map(({ length }) => length)));
+        expect(most / 1e9).toBeGreaterThanOrEqual(met[0].length);
+        const margin = Math.min(5e8, (until - from) / 4);
+        const served = history.client.filter(
+          ({ type, completeTime }) =>
+            type === "ok" && completeTime > from + margin && completeTime < until - margin,
+        );
+        expect(served.filter((each) => each.f === (f ?? each.f))).toEqual([]);
+        if (least / 1e9 > met[0].length / 2) proven++;
+      }
+    }),
+    { seed: 1, numRuns: 150 },
+  );
+  expect(proven).toBeGreaterThan(100);
 });

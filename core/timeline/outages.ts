@@ -7,10 +7,12 @@
  */
 
 import type { FaultSpan } from "../history/fault-spans.ts";
+import { groupBy } from "../history/group.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 import { victimsOf } from "./majority.ts";
 import { type Moments, type Period, partitionPoint, periodAt } from "./periods.ts";
+import { ofWitnesses, provenLength, SILENCE } from "./proof.ts";
 import { type Sign, signsOf } from "./signs.ts";
 import { isPlain } from "./symptoms.ts";
 import { isAnyServed, JITTER, latestOf, type Miss, type Track } from "./tracks.ts";
@@ -53,8 +55,6 @@ export interface Setting {
 const REACH: Nanos = 500 * MILLISECOND;
 /** A single failure between two successes that are closer than this is only an error. */
 const BLINK: Nanos = 100 * MILLISECOND;
-/** A longer time without requests of a kind may hide a recovery. */
-const SILENCE: Nanos = SECOND;
 /** A load has paused if it sends no request of a kind for so many of its usual intervals. */
 const PAUSE = 10;
 
@@ -85,6 +85,7 @@ export function outagesIn(setting: Setting): Outage[] {
   for (const [i, episode] of episodes.entries())
     for (const track of episode.firsts.keys()) {
       const row = rows.get(track);
+      if (row !== undefined && isOfNewVictims(track, row.last, episode, setting)) continue;
       const first =
         row !== undefined && keepsFailing(track, row.last, episode, setting)
           ? row.first
@@ -155,6 +156,17 @@ function keepsFailing(track: Track, earlier: Episode, later: Episode, setting: S
   );
 }
 
+/** Whether a kind, which was not sent for a while, has then failed only on nodes that a new fault had taken out. */
+function isOfNewVictims(track: Track, earlier: Episode, later: Episode, { faults, nodes }: Setting): boolean {
+  const missesIn = ({ signs }: Episode): Miss[] =>
+    signs.flatMap((sign) => (sign.track === track ? sign.miss : []));
+  const [since, misses] = [latestOf(missesIn(earlier), "proven"), missesIn(later)];
+  const first = later.firsts.get(track) as Sign;
+  if (first.gap.from > since || first.miss.sent - since <= SILENCE) return false;
+  const newFaults = faults.filter(({ doneBy }) => doneBy > since);
+  return ofWitnesses(misses, newFaults, [...nodes]).length === 0;
+}
+
 function outageOf(episodes: readonly Episode[], setting: Setting): Outage | undefined {
   const all = episodes.flatMap(({ signs }) => signs);
   const start = all.findIndex(({ showsBeginning }) => showsBeginning);
@@ -219,18 +231,19 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
   if ((isPartial || until - from < REACH) && isOneSlowRequest(signs, outer, setting)) return undefined;
   const isOfAllNodes = ofMajority !== undefined;
   const isProven = isOfAllNodes && (!isPartial || isPlain(last.miss.symptom));
+  const misses = signs.map(({ miss }) => miss) as [Miss, ...Miss[]];
   return {
     from,
     until,
     outer,
     inner,
     length: until - from,
-    least: isProven ? Math.max(0, inner.until - inner.from) : 0,
+    least: isProven ? provenLength(misses, inner, setting.faults, [...setting.nodes]) : 0,
     most: outer.until - outer.from,
     isOpen,
-    f: isPartial ? commonestKind(signs) : undefined,
+    f: isPartial ? unservedKind(signs, { from: from + margin, until: until - margin }) : undefined,
     isOfAllNodes,
-    misses: signs.map(({ miss }) => miss) as [Miss, ...Miss[]],
+    misses,
   };
 }
 
@@ -269,8 +282,12 @@ function victimsAt(from: Nanos, until: Nanos, { faults, nodes }: Setting): Set<N
   return new Set(victimsOf(active, [...nodes]));
 }
 
-function commonestKind(signs: readonly Sign[]): string | undefined {
-  const counts = new Map<string, number>();
-  for (const { track } of signs) counts.set(track.f, (counts.get(track.f) ?? 0) + 1);
-  return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0];
+/** The kind that was served least often in the period. Of several such kinds, it is the one that failed most often. */
+function unservedKind(signs: readonly Sign[], { from, until }: Period): string | undefined {
+  const kinds = [...groupBy(signs, ({ track }) => track)].map(([{ f, served }, { length }]) => ({
+    f,
+    served: served.between(from, until),
+    failed: length,
+  }));
+  return kinds.sort((a, b) => a.served - b.served || b.failed - a.failed)[0]?.f;
 }

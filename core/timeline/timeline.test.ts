@@ -1,6 +1,14 @@
 import { expect, it } from "vitest";
 import { longestOutageIn } from "./summary.ts";
-import { historyOf, killed, type Request, type Response, steady, TIMEOUT } from "./testing/model-server.ts";
+import {
+  closedLoop,
+  historyOf,
+  killed,
+  type Request,
+  type Response,
+  steady,
+  TIMEOUT,
+} from "./testing/model-server.ts";
 import { timelineOf } from "./timeline.ts";
 
 const NODES = ["n1", "n2", "n3"];
@@ -86,4 +94,38 @@ it("has no outage if a follower is dead, and one request of a rare kind is slow"
   const rare = [1, 2, 3, 7, 8, 8.3, 10].map((at) => ({ at, f: "cas", node: "n2" }));
   const load = [...LOAD, ...rare, { at: 8.1, f: "cas", node: "n1" }];
   expect(withoutN1(({ at }) => (at === 8 ? { took: 0.2 } : {}), load).outages).toEqual([]);
+});
+
+it.each<[string, number, Parameters<typeof historyOf>[2], number]>([
+  ["once", 12, [], 0],
+  ["twice", 17, [], 10],
+  ["once, under one fault", 12, killed(NODES, 5, 12), 5],
+  ["twice, and a fault began each time", 17, [...killed(NODES, 8, 9), ...killed(NODES, 13, 14)], 0],
+])(
+  "counts no silence that may hide a recovery, if all clients lose their requests %s",
+  (_, end, faults, least) => {
+    const respond = ({ at }: Request) => (at > 5 && at < end ? TIMEOUT : {});
+    const load = closedLoop(30, NODES, () => ({ f: "write", think: 0.1 }), respond);
+    expect(seconds(timelineOf(historyOf(load, respond, faults)).longestOutage?.least)).toBe(least);
+  },
+);
+
+it("keeps two failovers apart, although all writes were lost in the first, and the next one hangs on a new victim", () => {
+  const reads = steady(20, 0.05, NODES, ["read"]);
+  const writes = [1, 2, 3, 5.1, 5.2, 5.3, 10.3, 10.6, 12].map((at, i) => ({
+    at,
+    f: "write",
+    node: NODES[i % 3],
+  }));
+  const respond = ({ at, f, node }: Request) =>
+    at > 5 && at < 6 && f === "write"
+      ? TIMEOUT
+      : node === "n1" && at > 8 && at < 11
+        ? { took: 11 - at }
+        : (at > 5 && at < 7) || (at > 8 && at < 9)
+          ? NO_LEADER
+          : {};
+  const faults = [...killed(["n2"], 5, 7.5), ...killed(["n1"], 8, 11)];
+  const timeline = timelineOf(historyOf([...reads, ...writes], respond, faults));
+  expect(lengths(timeline.failovers([7e9, 9e9]))).toEqual([2, 1]);
 });

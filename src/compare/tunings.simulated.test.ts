@@ -59,7 +59,12 @@ it.each<[string, Tuning, Tuning, "worse" | "better" | "not worse" | "unknown"]>(
     tuning({ outage: 1, latency: 7 }),
     "worse",
   ],
-  ["a slower goal than in release 0.8", { ...plain, methods: undefined }, tuning({ outage: 1.3 }), "worse"],
+  [
+    "a slower goal than in release 0.8",
+    { ...tuning({ latency: 1 }, { goal: "latency" }), methods: undefined },
+    tuning({ latency: 1.3 }, { goal: "latency" }),
+    "worse",
+  ],
   [
     "a slower goal by another method",
     { ...plain, methods: { outage: 1 } },

@@ -65,7 +65,7 @@ const TABLE = {
     unit: "s",
     summary: "median time without service while a majority was there and elected a new leader",
     better: "less",
-    method: 2,
+    method: 3,
     awaits: "outage",
     compared: {
       noun: "failover time",
@@ -82,7 +82,7 @@ const TABLE = {
     unit: "s",
     summary: "time from a fault until every kind of operation is served again",
     better: "less",
-    method: 2,
+    method: 3,
     awaits: "outage",
     compared: {
       noun: "mean outage during faults",

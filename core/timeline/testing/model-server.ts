@@ -29,6 +29,24 @@ export function steady(until: number, gap: number, nodes = ["n1"], kinds = ["rea
   }));
 }
 
+/** Each client waits for its response and then thinks, so the load stops while all requests hang. */
+export function closedLoop(
+  until: number,
+  clients: readonly string[],
+  next: () => { readonly f: string; readonly think: number },
+  respond: (request: Request) => Response,
+): Request[] {
+  return clients.flatMap((node) => {
+    const requests: Request[] = [];
+    for (let at = next().think; at < until; ) {
+      const { f, think } = next();
+      requests.push({ at, f, node });
+      at += (respond({ at, f, node }).took ?? LATENCY) + think;
+    }
+    return requests;
+  });
+}
+
 export function killed(nodes: readonly string[], from: number, until: number, fault = "kill"): NemesisCall[] {
   return [
     [from, `start-${fault}`, { nodes, effects: {} }],

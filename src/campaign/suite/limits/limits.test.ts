@@ -72,7 +72,7 @@ describe("a limit of 20% on a test with two seeds", () => {
         runs.reference += batch.seeds;
         return {
           trials: trialsOf(reference, batch),
-          methods: { failover: 2 },
+          methods: { failover: 3 },
           refused: new Map(),
           seconds: 0,
         };
