@@ -9,7 +9,7 @@ import { operationAt } from "../../core/history/operation.ts";
 import { DECLARED } from "../../core/result/error-kinds.ts";
 import { backoffAfter } from "../../core/runner/patience.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { MEMBERSHIP } from "../../core/script/damage.ts";
+import { changesMembers } from "../../core/history/declared.ts";
 import { serviceOf } from "../../core/timeline/majority.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
 import { plannedCauseOf } from "../../core/timeline/planned.ts";
@@ -150,7 +150,7 @@ function standstillsIn(
   // A follower may refuse for good, and a node that has left the cluster need not respond at all.
   const mustServe = ({ track, misses, from, until }: Standstill): boolean =>
     track.served.between(from, until) > 0 &&
-    !faults.some((fault) => fault.fault === MEMBERSHIP && fault.from < until) &&
+    !faults.some((fault) => changesMembers(fault) && fault.from < until) &&
     track.isServedByAll &&
     isMostly(misses, ({ symptom, error }) => isPlain(symptom) && !mayBeRole(error));
   const ofOne = working.flatMap((track) =>
@@ -239,7 +239,7 @@ function wasAskedEverywhere(
   const members = healed ? strings(fields(healed.value).nodes) : nodes;
   const peers = members?.filter((member) => serviceOf(member) === serviceOf(misses[0].node));
   if (lacksSpace(error) || peers?.every((peer) => asked.has(peer))) return true;
-  if (timelineOf(history).faults.some(({ fault }) => fault === MEMBERSHIP)) return false;
+  if (timelineOf(history).faults.some(changesMembers)) return false;
   return (track.isServedByAll && asked.size > 1) || isMostly(misses, ({ symptom }) => symptom === "silent");
 }
 

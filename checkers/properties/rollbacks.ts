@@ -20,9 +20,9 @@ export interface Rollback {
 }
 
 export function rollbacksIn(history: History): Rollback[] {
-  return faultSpans(history).flatMap(({ fault, from, doneBy, did, index }) => {
+  return faultSpans(history).flatMap(({ needs = [], from, doneBy, did, index }) => {
     const { service, ageMs, unaffected } = fields(did);
-    if (fault !== "restore" || unaffected === undefined) return [];
+    if (!needs.includes("backups") || unaffected === undefined) return [];
     // The span of a fault that has waited for an event begins at its completion.
     const savedAfter = history.nemesis.find((event) => event.index === index)?.time ?? from;
     const lostAfter = savedAfter + Number(ageMs) * MILLISECOND;

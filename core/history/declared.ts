@@ -42,6 +42,23 @@ const STOCK: ReadonlyMap<string, Declaration> = new Map<string, Declaration>([
   ...DEGRADING.map((name): [string, Declaration] => [name, { effect: "degraded" }]),
 ]);
 
+/** Stock faults that are over when their start completes. The earliest releases did not record that. */
+const INSTANT: ReadonlySet<string> = new Set(["compact", "defragment", "restore", "snapshot", "transfer"]);
+
+/** An operator's action (`instant: true`) is over when it completes: it leaves nothing to heal. */
+export function isInstant(name: string, did: Json): boolean {
+  return (isMap(did) && did.instant === true) || (INSTANT.has(name) && !(isMap(did) && "declared" in did));
+}
+
+/** Whether all that the fault does is change the clocks of nodes. */
+export function skewsClocks({ effect, needs = [] }: Declaration): boolean {
+  return effect === "degraded" && needs.includes("clocks");
+}
+
+export function changesMembers({ needs = [] }: Declaration): boolean {
+  return needs.includes("memberChanges");
+}
+
 export function declarationOf({ effect, needs }: Pick<Fault, "effect" | "needs">): Declaration {
   const recorded = RECORDED.filter((ability) => needs.includes(ability));
   return { ...(effect && { effect }), ...(recorded.length > 0 && { needs: recorded }) };
@@ -63,7 +80,10 @@ export function declaredIn(name: string, value: Json): Declaration {
 /** The value of the completion of a start, such that `declaredIn` reads the declaration of `fault` from it. */
 export function declaring(fault: Pick<Fault, "name" | "effect" | "needs">, value: Json): Json {
   const declared = declarationOf(fault);
-  if (JSON.stringify(declared) === JSON.stringify(declaredIn(fault.name, value))) return value;
+  const isStock =
+    JSON.stringify(declared) === JSON.stringify(declaredIn(fault.name, value)) &&
+    isInstant(fault.name, value) === isInstant("", value);
+  if (isStock) return value;
   return isMap(value) ? { ...value, declared } : { ...(value !== null && { value }), declared };
 }
 

@@ -2,7 +2,7 @@
  * Reads from the nemesis's operations in a history which faults were injected, and on which nodes. The times are the
  * bounds that the history proves, for checkers. What is shown or measured has those of `core/timeline/in-force.ts`.
  */
-import { type Declaration, declaredIn } from "./declared.ts";
+import { type Declaration, declaredIn, isInstant } from "./declared.ts";
 import { endsSpan, faultCall, spanKey } from "./fault-call.ts";
 import type { History } from "./history.ts";
 import type { Json, Nanos, NodeId, Op } from "./op.ts";
@@ -40,14 +40,6 @@ export const LINKS_BROKEN = "links-broken";
 export const LINKS_HEALED = "links-healed";
 /** The kind of event that the simulator traces when a node says that it leads, and its logs would not show that. */
 export const FOUND_LEADING = "found-leading";
-
-/** Faults that are instant without saying so, in runs stored by a8c6e02. */
-const INSTANT: ReadonlySet<string> = new Set(["compact", "defragment", "restore", "snapshot", "transfer"]);
-
-/** An operator's action (`instant: true`) is over when it completes: it leaves nothing to heal. */
-function isInstant(fault: string, did: Json): boolean {
-  return fields(did).instant === true || INSTANT.has(fault);
-}
 
 export type Fields = { readonly [field: string]: Json };
 

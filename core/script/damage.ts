@@ -21,6 +21,8 @@ import type { Scene } from "./scene.ts";
 export interface Span {
   readonly fault: string;
   readonly name: string | undefined;
+  /** Whether its fault adds or removes members. */
+  readonly changesMembers: boolean;
   /** Tells it from the other active spans of its fault. */
   readonly number: number;
   /** The evidence of its start. */
@@ -35,7 +37,6 @@ export interface Span {
   hits(): number;
 }
 
-export const MEMBERSHIP = "membership";
 /** The seconds without a fault after which all nodes know of a change of members, and a new one has caught up. */
 export const SETTLING_SECONDS = 5;
 
@@ -83,7 +84,7 @@ export class Damage {
     span.hasStarted = completion.type === "ok";
     span.error = errorOf(completion);
     if (span.hasStarted) span.did = fields(completion.value);
-    if (fault === MEMBERSHIP) this.#noteChange(span);
+    if (span.changesMembers) this.#noteChange(span);
     this.#update();
     return span;
   }
@@ -97,6 +98,9 @@ export class Damage {
     const span: Span = {
       fault,
       name,
+      changesMembers: this.#scene.faults.some(
+        (each) => each.name === fault && each.needs.includes("memberChanges"),
+      ),
       number,
       did: {},
       hasStarted: false,
@@ -119,7 +123,7 @@ export class Damage {
     });
     span.isOver = completion.type === "ok";
     span.error = errorOf(completion) ?? span.error;
-    if (!span.isOver && span.fault === MEMBERSHIP) this.#spans.push(span);
+    if (!span.isOver && span.changesMembers) this.#spans.push(span);
     else this.#isUnhealed ||= !span.isOver;
     this.#noteChange(span);
     this.#update();
@@ -135,9 +139,9 @@ export class Damage {
       if (rosterOf(this.#scene.cluster).standing(node) === "leaving") this.#staying.add(node);
   }
 
-  #noteChange({ fault, did }: Span): void {
-    if (fault === MEMBERSHIP) this.#staying.clear();
-    this.#isUnsettled ||= fault === MEMBERSHIP;
+  #noteChange({ changesMembers, did }: Span): void {
+    if (changesMembers) this.#staying.clear();
+    this.#isUnsettled ||= changesMembers;
     if (did.instant !== true) this.#healedAt = this.#scene.now();
   }
 
@@ -217,7 +221,7 @@ export class Damage {
   /** The spans that disturb the members. */
   get #active(): Span[] {
     return this.#spans.filter(
-      ({ fault, did }) => fault !== MEMBERSHIP && did.instant !== true && did.awaits === undefined,
+      ({ changesMembers, did }) => !changesMembers && did.instant !== true && did.awaits === undefined,
     );
   }
 

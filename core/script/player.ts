@@ -16,7 +16,7 @@ import { timeToTakeEffect } from "../timeline/in-force.ts";
 import { Calls } from "./calls.ts";
 import { Cast, NeverHeld } from "./cast.ts";
 import { Clients } from "./clients.ts";
-import { Damage, MEMBERSHIP, type Span } from "./damage.ts";
+import { Damage, type Span } from "./damage.ts";
 import { Feed } from "./feed.ts";
 import { formOf } from "./functions.ts";
 import { Outcomes } from "./outcomes.ts";
@@ -217,7 +217,7 @@ export class Player {
       this.#damage.spans.filter((span) => [span.name, span.fault, "all"].includes(name));
     const failed: Span[] = [];
     for (const span of named())
-      if (span.fault !== MEMBERSHIP && !(await this.#damage.heal(span))) failed.push(span);
+      if (!span.changesMembers && !(await this.#damage.heal(span))) failed.push(span);
     for (const deadline = now() + bound * JOINING_SHARE; ; await this.#sleep(SECOND)) {
       for (const span of named()) await this.#damage.heal(span);
       if (named().length === 0 || now() >= deadline) return [...failed, ...named()];

@@ -1,5 +1,6 @@
 /** How far each node's wall clock was from true time, whichever fault moved it. */
 import type { ClusterEvent } from "../cluster.ts";
+import { skewsClocks } from "../history/declared.ts";
 import { type FaultSpan, fields } from "../history/fault-spans.ts";
 import { CLOCK_RESET, CLOCK_SET } from "../history/node-state.ts";
 import type { Json, Nanos, NodeId } from "../history/op.ts";
@@ -36,9 +37,10 @@ export function clockChanges(trace: readonly ClusterEvent[]): ClockChange[] {
 
 /** For a run without such a trace. The evidence of a strobe has only the size of its jumps, which stands for all. */
 export function changesByEvidence(spans: readonly FaultSpan[]): ClockChange[] {
-  return spans.flatMap(({ fault, nodes, from, until, isOpen, did }) => {
+  return spans.flatMap((span) => {
+    const { nodes, from, until, isOpen, did } = span;
     const { offsets = null, byMs = 0, rate } = fields(did);
-    return (fault === "clock" ? nodes : []).flatMap((node) => [
+    return (skewsClocks(span) ? nodes : []).flatMap((node) => [
       {
         node,
         time: from,

@@ -8,6 +8,8 @@
  */
 
 import type { ClusterEvent } from "../cluster.ts";
+import { haltsNodes } from "../fault.ts";
+import { skewsClocks } from "../history/declared.ts";
 import {
   type CoreIsolation,
   coreIsolationOf,
@@ -21,7 +23,6 @@ import type { History } from "../history/history.ts";
 import type { Json, Nanos } from "../history/op.ts";
 import { AT_CALL } from "../plan/case.ts";
 import { MILLISECOND } from "../runtime/runtime.ts";
-import { STALL } from "../runtime/stalls.ts";
 import { type ClockChange, clockChanges, isReset } from "./clocks.ts";
 import { isCausedBy, narrowed } from "./fault-outages.ts";
 import { whileHeld } from "./holds.ts";
@@ -46,9 +47,9 @@ export function faultsInForce(
   const clocks = clockChanges(trace);
   const calls = trace.filter(({ kind, detail }) => kind === "fault-call" && detail.fault === AT_CALL);
   const timed = (span: FaultSpan): FaultSpan => {
-    if (span.fault === "clock") return byClocks(span, clocks);
+    if (skewsClocks(span)) return byClocks(span, clocks);
     if (span.fault === AT_CALL) return byCalls(span, calls);
-    if (span.fault === STALL) return whileHeld(span, trace);
+    if (span.effect === "stalled") return whileHeld(span, trace);
     const own = outages.filter(({ node, from }) => span.nodes.includes(node) && isCausedBy(span, node, from));
     return own.length > 0 ? byOutages(span, own) : byLinks(span, links, history);
   };
@@ -108,7 +109,7 @@ function outsideOf(isolation: CoreIsolation | undefined, span: FaultSpan): Fault
   return isOver ? { ...span, until: Math.max(from, isolation.from) } : span;
 }
 
-/** Whether all that it does is take processes down. The evidence of such a fault has its `effects` on each. */
-export function takesDown({ did }: FaultSpan): boolean {
-  return "effects" in fields(did);
+/** Whether all that it does is take processes down. It declares so, or its evidence has its `effects` on each process. */
+export function takesDown({ effect, did }: FaultSpan): boolean {
+  return haltsNodes(effect) || "effects" in fields(did);
 }

@@ -4,17 +4,16 @@ import type { Fault } from "../fault.ts";
 import type { FaultSpan } from "../history/fault-spans.ts";
 import { lacksSpace } from "./symptoms.ts";
 
-/** The alarm of an exceeded quota may be committed after the heal has looked for it. */
-const QUOTA = "quota";
-
 /** The name of a fault after which only an operator may be able to end this error. */
 export function plannedCauseOf(
   error: string,
   earlier: readonly FaultSpan[],
   destructive: readonly string[],
 ): string | undefined {
-  return earlier.find(({ fault }) => destructive.includes(fault) || (fault === QUOTA && lacksSpace(error)))
-    ?.fault;
+  // The alarm of an exceeded quota may be committed after the heal has looked for it.
+  return earlier.find(
+    ({ fault, needs = [] }) => destructive.includes(fault) || (needs.includes("quotas") && lacksSpace(error)),
+  )?.fault;
 }
 
 export function destructiveAmong(faults: readonly Pick<Fault, "name" | "destructive">[]): string[] {

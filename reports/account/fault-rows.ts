@@ -58,7 +58,7 @@ export function faultRows(focus: Focus, suspects: readonly FaultSpan[], trouble?
     const isAimed = fields(span.did).nth !== undefined || hits.some(({ hitBy }) => hitBy === span.fault);
     if (own.length === 0 && isAimed && hitting.includes(span)) return [];
     const texts =
-      own.length > 0 && span.fault !== "restore"
+      own.length > 0 && !span.needs?.includes("backups")
         ? own.map((each) => outageText(each, span, until))
         : [spanText(span, focus)];
     const text = [...new Set(texts)].join("; ") + effectOf(incident, span, { withCall: hits.length === 0 });

@@ -1,5 +1,6 @@
 /** What a fault did, from the fields of its evidence: the same for built-in faults and for a user's. */
 
+import { skewsClocks } from "../../core/history/declared.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { AT_CALL } from "../../core/plan/case.ts";
@@ -76,7 +77,7 @@ export function faultLabel(span: FaultSpan, nodes: readonly NodeId[]): string {
   if (fault === STALL && held.node !== undefined)
     return `stall on ${held.node} at ${held.call} in ${held.in}${held.source === undefined ? "" : `, ${held.source}`}`;
   const plainName = PLAIN_NAMES.get(fault) ?? fault;
-  const size = fault === "clock" ? skewOf(fields(did)) : "";
+  const size = skewsClocks(span) ? skewOf(fields(did)) : "";
   const name = typeof kind === "string" ? `${plainName} (${kind}${size})` : plainName;
   const victims = hit.length > 0 ? hit : strings([victim]);
   if (victims.length === 0) return typeof to === "string" ? `${name} to ${to}` : name;

@@ -70,9 +70,9 @@ export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspec
  * to be needed, and the last restore and lost disk, since their data stays lost. A `chosen` fault stands for its kind.
  */
 export function essentialFaults(incident: Incident<Recording>, chosen: readonly FaultSpan[]): FaultSpan[] {
-  const isEssential = ({ fault }: FaultSpan): boolean =>
+  const isEssential = ({ fault, needs = [] }: FaultSpan): boolean =>
     isNeeded(incident, fault) ||
-    ((fault === "restore" || fault === DISK_LOSS) &&
+    ((needs.includes("backups") || fault === DISK_LOSS) &&
       !causeOf(incident)?.faults.some((each) => each.fault === fault && each.without.failed > 0));
   const all = [...faultsUpTo(incident), ...chosen].filter(isEssential);
   return [...new Map(all.map((span) => [span.fault, span])).values()];

@@ -5,7 +5,7 @@ import type { Conditions } from "./finding.ts";
 import { faultInWords, needsInWords } from "./pattern.ts";
 import type { FindingRecord } from "./records.ts";
 import type { Sighting } from "./sightings.ts";
-import { effectOf, NO_TRAITS } from "./traits.ts";
+import { NO_TRAITS, traitOf } from "./traits.ts";
 
 /** `cases` are its trials, and `usual` the settings that go without saying. */
 export function conditionsOf(
@@ -20,7 +20,7 @@ export function conditionsOf(
     fault === "power" && effects.includes("kill") && !effects.includes(fault) ? "kill" : fault;
   // A trial that failed without a thing outweighs the runs of one script.
   const isInAll = (fault: string): boolean => {
-    const effect = ["kill", "power", "pause"].includes(fault) ? fault : effectOf(fault);
+    const effect = traitOf(fault);
     return !effect || cases.every(({ traits }) => traits === NO_TRAITS || traits.faults.includes(effect));
   };
   const tested: (Comparison & { readonly words: string })[] = [

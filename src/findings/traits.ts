@@ -58,6 +58,13 @@ export function effectOf(name: string): string | undefined {
   return needs.includes("links") ? "network" : name;
 }
 
+/** The trait that a run has if this fault has taken effect in it. Undefined if the fault has several ways to do so. */
+export function traitOf(name: string): string | undefined {
+  const { effect, needs = [] } = builtinFaults.find((fault) => fault.name === name) ?? {};
+  if (effect === "down") return needs.includes("power") ? "power" : "kill";
+  return effect === "paused" ? "pause" : effectOf(name);
+}
+
 export function serviceOf(node: string): string | undefined {
   return /^(.+)-\d+$/.exec(node)?.[1];
 }

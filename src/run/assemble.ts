@@ -134,7 +134,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   system.check?.(plan, optionsOf(system, plan));
   if (system.services !== undefined)
     for (const { definition, plan: own } of services) definition.check?.(own, optionsOf(definition, own));
-  const workload = createWorkload(factory, plan, entryOf(services).nodes.length);
+  const workload = createWorkload(factory, plan, registry, entryOf(services).nodes.length);
   const withoutClients = services.filter((each) => each !== entryOf(services)).flatMap(({ nodes }) => nodes);
   ignored.push(
     ...requireCalls(plan, workload, { withoutClients, takesBytes: clientOf(factory) === "etcd" }),
@@ -286,13 +286,13 @@ export function checkersOfPlan(
   plan: Plan,
   registry = builtins,
 ): { readonly workload: readonly Checker[]; readonly others: readonly Checker[] } {
-  const workload = createWorkload(workloadOf(plan, registry), plan);
+  const workload = createWorkload(workloadOf(plan, registry), plan, registry);
   return { workload: workload.checkers, others: checkersFor(plan, registry, workload) };
 }
 
 /** The names of a plan's operations; undefined if only a run shows them, as for those of an OpenAPI document. Throws UsageError. */
 export function operationsOfPlan(plan: Plan, registry = builtins): readonly string[] | undefined {
-  const workload = createWorkload(workloadOf(plan, registry), plan);
+  const workload = createWorkload(workloadOf(plan, registry), plan, registry);
   if (workload.isGenerated !== undefined) return undefined;
   return (
     workload.operations?.().map(({ f }) => f) ?? (workload.functions && Object.keys(workload.functions()))
@@ -318,7 +318,7 @@ export function checkersFor(
     failOn = [],
     availability: { outage, recovery },
   } = plan;
-  const added = allowingForRestores(plan, [
+  const added = allowingForRestores(plan, registry, [
     clientAssertions,
     ...dataCheckers(plan),
     ...registry.checkers.filter(({ workloads }) => workloads?.includes(plan.workload) ?? true),
@@ -356,8 +356,15 @@ export function checkersFor(
   return [...(healed ? [recovers] : []), ...asked, ...added];
 }
 
-function allowingForRestores({ services, faults }: Plan, checkers: readonly Checker[]): readonly Checker[] {
-  return services !== undefined && faults.includes("restore") ? checkers.map(untilRollback) : checkers;
+function allowingForRestores(
+  { services, faults }: Plan,
+  registry: Registry,
+  checkers: readonly Checker[],
+): readonly Checker[] {
+  const mayRestore = registry.faults.some(
+    ({ name, needs }) => faults.includes(name) && needs.includes("backups"),
+  );
+  return services !== undefined && mayRestore ? checkers.map(untilRollback) : checkers;
 }
 
 function allowingForScript({ script }: Plan, workload: Workload<Signature, unknown>): readonly Checker[] {
@@ -370,6 +377,7 @@ function allowingForScript({ script }: Plan, workload: Workload<Signature, unkno
 function createWorkload(
   factory: WorkloadFactory<unknown>,
   plan: Plan,
+  registry: Registry,
   nodes = plan.nodes,
 ): Workload<Signature, unknown> {
   const timeout = Math.round(plan.timeout * SECOND);
@@ -385,7 +393,7 @@ function createWorkload(
     options: plan.workloadOptions,
   });
   // In place: a workload may have getters, which a copy would evaluate too early.
-  const checkers = allowingForRestores(plan, allowingForScript(plan, workload));
+  const checkers = allowingForRestores(plan, registry, allowingForScript(plan, workload));
   if (checkers !== workload.checkers) Object.assign(workload, { checkers });
   const { after, backoff } = plan.retry;
   if (after === undefined) return workload;

@@ -1,5 +1,6 @@
 /** A service registry that lists a dead instance, or drops a live one. */
 
+import { skewsClocks } from "../../../core/history/declared.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Nanos } from "../../../core/history/op.ts";
@@ -62,8 +63,7 @@ export const vanishedEntry: Narrator = ({ scene, anomaly, witness, window: { aga
   const leaders = scene.leaderships.filter(isMeanwhile).map(({ node }) => node);
   // Leases expire by the leader's clock. If the leader changed, other faults are suspects too.
   const clocks = scene.spans.filter(
-    (span) =>
-      span.fault === "clock" && isMeanwhile(span) && leaders.every((node) => span.nodes.includes(node)),
+    (span) => skewsClocks(span) && isMeanwhile(span) && leaders.every((node) => span.nodes.includes(node)),
   );
   return {
     clause: `live instance ${instance} vanished with at least ${left} of its lease left`,
