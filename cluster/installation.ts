@@ -26,6 +26,7 @@ export const CHUNKED_PROGRAMS = [
   "cluster/processes/reaper",
   "src/arbitrary",
   "src/bisect/reaper",
+  "src/bisect/survey",
   "src/campaign/trial-worker",
   "src/check/check-worker",
   "src/cli/kv-main",

@@ -1,9 +1,15 @@
 /** Tells a comparison or a bisection which files of the user's working tree the tests of a checkout have used. */
-import { appendFileSync } from "node:fs";
-import { sep } from "node:path";
+import { appendFileSync, existsSync } from "node:fs";
+import { delimiter, join, sep } from "node:path";
 
-/** The variables that name the working tree, and the file that gets a line for each use. */
-export const WATCHING = { folder: "FAULTLINE_WATCHED", log: "FAULTLINE_WATCHED_LOG" } as const;
+/** The variables that name the working tree, the file that gets a line for each use, and the folder of the `HOOKS`. */
+export const WATCHING = {
+  folder: "FAULTLINE_WATCHED",
+  log: "FAULTLINE_WATCHED_LOG",
+  hooks: "FAULTLINE_WATCHED_HOOKS",
+} as const;
+/** The modules with which interpreters on this machine report the files that they open. */
+export const HOOKS = { node: "watch.cjs", python: "sitecustomize.py" } as const;
 
 const [folder, log] = [process.env[WATCHING.folder], process.env[WATCHING.log]];
 const noted = new Set<string>();
@@ -21,4 +27,19 @@ export function used(path: string): string {
 export function usedIn(text: string): void {
   if (!folder) return;
   for (const rest of text.split(folder).slice(1)) used(folder + rest.split(/[\s"':;,]/, 1)[0]);
+}
+
+/** The variables that make the interpreters of a process load their hooks. `own` are the variables of its node. */
+export function hookVariables(own: NodeJS.ProcessEnv, mayPreload: boolean): { [name: string]: string } {
+  const hooks = process.env[WATCHING.hooks];
+  if (!hooks) return {};
+  const { NODE_OPTIONS = "", PYTHONPATH } = { ...process.env, ...own };
+  return {
+    ...(mayPreload && {
+      NODE_OPTIONS: `--require ${JSON.stringify(join(hooks, HOOKS.node))} ${NODE_OPTIONS}`.trim(),
+    }),
+    ...(existsSync(join(hooks, HOOKS.python)) && {
+      PYTHONPATH: [hooks, PYTHONPATH].filter(Boolean).join(delimiter),
+    }),
+  };
 }

@@ -6,6 +6,7 @@ import type { Json } from "../../core/history/op.ts";
 import { SDK_FILE, sdkEnvironment } from "../../core/result/assertions/antithesis.ts";
 import { countServerCpu } from "../cpu-time.ts";
 import { cpuSeconds, signal, statusOf } from "../proc.ts";
+import { SANDBOXED } from "../real/clock/preload.ts";
 import { withPreload } from "../real/clock/preloaded.ts";
 import { directoryOf } from "../real/host/mark.ts";
 import { until } from "../real/host/process-set.ts";
@@ -13,6 +14,7 @@ import { noteSharedMemory } from "../real/host/shared-memory.ts";
 import type { Member, MemberOptions } from "../real/machines.ts";
 import type { TookEffect } from "../real/runtime.ts";
 import type { Launch, MemberSpec } from "../services/launch.ts";
+import { hookVariables } from "../used-files.ts";
 import { createDirectory, handOver, keepPrepared, restorePrepared, syncDirectory } from "./directory.ts";
 import { type Host, runCommand, type Session, type Started, startCommand } from "./host.ts";
 import { ProjectViews } from "./project-view.ts";
@@ -155,7 +157,8 @@ export class ProcessMember implements Member {
         env.NODE_OPTIONS ?? process.env.NODE_OPTIONS,
         given.commands.flat(),
       );
-    const launch = { ...given, env };
+    const words = [env.NODE_OPTIONS ?? process.env.NODE_OPTIONS, ...given.commands.flat()];
+    const launch = { ...given, env: { ...env, ...hookVariables(env, !SANDBOXED.test(words.join(" "))) } };
     this.#user ??= userOf(launch.user);
     fs.mkdirSync(output, { recursive: true, mode: 0o700 });
     if (this.#user !== undefined) fs.chownSync(output, this.#user.uid, this.#user.gid);

@@ -174,6 +174,7 @@ async function compareSides(
   // A limit that no test has measured has no row that could explain the verdict.
   const unexplained = state === "unknown" && !isUnknown(rows) ? uncheckedIn(declarations)[0] : undefined;
   const compared = { ...rows, ...(unexplained && { doubt: unexplained.why }) };
+  const shared = compared.worse ? [] : sides.a.copy.sharedWith(sides.b.copy);
   const unreached = doubt ? 0 : unreachedIn(sections);
   return {
     ...compared,
@@ -190,6 +191,11 @@ async function compareSides(
           : [],
       ),
       ...(doubt && compared.worse ? [`The result is incomplete: ${doubt}.`] : []),
+      ...(shared.length > 0
+        ? [
+            `Both sides have run the same ${shared.join(" and the same ")}, whose code was therefore not compared.`,
+          ]
+        : []),
       ...sides.lent.map(
         (name) => `The commit has no ${name}, so both sides have used the file of the working tree.`,
       ),

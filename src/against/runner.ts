@@ -74,12 +74,12 @@ export class CheckoutRunner implements Runner {
   async turnTo(name: SideName, batches: readonly Batch[]): Promise<Side> {
     const side = this.#sides[name];
     const mayBeShared =
-      side.copy.buildsOutside ||
+      [this.#sides.a, this.#sides.b].some(({ copy }) => copy.buildsOutside) ||
       this.#options.build !== undefined ||
       batches.some(({ test }) => !isSimulated(test.cell));
     if (mayBeShared && this.#lastBuilt !== name) {
       const before = this.spent();
-      await asTask(`building ${side.title}`, () => side.copy.build()).catch((error: unknown) =>
+      await asTask(`building ${side.title}`, () => side.copy.rebuild()).catch((error: unknown) =>
         Promise.reject(untestable(side, error)),
       );
       this.#lastBuilt = name;

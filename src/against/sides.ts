@@ -76,11 +76,26 @@ export async function prepareSides(
   const outsiders = outsidersOf(subject.plans ?? plansOf(suite), project, top);
   const warnings = new Set<string>();
   const warn = (message: string) => warnings.has(message) || (warnings.add(message) && subject.warn(message));
+  let lent: string[] = [];
+  const suiteIn = (side: Side): Suite => {
+    const name = file && relative(top, resolve(file));
+    if (!name || !ownFiles.includes(name)) return suite;
+    try {
+      return lent.includes(name) ? redirected(side) : subject.read(join(side.copy.top, name));
+    } catch (error) {
+      throw error instanceof UsageError
+        ? untestable(side, new Untestable(`its suite cannot be read: ${error.message}`))
+        : error;
+    }
+  };
+  /** The commit may also lack the scenarios of a suite that it lacks, so it gets the suite as B has read it. */
+  const redirected = ({ copy }: Side): Suite =>
+    JSON.parse(JSON.stringify(suite).replaceAll(`"${top}/`, () => `"${copy.top}/`));
   const prepared = async (
     name: SideName,
     title: string,
     amend: (copy: WorkingCopy) => void,
-    sibling?: WorkingCopy,
+    sibling?: Side,
   ): Promise<Side> => {
     const copy = new WorkingCopy(
       name,
@@ -89,13 +104,14 @@ export async function prepareSides(
       scratch,
     );
     const side = { name, title, copy, suite };
-    await asTask(`building ${title}`, async () => {
-      await copy.prepare(commits[name], () => amend(copy), sibling);
+    return asTask(`building ${title}`, async () => {
+      await copy.prepare(commits[name], () => amend(copy), sibling?.copy);
       if (name === "a" || !repository.isDirty) copy.ignoreOwnChanges();
+      const own = suiteIn(side);
+      await copy.survey(subject.plans ?? plansOnSide(own, sibling?.suite ?? suite));
+      return { ...side, suite: own };
     }).catch((error: unknown) => Promise.reject(untestable(side, error)));
-    return side;
   };
-  let lent: string[] = [];
   const a = await prepared("a", `commit ${shortHash(commits.a)}`, (copy) => {
     const hasConfig = existsSync(copy.cwd) && findConfig(copy.cwd) !== undefined;
     const replaced = hasConfig && join(layout.folder, findConfig(".") ?? "");
@@ -111,21 +127,24 @@ export async function prepareSides(
           copyUncommitted(repository, commits.b, copy.top, resolve(store));
           copyFiles(top, copy.top, ownFiles);
         },
-        a.copy,
+        a,
       );
-  const suiteIn = (side: Side): Suite => {
-    const name = file && relative(top, resolve(file));
-    if (!name || !ownFiles.includes(name)) return suite;
+  for (const [side, other] of needsB
+    ? ([
+        [a, b],
+        [b, a],
+      ] as const)
+    : [[a, undefined] as const])
     try {
-      return lent.includes(name) ? redirected(side) : subject.read(join(side.copy.top, name));
+      side.copy.requireOwnCode(other?.copy);
     } catch (error) {
-      throw error instanceof UsageError
-        ? untestable(side, new Untestable(`its suite cannot be read: ${error.message}`))
-        : error;
+      throw untestable(side, error);
     }
-  };
-  /** The commit may also lack the scenarios of a suite that it lacks, so it gets the suite as B has read it. */
-  const redirected = ({ copy }: Side): Suite =>
-    JSON.parse(JSON.stringify(suite).replaceAll(`"${top}/`, () => `"${copy.top}/`));
-  return { a: { ...a, suite: suiteIn(a) }, b: { ...b, suite: suiteIn(b) }, lent: [...new Set(lent)] };
+  return { a, b, lent: [...new Set(lent)] };
+}
+
+/** A test that only the other side's suite has runs on this side too. */
+function plansOnSide(own: Suite, other: Suite): PlanInput[] {
+  const matrices = other.matrices.filter(({ name }) => own.matrices.every((each) => each.name !== name));
+  return [own, { ...other, matrices }].flatMap((suite) => plansOf(suite));
 }

@@ -129,8 +129,19 @@ function setupOf(request: Request, { bad }: Start): Setup {
   const fixed = [...set, ...(suite?.set ?? [])].map((text) => `.${text.split("=")[0]}=`);
   const isFree = (setting: string): boolean => !fixed.some((path) => `.${setting}`.includes(path));
   const settings = (record.suite && patterns[0]?.settings.filter(isFree)) ?? [];
+  const plans = [{ ...request.given, place: record.backend }];
   // Completing a plan would run the system's build in the working tree.
-  const plans = layout.code === "project" ? [{ ...request.given, place: record.backend }] : [];
-  const outsiders = outsidersOf(plans, project, repository.top);
-  return { ...layout, store: resolve(request.store), outsiders, record, build, settings, seed, trials, warn };
+  const outsiders = outsidersOf(layout.code === "project" ? plans : [], project, repository.top);
+  return {
+    ...layout,
+    store: resolve(request.store),
+    outsiders,
+    plans,
+    record,
+    build,
+    settings,
+    seed,
+    trials,
+    warn,
+  };
 }

@@ -330,6 +330,50 @@ it("refuses a process that computes a path into the working tree", async () => {
   ]);
 });
 
+describe("an interpreter that computes a path into the working tree", { timeout: 120_000 }, () => {
+  const commandLine = new CommandLine();
+  afterAll(() => commandLine.close());
+  const TREE = 'process.env.OUTSIDE + "/project/';
+
+  it.each([
+    ["start.cjs", `require(${TREE}lib.cjs")`, "lib.cjs"],
+    ["start.mjs", `await import(${TREE}lib.mjs")`, "lib.mjs"],
+    [
+      "start.py",
+      'import os, sys; sys.path.insert(0, os.environ["OUTSIDE"] + "/project"); import lib',
+      "lib.py",
+    ],
+  ])("is refused on real processes: %s", async (start, line, library) => {
+    const { top, home, history } = project();
+    const [interpreter, serving] = start.endsWith(".py")
+      ? ["python3", 'import socket, time; server = socket.create_server(("", 8470)); time.sleep(600)']
+      : ["node", 'import("node:net").then((net) => net.createServer().listen(8470))'];
+    history.commit("Begin", {
+      [CONFIG]: `import { defineConfig, defineSystem } from "faultline";
+export default defineConfig({ systems: [defineSystem({
+  name: "own",
+  defaults: { place: "processes", workload: "none", nodes: 1, duration: 1, faults: [] },
+  ports: [8470],
+  clients: { counter: () => ({ add: async () => {}, read: async () => 0 }) },
+  program: () => ({ command: ["${interpreter}", "${start}"], env: { PYTHONPATH: "x", NODE_OPTIONS: "" } }),
+})] });`,
+      "suite.yaml": "name: s\nmatrices: [{ name: m, seeds: 1 }]",
+      ".gitignore": "__pycache__",
+      [start]: `${line}\n${serving}`,
+      [library]: "1",
+    });
+    history.write({ [library]: "2" });
+    // Python then reads the compiled module in place of the source.
+    if (interpreter === "python3") execFileSync("python3", ["-m", "py_compile", join(top, library)]);
+    const words = ["suite", "--jobs=1", "--trials=1", "--against=HEAD"];
+    const { code, err } = await commandLine.run(words, { cwd: top, env: { OUTSIDE: home } });
+    expect([code, err.replace(/\s+/g, " ")]).toEqual([
+      254,
+      expect.stringContaining(`used ${top}/${library} of`),
+    ]);
+  });
+});
+
 describe("suite --against", { timeout: 120_000 }, () => {
   const commandLine = new CommandLine();
   afterAll(() => commandLine.close());

@@ -4,6 +4,7 @@ import { join, relative } from "node:path";
 import { z } from "zod";
 import { textOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { playOf } from "../../core/script/play.ts";
 import { type FindingRecord, FindingRecords, reproducersIn } from "../findings/records.ts";
 import { rarer, type StoredReproducer } from "../findings/reproducer.ts";
@@ -14,6 +15,8 @@ import { type Recipe, WorkingCopy } from "./working-copy.ts";
 
 export interface Setup extends Recipe {
   readonly record: FindingRecord;
+  /** The plans that tell what the nodes of the finding run. */
+  readonly plans: readonly PlanInput[];
   /** The settings of the finding that only a cell of its suite can give a commit. */
   readonly settings: readonly string[];
   readonly seed: number;
@@ -106,6 +109,8 @@ export class Tester {
     if (this.#ready === commit) return;
     this.#ready = undefined;
     await this.#copy.prepare(commit);
+    await this.#copy.survey(this.#setup.plans);
+    this.#copy.requireOwnCode();
     this.#ready = commit;
   }
 

@@ -16,8 +16,8 @@ const SEARCHED = /^(PATH|NODE_PATH|PYTHONPATH|RUBYLIB|PERL5LIB|LD_LIBRARY_PATH)$
 /** A build may need tools that the user keeps in a folder which Git ignores. A test must not run anything from there. */
 export type Purpose = "build" | "test";
 
-/** Only the machine's package manager writes there. */
-export function isOfSystem(folder: string): boolean {
+/** These folders have thousands of programs, which take long to examine. */
+function isOfSystem(folder: string): boolean {
   return /^(\/usr)?\/(s?bin|lib(64)?)\/?$/.test(folder);
 }
 

@@ -1,28 +1,40 @@
 /** A temporary checkout of the project, with its packages and its build, in which Faultline's commands run. */
-import { existsSync, lstatSync, readFileSync, realpathSync, rmSync, utimesSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
-import { stampOf } from "../../cluster/digest.ts";
+import {
+  existsSync,
+  lstatSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { delimiter, join } from "node:path";
 import { isFile, isInside, plainTextOf, statsOf } from "../../cluster/files.ts";
 import { onPath, program } from "../../cluster/installation.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { buildIn, loaderIn, placesOf, splitLoader } from "../project/package-manager.ts";
 import type { Outsider } from "../run/origins.ts";
+import { isOfSystemPackage } from "../run/system-packages.ts";
 import { Changes } from "./changes.ts";
 import { checkOut } from "./checkout.ts";
 import type { Layout } from "./layout.ts";
+import { Outside } from "./outside.ts";
 import { buildScriptIn, manifestIn, Packages } from "./packages.ts";
 import { Python } from "./python.ts";
 import { pathsIn, Relocation } from "./relocation.ts";
 import { Repository } from "./repository.ts";
 import { type Line, type Scratch, Untestable } from "./scratch.ts";
 import { copyVariables, isCommonPath, redirectPaths } from "./surroundings.ts";
-import { isOfSystem, type Purpose, variablesFor } from "./variables.ts";
+import type { Survey } from "./survey.ts";
+import { type Purpose, variablesFor } from "./variables.ts";
 
 export interface Recipe extends Layout {
   /** The line of `--build`. */
   readonly build: string | undefined;
   /** The absolute path of the user's store. */
   readonly store: string;
+  /** What the tests run outside the repository, according to the config of the working tree. */
   readonly outsiders: readonly Outsider[];
   warn(message: string): void;
 }
@@ -46,6 +58,11 @@ export class WorkingCopy {
   /** What the tests get in place of the variables of this process. */
   #variables: NodeJS.ProcessEnv = {};
   #changes: Changes | undefined;
+  /** In a comparison, the files in which the two sides differ. */
+  #differences: Changes | undefined;
+  readonly #outside: Outside;
+  /** The plans whose system has its own `build` for something outside the checkout. */
+  #selfBuilding: readonly PlanInput[] = [];
   #buildsOutside = false;
   #isClean = false;
 
@@ -60,11 +77,12 @@ export class WorkingCopy {
     this.#relocation = new Relocation(repository.top, this.top);
     this.#annex = `${this.top}-annex`;
     this.#python = new Python(repository, this.#relocation, this.#annex);
+    this.#outside = new Outside(recipe.build);
   }
 
   /**
    * `amend` may change the files before they are built. Packages that `sibling` has installed are not installed again.
-   * Rejects with Untestable, also if a test might run other code than that of the checkout.
+   * Rejects with Untestable. `survey` and `requireOwnCode` must follow before any test.
    */
   async prepare(commit: string, amend?: () => void, sibling?: WorkingCopy): Promise<void> {
     const { folder, build, ownFiles, store, outsiders, warn } = this.#recipe;
@@ -75,6 +93,8 @@ export class WorkingCopy {
     if (!existsSync(this.cwd)) throw new Untestable(`it has no folder ${folder}`);
     const changes = new Changes(this.#repository, commit, this.top, store);
     this.#changes = changes;
+    // The working tree does not differ from itself, but would run what the build of its sibling has left.
+    this.#differences = sibling ? sibling.#changes : changes;
     for (const warning of copyVariables(this.#repository, commit, this.top, folder))
       if (!this.#warnings.has(warning) && this.#warnings.add(warning)) warn(warning);
     const checkout = new Repository(this.top);
@@ -88,23 +108,34 @@ export class WorkingCopy {
     }
     if (this.#isClone && (build === undefined || this.cwd !== this.top))
       await this.#run(UNBUILT, buildIn(this.top), this.top);
-    const stamps = outsiders.map(({ name }) => stampOf(name));
-    await this.build();
-    // The script `build` may serve another part of the project, so it counts only for what it visibly makes.
-    const script = buildScriptIn(this.cwd) ?? "";
-    const isMade = ({ kind, name }: Outsider, i: number): boolean =>
-      kind === "image" ? script.includes(name.replace(/:[^/]*$/, "")) : stampOf(name) !== stamps[i];
-    const unbuilt = outsiders.filter((each, i) => build === undefined && !each.isBuilt && !isMade(each, i));
-    this.#buildsOutside = unbuilt.length < outsiders.length;
-    // The working tree does not differ from itself, but would run what the build of its sibling has left.
-    (sibling ? sibling.#changes : changes)?.refuse(unbuilt, ownFiles);
-    this.#refuseOutsidePrograms();
+    await this.#outside.beforeBuild(outsiders, sibling ? sibling.#outside : undefined);
+    await this.#build();
     const variables = this.#variablesFor("test");
     const imports = this.#python.redirection(variables, this.#config);
     const PYTHONPATH = [imports, variables.PYTHONPATH ?? process.env.PYTHONPATH]
       .filter(Boolean)
       .join(delimiter);
     this.#variables = { ...variables, ...(imports && { PYTHONPATH }) };
+  }
+
+  /** Finds out what `plans` run outside the checkout, and what the build has made of that. No other build may come between. */
+  async survey(plans: readonly PlanInput[]): Promise<void> {
+    const outsiders = await this.#outsidersOf(plans);
+    await this.#outside.afterBuild(outsiders);
+    this.#selfBuilding = outsiders.some(({ isBuilt }) => isBuilt) ? plans : [];
+    this.#buildsOutside = this.#outside.hasMade || this.#selfBuilding.length > 0;
+  }
+
+  /** Throws Untestable if a test might run other code than that of the checkout. `other` is the other side of a comparison. */
+  requireOwnCode(other?: WorkingCopy): void {
+    const sources = () => (this.#differences as Changes).sources(this.#recipe.ownFiles);
+    this.#outside.requireOwn(sources, other ? other.#outside : undefined);
+    this.#refuseOutsidePrograms();
+  }
+
+  /** The programs and images outside the repository that both checkouts run in the same version. */
+  sharedWith(other: WorkingCopy): string[] {
+    return this.#outside.sharedWith(other.#outside);
   }
 
   /** Whether its build makes a program or an image outside the checkout, which another checkout's build replaces. */
@@ -117,17 +148,55 @@ export class WorkingCopy {
     this.#isClean = true;
   }
 
+  /** Builds again after another checkout's build. Rejects with Untestable. */
+  rebuild(): Promise<void> {
+    return this.#outside.rebuild(async (isReplaced) => {
+      if (isReplaced || this.#outside.hasMade) this.#differences?.touch(this.top);
+      // A system's own `build` runs again only after a file has changed.
+      const [config] = this.#recipe.ownFiles
+        .map((name) => join(this.top, name))
+        .filter((file) => statsOf(file, lstatSync)?.isFile());
+      if (this.#buildsOutside && config) utimesSync(config, new Date(), new Date());
+      await this.#build();
+      if (isReplaced) await this.#outsidersOf(this.#selfBuilding);
+    });
+  }
+
+  /** Asks the checkout's own config. If that cannot be loaded, the tests will say why. */
+  async #outsidersOf(plans: readonly PlanInput[]): Promise<readonly Outsider[]> {
+    const { code, flags, outsiders } = this.#recipe;
+    if (code === "faultline" || plans.length === 0) return outsiders;
+    const file = `${this.top}-survey.json`;
+    const survey: Survey = {
+      top: this.top,
+      plans: JSON.parse(this.relocated(JSON.stringify(plans))),
+      flags: flags.map((flag) => this.relocated(flag)),
+    };
+    writeFileSync(file, JSON.stringify(survey));
+    const line = [process.execPath, join(this.#main(), "../../bisect/survey.js"), file];
+    try {
+      await this.#scratch.run(UNBUILT, line, this.cwd, [0], this.#variables);
+    } catch (error) {
+      if (error instanceof Untestable) return outsiders;
+      throw error;
+    }
+    const found: unknown = JSON.parse(readFileSync(file, "utf8"));
+    if (!Array.isArray(found)) return outsiders;
+    // The checkout has its own copies of some programs beside it, and each use of the working tree is watched.
+    const isOutside = ({ kind, name }: Outsider): boolean =>
+      kind === "image" ||
+      ![this.#scratch.path, this.#repository.top].some((folder) => isInside(folder, name));
+    return found.filter(isOutside);
+  }
+
   /** Runs the project's own build, if it has one. Rejects with Untestable. */
-  async build(): Promise<void> {
-    const { code, build, ownFiles } = this.#recipe;
-    // A system's own `build` runs again only after a file has changed.
-    const [config] = ownFiles
-      .map((name) => join(this.top, name))
-      .filter((file) => statsOf(file, lstatSync)?.isFile());
-    if (this.#buildsOutside && config) utimesSync(config, new Date(), new Date());
+  async #build(): Promise<void> {
+    const { code, build } = this.#recipe;
     const hasScript = buildScriptIn(this.cwd) !== undefined;
     const isBuilt = code !== "project" || (this.#isClone && this.cwd === this.top);
-    const line = build ?? (hasScript && !isBuilt ? buildIn(this.cwd) : undefined);
+    // The line may name sources by their paths in the working tree, but also tools that only the working tree has.
+    const given = build && this.#relocation.text(build, (_, moved) => existsSync(moved));
+    const line = given ?? (hasScript && !isBuilt ? buildIn(this.cwd) : undefined);
     if (line) await this.#run(UNBUILT, line, this.cwd);
   }
 
@@ -191,10 +260,10 @@ export class WorkingCopy {
       (each) => `${each}/`,
     );
     for (const file of [...words.flatMap((word) => onPath(word) ?? []), ...pathsIn(config)]) {
-      if (!isFile(file) || isOfSystem(dirname(file)) || realpathSync(file) === process.execPath) continue;
+      if (!isFile(file) || realpathSync(file) === process.execPath) continue;
       if (isInside(this.#scratch.path, file) || this.#relocation.path(file) || plainTextOf(file)) continue;
       const bytes = unlessThrown(() => readFileSync(file));
-      if (origins.some((origin) => bytes?.includes(origin)))
+      if (origins.some((origin) => bytes?.includes(origin)) && !isOfSystemPackage(realpathSync(file), top))
         throw new Untestable(
           `the program ${file} was built from this project but lies outside it, so every commit would run the same code`,
           "Give the command that builds and installs the program with --build",

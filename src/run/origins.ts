@@ -15,6 +15,7 @@ import type { Project } from "../project/config.ts";
 import { MAELSTROM_PREFIX } from "../project/load.ts";
 import { builtins, systemOf } from "../registry.ts";
 import { resolve as resolvePlan } from "./resolve.ts";
+import { isOfSystemPackage } from "./system-packages.ts";
 
 /** A program or an image outside the repository, which may be the user's own as well as somebody else's. */
 export interface Outsider {
@@ -23,6 +24,8 @@ export interface Outsider {
   readonly name: string;
   /** What else the test runs: code of the repository, also code that is compiled for the test, or neither. */
   readonly beside: "nothing" | "code" | "compiled code";
+  /** The name of the system whose nodes run it. */
+  readonly system: string;
   /** Whether its system has a `build`. */
   readonly isBuilt: boolean;
 }
@@ -34,8 +37,6 @@ const INTERPRETER =
   /^(node|npm|npx|pnpm|yarn|tsx|ts-node|bun|deno|python|pypy|uv|poetry|ruby|bundle|perl|php|java|erl|elixir|env|sh|bash)[\d.]*$/;
 const COMPILER = /^(go|cargo|make|mvn|gradle|dotnet|lein|mix|sbt|zig)$/;
 const SHELL_SCRIPT = /^#!.*\b(ba|da|z)?sh\b/;
-/** Only the machine's package manager writes there. */
-const OF_SYSTEM = /^(\/usr)?\/(s?bin|lib\w*|share)\//;
 
 /** Built-in systems and services count for nothing. Neither does a plan that cannot run, which its own run reports. */
 export function outsidersOf(plans: readonly PlanInput[], project: Project, top: string): Outsider[] {
@@ -45,7 +46,9 @@ export function outsidersOf(plans: readonly PlanInput[], project: Project, top: 
     const origins = unlessThrown(() => originsOf(system, resolvePlan(input, project), project, top)) ?? [];
     const beside = (["compiled code", "code"] as const).find((each) => origins.includes(each)) ?? "nothing";
     const isBuilt = system.build !== undefined;
-    return origins.flatMap((each) => (typeof each === "string" ? [] : { ...each, beside, isBuilt }));
+    return origins.flatMap((each) =>
+      typeof each === "string" ? [] : { ...each, beside, isBuilt, system: system.name },
+    );
   });
   return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
 }
@@ -108,14 +111,15 @@ function originsOfFile(file: string, top: string, seen: Set<string>): Origin[] {
   const real = realpathSync(file);
   const head = headOf(real, 200)?.toString() ?? "";
   const isScript = SHELL_SCRIPT.test(head) || real.endsWith(".sh");
-  if (seen.has(real) || (OF_SYSTEM.test(real) && !isInside(top, real))) return [];
   if (!isScript && !hasCode(real) && !allows(real, "X_OK")) return [];
+  if (seen.has(real) || (!isInside(top, real) && isOfSystemPackage(real, top))) return [];
   seen.add(real);
   const started = isScript ? originsOfLine(plainTextOf(real) ?? "", top, seen) : [];
   // A script that only starts an outside program is not the code under test.
-  if (isInside(top, real)) return started.length > 0 ? started : ["code"];
-  if (started.includes("code")) return started;
+  if (isInside(top, real))
+    return started.length > 0 ? started : [head.includes("\0") ? "compiled code" : "code"];
+  if (started.some((origin) => typeof origin === "string")) return started;
   // The packages of the Python on the PATH are examined by their origin. A link, as pipx makes, leads to another Python.
   if (/^#!.*python/.test(head) && targetOf(file) === undefined && onPath(basename(file)) === file) return [];
-  return [{ kind: "program", name: file }];
+  return [{ kind: "program", name: file }, ...started];
 }

@@ -45,12 +45,17 @@ export async function outputs(
   ];
   const [commit, head] = [revision, "HEAD"].map((each) => repository.commitOf(each)) as [string, string];
   const output = async (copy: WorkingCopy): Promise<string> => {
+    if (a.buildsOutside || b.buildsOutside) await copy.rebuild();
     await copy.test(`(${line}) >../printed 2>&1 || true`);
     return readFileSync(join(scratch.path, "printed"), "utf8").trim();
   };
   try {
     await a.prepare(commit);
+    await a.survey([]);
     await b.prepare(head, () => copyUncommitted(repository, head, b.top, recipe.store), a);
+    await b.survey([]);
+    a.requireOwnCode(b);
+    b.requireOwnCode(a);
     return [await output(a), await output(b)];
   } catch (error) {
     if (!(error instanceof Untestable)) throw error;
