@@ -1,11 +1,15 @@
 /** Masks the parts of a run. Their structure and their verdicts stay as they are. */
 import { History } from "../history/history.ts";
 import type { Op } from "../history/op.ts";
-import { MASK, type Secrets, withTexts } from "./secrets.ts";
+import { MASK, type Secrets, type TextChange, withTexts } from "./secrets.ts";
 
 /** The fields that programs read. A password such as "invalid" must not change them. */
 const STRUCTURAL =
-  /^(?:validity|checker|name|anomaly|guarantee|kind|type|f|faults?|nodes?|service|from|to|role|protocol|system|workload|client|place)$/;
+  /^(?:validity|checker|name|anomaly|guarantee|kind|type|f|faults?|nodes?|service|from|to|role|protocol|system|workload|client|place|backend|state|status|verdict|presence|outcome|tone)$/;
+
+export function isStructural(field: string): boolean {
+  return STRUCTURAL.test(field);
+}
 
 /** Adds the secrets that the texts of `data` give away. */
 export function learnFrom(data: unknown, secrets: Secrets): void {
@@ -17,14 +21,15 @@ export function learnFrom(data: unknown, secrets: Secrets): void {
 
 /** Masks a result, a trace or the like. */
 export function masked<T>(data: T, secrets: Secrets, replace?: (found: string) => string): T {
-  if (secrets.size === 0) return data;
-  return withTexts(data, (text, field) => {
+  return secrets.size === 0 ? data : withTexts(data, maskingOf(secrets, replace));
+}
+
+export function maskingOf(secrets: Secrets, replace?: (found: string) => string): TextChange {
+  return (text, field) => {
     const changed = secrets.mask(text, replace);
     if (changed === text) return text;
-    return (field === undefined || STRUCTURAL.test(field)) && /^[a-z -]+(?:-\d+)?$/.test(text)
-      ? text
-      : changed;
-  });
+    return (field === undefined || isStructural(field)) && /^[a-z -]+(?:-\d+)?$/.test(text) ? text : changed;
+  };
 }
 
 /** Masks a line of a log, or the message of an error. */

@@ -60,19 +60,20 @@ export class Secrets {
     for (const secret of secretsInText(text)) this.add(secret);
   }
 
-  mask(text: string, replace: (found: string) => string = () => MASK): string {
+  /** `replace` also gets the position of what was found, in the text `within`. */
+  mask(text: string, replace: (found: string, at: number, within: string) => string = () => MASK): string {
     let [masked, from] = ["", 0];
     for (let at = 0; this.#long.length > 0 && at + LONG <= text.length; at++) {
       const length = this.#heads.has(headOf(text, at)) ? this.#lengthAt(text.slice(at)) : 0;
       if (length === 0) continue;
-      masked += text.slice(from, at) + replace(text.slice(at, at + length));
+      masked += text.slice(from, at) + replace(text.slice(at, at + length), at, text);
       from = at + length;
       at = from - 1;
     }
     masked += text.slice(from);
     if (this.#short.size === 0) return masked;
     this.#words ??= new RegExp(`(?<![A-Za-z0-9])(?:${[...this.#short].join("|")})(?![A-Za-z0-9])`, "g");
-    return masked.replace(this.#words, (found) => replace(found));
+    return masked.replace(this.#words, (found, at: number) => replace(found, at, masked));
   }
 
   /** The length of the secret that `text` begins with, or 0. */
@@ -152,22 +153,25 @@ function formsOf(value: string): Set<string> {
   return new Set([value, ...encoded.filter(({ length }) => length >= LONG)]);
 }
 
-/**
- * Plain data with `change` applied to each string, which also gets the name of its field, or none if it is such a
- * name. What stays the same is not copied.
- */
-export function withTexts<T>(value: T, change: (text: string, field?: string) => string, field = ""): T {
-  if (typeof value === "string") return change(value, field) as T;
+/** Gets a string, the name of its field or none if the string is such a name, and the names of all fields around it. */
+export type TextChange = (text: string, field: string | undefined, parents: readonly string[]) => string;
+
+/** Plain data with `change` applied to each string. What stays the same is not copied. */
+export function withTexts<T>(value: T, change: TextChange, parents: string[] = []): T {
+  if (typeof value === "string") return change(value, parents.at(-1) ?? "", parents) as T;
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) {
-    const items = value.map((item) => withTexts(item, change, field));
+    const items = value.map((item) => withTexts(item, change, parents));
     return items.every((item, i) => item === value[i]) ? value : (items as T);
   }
   let isSame = true;
   const entries = Object.entries(value).map(([name, item]) => {
-    const entry = [change(name), withTexts(item, change, name)];
-    isSame &&= entry[0] === name && entry[1] === item;
-    return entry;
+    const key = change(name, undefined, parents);
+    parents.push(name);
+    const changed = withTexts(item, change, parents);
+    parents.pop();
+    isSame &&= key === name && changed === item;
+    return [key, changed];
   });
   return isSame ? value : Object.fromEntries(entries);
 }
@@ -182,9 +186,17 @@ export function noteSetting(name: string, value: string): void {
 
 /** The same for a file with a setting on each line, such as .env or redis.conf. */
 export function noteSettings(text: string): void {
+  for (const [name, value] of settingsIn(text)) noteSetting(name, value);
+}
+
+/** The settings of such a file. Its whole text comes last, without a name. */
+export function settingsIn(text: string): (readonly [name: string, value: string])[] {
   const setting =
     /^[^\S\r\n]*(?:export )?"?([\w.-]+)"?[ \t=:]+(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|(.*?)(?: #.*)?$)/gm;
-  for (const [, name = "", quoted = "", ...plain] of text.matchAll(setting))
-    noteSetting(name, quoted.replaceAll("\\n", "\n") + plain.join(""));
-  noteSetting("", text);
+  const named = Array.from(
+    text.matchAll(setting),
+    ([, name = "", quoted = "", ...plain]) =>
+      [name, quoted.replaceAll("\\n", "\n") + plain.join("")] as const,
+  );
+  return [...named, ["", text]];
 }

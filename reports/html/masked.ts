@@ -9,19 +9,19 @@ import { escapeHtml, textOf } from "./html.ts";
 const PIECE =
   /(<script type="text\/plain" id="[^"]*">)([^<]*)(?=<)|<(script|style)\b.*?<\/\3>|(<[^<>"]*(?:"[^"]*"[^<>"]*)*>)|[^<]+/gs;
 /** The attributes that may have a user's text. The others give a page its structure and its looks. */
-const WORDED = /( (?:title|alt|aria-label|href|value|name|classname|message|type|data-[\w-]+)=")([^"]*)/g;
-/** Such a value is a keyword of the page's own. */
-const KEYWORD = /^[a-z]+$/;
+const WORDED = / (title|alt|aria-label|href|value|name|classname|message|type|data-[\w-]+)="([^"]*)/g;
+/** Such an attribute is a keyword of the page's own, or a link to a file beside the page. */
+const NAMING = /^ (?:(?:value|type|data-[\w-]+)="[a-z-]+|href="[^:]*)$/;
 
 export function maskedMarkup(markup: string, mask: Masker | undefined = masker()): string {
   if (mask === undefined) return markup;
-  const maskedText = (escaped: string): string => {
+  const maskedText = (escaped: string, change = mask.text): string => {
     const text = escaped.includes("&") ? textOf(escaped) : escaped;
-    const masked = mask.text(text);
+    const masked = change(text);
     return masked === text ? escaped : escapeHtml(masked);
   };
-  const maskedAttribute = (whole: string, start: string, value: string): string =>
-    KEYWORD.test(value) && mask.data(value) === value ? whole : start + maskedText(value);
+  const maskedAttribute = (whole: string, name: string, value: string): string =>
+    ` ${name}="${maskedText(value, NAMING.test(whole) ? mask.name : mask.text)}`;
   return markup.replace(PIECE, (piece, opening?: string, data = "", code?: string, tag?: string) => {
     if (opening !== undefined) return opening + (unlessThrown(() => maskedBlock(data, mask)) ?? data);
     if (code !== undefined) return piece;

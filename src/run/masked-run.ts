@@ -1,11 +1,21 @@
 /** Runs a test, collects the secrets that it uses, and masks them once the checkers have decided. */
 import { subscribe } from "node:diagnostics_channel";
 import { noteEnvFile } from "../../cluster/services/launch.ts";
+import { RunResult } from "../../core/result.ts";
 import { type Run, run, type Sink, type Test } from "../../core/runner/run.ts";
-import { learnFrom, masked, maskedText, withEvents, withMaskedError } from "../../core/secrets/masking.ts";
+import {
+  learnFrom,
+  masked,
+  maskedText,
+  maskingOf,
+  withEvents,
+  withMaskedError,
+} from "../../core/secrets/masking.ts";
 import { collecting, noteSetting, type Secrets } from "../../core/secrets/secrets.ts";
 import { givenSecrets, mayHaveSecrets } from "../store/masks.ts";
 import { maskLogs } from "../store/member-log.ts";
+import { projectSecrets } from "../store/secrets/placeholders.ts";
+import { maskedWithin } from "../store/stored-json.ts";
 import { bestEffort } from "./best-effort.ts";
 
 const collected = new WeakMap<Run["history"], Secrets>();
@@ -20,7 +30,11 @@ export function secretsOf({ history }: Run): Secrets | undefined {
  * secrets of the run.
  */
 export async function runMasked(test: Test<unknown>, sink: Sink, given?: Secrets): Promise<Run> {
-  if (!mayHaveSecrets(test.plan)) return run(test, sink);
+  if (!mayHaveSecrets(test.plan)) {
+    // A project's own checker may quote a secret, and a failure is identified by what its result says.
+    const finished = await run(test, sink);
+    return { ...finished, result: maskedResult(finished.result, projectSecrets().secrets) };
+  }
   const secrets = given ?? givenSecrets(test.plan);
   const maskRemains = (): void => {
     const { remains } = sink;
@@ -40,13 +54,17 @@ export async function runMasked(test: Test<unknown>, sink: Sink, given?: Secrets
     });
   // The result comes first: it must not depend on whether logs and messages were recorded.
   learnFrom(finished.result, secrets);
-  const result = masked(finished.result, secrets);
+  const result = maskedResult(finished.result, secrets);
   const history = withEvents(finished.history, (event) => withMaskedError(event, secrets));
   collected.set(history, secrets);
   const { trace, messages, files } = finished;
   for (const { what, whole } of messages) secrets.learn(whole ?? what);
   maskRemains();
   return { ...finished, result, history, ...masked({ trace, messages, ...(files && { files }) }, secrets) };
+}
+
+function maskedResult(result: RunResult, secrets: Secrets): RunResult {
+  return secrets.size === 0 ? result : maskedWithin(RunResult, result, maskingOf(secrets));
 }
 
 /** Masks in place, so that the error keeps its class. Its causes and fields are printed with it, to this `depth`. */

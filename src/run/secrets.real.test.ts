@@ -1,16 +1,15 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { inflateRawSync } from "node:zlib";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { program } from "../../cluster/installation.ts";
-import { filesOf } from "../store/run-files.ts";
+import { leaksIn } from "../cli/testing/leaks.ts";
 
-const SECRET = new RegExp(`.{0,60}(?:hush|${btoa("hush2o")})`);
+const SECRET = new RegExp(`hush|${btoa("hush2o")}`);
 const FLAGS = "--system './a system.mjs' --store 'a store' --seed 1";
-/** What replays, checks and later campaigns read. */
-const INPUTS = /(?:plan|masks|campaign)\.json$|(?:history|trials)\.jsonl$|^(?:corpus|findings)\//;
+/** These hold plans, whose settings are stored as they were. */
+const WITH_PLANS = /trials\.jsonl$|^(?:corpus|findings)\//;
 let home: string;
 
 beforeEach(() => {
@@ -23,22 +22,22 @@ afterEach(() => rmSync(home, { recursive: true }));
 /** Runs a line as a user pastes it, and returns its output, which must have no secret. */
 function sh(line: string, status: number, SHOP_TOKEN = "hush5variable"): string {
   const npx = `npx() { shift; "${process.execPath}" "${program("src/cli/main")}" "$@" 2>&1; }`;
-  const env = { ...process.env, GITHUB_STEP_SUMMARY: "", NO_COLOR: "1", SHOP_TOKEN };
+  const env = {
+    ...process.env,
+    GITHUB_STEP_SUMMARY: "",
+    NO_COLOR: "1",
+    SHOP_TOKEN,
+    SHOP_PASSWORD: "hushword",
+  };
   const ended = spawnSync("sh", ["-c", `${npx}; ${line}`], { cwd: home, env, encoding: "utf8" });
   expect(ended.status, ended.stdout + ended.stderr).toBe(status);
-  expect.soft(SECRET.exec(ended.stdout)?.[0], line).toBeUndefined();
+  expect.soft(ended.stdout, line).not.toMatch(SECRET);
   return ended.stdout;
 }
 
 async function expectNoSecrets(): Promise<void> {
   const store = join(home, "a store");
-  for (const { path } of (await filesOf(store)).filter((file) => !INPUTS.test(file.path))) {
-    const text = readFileSync(join(store, path), "utf8").replace(
-      /<script type="text\/plain"[^>]*>([^<]*)/g,
-      (_, packed) => inflateRawSync(Buffer.from(packed, "base64")).toString(),
-    );
-    expect.soft(SECRET.exec(text)?.[0], path).toBeUndefined();
-  }
+  expect.soft(await leaksIn(store, SECRET, WITH_PLANS)).toEqual([]);
   expect(readFileSync(join(store, "latest/members/api-1.log"), "utf8")).toContain("***");
 }
 
@@ -52,6 +51,19 @@ it("masks all that a hunt shows, and its run still repeats", async () => {
   const replay = "npx faultline replay 'a store/again.html' --system ./system.mjs";
   expect(sh(replay, 1)).toContain("IDENTICAL");
   expect(sh(replay, 254, "")).toContain("needs a secret");
+});
+
+it("masks all that a night and its pack show, and saves no bug with a secret", async () => {
+  writeFileSync(join(home, ".env"), "DB_PASSWORD=hush6file\n");
+  const suite = { name: "s", base: { system: "leaky", workload: "errors" }, matrices: [{ name: "m" }] };
+  writeFileSync(join(home, "tests.json"), JSON.stringify(suite));
+  mkdirSync(join(home, "a store"));
+  const night = sh(`npx faultline suite tests.json ${FLAGS} --jobs 1 -v --json 'a store/night.json'`, 1);
+  const { directory } = JSON.parse(readFileSync(join(home, "a store/night.json"), "utf8"));
+  sh(`npx faultline report '${directory}' --page 'a store/pack.html'`, 0, "");
+  const save = `npx faultline save ${/F-\w{6}/.exec(night)?.[0]} --store 'a store'`;
+  expect(sh(save, 254)).toContain("has a secret");
+  await expectNoSecrets();
 });
 
 it("masks the secrets of real processes", async () => {

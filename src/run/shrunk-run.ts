@@ -15,7 +15,6 @@ import type { Run } from "../../core/runner/run.ts";
 import { playOf, sizeOf } from "../../core/script/play.ts";
 import { stepLine } from "../../core/script/steps.ts";
 import { masked } from "../../core/secrets/masking.ts";
-import { Secrets } from "../../core/secrets/secrets.ts";
 import { counted } from "../../reports/html/format.ts";
 import { named } from "../../reports/names.ts";
 import type { Project } from "../project/config.ts";
@@ -210,10 +209,10 @@ export function scriptLines({
   history,
   byRoles: { scriptSteps } = plan,
 }: Pick<StoredRun, "plan" | "directory"> & Partial<Pick<ShrunkRun, "history" | "byRoles">>): string[] {
-  if (scriptSteps) return masked(scriptSteps, new Secrets(directory.masks()?.texts)).map(stepLine);
+  if (scriptSteps) return masked(scriptSteps, directory.secrets()).map(stepLine);
   const { client } = history ?? directory.read({ trace: [], messages: [] }).history;
   const ofThreads = groupBy(client, ({ process }) => process % plan.concurrency);
-  const script = masked(plan.script ?? [], new Secrets(directory.masks()?.texts));
+  const script = masked(plan.script ?? [], directory.secrets());
   const lines = script.slice(0, SHOWN_CALLS).map(({ at, thread, f, key, value }) => {
     const who =
       thread === undefined ? "nemesis" : `process ${ofThreads.get(thread)?.shift()?.process ?? thread}`;

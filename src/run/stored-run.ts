@@ -12,7 +12,6 @@ import { RunResult } from "../../core/result.ts";
 import { count } from "../../core/runner/counts.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
 import type { Cutoff } from "../../core/runtime/cutoff.ts";
-import { masked } from "../../core/secrets/masking.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
 import { builtins, isDeterministic, type Registry } from "../registry.ts";
@@ -221,7 +220,7 @@ async function runInto(
       !resolved.costly &&
       !hasEndlessLoop(finished.result) &&
       (await bestEffort("the variations of the script", () => contrasts(plan, finished, experiments)));
-    if (found) write(() => directory.writeResult({ ...finished.result, contrasts: masked(found, secrets) }));
+    if (found) write(() => directory.writeResult({ ...finished.result, contrasts: found }));
     const result = cause === undefined ? finished.result : { ...finished.result, cause };
     const run = { ...finished, result, plan, directory, report: `${directory.path}/report.html`, repeat };
     announce?.(run);

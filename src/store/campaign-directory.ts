@@ -34,7 +34,7 @@ const Campaign = z.object({
   settings: z.record(z.string(), z.unknown()),
 });
 export type Campaign = z.infer<typeof Campaign>;
-const STORED = { file: CAMPAIGN, schema: Campaign };
+const STORED = { file: CAMPAIGN, schema: Campaign, isSettings: true };
 
 export class CampaignDirectory extends CampaignFiles {
   readonly campaign: Campaign;

@@ -20,12 +20,13 @@ import { LineLog } from "./line-log.ts";
 import { makeTimedDirectory } from "./run-directory.ts";
 import { foldersIn, writeWhole } from "./run-files.ts";
 import {
-  checkWrite,
   parseJson,
   parseStored,
   problemOf,
   readStored,
   regularText,
+  storedText,
+  writeSettings,
   writeStored,
 } from "./stored-json.ts";
 
@@ -34,6 +35,8 @@ export interface JsonFile<Stored> {
   readonly schema: z.ZodType<Stored>;
   /** 0 for a file that only programs read. */
   readonly indent?: number;
+  /** Whether the campaign is resumed from this file, which then keeps its secrets. */
+  readonly isSettings?: boolean;
 }
 
 /** Where a kind of campaign keeps its outcomes. */
@@ -106,8 +109,10 @@ export class CampaignFiles {
     renameSync(join(this.path, from), join(this.path, to));
   }
 
-  writeJson<T>({ file, schema, indent }: JsonFile<T>, value: NoInfer<T>): void {
-    unlessDiskFull(() => writeStored(join(this.path, file), schema, value, indent));
+  writeJson<T>({ file, schema, indent, isSettings }: JsonFile<T>, value: NoInfer<T>): void {
+    unlessDiskFull(() =>
+      (isSettings ? writeSettings : writeStored)(join(this.path, file), schema, value, indent),
+    );
   }
 
   /** A last line that a crash has truncated is left out, so its trial runs again. Throws UsageError. */
@@ -116,8 +121,7 @@ export class CampaignFiles {
   }
 
   append<T>(schema: z.ZodType<T>, trial: NoInfer<T>): void {
-    checkWrite(schema, trial, join(this.path, TRIALS));
-    this.#trials.append(trial);
+    this.#trials.append(storedText(schema, trial, join(this.path, TRIALS)));
   }
 }
 

@@ -20,7 +20,7 @@ it.each([
 ])("reads and continues a file that ends with %s", (_, text, values) => {
   const log = logOf(text);
   expect([...log.read(parseJson)]).toEqual(values);
-  log.append({ n: 3 });
+  log.append('{"n":3}\n');
   expect([...log.read(parseJson)]).toEqual([...values, { n: 3 }]);
 });
 

@@ -32,12 +32,12 @@ export class LineLog {
     }
   }
 
-  /** Throws UsageError if the file is a link: its directory may have come from somebody else. */
-  append(value: unknown): void {
+  /** `line` ends with its line break. Throws UsageError if the file is a link: its directory may have come from somebody else. */
+  append(line: string): void {
     if (!this.#endsWhole) this.#dropTornLine();
     // A write that fails may leave a part of its line.
     this.#endsWhole = false;
-    appendFileSync(this.#file, `${JSON.stringify(value)}\n`);
+    appendFileSync(this.#file, line);
     this.#endsWhole = true;
   }
 

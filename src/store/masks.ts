@@ -6,11 +6,11 @@ import { env } from "node:process";
 import { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { hashLabel } from "../../core/runtime/random.ts";
 import { declareSettings } from "../../core/secrets/declared.ts";
 import { learnFrom, masked, maskedHistory, maskedText } from "../../core/secrets/masking.ts";
 import { secretsInSetting } from "../../core/secrets/recognition.ts";
-import { LONG, MASK, Secrets, withTexts } from "../../core/secrets/secrets.ts";
+import { LONG, Secrets, withTexts } from "../../core/secrets/secrets.ts";
+import { placeholderOf, projectSecrets } from "./secrets/placeholders.ts";
 
 export const Masks = z.object({
   texts: z.array(z.string()),
@@ -39,8 +39,9 @@ export function givenSecrets(plan: PlanInput): Secrets {
   return secrets;
 }
 
-/** Has the secrets of a plan's settings masked in all text that leaves this process. */
+/** Has the secrets of a plan's settings, and those of `.env`, masked in all text that leaves this thread. */
 export function declarePlan(plan: PlanInput): void {
+  projectSecrets();
   declareSettings(settingsOf(plan));
 }
 
@@ -101,14 +102,6 @@ export function withLines(logs: Logs, change: (text: string) => string): Logs {
       },
     },
   }));
-}
-
-/** Matches what stands for a secret in the plan of a report. */
-export const PLACEHOLDER = /\*{3}secret [0-9a-f]{4}\*{3}/g;
-
-/** Its 16 bits are enough for a recipient to choose among the secrets that they have. */
-export function placeholderOf(secret: string): string {
-  return `${MASK}secret ${(hashLabel(0, secret) >>> 16).toString(16).padStart(4, "0")}${MASK}`;
 }
 
 export function withPlaceholders<Plan>(plan: Plan, variables: Variables): Plan {

@@ -48,6 +48,8 @@ import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { ClusterEventSchema, FileOperationSchema } from "../../core/result/schemas.ts";
 import { cameToItsEnd, MessageRecord, RunResult, withSignature } from "../../core/result.ts";
 import { hasRoomFor, MEGABYTE } from "../../core/runtime/heap.ts";
+import { maskingOf } from "../../core/secrets/masking.ts";
+import { Secrets } from "../../core/secrets/secrets.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { RUNNING_TITLE } from "../../reports/pages/running.ts";
 import { parsePlan } from "../../systems/plan.ts";
@@ -57,11 +59,19 @@ import { Commit } from "./commit.ts";
 import { readJournal, readLines, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
 import { linkLatest } from "./latest-link.ts";
-import { Masks, maskedRun } from "./masks.ts";
+import { givenSecrets, Masks, maskedRun, mayHaveSecrets } from "./masks.ts";
 import { logsIn, readMemberLog } from "./member-log.ts";
 import { readPart, writeWhole } from "./run-files.ts";
 import { readText } from "./settings-file.ts";
-import { parseStored, readJson, readStored, storedText, writeStored } from "./stored-json.ts";
+import {
+  maskedWithin,
+  parseStored,
+  readJson,
+  readStored,
+  storedText,
+  writeSettings,
+  writeStored,
+} from "./stored-json.ts";
 import { keepOriginal } from "./stored-page.ts";
 
 const FILES = {
@@ -121,12 +131,17 @@ type Part = keyof typeof PARTS;
 type Parts = { [Name in Part]: z.infer<(typeof PARTS)[Name]> };
 const SCHEMAS: { readonly [Name in Part]: z.ZodType<Parts[Name]> } = PARTS;
 
+/** These parts hold paths and hashes that are read again, and nothing that the run has produced. */
+const ORIGIN: readonly Part[] = ["build", "commit", "system", "related"];
+
 const StoredPlan = z.custom<Plan>((json) => unlessThrown(() => parsePlan(json)), "is not a plan");
 
 export type Relation = keyof z.infer<typeof RelatedRuns>;
 
 export class RunDirectory {
   readonly path: string;
+  /** The secrets of the plan, if this process has created the run. */
+  #given: readonly string[] = [];
 
   private constructor(path: string) {
     this.path = slashed(path);
@@ -150,8 +165,9 @@ export class RunDirectory {
     RunDirectory.requireWritable(store);
     const parent = join(store, plan.workload);
     const run = new RunDirectory(makeTimedDirectory(parent, now.toISOString(), "", `-seed${plan.seed}`));
+    if (mayHaveSecrets(plan)) run.#given = givenSecrets(plan).values();
     unlessDiskFull(() => {
-      writeStored(run.file("plan"), StoredPlan, plan);
+      writeSettings(run.file("plan"), StoredPlan, plan);
       run.#write("build", thisBuild());
     });
     if (latest) run.pointLatest(store);
@@ -191,7 +207,15 @@ export class RunDirectory {
   }
 
   #write<Name extends Part>(name: Name, value: Parts[Name]): void {
-    writeStored(this.file(name), SCHEMAS[name], value);
+    const shown = ORIGIN.includes(name)
+      ? value
+      : maskedWithin(SCHEMAS[name], value, maskingOf(this.secrets()));
+    writeStored(this.file(name), SCHEMAS[name], shown);
+  }
+
+  /** The secrets that this run has used, which other runs and the environment may not know. */
+  secrets(): Secrets {
+    return new Secrets([...this.#given, ...(this.masks()?.texts ?? [])]);
   }
 
   /** Undefined if the run has no such file. Throws UsageError. */
@@ -263,7 +287,7 @@ export class RunDirectory {
   }
 
   writeMasks(masks: Masks): void {
-    this.#write("masks", masks);
+    writeSettings(this.file("masks"), Masks, masks);
   }
 
   /** Undefined if the run was stored without masking. Throws UsageError. */

@@ -1,14 +1,16 @@
 /**
  * Reads and writes the JSON of the store. Each file has one schema, from which its type is derived, and both its reader
  * and its writer take that schema. A field that is added to a schema must be optional or have a default, so that the
- * files of earlier releases still open.
+ * files of earlier releases still open. Secrets are hidden here, in every field that `secrets/placeholders.ts` does not exempt.
  */
 import { appendFileSync, lstatSync } from "node:fs";
 import type { z } from "zod";
 import { parse } from "../../core/plan.ts";
+import { type TextChange, withTexts } from "../../core/secrets/secrets.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { wholeText } from "./file-pieces.ts";
 import { writeWhole } from "./run-files.ts";
+import { hidden, mayShowSecrets, readProjectSecrets, restored } from "./secrets/placeholders.ts";
 
 /**
  * A plan that somebody else may have written. Its fields can be shown, but nothing that runs a plan takes this type:
@@ -28,7 +30,8 @@ export function readStored<T>(path: string, schema: z.ZodType<T>, read?: (file: 
  * Validates freshly parsed JSON, and adds the schema's defaults to it. The fields that only another release knows are
  * kept, so a file that is written back loses nothing. Throws UsageError.
  */
-export function parseStored<T>(schema: z.ZodType<T>, json: unknown, source: string): T {
+export function parseStored<T>(schema: z.ZodType<T>, stored: unknown, source: string): T {
+  const json = restored(stored);
   try {
     return overlaid(json, schema.safeParse(json).data ?? parse(schema, json, "is damaged")) as T;
   } catch (error) {
@@ -39,13 +42,34 @@ export function parseStored<T>(schema: z.ZodType<T>, json: unknown, source: stri
 
 /** The file is either complete or unchanged, whenever the process is killed. */
 export function writeStored<T>(path: string, schema: z.ZodType<T>, value: NoInfer<T>, indent = 2): void {
+  readProjectSecrets();
   writeWhole(path, storedText(schema, value, path, indent));
+}
+
+/** Like `writeStored`, for the settings from which work is repeated or resumed. They keep their secrets. */
+export function writeSettings<T>(path: string, schema: z.ZodType<T>, value: NoInfer<T>, indent = 2): void {
+  checkWrite(schema, value, path);
+  writeWhole(path, `${JSON.stringify(value, null, indent)}\n`);
 }
 
 /** The text of a file or of one of its lines, with the line break. */
 export function storedText<T>(schema: z.ZodType<T>, value: NoInfer<T>, target: string, indent = 0): string {
   checkWrite(schema, value, target);
-  return `${JSON.stringify(value, null, indent)}\n`;
+  const json = JSON.stringify(value, null, indent);
+  return `${mayShowSecrets(json) ? JSON.stringify(maskedWithin(schema, JSON.parse(json), hidden), null, indent) : json}\n`;
+}
+
+/** A secret may equal the name of a field or one of its fixed values. Those are single words, or else short phrases. */
+const OWN_WORDS = [/^$/, /^[A-Za-z-]+$/, /^[A-Za-z -]{1,40}$/];
+
+/** Plain data in which `mask` has changed each string that `schema` does not need as it is. */
+export function maskedWithin<T>(schema: z.ZodType, data: T, mask: TextChange): T {
+  for (const kept of OWN_WORDS) {
+    const masked = withTexts(data, (text, ...place) => (kept.test(text) ? text : mask(text, ...place)));
+    if (masked === data || mismatchesOf(schema, masked).length <= mismatchesOf(schema, data).length)
+      return masked;
+  }
+  return data;
 }
 
 /**

@@ -10,7 +10,7 @@ import { namesBelow } from "../../store/campaign-files.ts";
 import { LineLog } from "../../store/line-log.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { irregularFile } from "../../store/run-files.ts";
-import { checkWrite, parseJson, parseStored } from "../../store/stored-json.ts";
+import { parseJson, parseStored, storedText } from "../../store/stored-json.ts";
 import { verdictOfAbandoned } from "./abandoned-run.ts";
 
 const FILE = "begun.jsonl";
@@ -49,7 +49,6 @@ export class BegunRuns {
 
   add({ key, path }: BegunRun): void {
     const entry = { key, workload: basename(dirname(path)), name: basename(path) };
-    checkWrite(Entry, entry, FILE);
-    unlessDiskFull(() => this.#log.append(entry));
+    unlessDiskFull(() => this.#log.append(storedText(Entry, entry, FILE)));
   }
 }

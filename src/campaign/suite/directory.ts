@@ -28,7 +28,7 @@ const Begun = z.object({
   methods: Methods.optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
-export const BEGUN = { file: SUITE, schema: Begun };
+export const BEGUN = { file: SUITE, schema: Begun, isSettings: true };
 
 export class SuiteDirectory extends CampaignFiles {
   /** When the suite started, in ISO 8601. */

@@ -36,7 +36,7 @@ it.each([
   expect([read("suite.json"), existsSync(join(cwd, "store"))]).toEqual([SUITE, false]);
 });
 
-it("masks the secrets of the environment and of .env in all outputs of a night, and stores them", async () => {
+it("masks the secrets of the environment and of .env in all outputs of a night", async () => {
   writeFileSync(join(cwd, ".env"), `DB_PASSWORD=${SECRETS.file}\n`);
   const env = { MY_SECRET: SECRETS.variable };
   const night = await call(
@@ -51,7 +51,7 @@ it("masks the secrets of the environment and of .env in all outputs of a night, 
     expect(text.replaceAll("\\", "")).toContain("tenant *** or ***");
     expect(text).not.toMatch(/4f9a1c77|c0ffee/);
   }
-  expect(read(directory, "summary.json")).toContain(SECRETS.variable);
+  expect(read(directory, "summary.json")).toMatch(/tenant \*{3}secret \w{4}\*{3} or \*{3}secret/);
   expect(await call(`report ${directory} --page night.html`)).toMatchObject({ code: 0 });
 });
 

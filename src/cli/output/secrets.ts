@@ -1,8 +1,8 @@
 /** Masks the declared secrets in all that a command prints. */
 import { isUtf8 } from "node:buffer";
-import { noteEnvFile } from "../../../cluster/services/launch.ts";
-import { declareSecret, forgetSecrets, masker } from "../../../core/secrets/declared.ts";
-import { collecting, Secrets } from "../../../core/secrets/secrets.ts";
+import { forgetSecrets, masker, secretsThatAreNames } from "../../../core/secrets/declared.ts";
+import { readProjectSecrets } from "../../store/secrets/placeholders.ts";
+import { warn } from "./terminal.ts";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: A colour's code must not count as a part of the next word.
 const BETWEEN_COLOURS = /(\u001b\[[\d;]*m)|[^\u001b]+/g;
@@ -12,11 +12,15 @@ let isMasking = true;
 /** Begins a command with the secrets of `.env`. Those of the environment are always declared. */
 export function declareProjectSecrets(): void {
   forgetSecrets();
-  const secrets = new Secrets();
-  collecting.add(secrets);
-  noteEnvFile(".env");
-  collecting.delete(secrets);
-  for (const secret of secrets.values()) declareSecret(secret);
+  readProjectSecrets();
+}
+
+/** Ends a command. No mask can hide a word that a reader knows as the name of a folder or a system. */
+export function warnOfPlainWords(): void {
+  for (const variable of secretsThatAreNames())
+    warn(
+      `the secret ${variable} is a plain word that also occurs in a name or a path, so it stays readable in links and in JSON. Printed paths and commands need that variable in your shell. Use a long random value instead.`,
+    );
 }
 
 export function maskSecretsIn(stream: NodeJS.WriteStream): void {

@@ -12,7 +12,9 @@ import { reasonOf } from "../../run/best-effort.ts";
 import { parseSettings } from "../../settings/text.ts";
 import { makeDirectory } from "../../store/run-directory.ts";
 import { writeWhole } from "../../store/run-files.ts";
+import { hidden, restored } from "../../store/secrets/placeholders.ts";
 import { readText } from "../../store/settings-file.ts";
+import { maskedWithin } from "../../store/stored-json.ts";
 import { FoundBy } from "../found-by.ts";
 import { briefly, FindingId, Pattern } from "../pattern.ts";
 import type { FindingRecord } from "../records.ts";
@@ -75,7 +77,7 @@ export function readSaved(folder = SAVED): readonly SavedBug[] {
 
 /** Throws UsageError. */
 export function parseSaved(text: string, file: string): SavedBug {
-  return { ...parse(SavedBug, parseSettings(text, file, "is not YAML"), file), file };
+  return { ...parse(SavedBug, restored(parseSettings(text, file, "is not YAML")), file), file };
 }
 
 export function savedFileOf(id: string): string {
@@ -85,8 +87,10 @@ export function savedFileOf(id: string): string {
 export function writeSaved({ file, patterns, further, ...bug }: SavedBug): void {
   const fields = { ...bug, patterns: patterns.map(briefly), scripts: bug.scripts };
   const document = new Document(
-    { ...fields, ...(further.length > 0 && { further }) },
-    { aliasDuplicateObjects: false },
+    maskedWithin(SavedBug, { ...fields, ...(further.length > 0 && { further }) }, hidden),
+    {
+      aliasDuplicateObjects: false,
+    },
   );
   document.commentBefore = HEADER;
   visit(document, (key, node, path) => {

@@ -8,10 +8,16 @@ const look = {
   invariant: ([key]) => key.includes("*"),
 };
 
+const fail = {
+  run: () => {
+    throw new Error(`no access to /srv/${process.env.SHOP_PASSWORD}/a with hush6file`);
+  },
+};
+
 export default defineSystem({
   name: "leaky",
   options: z.object({ stripe: z.string().default("hush2option"), crash: z.boolean().default(false) }),
-  defaults: { place: "simulated", duration: 1, rate: 10, faults: [] },
+  defaults: { place: "simulated", workload: "load", duration: 1, rate: 10, faults: [] },
   services: {
     api: {
       ports: [8080],
@@ -26,5 +32,5 @@ export default defineSystem({
       }),
     },
   },
-  workloads: [defineWorkload({ name: "load", operations: ({ read }) => ({ look: read(look) }) })],
+  workloads: [defineWorkload({ name: "load", operations: ({ read }) => ({ look: read(look) }) }), defineWorkload({ name: "errors", operations: ({ read }) => ({ look: read(look), fail: read(fail) }) })],
 });
