@@ -250,6 +250,8 @@ const application = [
   "src/project/",
   "src/reopen/",
   "src/run/monitor/",
+  "src/run/origins.ts",
+  "src/run/outside/",
   "src/run/replay.ts",
   "src/run/stored-run.ts",
   "src/serve/",

@@ -3,8 +3,8 @@
  * identities show that its build has made them.
  */
 import { plainTextOf } from "../../cluster/files.ts";
-import { type Identity, identityOf } from "../run/identity.ts";
 import type { Outsider } from "../run/origins.ts";
+import { type Identity, identityOf } from "../run/outside/identity.ts";
 import { Untestable } from "./scratch.ts";
 import type { Sources } from "./sources.ts";
 

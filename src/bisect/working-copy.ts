@@ -15,7 +15,7 @@ import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { buildIn, loaderIn, placesOf, splitLoader } from "../project/package-manager.ts";
 import type { Outsider } from "../run/origins.ts";
-import { isOfSystemPackage } from "../run/system-packages.ts";
+import { isOfSystemPackage } from "../run/outside/system-packages.ts";
 import { Changes } from "./changes.ts";
 import { checkOut } from "./checkout.ts";
 import type { Layout } from "./layout.ts";

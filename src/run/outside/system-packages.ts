@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { namesIn, textOf } from "../../cluster/files.ts";
-import { unlessThrown } from "../../core/attempt.ts";
+import { namesIn, textOf } from "../../../cluster/files.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
 
 /** A user's own package often installs into /opt or /usr/local, so only the files in these folders are looked up. */
 const OF_SYSTEM = /^(\/usr)?\/(s?bin|lib\w*|share)\//;

@@ -1,10 +1,10 @@
 /** Tells one version of a program or an image from another. */
 
-import { digestOfFile } from "../../cluster/digest.ts";
-import { connect } from "../../cluster/docker/daemon/engine.ts";
-import { statsOf } from "../../cluster/files.ts";
-import { unlessThrown } from "../../core/attempt.ts";
-import type { Outsider } from "./origins.ts";
+import { digestOfFile } from "../../../cluster/digest.ts";
+import { connect } from "../../../cluster/docker/daemon/engine.ts";
+import { statsOf } from "../../../cluster/files.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import type { Outsider } from "../origins.ts";
 
 export interface Identity {
   /** The SHA-256 of the program's file, or the id of the image. */
