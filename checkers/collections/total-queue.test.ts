@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { afterExcuses } from "../../core/result/excused.ts";
+import { scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { type QueueSignature, totalQueue } from "./total-queue.ts";
 
 function check(text: string): Verdict {
@@ -23,6 +25,15 @@ describe("total queue checker", () => {
       validity: "valid",
       checked: 3,
       evidence: { acknowledged: 3, dequeued: 3 },
+    });
+  });
+
+  it("is not listed as checked if dequeues of unknown outcome excuse most elements", () => {
+    const lost = [3, 4].map((process) => `${process} invoke dequeue\n${process} info dequeue\n`).join("");
+    const verdict = check(enqueue(1) + enqueue(2) + enqueue(3) + lost + drain(3));
+    expect(scopeOfVerdicts([afterExcuses(verdict)])).toMatchObject({
+      checked: [],
+      notCompared: [{ detail: expect.stringMatching(/^2 of 3 elements were excused/) }],
     });
   });
 

@@ -113,6 +113,15 @@ export const totalQueue: Checker<QueueSignature> = {
         excuse === Number.POSITIVE_INFINITY && gone.length > 0
           ? `${gone.length} elements are missing, but a drain of unknown outcome may have taken them`
           : undefined,
+      excused: [
+        {
+          guarantee: "queue: what goes in comes out",
+          unit: "elements",
+          checked: acknowledged - missing.length + gone.length - counts.excused,
+          causes: { "a dequeue of unknown outcome may have taken them": counts.excused },
+          isWhole: true,
+        },
+      ],
       evidence: counts,
     });
   },

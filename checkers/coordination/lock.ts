@@ -69,6 +69,17 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
           certain.length === 1 && !wasContested(certain[0] as Hold, history)
             ? "the lock was held only once, and no other client was refused meanwhile; raise --duration"
             : undefined,
+        excused: [
+          {
+            guarantee: "mutual exclusion",
+            unit: "holds of the lock",
+            checked: certain.length,
+            causes: {
+              "their lease may have expired before the response arrived": holds.length - certain.length,
+            },
+            remedy: "Use a longer lease.",
+          },
+        ],
         evidence: { holds: holds.length, withToken: fenced.length },
       });
     },

@@ -78,6 +78,7 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
       checkOwnership(history, findings);
       const holds = collectHolds(history, options.clockSlack);
       const outlived = checkOverlaps(holds, findings);
+      const late = new Set(outlived.map(({ earlier }) => earlier)).size;
       checkTokens(holds, findings, FENCES);
       checkWrites(holds, findings);
       const increments = history.byFunction("increment");
@@ -87,6 +88,14 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
       checkFinalReads(history, written, unknown, findings);
       checkOverdueHolders(history, options.expirySlack ?? EXPIRY_SLACK, findings);
       return findings.verdict("mutual-exclusion", holds.length, "holds of the lock", {
+        excused: [
+          {
+            guarantee: "mutual exclusion",
+            unit: "holds of the lock",
+            checked: holds.length - late,
+            causes: { "their lease may have expired when the next holder got the lock": late },
+          },
+        ],
         evidence: {
           holds: holds.length,
           outlivedTheirLease: outlived.length,

@@ -78,9 +78,17 @@ export function errors({ reads, failOn, timeout, isRace, isCluster }: ErrorRules
       );
       const isQueued = queuedIn(ended);
       const findings = new Findings();
+      const failing = (all: readonly Ended[]): number =>
+        all.filter(({ error }) => failOn.some((kind) => kind === error?.kind)).length;
+      const early = failing(ended) - failing(warm);
+      let queued = 0;
       for (const { operation, error } of warm) {
         const kind = failOn.find((each) => each === error?.kind);
-        if (kind === undefined || (kind === "timeout" ? isSlow : isQueued(operation))) continue;
+        if (kind === undefined) continue;
+        if (kind === "timeout" ? isSlow : isQueued(operation)) {
+          queued++;
+          continue;
+        }
         const { f, node, invokeIndex, completeIndex } = operation;
         const signature = `${f}: ${error?.status ?? kind}`;
         // Two errors with one status are told apart by their bodies.
@@ -107,6 +115,18 @@ export function errors({ reads, failOn, timeout, isRace, isCluster }: ErrorRules
       const verdict = findings.verdict(NAME, ended.length, "operations", {
         doubt: tooFew(isCluster ? withoutFollowers(warm, reads) : warm),
         evidence: { failed },
+        excused: [
+          {
+            guarantee: GUARANTEE,
+            unit: "operations",
+            checked: ended.length - early - queued,
+            causes: {
+              "their node had not served yet": early,
+              "they may only have waited in a queue": queued,
+            },
+            isWhole: true,
+          },
+        ],
       });
       const passed = warm.flatMap(({ operation, error }) =>
         failOn.length > 0 && (error?.kind === "other" || operation.error?.endsWith(CONTENDED))

@@ -22,9 +22,9 @@ function checkWith(settings: Partial<LapseSettings>, lines: string[]): string {
 }
 const op = (time: number, f: string, out: object | null) =>
   `${time}s 0 invoke ${f}\n${time}s 0 ok ${f} ${JSON.stringify(out)}`;
-const fault = (time: number) =>
+const fault = (time: number, name = "clock") =>
   ["start", "heal"].flatMap((verb) =>
-    ["invoke", "ok"].map((type) => `${time}s nemesis ${type} ${verb}-clock`),
+    ["invoke", "ok"].map((type) => `${time}s nemesis ${type} ${verb}-${name}`),
   );
 const token = (time: number, accepted = true) => op(time, "token", { fresh: time === 0, accepted });
 
@@ -50,6 +50,7 @@ describe("lapse", () => {
     ["valid", "is refused in time", [token(3), token(4, false)]],
     ["unknown", "is refused early", [token(1, false)]],
     ["unknown", "has met a fault", [...fault(1), token(5)]],
+    ["token not expired", "has met a fault that moves no clock", [...fault(1, "partition"), token(5)]],
   ])("says %s of a token that %s", (expected, _, lines) => {
     expect(check(["token"], token(0), ...lines)).toBe(expected);
   });

@@ -2,7 +2,9 @@
  * What a server has to end by itself: streams that require a leader, tokens, and old revisions. Each counts as checked
  * only when a client saw it end.
  */
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Excused } from "../../core/checker.ts";
+import { causesIn } from "../../core/history/causes.ts";
+import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { SECOND, seconds } from "../../core/runtime/runtime.ts";
@@ -80,16 +82,22 @@ export function lapse(settings: LapseSettings): Checker<LapseSignature> {
     name: "lapse",
     check(history) {
       const findings = new Findings();
+      const streams = checkStreams(history, settings, findings);
+      const tokens = checkTokens(history, settings, findings);
       const seen = {
-        streams: checkStreams(history, settings, findings),
-        token: checkTokens(history, settings, findings),
+        streams,
+        token: tokens.checked,
         history: checkCompaction(history, settings, findings),
       };
       checkRetention(history, settings, findings);
       const unseen = settings.checks.find((check) => seen[check] === 0);
       const doubt = unseen && `${UNSEEN[unseen]}, or leave ${unseen} out of workloadOptions.checks`;
       const checked = seen.streams + seen.token + seen.history;
-      const verdict = findings.verdict("lapse", checked, "lapses", { doubt, evidence: seen });
+      const verdict = findings.verdict("lapse", checked, "lapses", {
+        doubt,
+        evidence: seen,
+        excused: [tokens],
+      });
       return verdict.validity === "unknown" && doubt !== undefined ? { ...verdict, reason: doubt } : verdict;
     },
   };
@@ -138,10 +146,16 @@ function checkStreams(
   return Math.min(...Object.values(ended));
 }
 
-/** How many tokens expired. A fault may have moved the node's clock. */
-function checkTokens(history: History<LapseSignature>, settings: LapseSettings, findings: Findings): number {
+/**
+ * Counts the tokens that expired, and those that a fault has excused. A JSON Web Token states its expiry, so only a wrong
+ * clock can prolong it. A simple token lives in the memory of each node, which any fault may hold up or rebuild.
+ */
+function checkTokens(history: History<LapseSignature>, settings: LapseSettings, findings: Findings): Excused {
   const { tokens, tokenTtl } = settings;
-  const isCalm = calmBetween(history);
+  const causes = causesIn(history);
+  const mayProlong = ({ effect, needs = [] }: FaultSpan): boolean =>
+    tokens === "simple" || effect === undefined || needs.includes("clocks");
+  const excused = new Set<Polls<"token">>();
   /** The operation from which a process's token has its whole ttl. */
   const logins = new Map<Process, Polls<"token">>();
   let lapsed = 0;
@@ -154,7 +168,11 @@ function checkTokens(history: History<LapseSignature>, settings: LapseSettings, 
     if (login === undefined) continue;
     const age = use.invokeTime - login.completeTime;
     if (!accepted && use.completeTime - login.invokeTime >= tokenTtl - SECOND) lapsed++;
-    if (!accepted || age <= tokenBound(settings) || !isCalm(login, use)) continue;
+    if (!accepted || age <= tokenBound(settings)) continue;
+    if (causes({ from: login.invokeTime, until: use.completeTime }).some(mayProlong)) {
+      excused.add(login);
+      continue;
+    }
     logins.delete(use.process);
     findings.add(
       "token not expired",
@@ -168,7 +186,13 @@ function checkTokens(history: History<LapseSignature>, settings: LapseSettings, 
       { elapsedNs: age, limitNs: tokenTtl },
     );
   }
-  return lapsed;
+  return {
+    guarantee: "the expiry of tokens",
+    unit: "tokens",
+    checked: lapsed,
+    causes: { "a fault may have prolonged their life": excused.size },
+    remedy: "Raise --fault-interval.",
+  };
 }
 
 /** How many revisions were compacted. */

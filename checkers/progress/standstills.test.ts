@@ -111,3 +111,17 @@ it.each([
     expect(checker.check(history, new Budget(1)).validity).toBe(validity);
   },
 );
+
+it.each([
+  ["n2", []],
+  ["n3", ["no recovery"]],
+])("excuses only the node %s by its removal", (victim, names) => {
+  const change = { victim, declared: { needs: ["memberChanges"] } };
+  const { verdict } = checked(ofN2(BUSY), {
+    faults: [
+      [49, "start-resize", change],
+      [50, "heal-resize"],
+    ],
+  });
+  expect(verdict.anomalies.map(({ name }) => name)).toEqual(names);
+});

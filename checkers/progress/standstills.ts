@@ -2,14 +2,15 @@
  * Liveness during the load. The next fault may cure a system that is stuck, so the final recovery does not suffice: each
  * kind of operation has to be served again whenever no fault has been in force for the bound of that recovery.
  */
-import { fields, strings } from "../../core/history/fault-spans.ts";
+
+import { changesMembers } from "../../core/history/declared.ts";
+import { type FaultSpan, fields, strings } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { operationAt } from "../../core/history/operation.ts";
 import { DECLARED } from "../../core/result/error-kinds.ts";
 import { backoffAfter } from "../../core/runner/patience.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { changesMembers } from "../../core/history/declared.ts";
 import { serviceOf } from "../../core/timeline/majority.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
 import { plannedCauseOf } from "../../core/timeline/planned.ts";
@@ -148,9 +149,9 @@ function standstillsIn(
     gapsOf({ ...track, served: track.succeeded }).flatMap((gap) => inGap(track, gap)),
   );
   // A follower may refuse for good, and a node that has left the cluster need not respond at all.
-  const mustServe = ({ track, misses, from, until }: Standstill): boolean =>
+  const mustServe = ({ track, misses, from, until, node = "" }: Standstill): boolean =>
     track.served.between(from, until) > 0 &&
-    !faults.some((fault) => changesMembers(fault) && fault.from < until) &&
+    !faults.some((fault) => fault.from < until && mayHaveRemoved(fault, node)) &&
     track.isServedByAll &&
     isMostly(misses, ({ symptom, error }) => isPlain(symptom) && !mayBeRole(error));
   const ofOne = working.flatMap((track) =>
@@ -159,6 +160,13 @@ function standstillsIn(
   return [ofAll, ofOne.filter(mustServe)].flatMap((some) =>
     some.sort((a, b) => b.until - b.from - (a.until - a.from)),
   );
+}
+
+/** A change of members that does not name its victims may have removed any node. */
+function mayHaveRemoved(fault: FaultSpan, node: NodeId): boolean {
+  const { victim = null, second = null } = fields(fault.did);
+  const named = [...fault.nodes, ...strings([victim, second])];
+  return changesMembers(fault) && (named.length === 0 || named.includes(node));
 }
 
 /** The requests of a gap, in rows that no fault and no long silence of the clients interrupts. */

@@ -35,6 +35,15 @@ export function successRate(least: number): Checker {
       const verdict = findings.verdict("success-rate", counted.length, "operations", {
         doubt: isDecided ? undefined : "the run did not finish",
         evidence: { succeeded, excused },
+        excused: [
+          {
+            guarantee: "the share of operations that succeed",
+            unit: "operations",
+            checked: counted.length,
+            causes: { "their node was killed or paused, or Faultline was stalled": excused },
+            isWhole: true,
+          },
+        ],
       });
       const besides =
         excused === 0

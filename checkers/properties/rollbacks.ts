@@ -66,6 +66,17 @@ export function untilRollback(checker: Checker): Checker {
         ...(verdict.validity === "unknown" && {
           reason: `${verdict.reason} before the restore of ${first.service}`,
         }),
+        excused: [
+          ...(verdict.excused ?? []),
+          {
+            guarantee: verdict.guarantee ?? checker.name,
+            unit: "operations",
+            checked: before.succeeded,
+            causes: { "they came after a restore": history.succeeded - before.succeeded },
+            remedy: "Test this guarantee without restores too.",
+            isWhole: true,
+          },
+        ],
         notCompared: [...(verdict.notCompared ?? []), { what: `${checker.name} after the restore`, why }],
       };
     },

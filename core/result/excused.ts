@@ -3,7 +3,7 @@ import type { Excused, Verdict } from "../checker.ts";
 import type { Omission } from "../scope.ts";
 import { sumOf } from "../statistics.ts";
 
-const MOSTLY_EXCUSED = "most of the evidence was excused";
+export const MOSTLY_EXCUSED = "most of the evidence was excused";
 
 function isMostlyExcused({ checked, causes }: Excused): boolean {
   return sumOf(Object.values(causes)) > checked;

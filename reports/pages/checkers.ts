@@ -1,7 +1,8 @@
 /** The panel "Checkers": every verdict with its reason, and every anomaly with its proof. */
 
 import { attempt } from "../../core/attempt.ts";
-import type { Anomaly, Verdict } from "../../core/checker.ts";
+import type { Anomaly, Excused, Verdict } from "../../core/checker.ts";
+import { excusesClause } from "../../core/result/excused.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { certify } from "../certificate/certificate.ts";
 import { counterexample } from "../certificate/counterexample.ts";
@@ -35,12 +36,17 @@ export function checkersPanel(
 
 type EvidenceOf = (verdict: Verdict, anomaly: Anomaly) => Content;
 
+function withExcuses(reason: string, excused: readonly Excused[]): string {
+  const clauses = excused.flatMap((each) => excusesClause(each) ?? []);
+  return [reason, ...clauses.filter((clause) => !reason.includes(clause))].join("; ");
+}
+
 /** The verdicts and their anomalies, from the result alone. */
 export function verdictTable({ result }: FinishedRun, evidence?: EvidenceOf): Content {
   const verdicts = result?.verdicts ?? [];
   const rows = verdicts.map(
-    ({ validity, checker, reason, checked }) =>
-      html`<tr><td>${verdictBadge(validity)}</td><td>${checker}</td><td class="text">${shortened(reason, 1_000)}</td><td class="num">${checked}</td></tr>`,
+    ({ validity, checker, reason, checked, excused = [] }) =>
+      html`<tr><td>${verdictBadge(validity)}</td><td>${checker}</td><td class="text">${shortened(withExcuses(reason, excused), 1_000)}</td><td class="num">${checked}</td></tr>`,
   );
   return [
     rows.length === 0

@@ -1,4 +1,5 @@
 /** The guarantees that a verdict rests on, in the words of a reader who does not know the checkers. */
+import { MOSTLY_EXCUSED } from "../../core/result/excused.ts";
 import type { RunResult } from "../../core/result.ts";
 import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import type { Checked, Scope } from "../../core/scope.ts";
@@ -96,7 +97,9 @@ export function guaranteesOf(scope: Partial<Scope> | undefined): string[] {
     .filter(({ kind, what, count }) => kind === "checker" && count > 0 && !BOOKKEEPING.has(what))
     .sort((a, b) => RANKS.indexOf(a.what) - RANKS.indexOf(b.what))
     .flatMap(namesOf);
-  return [...new Set(names)];
+  // A checker may go by the name of a guarantee whose evidence it has mostly excused.
+  const excused = (scope?.notCompared ?? []).flatMap(({ why, what }) => (why === MOSTLY_EXCUSED ? what : []));
+  return [...new Set(names)].filter((name) => !excused.includes(name));
 }
 
 function namesOf({ what, guarantees }: Checked): string[] {

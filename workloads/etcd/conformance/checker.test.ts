@@ -9,7 +9,7 @@ import { apiChecker } from "./checker.ts";
 import * as error from "./model/errors.ts";
 import { type ApiRequest, type ApiSignature, serviceOf } from "./signature.ts";
 
-type Line = { f: string; input: unknown; output?: unknown; node?: string };
+type Line = { f: string; input: unknown; output?: unknown; node?: string; process?: number };
 
 const served = (request: ApiRequest, revision: number, response = {}, user = "root"): Line => ({
   f: serviceOf(request),
@@ -24,8 +24,8 @@ const refused = (request: ApiRequest, message: string, user = "root"): Line => (
 const unknown = (request: ApiRequest): Line => ({ f: serviceOf(request), input: { request } });
 
 function check(lines: readonly Line[], steps = 1e6) {
-  const events = lines.flatMap(({ f, input, output, node = "n1" }, process) => {
-    const common = { process, f, node };
+  const events = lines.flatMap(({ f, input, output, node = "n1", process }, i) => {
+    const common = { process: process ?? i, f, node };
     const end = output === undefined ? { type: "info", error: "timeout" } : { type: "ok", value: output };
     return [
       { ...common, type: "invoke", value: input },
@@ -391,4 +391,16 @@ it("refuses impossible downgrades and sort options that do not exist", () => {
   const sort = { kind: "unknown-enum", field: "sort-order" } as const;
   expect(anomalies(refused(sort, error.INVALID_SORT))).toEqual([]);
   expect(anomalies(served(sort, 1))).toEqual(["invalid sort option accepted"]);
+});
+
+it.each([
+  ["kill", false],
+  ["partition", false],
+  ["compact", true],
+  ["gremlin", true],
+])("lets the fault %s excuse a compacted revision: %s", (name, isExcused) => {
+  const writes = [served(put("a"), 2), served(put("a"), 3)];
+  const fault = { f: `start-${name}`, input: null, output: {}, process: -1 };
+  const { validity } = check([...writes, fault, refused(get("a", { revision: 2 }), error.COMPACTED)]);
+  expect(validity).toBe(isExcused ? "valid" : "invalid");
 });

@@ -8,6 +8,9 @@
 
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker, Facts } from "../../../core/checker.ts";
+import { changesMembers } from "../../../core/history/declared.ts";
+import { faultCompactions } from "../../../core/history/fault-compactions.ts";
+import { faultSpans } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { RequestOp, TxnRequest } from "../client/request.ts";
 import { show } from "./difference.ts";
@@ -86,11 +89,14 @@ export const apiChecker: Checker<ApiSignature> = {
 function checkHeaders(history: History<ApiSignature>, findings: Findings): void {
   const probes = history.byFunction("probe").filter((probe) => probe.type === "ok");
   const firstByNode = new Map<string | undefined, (typeof probes)[number]>();
+  const firstChange = firstChangeOf(history);
   for (const probe of probes) {
-    if (probe.completeIndex > firstFaultOf(history)) break;
+    if (probe.completeIndex > firstChange) break;
     if (!firstByNode.has(probe.node)) firstByNode.set(probe.node, probe);
     const { clusterId, memberId, raftTerm } = probe.output;
-    const empty = clusterId === "0" || memberId === "0" || raftTerm < 1;
+    // A node that has just restarted may not know its term yet.
+    const lacksTerm = raftTerm < 1 && probe.completeIndex < (history.nemesis[0]?.index ?? Infinity);
+    const empty = clusterId === "0" || memberId === "0" || lacksTerm;
     for (const other of firstByNode.values()) {
       const sameMember = other.output.memberId === memberId;
       if (!empty && other.output.clusterId === clusterId && sameMember === (other.node === probe.node))
@@ -108,8 +114,13 @@ function checkHeaders(history: History<ApiSignature>, findings: Findings): void 
   }
 }
 
-function firstFaultOf(history: History<ApiSignature>): number {
-  return history.nemesis[0]?.index ?? Number.POSITIVE_INFINITY;
+/** The event from which the nemesis may have compacted the store or changed its members. A kill or a partition does neither. */
+function firstChangeOf(history: History<ApiSignature>): number {
+  return Math.min(
+    faultSpans(history).find((span) => span.effect === undefined || changesMembers(span))?.index ?? Infinity,
+    faultCompactions(history)[0]?.invokeIndex ?? Infinity,
+    history.nemesis.find(({ f }) => f === "heal-core" || f === "heal-all")?.index ?? Infinity,
+  );
 }
 
 function exactly({ mismatch, after }: Comparison): State | undefined {
@@ -139,7 +150,7 @@ function describe(operation: Operation<ApiSignature>): string {
 
 function observationsOf(history: History<ApiSignature>): Observation[] {
   const operations = history.client.filter(({ f, type }) => f !== "probe" && type !== "fail");
-  const firstFault = firstFaultOf(history);
+  const firstChange = firstChangeOf(history);
   const observations: Observation[] = [];
   const expires = operations.some(
     ({ f, input }) => f === "lease" && "id" in input.request && input.request.id === EXPIRING,
@@ -152,7 +163,7 @@ function observationsOf(history: History<ApiSignature>): Observation[] {
     const alone = busyUntil < operation.invokeIndex && operation.completeIndex < nextInvoked;
     if (operation.type === "ok") busyUntil = Math.max(busyUntil, operation.completeIndex);
     if (operation.type === "ok" && alone)
-      for (const comparison of comparisonsOf(operation, firstFault < operation.completeIndex)) {
+      for (const comparison of comparisonsOf(operation, firstChange < operation.completeIndex)) {
         observations.push({ ...comparison, operation, unknown });
         unknown = [];
       }
