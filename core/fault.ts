@@ -6,6 +6,7 @@
  */
 import type { Ability, Cluster, Events } from "./cluster.ts";
 import type { OpGenerator } from "./generator/generator.ts";
+import type { FaultEffect } from "./history/declared.ts";
 import type { Json, Nanos, NodeId, Signature } from "./history/op.ts";
 import type { ServiceNodes } from "./plan/services.ts";
 import type { Random } from "./runtime/random.ts";
@@ -67,19 +68,7 @@ export interface FaultOptions {
   readonly hasSystemCalls?: boolean;
 }
 
-/**
- * What a {@link Fault} does between its start and its heal.
- *
- * - `"down"`: the nodes of its evidence's `nodes` do not run. It can be started with a `target` alone.
- * - `"paused"`: the same, but those nodes keep their memory and their connections.
- * - `"cut"`: the links of its evidence's `cut`, such as `"n1>n2"`, deliver nothing. The value of its start has a `shape`,
- *   such as `"n1|n2,n3"`, in place of a `target`.
- * - `"flapping"`: the same, but those links work from time to time.
- * - `"degraded"`: nodes and links go on working, though some calls are slow or fail.
- * - `"stalled"`: a part of a node stands still. That node may go on sending heartbeats while it serves nothing, so the
- *   system need not serve until the heal.
- */
-export type FaultEffect = "down" | "paused" | "cut" | "flapping" | "degraded" | "stalled";
+export type { FaultEffect };
 
 /** The effect that the fault of this name declares, if it is among `faults`. */
 export function effectOf(

@@ -4,7 +4,7 @@
  * The answer errs towards a fault, since a missed cause is a false alarm. Its times are the widest that the history
  * allows, and a fault that names no victims may have hit any node.
  */
-import type { FaultEffect } from "../fault.ts";
+import type { FaultEffect } from "./declared.ts";
 import { faultCall } from "./fault-call.ts";
 import { coreIsolationOf, type FaultSpan, faultSpans, spanOf } from "./fault-spans.ts";
 import type { History } from "./history.ts";

@@ -6,12 +6,30 @@
  * earlier release or of Jepsen, gets the declaration of the stock fault of that name. The runner leaves the field out
  * where it would repeat the stock declaration, so that a run of an earlier release replays with the same events.
  */
-import type { Ability } from "../cluster.ts";
-import type { Fault, FaultEffect } from "../fault.ts";
 import type { Json } from "./op.ts";
 
+/**
+ * What a fault does between its start and its heal.
+ *
+ * - `"down"`: the nodes of its evidence's `nodes` do not run. It can be started with a `target` alone.
+ * - `"paused"`: the same, but those nodes keep their memory and their connections.
+ * - `"cut"`: the links of its evidence's `cut`, such as `"n1>n2"`, deliver nothing. The value of its start has a `shape`,
+ *   such as `"n1|n2,n3"`, in place of a `target`.
+ * - `"flapping"`: the same, but those links work from time to time.
+ * - `"degraded"`: nodes and links go on working, though some calls are slow or fail.
+ * - `"stalled"`: a part of a node stands still. That node may go on sending heartbeats while it serves nothing, so the
+ *   system need not serve until the heal.
+ */
+export type FaultEffect = "down" | "paused" | "cut" | "flapping" | "degraded" | "stalled";
+
+/** The fields of a fault that its declaration is made from. */
+interface Declaring {
+  readonly effect?: FaultEffect | undefined;
+  readonly needs: readonly string[];
+}
+
 /** The abilities that say what a fault changes, beyond its effect on nodes and links. */
-const RECORDED = ["backups", "clocks", "memberChanges", "power", "quotas"] as const satisfies Ability[];
+const RECORDED = ["backups", "clocks", "memberChanges", "power", "quotas"] as const;
 
 export type Declaration = {
   /** It is missing if the fault declares none. Such a fault may do anything, and may stop the whole system. */
@@ -59,7 +77,7 @@ export function changesMembers({ needs = [] }: Declaration): boolean {
   return needs.includes("memberChanges");
 }
 
-export function declarationOf({ effect, needs }: Pick<Fault, "effect" | "needs">): Declaration {
+function declarationOf({ effect, needs }: Declaring): Declaration {
   const recorded = RECORDED.filter((ability) => needs.includes(ability));
   return { ...(effect && { effect }), ...(recorded.length > 0 && { needs: recorded }) };
 }
@@ -78,7 +96,7 @@ export function declaredIn(name: string, value: Json): Declaration {
 }
 
 /** The value of the completion of a start, such that `declaredIn` reads the declaration of `fault` from it. */
-export function declaring(fault: Pick<Fault, "name" | "effect" | "needs">, value: Json): Json {
+export function declaring(fault: Declaring & { readonly name: string }, value: Json): Json {
   const declared = declarationOf(fault);
   const isStock =
     JSON.stringify(declared) === JSON.stringify(declaredIn(fault.name, value)) &&

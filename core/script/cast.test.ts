@@ -16,7 +16,11 @@ function invented(size = 3, leaders = ["n2"]) {
     nodes,
     cluster,
     plan,
-    faults: [{ name: "partition", effect: "cut" }, { name: "own" }],
+    faults: [
+      { name: "partition", effect: "cut", needs: ["links"] },
+      { name: "membership", needs: ["memberChanges"] },
+      { name: "own", needs: [] },
+    ],
     hitsOf: () => 0,
     bound: 60 * SECOND,
     servesByMajority: true,

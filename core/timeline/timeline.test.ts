@@ -66,6 +66,13 @@ it("keeps the time without a majority apart from the recovery, and counts no fai
   expect([error, timeline.failovers([11e9])]).toEqual([NO_LEADER.error, []]);
 });
 
+it("sees that a fault of any name takes the majority away, if it declares that its nodes are down", () => {
+  const evidence = { nodes: ["n1", "n2"], declared: { effect: "down" } };
+  const faults = [[5, "start-crash", evidence] as const, [9, "heal-crash"] as const];
+  const history = historyOf(LOAD, ({ at }) => (at > 5 && at < 11 ? NO_LEADER : {}), faults);
+  expect(seconds(longestOutageIn(history)?.unavoidable)).toBe(4);
+});
+
 it("calls nothing unavoidable in a system that comes back without a majority", () => {
   const timeline = withoutN1(({ at }) => (at > 5 && at < 8 ? NO_LEADER : {}), steady(20, 0.1, ["n1", "n2"]));
   expect(lengths(timeline.failovers([8e9]))).toEqual([3]);
