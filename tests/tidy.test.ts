@@ -232,6 +232,7 @@ const application = [
   "src/cli/",
   "src/campaign/executor/",
   "src/campaign/suite/limits/",
+  "src/campaign/suite/outside-code.ts",
   ...["engine", "lifecycle", "hunt/campaign", "hunt/corpus-directory", "suite/campaign", "zoo/trial"].map(
     (file) => `src/campaign/${file}.ts`,
   ),

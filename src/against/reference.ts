@@ -1,8 +1,8 @@
 /** Gives a night the figures of its reference. The commit is checked out, built and run as side A of `--against` is. */
 import { realpathSync, rmSync } from "node:fs";
-import { join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
-import { isFile, slashed } from "../../cluster/files.ts";
+import { isFile, slashed, statsOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { combinations } from "../../core/plan.ts";
@@ -33,7 +33,7 @@ import { byPath, type Settings } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
 import { wholeBuild } from "../store/build.ts";
 import { shortHash } from "../store/commit.ts";
-import { wordsOfSources } from "../store/fingerprint.ts";
+import { variablesOf } from "../store/fingerprint.ts";
 import { readText } from "../store/settings-file.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { prepareSides, type Subject } from "./sides.ts";
@@ -51,6 +51,14 @@ export function commitsHere(flags: Flags): Commits {
   const around = (): Repository => Repository.around(".", "the suite");
   return {
     build: flags.build,
+    mayBuild({ kind, name, isDependency }) {
+      // `--build true` declares that nothing has to be built.
+      if (flags.build !== undefined) return flags.build !== "true";
+      const script = buildScriptIn(".");
+      // A checkout shows whether the script writes the program under test. It cannot show that for an image.
+      if (script === undefined || (kind === "program" && !isDependency)) return script !== undefined;
+      return script.includes(kind === "image" ? name.replace(/:[^/]*$/, "") : basename(name));
+    },
     isShallow: () => unlessThrown(() => around().isShallow) ?? false,
     tracks: (file) => unlessThrown(() => around().tracks(realpathSync(file))) ?? false,
     mayMove(revision) {
@@ -74,9 +82,9 @@ const PER_JOB =
 
 /** A node may read any variable, so the stored figures of a commit hold only in the same environment. */
 function environmentOf(project: Session["project"]): object {
-  const words = wordsOfSources(project);
+  const read = variablesOf(project);
   return Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !PER_JOB.test(name) || (name !== "_" && words.has(name))),
+    Object.entries(process.env).filter(([name]) => !PER_JOB.test(name) || read.includes(name)),
   );
 }
 
@@ -95,6 +103,7 @@ class ReferenceCheckout implements Checkout {
   #scratch: Scratch | undefined;
   #prepared: Promise<{ runner: CheckoutRunner; tops: Record<SideName, string> }> | undefined;
   #hasFailed = false;
+  #checkedOutAt = Infinity;
 
   /** Throws Unavailable or UsageError. */
   constructor(
@@ -215,6 +224,10 @@ class ReferenceCheckout implements Checkout {
     }
   }
 
+  hasWritten(file: string): boolean {
+    return (statsOf(file)?.ctimeMs ?? 0) >= this.#checkedOutAt;
+  }
+
   async close(): Promise<void> {
     try {
       // What the commit's build has left outside its checkout, such as a tagged image, becomes tonight's again.
@@ -233,6 +246,7 @@ class ReferenceCheckout implements Checkout {
   }
 
   async #prepare() {
+    this.#checkedOutAt = Date.now();
     this.#scratch = new Scratch(this.#signal, Infinity);
     const subject = { ...this.#subject, plans: this.#plans };
     const sides = await prepareSides(subject, this.#commits, this.#scratch, this.#needsBothSides);

@@ -53,6 +53,11 @@ export function outsidersOf(plans: readonly PlanInput[], project: Project, top: 
   return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
 }
 
+/** Whether the file at this absolute path is a program or a module outside the repository, and no interpreter. */
+export function isOutsideCode(file: string, top: string): boolean {
+  return originsOfCommand([file], top).some((origin) => typeof origin !== "string" && origin.name === file);
+}
+
 function originsOf(system: SystemDefinition, plan: Plan, project: Project, top: string): Origin[] {
   const flag = project.systemFiles?.[system.name];
   if (flag?.startsWith(MAELSTROM_PREFIX)) return originsOfLine(flag.slice(MAELSTROM_PREFIX.length), top);

@@ -33,12 +33,20 @@ export function fingerprintOf(project: Project): Fingerprint {
   return { build: wholeBuild(), files };
 }
 
-/** The words in the project's code, among which are the names of the variables that it reads. */
-export function wordsOfSources(project: Project): ReadonlySet<string> {
-  const texts = entriesOf(project).flatMap((entry) => [...filesFrom(entry).values()]);
-  return new Set(
-    texts.flatMap((text) => (typeof text === "string" && text.replace(COMMENT_LINE, "").match(/\w+/g)) || []),
+/** The text of each of the project's source files, without its comments. */
+export function sourcesOf(project: Project): ReadonlyMap<string, string> {
+  const files = entriesOf(project).flatMap((entry) => [...filesFrom(entry)]);
+  return new Map(
+    files.flatMap(([path, text]) =>
+      typeof text === "string" ? [[path, text.replace(COMMENT_LINE, "")]] : [],
+    ),
   );
+}
+
+/** The names of the variables that are set, and that the project's code may read, since it mentions them. */
+export function variablesOf(project: Project): readonly string[] {
+  const words = new Set([...sourcesOf(project).values()].flatMap((text) => text.match(/\w+/g) ?? []));
+  return Object.keys(process.env).filter((name) => name !== "_" && process.env[name] && words.has(name));
 }
 
 function entriesOf({ configFile, systemFiles = {} }: Project): readonly string[] {

@@ -68,7 +68,9 @@ export async function concludeSuite(
     ...shards.flatMap((shard) => shard.unreadable ?? []),
   ];
   const hasLimits = isWhole && stale === undefined && !isInterrupted(session);
-  const limits = hasLimits ? await checkLimits(directory, cells, made, session, further) : undefined;
+  const limits = hasLimits
+    ? await checkLimits(directory, cells, made, session, { ...further, isMerge: shards.length > 0 })
+    : undefined;
   const trials = [...made, ...(limits?.failures ?? [])];
   const ordered = canonical(cells, trials);
   const terms = {

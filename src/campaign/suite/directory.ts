@@ -7,7 +7,7 @@ import type { Session } from "../../run/session.ts";
 import { requireBounded } from "../../settings/limits.ts";
 import { CampaignFiles, type Kept, keptIn } from "../../store/campaign-files.ts";
 import { Commit, commitOf, commonCommit, shortHash } from "../../store/commit.ts";
-import { Fingerprint, fingerprintOf } from "../../store/fingerprint.ts";
+import { Fingerprint, fingerprintOf, variablesOf } from "../../store/fingerprint.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readText } from "../../store/settings-file.ts";
 import { ownStaleness } from "../../store/stale-build.ts";
@@ -26,6 +26,7 @@ const Begun = z.object({
   overrides: z.array(z.string()).readonly().optional(),
   origin: z.string().optional(),
   methods: Methods.optional(),
+  variables: z.array(z.string()).readonly().optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
 export const BEGUN = { file: SUITE, schema: Begun, isSettings: true };
@@ -46,6 +47,8 @@ export class SuiteDirectory extends CampaignFiles {
   readonly origin: string | undefined;
   /** How its trials measure their figures. Missing in the directories of earlier releases. */
   readonly methods: Methods | undefined;
+  /** The names of the variables that were set for its trials, and that the project mentions. Missing before release 0.9. */
+  readonly variables: readonly string[] | undefined;
 
   private constructor(path: string, begun: Begun) {
     const { started, suite, fingerprint, commit, stale, overrides, origin } = begun;
@@ -58,6 +61,7 @@ export class SuiteDirectory extends CampaignFiles {
     this.overrides = overrides;
     this.origin = origin;
     this.methods = begun.methods;
+    this.variables = begun.variables;
   }
 
   /** A `shard` lends its own directory. Throws UsageError. */
@@ -69,7 +73,12 @@ export class SuiteDirectory extends CampaignFiles {
     RunDirectory.requireWritable(store);
     const fingerprint = fingerprintOf(project);
     const commit = commitOf(project, fingerprint);
-    return SuiteDirectory.#write(store, { ...begun, fingerprint, commit, methods: METHODS }, shard);
+    const variables = variablesOf(project);
+    return SuiteDirectory.#write(
+      store,
+      { ...begun, fingerprint, commit, methods: METHODS, variables },
+      shard,
+    );
   }
 
   /** The directory into which these shards are merged. Throws UsageError if they, or the merge, differ in their commit. */
@@ -94,6 +103,7 @@ export class SuiteDirectory extends CampaignFiles {
       overrides: shards[0]?.overrides,
       origin: shards[0]?.origin,
       methods: shards[0]?.methods,
+      variables: [...new Set(shards.flatMap(({ variables = [] }) => variables))],
     });
   }
 
@@ -122,8 +132,8 @@ export class SuiteDirectory extends CampaignFiles {
 
   /** Records what is checked out now, before further trials run. Throws UsageError if that is another commit. */
   resumed({ store, project }: Session): SuiteDirectory {
-    const { started, suite, fingerprint, stale, overrides, origin } = this;
-    const begun = { started, suite, fingerprint, stale, overrides, origin, methods: this.methods };
+    const { started, suite, fingerprint, stale, overrides, origin, methods, variables } = this;
+    const begun = { started, suite, fingerprint, stale, overrides, origin, methods, variables };
     if (this.commit === undefined) return ownStaleness() ? SuiteDirectory.#write(store, begun, this) : this;
     const now = commitOf(project, fingerprintOf(project));
     requireOneCommit(

@@ -10,6 +10,7 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { WATCHED } from "../../metrics/table.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
+import { OutsideCode } from "./outside-code.ts";
 import { type Cell, cellsOf, isSimulated, type Suite } from "./suite.ts";
 import { hasFigures, type Trial } from "./trial.ts";
 
@@ -30,6 +31,8 @@ const CellReadings = z.object({
   figures: z.record(z.string(), z.array(z.tuple([z.number(), z.number().min(0)]).readonly()).readonly()),
   /** For a metric, the seeds whose readings are only lower bounds. Missing before release 0.9. */
   lowerBounds: z.record(z.string(), z.array(z.number()).readonly()).exactOptional(),
+  /** What the runs have run from outside the repository, if anything. Missing before release 0.9. */
+  outside: z.array(OutsideCode).readonly().exactOptional(),
 });
 type CellReadings = z.infer<typeof CellReadings>;
 
@@ -79,12 +82,12 @@ export function measurementOf(trial: Trial): Measurement {
 }
 
 export function readingsOf(
-  tests: readonly (readonly [Cell, readonly Measurement[]])[],
+  tests: readonly (readonly [Cell, readonly Measurement[], (readonly OutsideCode[])?])[],
   suite: Suite,
   project: Registry,
 ): readonly CellReadings[] {
   const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));
-  return tests.flatMap(([cell, runs]) => {
+  return tests.flatMap(([cell, runs, outside = []]) => {
     const { id, plan } = cell;
     const settings = digestOfSettings(
       written.get(id) ?? {},
@@ -100,7 +103,16 @@ export function readingsOf(
     const figures = Object.fromEntries(WATCHED.map((name) => [name, readings(name)]));
     const cutOff = WATCHED.filter((name) => bounds(name).length > 0);
     const lowerBounds = Object.fromEntries(cutOff.map((name) => [name, bounds(name)]));
-    return runs.length === 0 ? [] : { id, settings, isReal: !isSimulated(cell), figures, lowerBounds };
+    return runs.length === 0
+      ? []
+      : {
+          id,
+          settings,
+          isReal: !isSimulated(cell),
+          figures,
+          lowerBounds,
+          ...(outside.length > 0 && { outside }),
+        };
   });
 }
 

@@ -316,6 +316,7 @@ function trialOf(
     figures,
     ...(attempt.lowerBounds && { lowerBounds: attempt.lowerBounds }),
     ...(attempt.isWhole && { isWhole: true }),
+    ...(attempt.outside && { outside: attempt.outside }),
     ...(phenomena && { phenomena }),
     ...(kept && { run: kept.run, repeat: kept.repeat }),
     ...(failed && { failed }),

@@ -12,6 +12,7 @@ import { asRun, type HuntTask, huntTrial, playTask } from "../hunt/trial.ts";
 import { runMetered } from "../observation/cost.ts";
 import { type Observation, observe } from "../observation/observation.ts";
 import { figuresOfRun } from "./figures.ts";
+import { outsideCodeOf } from "./outside-code.ts";
 import { type Attempt, distinct, type Kept } from "./trial.ts";
 
 export function attemptOf(run: Run, { workload = "" }: PlanInput, log?: Iterable<string>): Attempt {
@@ -29,13 +30,22 @@ function attemptWith(seen: Observation, run: Run): Attempt {
   };
 }
 
+async function withOutsideCode<Result extends Attempt>(
+  attempt: Result,
+  plan: PlanInput,
+  { project }: TrialContext,
+): Promise<Result> {
+  const outside = await outsideCodeOf(plan, project);
+  return outside.length === 0 ? attempt : { ...attempt, outside };
+}
+
 export const suiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
   name: "suite",
   reportsCpu: true,
   task: (plan) => plan,
   async run(plan, context) {
     const run = await runMetered(plan, context);
-    return ended(plan, run, attemptOf(run, plan), context);
+    return withOutsideCode(await ended(plan, run, attemptOf(run, plan), context), plan, context);
   },
 };
 
@@ -60,7 +70,8 @@ async function ended(plan: PlanInput, run: Run, attempt: Attempt, context: Trial
 export const keptSuiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
   ...suiteTrial,
   name: "suite-kept",
-  async run(plan, { keepIf, suspect }) {
+  async run(plan, context) {
+    const { keepIf, suspect } = context;
     const attempts: Attempt[] = [];
     const isWanted = (run: Run): boolean => {
       attempts.push(attemptOf(run, plan));
@@ -68,7 +79,7 @@ export const keptSuiteTrial: TrialKind<PlanInput, Attempt | Kept> = {
     };
     // Messages would take a fifth of a night's time, and explain nothing in a run that has passed.
     const stored = await keepIf(plan, isWanted, { messages: false });
-    const attempt = attempts[0] as Attempt;
+    const attempt = await withOutsideCode(attempts[0] as Attempt, plan, context);
     if (attempt.validity === "invalid") suspect?.(attempt.violations.map(({ signature }) => signature));
     return stored ? { ...attempt, run: stored.directory.path, repeat: stored.repeat } : attempt;
   },
@@ -89,5 +100,5 @@ export const realSuiteTrial: TrialKind<PlanInput, Kept> = {
   ...suiteTrial,
   name: "suite-real",
   isSerial: () => true,
-  run: async (plan, { keep }) => keptOf(await keep(plan)),
+  run: async (plan, context) => withOutsideCode(keptOf(await context.keep(plan)), plan, context),
 };

@@ -12,6 +12,7 @@ import { signatureOf } from "../../findings/violation.ts";
 import { Accounts } from "../hunt/accounts.ts";
 import type { Observation } from "../observation/observation.ts";
 import { Unreached } from "../observation/unreached.ts";
+import { OutsideCode } from "./outside-code.ts";
 import { TalliesSchema } from "./phenomena.ts";
 
 /** A violation by its checker and anomaly alone, as a matrix lists it under `known`. */
@@ -29,7 +30,7 @@ type Found = z.infer<typeof Found>;
 export interface Attempt
   extends Observation,
     Pick<RunResult, "traceHash">,
-    Pick<Trial, "runs" | "injections" | "lowerBounds" | "isWhole"> {
+    Pick<Trial, "runs" | "injections" | "lowerBounds" | "isWhole" | "outside"> {
   readonly failures: readonly Found[];
   /** What the run measured, by name: the figures that nights compare, `unserved`, `longest-outage`, and some counts. */
   readonly figures: { readonly [metric: string]: number };
@@ -121,6 +122,8 @@ export const TrialFields = z.object({
   lowerBounds: z.array(z.string()).readonly().exactOptional(),
   /** Set if the run has failed, and yet has come to its end with all its nodes. */
   isWhole: z.literal(true).exactOptional(),
+  /** What its nodes have run from outside the repository, if anything. Missing before release 0.9. */
+  outside: z.array(OutsideCode).readonly().exactOptional(),
   phenomena: TalliesSchema.exactOptional(),
   /** Where the run is kept, and the line that repeats it; missing if it was not kept. */
   run: z.string().exactOptional(),

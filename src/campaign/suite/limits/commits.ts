@@ -2,12 +2,15 @@
 import type { Methods } from "../../../metrics/methods.ts";
 import type { Session } from "../../../run/session.ts";
 import type { SuiteDirectory } from "../directory.ts";
+import type { OutsideCode } from "../outside-code.ts";
 import type { Trial } from "../trial.ts";
 import type { NightName } from "./trend.ts";
 
 export interface Commits {
   /** The command of `--build`. */
   readonly build: string | undefined;
+  /** Whether `--build` or the script `build` of the project's package may make this program or image. */
+  mayBuild(code: OutsideCode): boolean;
   /** Whether the clone lacks older commits, so that a later night may lack tonight's. */
   isShallow(): boolean;
   tracks(file: string): boolean;
@@ -28,6 +31,8 @@ export interface Checkout {
   keyOf(test: string): string | undefined;
   /** Side A is the commit, and B is tonight's code. The result has the ids of tonight's tests. Rejects with Unavailable. */
   run(side: "a" | "b", batches: readonly Seeds[], seconds: number): Promise<Ran>;
+  /** Whether the file was written after the commit was checked out. */
+  hasWritten(file: string): boolean;
   close(): Promise<void>;
 }
 

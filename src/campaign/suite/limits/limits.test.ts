@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../../core/runtime/random.ts";
+import { builtins } from "../../../registry.ts";
 import { cellsOf, parseSuite } from "../suite.ts";
 import { limitsOn, requireMeasurable } from "./declared.ts";
+import { Evidence } from "./evidence.ts";
 import { counterparts, outlinesOf } from "./matching.ts";
 import { Measuring, REFERENCE_FIGURES } from "./measuring.ts";
 
@@ -83,7 +85,8 @@ describe("a limit of 20% on a test with two seeds", () => {
       return trialsOf(tonight, { first: seeds.first, seeds: seeds.length });
     };
     const earlier = [{ outcome: () => REFERENCE_FIGURES.schema.parse(stored) }];
-    const measuring = new Measuring([], earlier, { runCells, limits: 1, seconds: Infinity });
+    const evidenceOf = () => new Evidence(cell, [], { project: builtins });
+    const measuring = new Measuring([], earlier, { runCells, evidenceOf, limits: 1, seconds: Infinity });
     const check = { cell, limits, source: { checkout }, decisions: new Map() };
     await measuring.decide([check]);
     return {

@@ -8,16 +8,18 @@
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
 import { meanOf } from "../../../../core/statistics.ts";
+import { listed } from "../../../../reports/html/format.ts";
 import { signatureOf } from "../../../findings/violation.ts";
 import { isComparable } from "../../../metrics/methods.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
 import type { CampaignFiles } from "../../../store/campaign-files.ts";
-import { Measurement, measurementOf } from "../readings.ts";
+import { canonicalJson, Measurement, measurementOf } from "../readings.ts";
 import { type Cell, isSimulated } from "../suite.ts";
 import { failuresIn, type Trial } from "../trial.ts";
 import { type Checkout, type Seeds, Unavailable } from "./commits.ts";
 import { countIn, type Decision, decide, type Runs } from "./decision.ts";
 import type { Limit } from "./declared.ts";
+import type { Evidence } from "./evidence.ts";
 import type { Source } from "./references.ts";
 
 /** The figures of the reference that a night has used, by `Checkout.keyOf`. A run that has not passed has no figures. */
@@ -38,6 +40,8 @@ export interface Check {
   readonly decisions: Map<Limit, Decision>;
   /** Set if the reference has given no figures. */
   failure?: Unavailable;
+  /** Set if the commit's build has left a program outside the repository as it was. */
+  isUnbuilt?: boolean;
   /** Set if the time has ended before the seeds. */
   isOutOfTime?: boolean;
 }
@@ -50,6 +54,7 @@ export const SEEDS = { first: 12, own: 50, most: 384, mostReal: 48, stored: 192 
 /** A limit is broken by chance in at most one of a hundred nights, which is this many times less than in a study. */
 const STRICTNESS = 5;
 const FEWEST_REAL = 3;
+const SAME_SETUP = "Run this command again with the programs, images and variables of the night's own runs.";
 const SIDES = { a: "the reference", b: "tonight's code" };
 
 export class Measuring {
@@ -62,13 +67,22 @@ export class Measuring {
   readonly #runCells: RunCells;
   readonly #rivals: number;
   readonly #signal: AbortSignal | undefined;
+  readonly #evidenceOf: (cell: Cell) => Evidence;
+  /** Why further runs of a test would not run the code that the night's own trials have run. */
+  readonly #foreign = new Map<string, Unavailable>();
   #secondsLeft: number;
 
   /** `trials` are the night's own, and `earlier` are the nights that may have figures of the reference. */
   constructor(
     trials: readonly Trial[],
     earlier: readonly CampaignFiles[],
-    options: { runCells: RunCells; limits: number; seconds: number; signal: AbortSignal | undefined },
+    options: {
+      runCells: RunCells;
+      evidenceOf: (cell: Cell) => Evidence;
+      limits: number;
+      seconds: number;
+      signal: AbortSignal | undefined;
+    },
   ) {
     this.#own = groupBy(trials, ({ cell }) => cell);
     let stored: readonly z.infer<typeof REFERENCE_FIGURES.schema>[] | undefined;
@@ -77,6 +91,7 @@ export class Measuring {
       return stored.find((each) => key in each)?.[key];
     };
     this.#runCells = options.runCells;
+    this.#evidenceOf = options.evidenceOf;
     this.#rivals = STRICTNESS * Math.max(1, options.limits);
     this.#secondsLeft = options.seconds;
     this.#signal = options.signal;
@@ -90,8 +105,39 @@ export class Measuring {
 
   /** The valid runs of tonight's code that are worth storing, lowest seed first. */
   runsOf(cell: Cell): readonly Measurement[] {
-    const most = SEEDS.stored + SEEDS.own;
+    const most = this.#evidenceOf(cell).conflict ? 0 : SEEDS.stored + SEEDS.own;
     return passing([...this.#tableOf(cell).values()].sort((x, y) => x.seed - y.seed)).slice(0, most);
+  }
+
+  /**
+   * For a night whose trials ran in other processes, as those of shards do. This process makes further runs of a simulated
+   * test only if it repeats one of those trials, and of a real test only if it is not `lacking` any of their variables.
+   */
+  async verifySetup(cells: readonly Cell[], lacking: readonly string[]): Promise<void> {
+    const samples = cells.filter(isSimulated).flatMap((cell) =>
+      this.runsOf(cell)
+        .slice(0, 1)
+        .map((run) => ({ cell, run })),
+    );
+    const due = samples.map(({ cell, run }) => withSeeds(cell, run.seed, 1));
+    const again = due.length > 0 ? await this.#runCells(due, this.#secondsLeft) : [];
+    const step =
+      lacking.length > 0
+        ? `Run this command again with ${listed(lacking)} set as for the night's own runs.`
+        : SAME_SETUP;
+    for (const { cell, run } of samples) {
+      const trial = again.find((each) => each.cell === cell.id);
+      if (canonicalJson(trial ? measurementOf(trial) : null) !== canonicalJson(run))
+        this.#foreign.set(
+          cell.id,
+          new Unavailable(`seed ${run.seed} gives other figures here than it gave before`, step),
+        );
+    }
+    for (const { id } of lacking.length > 0 ? cells.filter((cell) => !isSimulated(cell)) : [])
+      this.#foreign.set(
+        id,
+        new Unavailable("further runs would lack a variable that the night's own runs had", step),
+      );
   }
 
   /**
@@ -129,6 +175,7 @@ export class Measuring {
 
   async #playRound(checks: readonly Check[], round: number): Promise<void> {
     const plans = checks.map((check) => ({ check, ...this.#seedsOf(check, round) }));
+    for (const check of checks) if (check.source.checkout) this.#failIfForeign(check);
     for (const [checkout, own] of groupBy(plans, ({ check }) => check.source.checkout))
       if (checkout) await this.#runCheckout(checkout, own, round);
     await this.#runTonight(
@@ -149,7 +196,13 @@ export class Measuring {
           decision.result === "open" ? { ...decision, wantsRuns: goesOn } : decision,
         );
       }
+      if ([...check.decisions.values()].some(({ result }) => result === "open")) this.#failIfForeign(check);
     }
+  }
+
+  #failIfForeign(check: Check): void {
+    const failure = this.#foreign.get(check.cell.id);
+    if (failure) check.failure = failure;
   }
 
   #seedsOf({ cell, source: { checkout, runs } }: Check, round: number) {
@@ -218,13 +271,22 @@ export class Measuring {
         for (const { check, table } of due) {
           const own = trials.filter(({ cell }) => cell === check.cell.id);
           const reason = refused.get(check.cell.id);
+          const unbuilt = this.#evidenceOf(check.cell).code.find(
+            ({ kind, name, isDependency }) =>
+              kind === "program" && !isDependency && !checkout.hasWritten(name),
+          );
           if (reason !== undefined)
             check.failure = new Unavailable(`${SIDES[side]} cannot run the test: ${reason}`);
           else if (check.limits.some(({ metric }) => !isComparable({ methods }, metric.name)))
             check.failure = new Unavailable(
               "the reference has a release of Faultline that measures in another way",
             );
-          else this.#absorb(own, table, side === "b");
+          else if (unbuilt) {
+            check.isUnbuilt = true;
+            check.failure = new Unavailable(
+              `the build of the reference does not write the program ${unbuilt.name}, so both sides would run the same code`,
+            );
+          } else this.#absorb(own, table, side === "b");
         }
       } catch (error) {
         if (this.#signal?.aborted) return;
@@ -238,16 +300,20 @@ export class Measuring {
     for (let isGrowing = true; isGrowing && this.#secondsLeft > 0 && !this.#signal?.aborted; ) {
       const due = wanted.flatMap(([cell, seeds]) => {
         const batch = nextBatch(cell, seeds, this.#tableOf(cell));
-        const { untilBudget: _, ...rest } = cell;
-        return batch
-          ? { ...rest, seeds: { first: batch.first, length: batch.seeds }, isContinued: true as const }
-          : [];
+        return batch && !this.#foreign.has(cell.id) ? withSeeds(cell, batch.first, batch.seeds) : [];
       });
       if (due.length === 0) return;
       const [began, sizeOf] = [Date.now(), () => String(due.map((cell) => this.#tableOf(cell).size))];
       const before = sizeOf();
       const trials = groupBy(await this.#runCells(due, this.#secondsLeft), ({ cell }) => cell);
-      for (const cell of due) this.#absorb(trials.get(cell.id) ?? [], this.#tableOf(cell), true);
+      for (const cell of due) {
+        const own = trials.get(cell.id) ?? [];
+        const other = this.#evidenceOf(cell).otherCodeIn(own);
+        const why =
+          other && `further runs differ from the night's own runs in the ${other.kind} ${other.name}`;
+        if (why) this.#foreign.set(cell.id, new Unavailable(why, SAME_SETUP));
+        else this.#absorb(own, this.#tableOf(cell), true);
+      }
       this.#secondsLeft -= (Date.now() - began) / 1_000;
       isGrowing = sizeOf() !== before;
     }
@@ -283,6 +349,10 @@ export class Measuring {
     this.#ofCommits.set(key, table);
     return table;
   }
+}
+
+function withSeeds({ untilBudget: _, ...cell }: Cell, first: number, length: number): Cell {
+  return { ...cell, seeds: { first, length }, isContinued: true };
 }
 
 function isOpen({ limits, decisions, failure }: Check): boolean {

@@ -14,10 +14,11 @@ import type { Trial } from "../trial.ts";
 import { Unavailable } from "./commits.ts";
 import { type Decision, decide, type Open } from "./decision.ts";
 import { type Limit, limitsOn, namedReference } from "./declared.ts";
+import { Evidence } from "./evidence.ts";
 import { outlinesOf } from "./matching.ts";
 import { type Check, Measuring, REFERENCE_FIGURES, type RunCells, SEEDS } from "./measuring.ts";
 import { lineFor, References, type Source } from "./references.ts";
-import { withoutSecretFlags } from "./selection.ts";
+import { variablesIn, withoutSecretFlags } from "./selection.ts";
 import { figuresOfNight, writeFigures } from "./stored-figures.ts";
 import type { Reference, Trend } from "./trend.ts";
 import { slowdownInWords } from "./trend-words.ts";
@@ -55,7 +56,7 @@ export async function checkLimits(
   cells: readonly Cell[],
   trials: readonly Trial[],
   session: Session,
-  { runCells, budget }: FurtherRuns,
+  { runCells, budget, isMerge }: FurtherRuns & { readonly isMerge: boolean },
 ): Promise<CheckedLimits> {
   const { suite, overrides } = night;
   const ran = new Set(trials.flatMap(({ cell, status }) => (status === "broken" ? [] : cell)));
@@ -63,17 +64,29 @@ export async function checkLimits(
     .filter((cell) => isMeasured(cell) && ran.has(cell.id))
     .map((cell) => ({ cell, limits: limitsOn(cell, suite) }));
   const earlier = night.earlier();
-  const references = new References(night, session);
+  const evidence = new Map(tests.map(({ cell }) => [cell.id, new Evidence(cell, trials, session)]));
+  const evidenceOf = ({ id }: Cell): Evidence => evidence.get(id) as Evidence;
+  const references = new References(night, session, evidenceOf);
   const measuring = new Measuring(
     trials,
     earlier.slice(0, NIGHTS).map(({ directory }) => directory),
     {
       runCells,
+      evidenceOf,
       limits: tests.flatMap(({ limits }) => limits).length,
       seconds: budget === undefined ? TIME.usual : Math.max(TIME.least, TIME.share * budget),
       signal: session.signal,
     },
   );
+  const limited = tests.filter(({ limits }) => limits.length > 0);
+  const lacking = variablesIn(night).filter((name) => !process.env[name]);
+  if (isMerge || lacking.length > 0)
+    await asTask("checking the limits", () =>
+      measuring.verifySetup(
+        limited.map(({ cell }) => cell),
+        lacking,
+      ),
+    );
   if (session.saveReference !== undefined) {
     await asTask("measuring the figures of the reference", () => measuring.fill(tests));
     const byId = new Map(tests.map(({ cell }) => [cell.id, cell]));
@@ -89,11 +102,10 @@ export async function checkLimits(
         tests: saved,
       });
   }
-  const limited = tests.filter(({ limits }) => limits.length > 0);
-  const checking = () => decided(limited, night, references, measuring, session);
+  const checking = () => decided(limited, night, references, measuring, evidenceOf, session);
   const checks = await asTask("checking the limits", checking).finally(() => references.close());
   for (const trial of measuring.failures) night.record(trial);
-  const measured = tests.map(({ cell }) => [cell, measuring.runsOf(cell)] as const);
+  const measured = tests.map(({ cell }) => [cell, measuring.runsOf(cell), evidenceOf(cell).code] as const);
   night.writeJson(READINGS, readingsOf(measured, suite, session.project));
   if (checks.some(({ source }) => source.checkout))
     night.writeJson(REFERENCE_FIGURES, measuring.figuresOfCommits);
@@ -128,7 +140,7 @@ export async function checkLimits(
       unchecked: WATCHED.filter((figure) =>
         declarations.some(({ name, result }) => name === figure && result === "not checked"),
       ),
-      references: referencesOf(checks, night, references),
+      references: referencesOf(checks, night, references, evidenceOf),
     },
   };
 }
@@ -138,12 +150,15 @@ async function decided(
   { suite }: SuiteDirectory,
   references: References,
   measuring: Measuring,
+  evidenceOf: (cell: Cell) => Evidence,
   { commits }: Session,
 ): Promise<readonly Check[]> {
   const checksOf = async (all: typeof tests, find: (cell: Cell) => Source): Promise<readonly Check[]> => {
     const checks = all.map(({ cell, limits }): Check => {
       const check = { cell, limits, decisions: new Map() };
       try {
+        const { conflict } = evidenceOf(cell);
+        if (conflict) throw conflict;
         return { ...check, source: find(cell) };
       } catch (failure) {
         if (!(failure instanceof Unavailable)) throw failure;
@@ -154,19 +169,22 @@ async function decided(
     return checks;
   };
   const first = await checksOf(tests, (cell) => references.of(cell));
-  // If the commit of the first night gives no figures, the figures that this night has stored still do.
+  for (const { cell, isUnbuilt } of first) if (isUnbuilt) references.distrustCommits(cell);
+  // If a commit gives no figures, the figures that a night has stored at that commit still do.
   const failed = first.filter(
-    ({ cell, failure, decisions }) =>
-      namedReference(cell, suite) === undefined &&
+    ({ cell, source, failure, decisions }) =>
       (failure ||
         [...decisions.values()].some(
           (each) => each.result === "open" && each.side === "a" && each.obstacle === "not measured",
-        )),
+        )) &&
+      (namedReference(cell, suite) === undefined ||
+        (source.kind === "commit" && unlessThrown(() => references.fallbackFor(cell, source)))),
   );
-  const all = [
-    ...first.filter((each) => !failed.includes(each)),
-    ...(await checksOf(failed, (cell) => references.ofStoredNight(cell))),
-  ];
+  const fallbackFor = (cell: Cell): Source => {
+    const { source } = failed.find((each) => each.cell === cell) as Check;
+    return references.fallbackFor(cell, source) ?? source;
+  };
+  const all = [...first.filter((each) => !failed.includes(each)), ...(await checksOf(failed, fallbackFor))];
   // Later nights fall back on the figures of the first night. They have to if it has no commit that their clones will have.
   const firsts = all.filter(
     ({ cell, source, failure }) =>
@@ -178,7 +196,7 @@ async function decided(
   const isShallow = commits?.isShallow();
   await measuring.fill(
     firsts.flatMap(({ cell, limits, source }) => {
-      if (source.kind === "night" || isShallow) return { cell, limits };
+      if (source.kind === "night" || isShallow || evidenceOf(cell).code.length > 0) return { cell, limits };
       return isSimulated(cell) ? { cell, limits: [] } : [];
     }),
   );
@@ -312,6 +330,7 @@ function referencesOf(
   checks: readonly Check[],
   { suite }: SuiteDirectory,
   references: References,
+  evidenceOf: (cell: Cell) => Evidence,
 ): readonly Reference[] {
   const described = checks
     .filter(({ failure }) => failure === undefined)
@@ -319,7 +338,16 @@ function referencesOf(
       const renewal = references.renewalFor(cell);
       const hash = kind === "commit" ? night.commit?.hash : undefined;
       const pin = hash === undefined ? renewal : `put this line into the suite's file: \`${lineFor(hash)}\``;
-      const reference = { kind, night, ...(file && { file }), renewal };
+      const isSetTonight = kind !== "commit" && night.started === references.tonight.started;
+      const outside = kind === "commit" ? evidenceOf(cell).code.map(({ name }) => name) : [];
+      const reference = {
+        kind,
+        night,
+        ...(file && { file }),
+        renewal,
+        ...(isSetTonight && { isSetTonight }),
+        ...(outside.length > 0 && { outside }),
+      };
       return { test: cell.id, reference: namedReference(cell, suite) ? reference : { ...reference, pin } };
     });
   return [...groupBy(described, ({ reference }) => JSON.stringify(reference)).values()].map((same) => ({

@@ -1,7 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, afterEach, expect, it, vi } from "vitest";
+import { afterEach, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { defineSystem } from "../../../../systems/define.ts";
 import { builtins } from "../../../registry.ts";
@@ -9,11 +6,7 @@ import { overrideFlags } from "../overrides.ts";
 import { cellsOf, parseSuite } from "../suite.ts";
 import { selectionOf } from "./selection.ts";
 
-const home = mkdtempSync(join(tmpdir(), "faultline-selection-test-"));
-const configFile = join(home, "faultline.config.mjs");
-writeFileSync(configFile, "const { KV_IMAGE, NIGHTLY, LOG_LEVEL } = process.env;");
 afterEach(() => vi.unstubAllEnvs());
-afterAll(() => rmSync(home, { recursive: true }));
 
 const kv = defineSystem({
   name: "kv",
@@ -21,33 +14,42 @@ const kv = defineSystem({
     server: z.string().optional(),
     engineVersion: z.enum(["old", "new"]).optional(),
     major: z.number().default(16),
-    channel: z.enum(["latest", "nightly"]).optional(),
     commitDelay: z.number().optional(),
     reads: z.enum(["lease", "quorum"]).optional(),
   }),
-  image: ({ major, channel }) => `localhost:5000/kv:${process.env.NIGHTLY ?? channel ?? major}`,
   program: () => ({ command: ["kv"] }),
 });
-const project = { ...builtins, systems: [...builtins.systems, kv], configFile };
+const project = { ...builtins, systems: [...builtins.systems, kv] };
 
-function selection({ set = {}, base = {}, env = {}, isCommitted = true }) {
+const image = (name, isDependency) => [{ kind: "image", name, isDependency }];
+
+function selection({ set = {}, base = {}, env = {}, isCommitted = true, code = [], isBuilt = false }) {
   for (const [name, value] of Object.entries(env)) vi.stubEnv(name, value);
-  const matrices = [{ name: "m", base: { system: "kv", place: "docker", faults: [], ...base, ...set } }];
+  const matrices = [{ name: "m", base: { system: "kv", faults: [], ...base, ...set } }];
   const suite = parseSuite({ name: "s", matrices }, "test");
-  const night = { suite, origin: "suite.yaml", overrides: overrideFlags({ settings: set }) };
-  return selectionOf(cellsOf(suite, () => {})[0], night, { project, commits: { tracks: () => isCommitted } });
+  const night = {
+    suite,
+    origin: "suite.yaml",
+    overrides: overrideFlags({ settings: set }),
+    variables: Object.keys(env),
+  };
+  return selectionOf(
+    cellsOf(suite, () => {})[0],
+    night,
+    { project, commits: { tracks: () => isCommitted } },
+    { code, isBuilt: () => isBuilt },
+  );
 }
 
 it.each([
   [{ set: { "kv.server": "/opt/kv's" } }, /--set kv.server/],
   [{ set: { "kv.engineVersion": "new" } }, /--set kv.engineVersion/],
-  [{ set: { "kv.major": 17 } }, /--set kv.major/],
+  [{ set: { "kv.major": 17 }, code: image("kv:17-slim", true) }, /--set kv.major/],
   [{ base: { place: "attached" } }, /attached/],
   [{ base: { "kv.server": "/opt/kv" }, isCommitted: false }, /kv.server/],
   [{ env: { KV_IMAGE: "kv:2" } }, /KV_IMAGE/],
-  [{ env: { NIGHTLY: "2031-01-04" } }, /NIGHTLY/],
-  [{ base: { "kv.channel": "latest" } }, /image .*kv:latest/],
-  [{ base: { "kv.channel": "nightly" } }, /image .*kv:nightly/],
+  [{ env: { NIGHTLY: "2031-01-04" }, code: image("kv:2031-01-04", true) }, /NIGHTLY/],
+  [{ code: image("kv:1.2") }, /image kv:1.2/],
 ])("knows that no commit has the code of %j", (given, words) => {
   expect(selection(given).outside).toMatch(words);
 });
@@ -56,9 +58,10 @@ it.each([
   { set: { nodes: 7, "kv.commitDelay": 5, "kv.reads": "lease", "network.codec": true } },
   { set: { "etcd.binary": "/opt/etcd" } },
   { base: { "kv.server": "/opt/kv", "kv.major": 17 } },
-  { base: { "kv.channel": "latest", place: "processes" } },
+  { code: image("kv:latest"), isBuilt: true },
+  { code: image("postgres:16", true) },
   { base: { nodes: 7, "kv.reads": "lease" }, isCommitted: false },
-  { env: { LOG_LEVEL: "debug", OTHER_IMAGE: "other:2" } },
+  { env: { LOG_LEVEL: "debug", USER: "kv" }, code: image("kv/db:1", true) },
 ])("leaves the code of %j to the commit", (given) => {
   expect(selection(given).outside).toBeUndefined();
 });

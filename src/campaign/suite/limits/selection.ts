@@ -1,24 +1,20 @@
 /**
- * What a night is given besides its commit. A checkout of the reference would get the same flags and variables, so if they
- * select the code under test, both sides would run the same code.
+ * Whether a commit says which code a test has run. Its trials record what they have started or loaded from outside the
+ * repository. The project's own code may also pick code in ways that leave no such record, so some settings and variables
+ * are assumed to select code too.
  */
-import type { Image } from "../../../../cluster/docker/definition.ts";
 import { unlessThrown } from "../../../../core/attempt.ts";
-import type { PlanInput } from "../../../../core/plan.ts";
 import { withoutSecrets } from "../../../../core/secrets/declared.ts";
-import { optionsOf } from "../../../../core/system.ts";
-import type { SystemDefinition } from "../../../../systems/define.ts";
-import { parsePlan } from "../../../../systems/plan.ts";
 import { builtins, systemOf } from "../../../registry.ts";
 import { schemaOf } from "../../../run/gate/declarations.ts";
 import { guardedValues, type Leaf, leavesOf } from "../../../run/gate/guarded-values.ts";
 import type { Session } from "../../../run/session.ts";
 import { layered, type Settings } from "../../../settings/spellings.ts";
-import { wordsOfSources } from "../../../store/fingerprint.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { settingsSetBy } from "../overrides.ts";
 import { canonicalJson } from "../readings.ts";
 import { type Cell, cellsOf } from "../suite.ts";
+import type { Evidence } from "./evidence.ts";
 
 export interface Selection {
   /** What selects the code under test from outside the repository, if anything does. It completes "no commit says". */
@@ -31,13 +27,23 @@ export interface Selection {
 const NAMES_CODE =
   /(^|_)(image|tag|version|release|revision|commit|sha|build|bin|binary|executable|jar|module)$/;
 
+/** These variables only say where a command runs. */
+const OF_TERMINAL = /^(CI|USER|HOSTNAME|LANG|TERM|SHELL|NO_COLOR|TMPDIR|npm_.*)$/;
+
+/** The names of the variables that may have changed the runs of the night. */
+export function variablesIn({ variables = [] }: SuiteDirectory): readonly string[] {
+  return variables.filter((name) => !OF_TERMINAL.test(name));
+}
+
 export function selectionOf(
   { id, plan }: Cell,
-  { suite, origin, overrides }: SuiteDirectory,
+  night: SuiteDirectory,
   { project, commits }: Session,
+  { code, isBuilt }: Pick<Evidence, "code" | "isBuilt">,
 ): Selection {
+  const { suite, origin, overrides } = night;
   const system = systemOf(plan, project);
-  const names = namesOfCode(plan, system);
+  const names = new Set(code.filter((each) => !isBuilt(each)).flatMap(({ name }) => partsOf(name)));
   const isInName = (value: unknown): boolean => names.has(String(value));
   const selecting = (settings: Settings): readonly string[] =>
     Object.entries(layered([settings])).flatMap(([field, all]) => {
@@ -55,17 +61,17 @@ export function selectionOf(
   const isOfSystem = (path: string): boolean =>
     project.systems.every((other) => other === system || !path.startsWith(`${other.name}.`));
   const isOwn = !builtins.systems.includes(system);
-  const variables = Object.entries(isOwn ? process.env : {}).filter(
-    ([name, value]) => value && (isNamedAsCode({ path: [name] }) || isInName(value)),
+  const variables = (isOwn ? variablesIn(night) : []).filter(
+    (name) => isNamedAsCode({ path: [name] }) || isInName(process.env[name]),
   );
-  const words = variables.length === 0 ? undefined : wordsOfSources(project);
-  const moving = isOwn && commits?.build === undefined ? movingImages(plan, system) : [];
   const [outside] = [
     ...(plan.place === "attached" ? ["what an attached cluster runs"] : []),
     ...byFlags.filter(isOfSystem).map((path) => `which code --set ${path} selects`),
     ...selecting({ ...written?.plan }).map((path) => `which code ${path} selects in an uncommitted suite`),
-    ...variables.flatMap(([name]) => (words?.has(name) ? `which code the variable ${name} selects` : [])),
-    ...moving.map((image) => `which code the image ${image} has`),
+    ...variables.map((name) => `which code the variable ${name} selects`),
+    ...code
+      .filter((each) => !each.isDependency && !isBuilt(each))
+      .map(({ kind, name }) => `which code the ${kind} ${name} has`),
   ];
   // The backend of a test is stored with its figures, so `--place` need not be equal.
   const experimentOf = (flags: readonly string[] = []): string =>
@@ -90,35 +96,8 @@ function isNamedAsCode({ path, value }: Pick<Leaf, "path"> & Partial<Leaf>): boo
   return typeof value !== "boolean" && NAMES_CODE.test(name.toLowerCase());
 }
 
-function imagesOf(plan: PlanInput, system: SystemDefinition): readonly (Image | undefined)[] {
-  const options = unlessThrown(() => optionsOf(system, plan));
-  return [system, ...Object.values(system.services ?? {})]
-    .map(({ image }) =>
-      typeof image === "function" ? unlessThrown(() => image(options, parsePlan(plan))) : image,
-    )
-    .map((image) => (typeof image === "string" ? { name: image } : image));
-}
-
-/** If the repository gives the containers no code: their images whose tag names no version, such as `latest`. */
-function movingImages(plan: PlanInput, system: SystemDefinition): readonly string[] {
-  const images = imagesOf(plan, system).flatMap((image) => image ?? []);
-  if (plan.place !== "docker" || system.build || images.some(({ build, copy }) => build ?? copy)) return [];
-  return images.flatMap(({ name }) => name ?? []).filter((name) => !/:[^/]*\d[^/]*$/.test(name));
-}
-
-/** The images of the plan's system and the options that are named like code, each also as its tag and the parts of that tag. */
-function namesOfCode(plan: PlanInput, system: SystemDefinition): ReadonlySet<string> {
-  const options = unlessThrown(() => optionsOf(system, plan));
-  const names = [
-    ...imagesOf(plan, system).flatMap((image) => image?.name ?? []),
-    ...leavesOf({ options, services: plan.services }, [])
-      .filter(isNamedAsCode)
-      .flatMap(({ value }) => (typeof value === "string" ? value : [])),
-  ];
-  return new Set(
-    names.flatMap((name) => {
-      const tag = name.split(":").at(-1) as string;
-      return [name, tag, tag.replace(/^v/, ""), ...tag.split("-")];
-    }),
-  );
+/** The values that a setting may have added to the name of a program or an image, such as a tag or a version. */
+function partsOf(name: string): readonly string[] {
+  const parts = [name, ...name.split(/[/:@]/), ...name.split(/[/:@-]/)].filter(Boolean);
+  return [...parts, ...parts.map((part) => part.replace(/^v(?=\d)/, ""))];
 }

@@ -8,6 +8,7 @@ import { quote } from "../../../run/repeat-line.ts";
 import { writeWhole } from "../../../store/run-files.ts";
 import { problemOf, readStored, storedText } from "../../../store/stored-json.ts";
 import { SuiteDirectory } from "../directory.ts";
+import { OutsideCode } from "../outside-code.ts";
 import { Measurement, measurementsIn, READINGS } from "../readings.ts";
 import type { SuiteSummary } from "../summary.ts";
 import { Outline, outlinesOf } from "./matching.ts";
@@ -20,7 +21,15 @@ const Figures = z.object({
   /** The flags of that night. */
   overrides: z.array(z.string()).readonly().optional(),
   /** Tests that were not measured have no runs. */
-  tests: z.array(Outline.extend({ place: z.string(), runs: z.array(Measurement).readonly() })).readonly(),
+  tests: z
+    .array(
+      Outline.extend({
+        place: z.string(),
+        runs: z.array(Measurement).readonly(),
+        outside: z.array(OutsideCode).readonly().optional(),
+      }),
+    )
+    .readonly(),
 });
 export type Figures = z.infer<typeof Figures>;
 
@@ -55,12 +64,14 @@ export function figuresOfNight(
   { started, commit, methods, overrides, cells }: SuiteSummary,
 ): Figures {
   const directory = SuiteDirectory.open(path);
-  const runs = new Map(directory.read(READINGS).map((each) => [each.id, measurementsIn(each)]));
+  const measured = new Map(
+    directory.read(READINGS).map((each) => [each.id, { runs: measurementsIn(each), outside: each.outside }]),
+  );
   const places = new Map(cells.map(({ id, tested }) => [id, tested?.place]));
   const tests = outlinesOf(directory.suite).map((outline) => ({
     ...outline,
     place: places.get(outline.id) ?? "",
-    runs: runs.get(outline.id) ?? [],
+    ...(measured.get(outline.id) ?? { runs: [] }),
   }));
   return { night: { started, commit }, methods, overrides, tests };
 }

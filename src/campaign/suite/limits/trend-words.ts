@@ -53,14 +53,19 @@ export function renewalsIn({ slowdowns, references = [] }: Trend): readonly stri
 
 /** A night that has broken a limit prints only the line that accepts the slowdown, so that the two cannot be confused. */
 function referencesInWords({ references = [], slowdowns }: Trend): Text[] {
-  return references.map(({ kind, night, file, tests, pin }): Text => {
+  return references.map(({ kind, night, file, tests, pin, isSetTonight, outside }): Text => {
     const whose =
       references.length > 1 ? ` of ${tests.length === 1 ? tests[0] : counted(tests.length, "test")}` : "";
     const stored = [`the night of ${minute(night.started)}`, file && [" in ", span("code", file)]];
     return [
       pin && "the suite names no reference, so ",
-      `the limits${whose} refer to `,
-      kind === "commit" ? [nightInWords(night), pin && " of its first stored night"] : stored,
+      isSetTonight
+        ? [`this night only sets the reference for the limits${whose}`, file && [" in ", span("code", file)]]
+        : [
+            `the limits${whose} refer to `,
+            kind === "commit" ? [nightInWords(night), pin && " of its first stored night"] : stored,
+          ],
+      outside && `, and miss any change of ${listed(outside)} that no commit has made`,
       pin && !isExcessive(slowdowns)
         ? [". So that a lost store cannot move the reference, ", withCode(pin)]
         : undefined,

@@ -72,6 +72,10 @@ const Reference = z
     /** How to make tonight the reference, and how to name this reference if the suite does not, both in Markdown. */
     renewal: z.string(),
     pin: z.string().exactOptional(),
+    /** True if tonight's figures are themselves the reference, so that the limits could not be broken. */
+    isSetTonight: z.boolean().exactOptional(),
+    /** The programs and images outside the repository that the commit takes as they are tonight. */
+    outside: z.array(z.string()).readonly().exactOptional(),
   })
   .readonly();
 export type Reference = z.infer<typeof Reference>;

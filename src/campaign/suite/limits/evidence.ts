@@ -1,0 +1,55 @@
+/** What the trials of a test show about the code that they have run. */
+import { systemOf } from "../../../registry.ts";
+import type { Session } from "../../../run/session.ts";
+import type { OutsideCode } from "../outside-code.ts";
+import type { Cell } from "../suite.ts";
+import { hasFigures, type Trial } from "../trial.ts";
+import { Unavailable } from "./commits.ts";
+
+export class Evidence {
+  /** What the test has run from outside the repository. */
+  readonly code: readonly OutsideCode[];
+  /** Set if the night's own trials have not all run the same code. */
+  readonly conflict: Unavailable | undefined;
+  /** Whether a build of the repository is said to make the program or image. Two builds of one commit may differ. */
+  readonly isBuilt: (code: OutsideCode) => boolean;
+
+  constructor({ id, plan }: Cell, trials: readonly Trial[], { project, commits }: Session) {
+    const own = trials.filter((trial) => trial.cell === id && trial.status !== "broken");
+    const hasBuild = systemOf(plan, project).build !== undefined;
+    this.isBuilt = (code) => hasBuild || commits?.mayBuild(code) === true;
+    this.code = own.find(({ outside }) => outside)?.outside ?? [];
+    const other = this.otherCodeIn(own);
+    this.conflict =
+      other &&
+      new Unavailable(
+        `the runs of the test differ in the ${other.kind} ${other.name}`,
+        "Run the suite again, with the same programs, images and variables from the first run to the last, and in all shards.",
+      );
+  }
+
+  /** Only the trials that have figures count. */
+  otherCodeIn(trials: readonly Trial[]): OutsideCode | undefined {
+    return trials
+      .filter(hasFigures)
+      .map((trial) => this.differenceFrom(trial))
+      .find(Boolean);
+  }
+
+  /** A program or an image that only this trial, or only the night's own trials, have run. */
+  differenceFrom({ outside = [] }: Pick<Trial, "outside">): OutsideCode | undefined {
+    const isSame = (one: OutsideCode, other: OutsideCode): boolean =>
+      (one.digest !== undefined && one.digest === other.digest) ||
+      (one.name === other.name && (!one.digest || !other.digest || this.isBuilt(one)));
+    const onlyIn = (some: readonly OutsideCode[], others: readonly OutsideCode[]) =>
+      some.find((one) => !others.some((other) => isSame(one, other)));
+    return onlyIn(this.code, outside) ?? onlyIn(outside, this.code);
+  }
+
+  /** A program or an image that had other content under the same name when the `earlier` code was recorded. */
+  replacedSince(earlier: readonly OutsideCode[] = []): OutsideCode | undefined {
+    return this.code.find(({ name, digest }) =>
+      earlier.some((each) => each.name === name && each.digest && digest && each.digest !== digest),
+    );
+  }
+}
