@@ -54,11 +54,11 @@ import {
   workloadOf,
   workloadsFor,
 } from "../registry.ts";
-import { requireCalls } from "./call-guards.ts";
 import { Declarations } from "./declarations/declarations.ts";
 import { withEndState } from "./end-state.ts";
 import { requireFaultDurations } from "./fault-schedule.ts";
 import { FaultTable } from "./fault-table.ts";
+import { requireCalls } from "./guards/call-guards.ts";
 import { requireEvents, requireFaults, requireValues, requireVersions } from "./guards.ts";
 import { idleStepFields } from "./idle-fields.ts";
 import { alterationsOf, ESTIMATED_CPU, ignoredField, remarksOn, withAlteration } from "./remarks.ts";

@@ -25,8 +25,8 @@ import { requireValue } from "../../nemesis/values.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { lookUp } from "../registry.ts";
 import type { FaultRow, FaultTable } from "./fault-table.ts";
-import { requireRegions } from "./region-guards.ts";
-import { requireSteps } from "./step-guards.ts";
+import { requireRegions } from "./guards/region-guards.ts";
+import { requireSteps } from "./guards/step-guards.ts";
 
 /** Throws UsageError unless the `chosen` faults can be injected as the plan says. */
 export function requireFaults(chosen: readonly FaultRow[], plan: Plan, table: FaultTable): void {

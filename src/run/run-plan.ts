@@ -11,7 +11,7 @@ import { type Config, type Project, projectOf } from "../project/config.ts";
 import { isDeterministic, systemOf } from "../registry.ts";
 import { planOf } from "../settings/spellings.ts";
 import { warnIfStale } from "../store/stale-build.ts";
-import { requireDependencies } from "./dependency-guards.ts";
+import { requireDependencies } from "./guards/dependency-guards.ts";
 import { idleSettings, layerIn } from "./idle-settings.ts";
 import { withDefaults } from "./resolve.ts";
 import { storedStory } from "./run-report.ts";

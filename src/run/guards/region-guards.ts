@@ -1,10 +1,10 @@
 /** Validates a plan with regions before anything boots. */
-import type { NodeId } from "../../core/history/op.ts";
-import { CLIENTS, leastNodes, regionNames, regionsOf } from "../../core/plan/regions.ts";
-import type { Plan } from "../../core/plan.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { partitionShapes, targets } from "../../nemesis/targets.ts";
+import type { NodeId } from "../../../core/history/op.ts";
+import { CLIENTS, leastNodes, regionNames, regionsOf } from "../../../core/plan/regions.ts";
+import type { Plan } from "../../../core/plan.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { partitionShapes, targets } from "../../../nemesis/targets.ts";
 
 /** Throws UsageError. */
 export function requireRegions(plan: Plan, nodes: readonly NodeId[]): void {

@@ -1,13 +1,13 @@
 /** Validates the calls of a script against the functions that its workload declares, before anything boots. */
 import { z } from "zod";
-import type { NodeId, Signature } from "../../core/history/op.ts";
-import { type Plan, parse, suggestion } from "../../core/plan.ts";
-import { seededRandom } from "../../core/runtime/random.ts";
-import { expectedOf, type FunctionForm, formOf, isValueExpected } from "../../core/script/functions.ts";
-import { type StatedCall, statedCalls } from "../../core/script/play.ts";
-import { inline, wordsOf } from "../../core/script/steps.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import type { Workload } from "../../core/workload.ts";
+import type { NodeId, Signature } from "../../../core/history/op.ts";
+import { type Plan, parse, suggestion } from "../../../core/plan.ts";
+import { seededRandom } from "../../../core/runtime/random.ts";
+import { expectedOf, type FunctionForm, formOf, isValueExpected } from "../../../core/script/functions.ts";
+import { type StatedCall, statedCalls } from "../../../core/script/play.ts";
+import { inline, wordsOf } from "../../../core/script/steps.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { Workload } from "../../../core/workload.ts";
 
 interface Clients {
   /** The nodes to which none connects. */

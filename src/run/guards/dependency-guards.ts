@@ -1,9 +1,9 @@
 /** Refuses a fault of dependencies that can never take effect in the system, however long the run. */
-import { type Service, servicesOf } from "../../cluster/services/services.ts";
-import type { PlanInput } from "../../core/plan.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import type { Registry } from "../registry.ts";
-import { frameOf } from "./resolve.ts";
+import { type Service, servicesOf } from "../../../cluster/services/services.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { Registry } from "../../registry.ts";
+import { frameOf } from "../resolve.ts";
 
 /** The faults that hit the calls from one service to another. */
 const BETWEEN_SERVICES = ["error-reply", "split-reply", "cut-reply", "idle-drop", "demote"];

@@ -1,17 +1,17 @@
 /** A script means what it says: wrong calls are refused, expected results are checked, and idle fields are named. */
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { faultSpans } from "../../core/history/fault-spans.ts";
-import { exitCode } from "../../core/result.ts";
-import { seededRandom } from "../../core/runtime/random.ts";
-import { start, taking } from "../../workloads/openapi/testing/documents.ts";
-import { defineWorkload, uniqueId } from "../index.ts";
-import { builtins } from "../registry.ts";
-import { shrink } from "../search/shrink/shrink.ts";
-import { assemble } from "./assemble.ts";
+import { faultSpans } from "../../../core/history/fault-spans.ts";
+import { exitCode } from "../../../core/result.ts";
+import { seededRandom } from "../../../core/runtime/random.ts";
+import { start, taking } from "../../../workloads/openapi/testing/documents.ts";
+import { defineWorkload, uniqueId } from "../../index.ts";
+import { builtins } from "../../registry.ts";
+import { shrink } from "../../search/shrink/shrink.ts";
+import { assemble } from "../assemble.ts";
+import { resolve } from "../resolve.ts";
+import { runInMemory } from "../stored-run.ts";
 import { requireCalls } from "./call-guards.ts";
-import { resolve } from "./resolve.ts";
-import { runInMemory } from "./stored-run.ts";
 
 const planOf = (steps, more = {}) => resolve({ nodes: 3, seed: 1, script: parse(`[${steps}]`), ...more });
 const play = (steps, more) => runInMemory(planOf(steps, more), builtins);
