@@ -128,7 +128,9 @@ it("measures the commit beside an outside program, until that program is replace
   history.commit("Name a commit", suiteOf(first));
   expect(await night()).toMatchObject({
     code: 0,
-    trend: { references: [{ kind: "commit", outside: [expect.stringContaining("kv.mjs")] }] },
+    trend: {
+      references: [{ kind: "commit", outside: [expect.stringContaining("kv.mjs"), "installed software"] }],
+    },
   });
   install("kv.mjs", 40);
   expect(await night()).toMatchObject(NOT_CHECKED);

@@ -9,6 +9,8 @@ import { Unavailable } from "./commits.ts";
 export class Evidence {
   /** What the test has run from outside the repository. */
   readonly code: readonly OutsideCode[];
+  /** What the runs of another commit share with tonight's runs, including the code that no trial can record. */
+  readonly shared: readonly string[];
   /** Set if the night's own trials have not all run the same code. */
   readonly conflict: Unavailable | undefined;
   /** Whether a build of the repository is said to make the program or image. Two builds of one commit may differ. */
@@ -16,9 +18,12 @@ export class Evidence {
 
   constructor({ id, plan }: Cell, trials: readonly Trial[], { project, commits }: Session) {
     const own = trials.filter((trial) => trial.cell === id && trial.status !== "broken");
-    const hasBuild = systemOf(plan, project).build !== undefined;
+    const system = systemOf(plan, project);
+    const hasBuild = system.build !== undefined;
     this.isBuilt = (code) => hasBuild || commits?.mayBuild(code) === true;
     this.code = own.find(({ outside }) => outside)?.outside ?? [];
+    const installed = plan.place === "ssh" ? "the software on the hosts" : "installed software";
+    this.shared = [...this.code.map(({ name }) => name), ...(system.name === "raftkv" ? [] : [installed])];
     const other = this.otherCodeIn(own);
     this.conflict =
       other &&

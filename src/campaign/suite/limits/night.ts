@@ -339,7 +339,7 @@ function referencesOf(
       const hash = kind === "commit" ? night.commit?.hash : undefined;
       const pin = hash === undefined ? renewal : `put this line into the suite's file: \`${lineFor(hash)}\``;
       const isSetTonight = kind !== "commit" && night.started === references.tonight.started;
-      const outside = kind === "commit" ? evidenceOf(cell).code.map(({ name }) => name) : [];
+      const outside = kind === "commit" ? evidenceOf(cell).shared : [];
       const reference = {
         kind,
         night,

@@ -74,7 +74,7 @@ const Reference = z
     pin: z.string().exactOptional(),
     /** True if tonight's figures are themselves the reference, so that the limits could not be broken. */
     isSetTonight: z.boolean().exactOptional(),
-    /** The programs and images outside the repository that the commit takes as they are tonight. */
+    /** The programs, images and other software outside the repository that the commit takes as they are tonight. */
     outside: z.array(z.string()).readonly().exactOptional(),
   })
   .readonly();
