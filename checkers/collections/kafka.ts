@@ -8,6 +8,7 @@ import type { Checker } from "../../core/checker.ts";
 import { canonical } from "../../core/history/canonical.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
+import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
 
@@ -323,6 +324,29 @@ class LogCheck {
       );
   }
 
+  /** If an `assign` has returned the offsets from which its consumer polls, the first poll skips nothing after those. */
+  #checkStart(
+    key: string,
+    first: number,
+    polled: readonly number[],
+    assign: Act | undefined,
+    poll: Act,
+  ): void {
+    if (assign === undefined || Array.isArray(assign.output)) return;
+    const start: unknown = Object(assign.output)[key];
+    if (typeof start !== "number") return;
+    const skipped = polled[lowerBound(polled, (offset) => offset < start)];
+    if (skipped === undefined || skipped >= first) return;
+    this.#findings.add(
+      "skipped message",
+      "log: polls go on",
+      [assign.completeIndex, poll.completeIndex],
+      () =>
+        `${who(poll)} polled ${key} from offset ${start} and was given offset ${first} first, but not offset ${skipped}, which others polled.`,
+      { key, offset: skipped, against: undefined },
+    );
+  }
+
   /** A process that polls again gets what follows. */
   #checkContinuity(): void {
     const offsets = new Map<
@@ -341,8 +365,11 @@ class LogCheck {
       number,
       Map<string, { readonly offset: number; readonly act: Act }> | undefined
     >();
+    const assigns = new Map<number, Act>();
     for (const act of this.#history.client) {
       const { process, f } = act;
+      if (f === "assign" && act.type === "ok") assigns.set(process, act);
+      else if (f === "assign" || f === "crash") assigns.delete(process);
       if (f === "subscribe") positions.set(process, undefined);
       else if (f === "assign" || f === "crash") positions.set(process, new Map());
       if (!positions.has(process)) positions.set(process, new Map());
@@ -353,7 +380,10 @@ class LogCheck {
           if (offset === null) continue;
           const before = own.get(key);
           own.set(key, { offset, act });
-          if (before === undefined) continue;
+          if (before === undefined) {
+            this.#checkStart(key, offset, offsets.get(key)?.order ?? [], assigns.get(process), act);
+            continue;
+          }
           const { order, place } = offsets.get(key) as {
             order: readonly number[];
             place: Map<number, number>;

@@ -9,9 +9,19 @@
 import type { Checker } from "../../core/checker.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
+import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
-import { did, type Enqueue, type QueueSignature, type Taking, taken } from "./total-queue.ts";
+import {
+  checkCause,
+  did,
+  type Enqueue,
+  type Look,
+  type QueueSignature,
+  type Taking,
+  taken,
+  withEachLook,
+} from "./total-queue.ts";
 
 /** An element and the two operations on it; the interval is that in which it entered the queue. */
 interface Element extends Interval {
@@ -19,52 +29,37 @@ interface Element extends Interval {
   readonly by: Taking | undefined;
 }
 
-export const queue: Checker<QueueSignature> = {
-  name: "queue",
-  check(history) {
-    const findings = new Findings();
-    const enqueues = new Map<number | string, Enqueue>();
-    let doubt: string | undefined;
-    for (const [element, [enqueue, again]] of groupBy(history.byFunction("enqueue"), ({ input }) => input))
-      if (again === undefined) enqueues.set(element, enqueue as Enqueue);
-      else
-        doubt ??= `element ${JSON.stringify(element)} was enqueued more than once, so the order is unknown`;
-    const takings = new Map<number | string, Taking>();
-    for (const { value, by } of taken(history)) {
-      const other = takings.get(value);
-      if (other === undefined || by.completeIndex < other.completeIndex) takings.set(value, by);
-    }
-    const elements = [...enqueues.values()].flatMap((enqueue) =>
-      enqueue.type === "fail" ? [] : [asElement(enqueue, takings.get(enqueue.input))],
-    );
-    for (const element of elements) checkCause(element, findings);
-    checkOvertaking(elements, findings);
-    checkLeftBehind(elements, history, findings);
-    for (const all of [...history.byFunction("drain"), ...history.byFunction("browse")])
-      if (all.type === "ok") checkAll(all, enqueues, findings);
-    const checked = elements.filter(({ by }) => by !== undefined).length;
-    return findings.verdict("queue", doubt === undefined ? checked : Math.max(1, checked), "elements", {
-      doubt,
-    });
-  },
-};
+export const queue: Checker<QueueSignature> = withEachLook("queue", (history, look) => {
+  const findings = new Findings();
+  const enqueues = new Map<number | string, Enqueue>();
+  let doubt: string | undefined;
+  for (const [element, [enqueue, again]] of groupBy(history.byFunction("enqueue"), ({ input }) => input))
+    if (again === undefined) enqueues.set(element, enqueue as Enqueue);
+    else doubt ??= `element ${JSON.stringify(element)} was enqueued more than once, so the order is unknown`;
+  const takings = new Map<number | string, Taking>();
+  for (const { value, by } of taken(history, look)) {
+    const other = takings.get(value);
+    if (other === undefined || by.completeIndex < other.completeIndex) takings.set(value, by);
+  }
+  const elements = [...enqueues.values()].flatMap((enqueue) =>
+    enqueue.type === "fail" ? [] : [asElement(enqueue, takings.get(enqueue.input))],
+  );
+  for (const { enqueue, by } of elements) checkCause(enqueue, by, findings);
+  checkOvertaking(elements, findings);
+  checkLeftBehind(elements, history, look, findings);
+  for (const all of [...history.byFunction("drain"), ...history.byFunction("browse")])
+    if (all.type === "ok") checkAll(all, enqueues, findings);
+  const checked = elements.filter(({ by }) => by !== undefined).length;
+  return findings.verdict("queue", doubt === undefined ? checked : Math.max(1, checked), "elements", {
+    doubt,
+  });
+});
 
 /** Whatever the outcome of its enqueue, an element was in the queue before it was dequeued. */
 function asElement(enqueue: Enqueue, by: Taking | undefined): Element {
   const acknowledged = enqueue.type === "ok" ? enqueue.completeIndex : Number.POSITIVE_INFINITY;
   const completeIndex = Math.min(acknowledged, by?.completeIndex ?? Number.POSITIVE_INFINITY);
   return { enqueue, by, invokeIndex: enqueue.invokeIndex, completeIndex };
-}
-
-function checkCause({ enqueue, by }: Element, findings: Findings): void {
-  if (by === undefined || by.completeIndex > enqueue.invokeIndex) return;
-  findings.add(
-    "dequeued before it was enqueued",
-    "queue: nothing from nowhere",
-    [by.completeIndex, enqueue.invokeIndex],
-    () => `${who(by)} ${did(by)} ${name(enqueue)} before ${who(enqueue)} began to enqueue it.`,
-    { element: enqueue.input, against: enqueue.invokeIndex, culprit: by.completeIndex },
-  );
 }
 
 /** Of the elements that had entered before another was enqueued, none may begin to leave after it has left. */
@@ -89,30 +84,56 @@ function checkOvertaking(elements: readonly Element[], findings: Findings): void
   );
 }
 
-/** The same for elements that never left, unless a dequeue of unknown outcome may have taken them in time. */
+/**
+ * The same for elements that no client received. Each needs a dequeue of unknown outcome that may have taken it in time,
+ * and cannot have left while an earlier element is still in the queue.
+ */
 function checkLeftBehind(
   elements: readonly Element[],
   history: History<QueueSignature>,
+  look: Look | undefined,
   findings: Findings,
 ): void {
-  const silent = history.client.find(({ f, type }) => f !== "enqueue" && f !== "browse" && type === "info");
-  const excused = silent?.invokeIndex ?? Number.POSITIVE_INFINITY;
-  visitPrecedents(
-    elements,
-    ({ by }) => (by === undefined ? 1 : 0),
-    (second, first) => {
-      const { by } = second;
-      if (by === undefined || first.by !== undefined || by.completeIndex > excused) return;
+  const silent = history.client.filter(({ f, type }) => f !== "enqueue" && f !== "browse" && type === "info");
+  const drained = silent.find(({ f }) => f === "drain")?.invokeIndex ?? Number.POSITIVE_INFINITY;
+  const missing = elements
+    .filter(({ by }) => by === undefined)
+    .sort((a, b) => a.completeIndex - b.completeIndex);
+  for (const second of elements) {
+    const { by } = second;
+    if (by === undefined || by.completeIndex > drained) continue;
+    const earlier = lowerBound(missing, ({ completeIndex }) => completeIndex < second.invokeIndex);
+    const excuses = lowerBound(silent, ({ invokeIndex }) => invokeIndex < by.completeIndex);
+    if (earlier <= excuses) continue;
+    const first = missing[excuses] as Element;
+    findings.add(
+      "element left behind",
+      "queue: first in, first out",
+      [first.completeIndex, second.invokeIndex, by.completeIndex],
+      () =>
+        `${name(first.enqueue)} was in the queue before ${who(second.enqueue)} began to enqueue ${name(second.enqueue)}; ${who(by)} ${did(by)} ${name(second.enqueue)}, and no client ever dequeued ${name(first.enqueue)}.`,
+      { element: first.enqueue.input, laterElement: second.enqueue.input },
+    );
+  }
+  // Without a dequeue of unknown outcome, `total-queue` reports every missing element as lost.
+  if (look === undefined || silent.length === 0) return;
+  const [oldest] = elements
+    .filter(({ by }) => by?.f === "browse")
+    .sort((a, b) => a.completeIndex - b.completeIndex);
+  for (const gone of missing)
+    if (
+      oldest !== undefined &&
+      oldest.completeIndex < gone.invokeIndex &&
+      gone.completeIndex < look.invokeIndex
+    )
       findings.add(
         "element left behind",
         "queue: first in, first out",
-        [first.completeIndex, second.invokeIndex, by.completeIndex],
+        [oldest.completeIndex, gone.invokeIndex, look.completeIndex],
         () =>
-          `${name(first.enqueue)} was in the queue before ${who(second.enqueue)} began to enqueue ${name(second.enqueue)}; ${who(by)} ${did(by)} ${name(second.enqueue)}, and no client ever ${name(first.enqueue)}.`,
-        { element: first.enqueue.input, laterElement: second.enqueue.input },
+          `${name(oldest.enqueue)} was in the queue before ${who(gone.enqueue)} began to enqueue ${name(gone.enqueue)}; ${who(look)} still found ${name(oldest.enqueue)}, but ${name(gone.enqueue)} was gone.`,
+        { element: oldest.enqueue.input, laterElement: gone.enqueue.input },
       );
-    },
-  );
 }
 
 /** An operation that returns all elements must return them in the order of the queue. */

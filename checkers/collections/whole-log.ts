@@ -27,21 +27,22 @@ export function wholeLog(settle: Nanos): Checker<ConsumerSignature> {
     check(history) {
       const sends = history.byFunction("send").filter((send): send is Send => send.type === "ok");
       const readings = readingsAfter(history, settledAt(history as unknown as History, [], settle));
-      /** By node, how many messages its last reading has shown to be there. */
-      const shown = new Map<NodeId | undefined, number>();
+      /** By node and key, how many messages the last reading of the key has shown to be there. */
+      const shown = new Map<NodeId | undefined, Map<string, number>>();
       const losses = new Map<Send, Operation<ConsumerSignature>>();
       for (const reading of readings) {
-        let count = 0;
+        const counts = shown.get(reading.assign.node) ?? new Map<string, number>();
+        shown.set(reading.assign.node, counts);
+        for (const key of reading.keys) counts.set(key, 0);
         for (const send of sends) {
           const [[, key, [offset, message]]] = send.output;
           if (send.completeTime + settle > reading.assign.invokeTime || !reading.keys.includes(key)) continue;
-          if (reading.messages.has(message)) count++;
+          if (reading.messages.has(message)) counts.set(key, (counts.get(key) as number) + 1);
           else {
             const poll = pollPast(reading, key, offset);
             if (poll !== undefined && !losses.has(send)) losses.set(send, poll);
           }
         }
-        shown.set(reading.assign.node, count);
       }
       const findings = new Findings();
       for (const [send, poll] of losses) {
@@ -55,7 +56,9 @@ export function wholeLog(settle: Nanos): Checker<ConsumerSignature> {
           { key, element, affected: losses.size, outOf: sends.length },
         );
       }
-      const unread = [...shown].flatMap(([node, count]) => (count < sends.length ? [node] : []));
+      const unread = [...shown].flatMap(([node, counts]) =>
+        [...counts.values()].reduce((a, b) => a + b, 0) < sends.length ? [node] : [],
+      );
       const where = unread[0] === undefined ? "" : ` on ${unread.join(", ")}`;
       return findings.verdict("whole-log", sends.length, "acknowledged messages", {
         doubt:

@@ -15,6 +15,7 @@ import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { visitPrecedents } from "../precedence.ts";
+import { isSumOfSome } from "../subset-sums.ts";
 import { type Baseline, type Torn, tornTransfer } from "./torn-transfer.ts";
 
 /** What the store says of one account. */
@@ -85,6 +86,7 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
       checkTransfers(transfers, findings);
       checkSnapshots(transfers, snapshots, findings);
       checkRealTime(transfers, snapshots, findings);
+      if (findings.none) checkChanges(history, transfers, snapshots, options, findings);
       const doubt =
         transferred.length === 0 ? "no transfer succeeded, so no total could go wrong" : undefined;
       return findings.verdict("bank", reads.length, "reads", {
@@ -320,6 +322,60 @@ function checkSnapshots(transfers: readonly Transfer[], reads: readonly Read[], 
           { key: name, revision, value: account.balance, otherValue: balances[name] },
         );
     }
+}
+
+/** The balance of an account at a revision, as the result of an operation shows it. */
+interface Shown {
+  readonly revision: number;
+  readonly balance: number;
+  readonly by: Transfer | Read;
+  /** The balance before the operation, if that is a transfer. */
+  readonly before?: number;
+}
+
+/** Between two responses, only the transfers of unknown outcome can change a balance. */
+function checkChanges(
+  history: History<BankSignature>,
+  transfers: readonly Transfer[],
+  reads: readonly Read[],
+  { balance: opening }: BankCheckerOptions,
+  findings: Findings,
+): void {
+  const byAccount = new Map<string, Shown[]>();
+  for (const by of transfers) {
+    const { from, to, amount } = by.input;
+    for (const name of [from, to]) {
+      const balance = by.output.balances[name] as number;
+      const before = balance + (name === from ? amount : -amount);
+      listIn(byAccount, name).push({ revision: by.output.revision, balance, before, by });
+    }
+  }
+  for (const by of reads)
+    for (const [name, { balance }] of Object.entries(by.output.accounts))
+      listIn(byAccount, name).push({ revision: by.output.revision, balance, by });
+  const unknown = history.byFunction("transfer").filter(({ type }) => type === "info");
+  for (const [name, all] of byAccount) {
+    let last: Shown | undefined;
+    // The sort is stable, so a transfer stays before the reads at its revision.
+    for (const next of all.sort((a, b) => a.revision - b.revision)) {
+      const [earlier, from, to] = [last, last?.balance ?? opening, next.before ?? next.balance];
+      last = next;
+      if (from === undefined || from === to) continue;
+      const amounts = unknown.flatMap(({ input, invokeIndex }) => {
+        if (invokeIndex > next.by.completeIndex) return [];
+        return input.from === name ? -input.amount : input.to === name ? input.amount : [];
+      });
+      if (next.revision !== earlier?.revision && isSumOfSome(amounts, to - from)) continue;
+      findings.add(
+        "unexplained balance",
+        "bank: only transfers change a balance",
+        [...(earlier ? [earlier.by.completeIndex] : []), next.by.completeIndex],
+        () =>
+          `${name} held ${from} ${earlier ? `at revision ${earlier.revision}` : "at the start"}, but ${who(next.by)} found ${to} there ${next.before === undefined ? "at" : "before its transfer at"} revision ${next.revision}. No transfer that may have succeeded explains the difference.`,
+        { key: name, value: to, expected: from },
+      );
+    }
+  }
 }
 
 /** What completed before an operation began is in the past of its revision. */

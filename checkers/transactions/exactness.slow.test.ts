@@ -6,10 +6,12 @@ import { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
 import { draws, systemTest } from "../../core/testing/thorough.ts";
 import { analyseLists, analyseRegisters } from "./analysis.ts";
+import { satisfies } from "./testdata/commit-orders.ts";
 import { type Isolation, simulateDatabase } from "./testdata/simulated-database.ts";
 import type { MicroOp, TransactionSignature } from "./transaction.ts";
 
 const STEPS = 1_000_000;
+const SERIALIZABLE = ["serializable", "strong-session-serializable", "strict-serializable"];
 
 /** A transaction that is ok: when it began and ended, and who ran it. */
 interface Committed {
@@ -19,86 +21,14 @@ interface Committed {
   readonly completed: number;
 }
 
-type Apply = (state: Json, op: MicroOp) => Json;
-const append: Apply = (state, [, , value]) => [...((state ?? []) as readonly Json[]), value];
-const write: Apply = (_, [, , value]) => value;
-
-function* permutations<T>(items: readonly T[]): Generator<readonly T[]> {
-  if (items.length === 0) yield [];
-  for (let i = 0; i < items.length; i++)
-    for (const rest of permutations([...items.slice(0, i), ...items.slice(i + 1)]))
-      yield [items[i] as T, ...rest];
-}
-
-const same = (a: Json, b: Json): boolean =>
-  JSON.stringify(Array.isArray(a) && a.length === 0 ? null : (a ?? null)) ===
-  JSON.stringify(Array.isArray(b) && b.length === 0 ? null : (b ?? null));
-
-/** The state after a transaction that begins in another; undefined if it cannot have read what it did. */
-function run(
-  state: ReadonlyMap<Json, Json>,
-  ops: readonly MicroOp[],
-  apply: Apply,
-): Map<Json, Json> | undefined {
-  const next = new Map(state);
-  for (const op of ops) {
-    if (op[0] === "range") {
-      const found = new Map(op[2]?.map(([key, value]) => [key, value]));
-      const [from, to] = op[1] as readonly [string, string];
-      const keys = ["x", "y"].filter((key) => key >= from && key < to);
-      if (keys.some((key) => !same(next.get(key) ?? null, found.get(key) ?? null))) return undefined;
-      continue;
-    }
-    const [f, key, value] = op;
-    if (f !== "r") next.set(key, apply(next.get(key) ?? null, op));
-    else if (!same(next.get(key) ?? null, value)) return undefined;
-  }
-  return next;
-}
-
-function isSerial(order: readonly Committed[], apply: Apply): boolean {
-  let state: Map<Json, Json> | undefined = new Map();
-  for (const { ops } of order) state = state && run(state, ops, apply);
-  return state !== undefined;
-}
-
-type Before = (a: Committed, b: Committed) => boolean;
-const never: Before = () => false;
-const inProcess: Before = (a, b) => a.process === b.process && a.completed < b.invoked;
-const inTime: Before = (a, b) => a.completed < b.invoked;
-
-const respects = (order: readonly Committed[], before: Before): boolean =>
-  order.every((a, i) => order.slice(i + 1).every((b) => !before(b, a)));
-
-function isSerializable(all: readonly Committed[], apply: Apply, before: Before): boolean {
-  for (const order of permutations(all)) if (respects(order, before) && isSerial(order, apply)) return true;
-  return false;
-}
-
-/** Each reads from the state after some earlier commit; no two that write the same key miss each other. */
-function isSnapshotIsolated(all: readonly Committed[], before: Before): boolean {
-  for (const order of permutations(all)) {
-    if (!respects(order, before)) continue;
-    const states: Map<Json, Json>[] = [new Map()];
-    for (const { ops } of order) {
-      const last = new Map(states.at(-1));
-      for (const op of ops) if (op[0] === "append") last.set(op[1], append(last.get(op[1]) ?? null, op));
-      states.push(last);
-    }
-    const fits = order.every((t, i) => {
-      const keys = new Set<Json>(t.ops.flatMap(([f, key]) => (f === "append" ? [key] : [])));
-      for (let snapshot = 0; snapshot <= i; snapshot++) {
-        if (order.slice(snapshot, i).some((other) => before(other, t))) continue;
-        const missed = order
-          .slice(snapshot, i)
-          .some(({ ops }) => ops.some(([f, key]) => f === "append" && keys.has(key)));
-        if (!missed && run(states[snapshot] as Map<Json, Json>, t.ops, append) !== undefined) return true;
-      }
-      return false;
-    });
-    if (fits) return true;
-  }
-  return false;
+function holds(all: readonly Committed[], model: string): boolean {
+  const timed = all.map(({ invoked, completed, ...rest }) => ({
+    ...rest,
+    type: "ok",
+    invokeIndex: invoked,
+    completeIndex: completed,
+  }));
+  return satisfies(timed, model);
 }
 
 function historyOf(all: readonly Committed[]): History<TransactionSignature> {
@@ -230,14 +160,14 @@ describe("brute force", () => {
       fc.property(cases, ([shapes, draws]) => {
         const all = drawLists(shapes, draws);
         const { ruledOut } = analyseLists(historyOf(all), new Budget(STEPS));
-        const expected = {
-          serializable: isSerializable(all, append, never),
-          "strong-session-serializable": isSerializable(all, append, inProcess),
-          "strict-serializable": isSerializable(all, append, inTime),
-          "snapshot-isolation": isSnapshotIsolated(all, never),
-          "strong-session-snapshot-isolation": isSnapshotIsolated(all, inProcess),
-          "strong-snapshot-isolation": isSnapshotIsolated(all, inTime),
-        };
+        const expected = Object.fromEntries(
+          [
+            ...SERIALIZABLE,
+            "snapshot-isolation",
+            "strong-session-snapshot-isolation",
+            "strong-snapshot-isolation",
+          ].map((model) => [model, holds(all, model)]),
+        );
         const found = Object.fromEntries(Object.keys(expected).map((model) => [model, !ruledOut.has(model)]));
         seen.add(JSON.stringify(expected));
         expect(found).toEqual(expected);
@@ -254,12 +184,8 @@ describe("brute force", () => {
       fc.property(cases, ([shapes, draws]) => {
         const all = drawRegisters(shapes, draws);
         const { ruledOut } = analyseRegisters(historyOf(all), new Budget(STEPS));
-        for (const [model, before] of [
-          ["serializable", never],
-          ["strong-session-serializable", inProcess],
-          ["strict-serializable", inTime],
-        ] as const) {
-          const right = isSerializable(all, write, before);
+        for (const model of SERIALIZABLE) {
+          const right = holds(all, model);
           if (right) expect(ruledOut.has(model)).toBe(false);
           else {
             wrong++;

@@ -4,7 +4,7 @@
  * "Generalized Isolation Level Definitions" (ICDE 2000). After Jepsen's G2 (jepsen/src/jepsen/tests/adya.clj).
  */
 import type { Checker } from "../../core/checker.ts";
-import type { OperationOf } from "../../core/history/history.ts";
+import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 
@@ -21,10 +21,16 @@ export const g2: Checker<G2Signature> = {
     const findings = new Findings();
     const attempts = new Map<string, number>();
     const first = new Map<string, Insert>();
+    // An insert of unknown outcome has succeeded if the final scan shows its id.
+    const { client } = history as unknown as History;
+    const scanned = new Set(
+      client.flatMap(({ f, output }) => (f === "scan" ? Object.values(output ?? {}) : [])),
+    );
     for (const insert of history.byFunction("insert")) {
       const key = insert.key ?? "";
       attempts.set(key, (attempts.get(key) ?? 0) + 1);
-      if (insert.type !== "ok") continue;
+      const isShown = insert.type === "info" && insert.input.some((id) => scanned.has(String(id)));
+      if (insert.type !== "ok" && !isShown) continue;
       const other = first.get(key);
       if (other === undefined) first.set(key, insert);
       else

@@ -126,6 +126,7 @@ class Inference {
     this.#withinTransactions();
     this.#claimed();
     this.#afterInitial();
+    this.#wholeTransactions();
     const gaps = this.#unwritten();
     this.#checkCircles(0, gaps);
     this.#byProcess();
@@ -224,6 +225,35 @@ class Inference {
       const none = initial[k] as number;
       if (none === NONE || table.outcome[t] === FAIL || table.ambiguous[k] === 1) continue;
       this.#order.addStep(none, v, code(WW, 0), k, t, t);
+    }
+  }
+
+  /** A transaction that reads one write of another transaction reads nothing older than the other writes of that transaction. */
+  #wholeTransactions(): void {
+    const { table, previous, external, read, initial } = this.#registers;
+    const isRead = (at: number): boolean => external[at] === 1 && table.predicate?.[at] !== 1;
+    /** By key: the last read from outside so far. */
+    const lastRead = new Int32Array(table.keys.length).fill(NONE);
+    /** By transaction: the last transaction that has read from it. */
+    const reader = new Int32Array(table.size).fill(NONE);
+    for (let t = 0; t < table.size; t++) {
+      const [first, end] = [table.first[t] as number, table.first[t + 1] as number];
+      for (let at = first; at < end; at++) if (isRead(at)) lastRead[table.key[at] as number] = at;
+      for (let at = first; at < end; at++) {
+        if (!isRead(at) || table.ambiguous[table.key[at] as number] === 1) continue;
+        const writer = table.writerTransaction[read[at] as number] as number;
+        if (writer === NONE || writer === t || reader[writer] === t || table.outcome[writer] === FAIL)
+          continue;
+        reader[writer] = t;
+        for (let own = table.first[writer] as number; own < (table.first[writer + 1] as number); own++) {
+          const [k, written] = [table.key[own] as number, this.#lastWritten[own] as number];
+          if (written === NONE || table.ambiguous[k] === 1) continue;
+          for (let b = lastRead[k] as number; b >= first; b = previous[b] as number)
+            // A read of the initial state shows in cycles as it is.
+            if (isRead(b) && read[b] !== initial[k] && table.writerTransaction[read[b] as number] !== writer)
+              this.#order.addStep(written, read[b] as number, code(WW_VIEW, 0), k, writer, t);
+        }
+      }
     }
   }
 
@@ -375,6 +405,8 @@ export function whyBefore(registers: Registers, step: Step): string {
     return kindOf(step.code) === WW
       ? `${order}, for ${theTransaction(table, step.earlier)} wrote both in that order`
       : `${order}, for ${theTransaction(table, step.earlier)} read the one and wrote the other`;
+  if (step.code === code(WW_VIEW, 0))
+    return `${order}, for ${theTransaction(table, step.later)} read ${b} although it saw a write of ${theTransaction(table, step.earlier)} which wrote ${a}`;
   if (step.code < code(0, 1)) return `${order} by their version numbers`;
   const when = step.code < code(0, 2) ? "later in the same process" : "after that had ended";
   return `${order}, for ${whoRan(table, step.earlier)}, met the one and ${whoRan(table, step.later)}, ${when}, the other`;

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
+import { inProcess, satisfies } from "./testdata/commit-orders.ts";
 import { scripted } from "./testdata/scripted.ts";
 import type { TransactionSignature } from "./transaction.ts";
 import { weakIsolationChecker } from "./weak-isolation.ts";
@@ -116,56 +117,10 @@ const transactions = fc
     });
   });
 
-/** The definition: some order of commits, with the beginning before all, has what the level asks for. */
-function someOrder(history: History<TransactionSignature>, level: Level): boolean {
-  const BEGINNING = -1;
-  const all = history.client.map(({ process, output }) => ({
-    process,
-    ops: output as readonly (readonly [string, string, number | null])[],
-  }));
-  const writerOf = (key: string, value: number | null) =>
-    value === null
-      ? BEGINNING
-      : all.findIndex(({ ops }) => ops.some(([f, k, v]) => f === "w" && k === key && v === value));
-  const reads = all.map(({ ops }) =>
-    ops.flatMap(([f, key, value]) => (f === "r" ? [{ key, writer: writerOf(key, value) }] : [])),
-  );
-  const before = all.map(({ process }, t) => [
-    ...all.flatMap((other, i) => (i < t && other.process === process ? [i] : [])),
-    ...(reads[t] ?? []).map(({ writer }) => writer),
-  ]);
-  const causes = (t: number, known = new Set<number>()): Set<number> => {
-    for (const cause of before[t] ?? [])
-      if (!known.has(cause)) {
-        known.add(cause);
-        causes(cause, known);
-      }
-    return known;
-  };
-  const asks = (other: number, t: number, nth: number): boolean => {
-    if (level === "causal") return causes(t).has(other);
-    if (level === "read-atomic") return before[t]?.includes(other) === true;
-    return reads[t]?.slice(0, nth).some(({ writer }) => writer === other) === true;
-  };
-  const fits = (order: readonly number[]): boolean => {
-    const place = (t: number) => (t === BEGINNING ? -1 : order.indexOf(t));
-    return all.every(
-      (_, t) =>
-        (before[t] ?? []).every((cause) => place(cause) < place(t)) &&
-        (reads[t] ?? []).every(({ key, writer }, nth) =>
-          all.every(
-            ({ ops }, other) =>
-              other === writer ||
-              !ops.some(([f, k]) => f === "w" && k === key) ||
-              !asks(other, t, nth) ||
-              place(other) < place(writer),
-          ),
-        ),
-    );
-  };
-  const extend = (order: readonly number[]): boolean =>
-    order.length === all.length
-      ? fits(order)
-      : all.some((_, t) => !order.includes(t) && extend([...order, t]));
-  return extend([]);
+const SEES = { "read-committed": "earlier reads", "read-atomic": "direct causes", causal: "causes" } as const;
+
+/** The definition: some order of commits, in which each process keeps its own order, has what the level asks for. */
+function someOrder({ client }: History<TransactionSignature>, level: Level): boolean {
+  const all = client.map((each) => ({ ...each, ops: each.output }));
+  return satisfies(all, { sees: SEES[level], before: inProcess });
 }

@@ -144,6 +144,10 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "the accounts sum to {value} instead of {expected}, as if the transfer of {amount} from {from} to {to} were torn: only its {half} shows",
     "the accounts sum to {value} instead of {expected}",
   ],
+  "unexplained balance": [
+    "Unexplained balance",
+    "account {key} holds {value} instead of {expected}, and no transfer explains that",
+  ],
   "impossible balances": [
     "Duplicate or lost transfer",
     "the final balances do not fit the {transfers} acknowledged transfers, of which some were repeated",

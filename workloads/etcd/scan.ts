@@ -1,6 +1,7 @@
 /** Ends a workload with a linearizable read of all its keys, for those whose own reads cannot show every loss. */
-import { durability } from "../../checkers/durability/checker.ts";
+import type { Durability } from "../../checkers/durability/checker.ts";
 import { type ScanSignature, scanLedger } from "../../checkers/durability/ledger.ts";
+import { scanDurability } from "../../checkers/durability/scanned.ts";
 import type { Signature } from "../../core/history/op.ts";
 import { untyped, type Workload } from "../../core/workload.ts";
 import { inTurn } from "../final-reads.ts";
@@ -19,7 +20,7 @@ export function withScan<S extends Signature>(
   writesOf: Parameters<typeof scanLedger<S>>[0],
 ): Workload<Signature, KvApi> {
   const inner = untyped(workload);
-  const durable = durability(scanLedger(writesOf)) as unknown as ReturnType<typeof durability<Signature>>;
+  const durable = scanDurability(scanLedger(writesOf)) as unknown as Durability<Signature>;
   return {
     ...inner,
     functions: () => ({ ...inner.functions?.(), scan: PLAIN_READ }),

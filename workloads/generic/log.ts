@@ -3,6 +3,7 @@ import { z } from "zod";
 import { kafkaWithoutEnds } from "../../checkers/collections/kafka.ts";
 import type { ConsumerSignature, Messages } from "../../checkers/collections/offsets.ts";
 import { wholeLog } from "../../checkers/collections/whole-log.ts";
+import { withSameOffsets } from "../../checkers/repeats/same-offsets.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
 import { concat } from "../../core/generator/combinators.ts";
@@ -85,7 +86,12 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
         });
       },
     };
-    return overClient(withRequestIds(workload, run, { ...options, positions: { send: 2 } }));
+    const repeating = withRequestIds(workload, run, { ...options, positions: { send: 2 } });
+    const remembered = Math.round(options.repeatWithinMs * MILLISECOND);
+    const checkers = repeating.checkers.map((each) =>
+      each.name === kafkaWithoutEnds.name ? withSameOffsets(each, remembered) : each,
+    );
+    return overClient({ ...repeating, checkers });
   },
 };
 

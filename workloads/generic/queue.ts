@@ -1,7 +1,7 @@
 /** Enqueues unique elements and dequeues them; at the end, what is left is read or taken out. */
 import { z } from "zod";
 import { queue as fifoChecker } from "../../checkers/collections/queue.ts";
-import { type QueueSignature, totalQueue } from "../../checkers/collections/total-queue.ts";
+import { type QueueSignature, totalQueue, unorderedQueue } from "../../checkers/collections/total-queue.ts";
 import { isDefinite } from "../../core/client.ts";
 import { concurrencyLimit, phases } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
@@ -71,7 +71,7 @@ export function queueWorkload(
       { f: "enqueue", isRead: false, isUnconditional: true, draw: (value) => ({ value }) },
       { f: "dequeue", isRead: false },
     ],
-    checkers: fifo ? [totalQueue, fifoChecker] : [totalQueue],
+    checkers: fifo ? [totalQueue, fifoChecker] : [unorderedQueue],
     setup(client) {
       browses = client.browse !== undefined;
       return client.setup?.();

@@ -7,6 +7,7 @@ import {
   type Offsets,
   offsetsChecker,
 } from "../../checkers/collections/offsets.ts";
+import { wholeLog } from "../../checkers/collections/whole-log.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
 import { concat } from "../../core/generator/combinators.ts";
@@ -52,7 +53,11 @@ export const kafka = maelstromWorkload(
       functions: () => consumerFunctions("0", word),
       generator: sendsAndPolls(options.keys, options.writesPerKey),
       final: settled(options.settleMs, onEachNode(nodes, drainOf(used))),
-      checkers: [kafkaWithoutEnds as unknown as Checker, offsetsChecker(options.settleMs * MILLISECOND)],
+      checkers: [
+        kafkaWithoutEnds as unknown as Checker,
+        offsetsChecker(options.settleMs * MILLISECOND),
+        wholeLog(options.settleMs * MILLISECOND),
+      ],
       handlers: (client) => consumer(client, used),
     };
   },

@@ -50,8 +50,8 @@ const SERVERS: Record<string, Methods> = {
     ack: (state, element) => Object.assign(state, { list: listIn(state).filter((each) => each !== element) }),
   },
   log: {
-    send: (state, message) => listIn(state).push(message) - 1,
-    poll: (state, from) => [...(state.list ?? []).entries()].slice(from),
+    send: (state, message, key) => listIn(state, key).push(message) - 1,
+    poll: (state, from, key) => [...(state[key] ?? []).entries()].slice(from),
   },
   bank: {
     setup() {},
@@ -69,6 +69,7 @@ const SERVERS: Record<string, Methods> = {
 
 /** By the type of the request, for the workload of that name. A number is the code of an error. */
 const MAELSTROM: Record<string, (state: State, body: Any, workload: string) => object | number> = {
+  echo: (_, { echo }) => ({ echo }),
   generate: (state) => ({ id: add(state, 1) }),
   broadcast: (state, { message }) => ({ count: listIn(state).push(message) }),
   add(state, { element, delta }) {

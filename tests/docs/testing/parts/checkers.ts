@@ -34,7 +34,7 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   ...inFolder("progress", "errors lapse availability catch-up wake-up success-rate"),
   ...inFolder("effects", "one-leader"),
   ...inFolder("catalogue", "echo"),
-  durability: ["checker", "transfers"].map((file) => `checkers/durability/${file}.ts`),
+  durability: ["checker", "scanned", "transfers"].map((file) => `checkers/durability/${file}.ts`),
   "rw-register": ["checkers/transactions/weak-isolation.ts"],
   "session-guarantees": ["checkers/ordering/session.ts"],
   jobs: ["checkers/effects/delivery.ts"],

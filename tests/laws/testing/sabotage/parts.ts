@@ -33,7 +33,8 @@ export function partsOf(history: History): Part[] {
     .sort((a, b) => a.completeIndex - b.completeIndex)
     .flatMap((operation) => {
       const { f, key = "", input, output = null } = operation;
-      return within({ operation, path: [], value: output, kind: f, label: `${f} ${key}` }, input, false);
+      const request: Json = f === "repeat" ? Object(input).value : input;
+      return within({ operation, path: [], value: output, kind: f, label: `${f} ${key}` }, request, false);
     });
 }
 
@@ -59,7 +60,11 @@ function within(part: Omit<Part, "isList">, request: Json | undefined, isItem: b
     const kind = `${part.kind}/${repeatsRequest && isNamed ? name[0] : ""}${position}`;
     const label = `${part.label}/${JSON.stringify(name)}${position}`;
     const own = items === undefined || repeatsRequest ? Object(request)[step] : undefined;
-    return within({ ...part, path: [...path, step], value: child, kind, label }, own, isList);
+    return within(
+      { ...part, path: [...path, step], value: child, kind, label },
+      own,
+      isList || (repeatsRequest && own != null),
+    );
   });
   return repeatsRequest ? inner : [{ ...part, isList: isList || isListOfTexts }, ...inner];
 }

@@ -16,6 +16,11 @@ export interface Oracle {
    * part of the definition gives a stricter condition here, or returns false.
    */
   mustPass?(history: History, plan: Plan): boolean;
+  /**
+   * Whether an illegal history falls under a limit that the manual states for the checkers. Such a history may pass, and
+   * is counted apart.
+   */
+  isBeyondLimits?(history: History, plan: Plan): boolean;
   /** False if the workload's client could not have recorded the history, whatever the store did. It is then skipped. */
   isPossible?(history: History, plan: Plan): boolean;
 }
@@ -32,6 +37,10 @@ export interface Subject {
   readonly registry?: () => Registry;
   /** Makes the passing history for a seed, if the workload does not run in the simulator. */
   readonly history?: (seed: number) => History;
+  /** False for a history that would take the oracle too long. Another seed is then tried. */
+  readonly isSmall?: (history: History) => boolean;
+  /** Whether only the long form of the law tests these options. */
+  readonly isRare?: boolean;
   readonly oracle: Oracle;
 }
 

@@ -17,7 +17,14 @@ import { partsOf, same } from "./parts.ts";
 import type { Oracle, Subject } from "./subject.ts";
 
 /** How a corruption ended. The last three outcomes break the law. */
-export type Outcome = "convicted" | "legal" | "unknown" | "survived" | "false alarm" | "crashed";
+export type Outcome =
+  | "convicted"
+  | "legal"
+  | "unknown"
+  | "known limit"
+  | "survived"
+  | "false alarm"
+  | "crashed";
 
 export interface Trial {
   readonly corruption: string;
@@ -34,11 +41,21 @@ function planOf({ workload, client, options = {}, plan }: Subject, seed: number)
   return { workload, client, workloadOptions: options, seed, ...load, ...faults, ...plan };
 }
 
-async function passingRun(subject: Subject, seed: number): Promise<{ plan: Plan; history: History }> {
+/** A short run may have too few successes for a verdict, so further seeds are tried. */
+async function passingRun(
+  subject: Subject,
+  seed: number,
+  attempts = 10,
+): Promise<{ plan: Plan; history: History }> {
   const input = planOf(subject, seed);
   if (subject.history) return { plan: parsePlan(input), history: subject.history(seed) };
   const registry = subject.registry?.() ?? builtins;
-  return { plan: resolve(input, registry), history: (await runInMemory(input, registry)).history };
+  const plan = resolve(input, registry);
+  const { history } = await runInMemory(input, registry);
+  const verdicts = checkAll(checkersOfPlan(plan).workload, history, new Budget(plan.budget));
+  const isFit =
+    worst(verdicts.map(({ validity }) => validity)) !== "unknown" && (subject.isSmall?.(history) ?? true);
+  return isFit || attempts === 1 ? { plan, history } : passingRun(subject, seed + 1_000, attempts - 1);
 }
 
 /**
@@ -57,10 +74,11 @@ export async function trialsOf(subject: Subject, seed: number, count: number): P
       outcome,
       verdicts: verdicts.map(({ checker, validity }) => ({ checker, validity })),
     };
-    const isLawful = corruption === "none" ? ["legal", "unknown"] : ["convicted", "legal", "unknown"];
+    const isLawful =
+      corruption === "none" ? ["legal", "unknown"] : ["convicted", "legal", "unknown", "known limit"];
     if (isLawful.includes(outcome)) return found;
     const lines = [
-      `${outcome} with seed ${seed} and the corruption "${corruption}"`,
+      `${outcome} with seed ${plan.seed} and the corruption "${corruption}"`,
       ...verdicts.map(({ checker, validity, reason }) => `${checker} is ${validity}: ${reason}`),
       ...original.events
         .filter((event) => !same(event, history.events[event.index]))
@@ -107,7 +125,11 @@ function compared(
   const verdicts = !isLegal && validityOf(first) === "unknown" ? check(readAgain(history)) : first;
   if (verdicts.some(({ reason }) => reason.startsWith("the checker failed"))) return ["crashed", verdicts];
   if (validityOf(verdicts) === "unknown") return ["unknown", verdicts];
-  if (validityOf(verdicts) === "valid") return [isLegal ? "legal" : "survived", verdicts];
+  if (validityOf(verdicts) === "valid")
+    return [
+      isLegal ? "legal" : oracle.isBeyondLimits?.(history, plan) ? "known limit" : "survived",
+      verdicts,
+    ];
   return [isLegal && (oracle.mustPass?.(history, plan) ?? true) ? "false alarm" : "convicted", verdicts];
 }
 
@@ -116,7 +138,7 @@ function readAgain(history: History): History {
   const healed = history.nemesis.findLast(({ f }) => f === "heal-all")?.index ?? Infinity;
   const events: Op[] = [...history.events];
   const reads = history.client.filter(
-    ({ f, type, invokeIndex }) => f === "read" && type === "ok" && invokeIndex > healed,
+    ({ f, type, invokeIndex }) => ["read", "final"].includes(f) && type === "ok" && invokeIndex > healed,
   );
   for (let pass = 1; pass <= 12; pass++)
     for (const { invokeIndex, completeIndex } of reads)
