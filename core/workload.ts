@@ -70,6 +70,12 @@ export interface Workload<S extends Signature, Api> {
    */
   readonly allowsStaleReads?: boolean;
   /**
+   * Whether its replicas may differ for a while, and `readBack` compares them until they agree.
+   *
+   * @hidden
+   */
+  readonly converges?: boolean;
+  /**
    * Whether a new client can continue the work of another, since clients hold no session, lock or watch.
    *
    * @hidden

@@ -22,6 +22,7 @@ export interface ClientWorkload<S extends Signature, Client>
     | "probes"
     | "checkers"
     | "settlesWithin"
+    | "converges"
     | "allowsStaleReads"
     | "hasStatelessClients"
     | "omissions"

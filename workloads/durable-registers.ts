@@ -1,5 +1,7 @@
+import { convergence } from "../checkers/convergence/checker.ts";
 import { durability } from "../checkers/durability/checker.ts";
 import { registerLedger } from "../checkers/durability/ledger.ts";
+import type { OpGenerator } from "../core/generator/generator.ts";
 import type { Operation } from "../core/history/history.ts";
 import type { Call, Json, Signature } from "../core/history/op.ts";
 import type { Workload, WorkloadOptions } from "../core/workload.ts";
@@ -7,9 +9,9 @@ import { onEachReplica } from "./final-reads.ts";
 import { readingBack } from "./read-back.ts";
 
 /**
- * Makes the `readBack` and the checker of durability for a workload whose operations each concern one register, named
- * by their `key`. Every register that was written is read on each node. A write that the reads still lack 30 s after
- * the recovery is lost.
+ * Makes the `readBack` and the checkers of durability and convergence for a workload whose operations each concern one register, named
+ * by their `key`. Every register that was written is read on each node. If the reads do not change for 30 s, a write
+ * that they lack is lost, and nodes that differ have diverged.
  *
  * `accessOf` says which value an operation writes, or which it has read: null for none, and undefined if it failed.
  *
@@ -29,8 +31,9 @@ export function durableRegisters<S extends Signature = Signature>(
 ): Required<Pick<Workload<S, unknown>, "readBack" | "checkers">> {
   const checker = durability(registerLedger(accessOf), "eventual");
   const readOf = (key: Json): Call<S> => (key === "" ? read : { ...read, key: String(key) });
+  const readsOf = (keys: readonly Json[]): OpGenerator<S> => onEachReplica<S>(nodes.length, keys.map(readOf));
   return {
-    readBack: readingBack(checker, (keys) => onEachReplica<S>(nodes.length, keys.map(readOf))),
-    checkers: [checker],
+    readBack: readingBack(checker, readsOf, { compares: true }),
+    checkers: [checker, convergence(checker.replicas)],
   };
 }

@@ -1,41 +1,119 @@
-/** Final reads that follow from the history, so that they also cover scripts, earlier rounds and retired keys. */
-import { type Durability, STALE } from "../checkers/durability/checker.ts";
-import { lastHeal } from "../checkers/durability/losses.ts";
+/**
+ * Final reads that follow from the history, so that they also cover scripts, earlier rounds and retired keys. They are
+ * repeated until the state is right and has stayed so, or until checkers/convergence/replicas.ts says that the time is up.
+ */
+import { convergence } from "../checkers/convergence/checker.ts";
+import { differ, type FinalReads, type Replicas } from "../checkers/convergence/replicas.ts";
+import type { Checker } from "../core/checker.ts";
+import { phases } from "../core/generator/combinators.ts";
 import type { OpGenerator } from "../core/generator/generator.ts";
 import type { History } from "../core/history/history.ts";
-import type { Json, Signature } from "../core/history/op.ts";
-import type { ReadBack } from "../core/workload.ts";
-import { settled } from "./final-reads.ts";
+import type { Json, Nanos, Signature } from "../core/history/op.ts";
+import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
+import type { ReadBack, Workload } from "../core/workload.ts";
 
-/** Before each further pass. Together they exceed the time for which reads may be stale. */
-const PAUSES_MS = [250, 1_000, 2_000, 4_000, 8_000, 16_000];
+/** The pauses between two passes grow, since every read is a line of the history. The first is in step with no usual timer. */
+const PAUSE = { least: 370 * MILLISECOND, most: 8 * SECOND };
+/** A script repeats the times of the reads, while the recovery before them may take longer than it did. */
+const MARGIN = 1 / 20;
+
+/** What the final reads look for. */
+export interface Expected<S extends Signature> {
+  readonly replicas: Replicas<S>;
+  /** The keys of the first pass. There are none if the workload's `final` has read them. */
+  written(history: History<S>): readonly Json[];
+  /** The keys whose reads lack a write that they may yet show. */
+  stale(history: History<S>): readonly Json[];
+}
 
 type Reader<S extends Signature> = (keys: readonly Json[], history: History<S>) => OpGenerator<S>;
 
-/** Reads every key that was written, and then again those that are stale. `lastResort` gets the keys that stay so. */
+interface Options<S extends Signature> {
+  /** Whether the nodes must also agree with each other. */
+  readonly compares?: boolean;
+  /** Gets the keys that stay stale. */
+  readonly lastResort?: Reader<S>;
+}
+
+/** Reads every key that was written, and then again while some are stale. */
 export function readingBack<S extends Signature>(
-  checker: Durability<S>,
+  expected: Expected<S>,
   readsOf: Reader<S>,
-  lastResort?: Reader<S>,
+  { compares = false, lastResort }: Options<S> = {},
 ): ReadBack<S> {
+  const { replicas } = expected;
+  const { within, stable, delay } = replicas.patience;
+  /** When the first and the latest pass began. No pass follows the last resort. */
+  let [first, latest] = [0, 0];
+  let isOver = false;
+  const readAt = (time: Nanos, keys: readonly Json[], history: History<S>): OpGenerator<S> => {
+    latest = Math.max(time, history.end);
+    return time > history.end ? phases(until(time), readsOf(keys, history)) : readsOf(keys, history);
+  };
+  const again = (goal: Nanos, pause: Nanos, keys: readonly Json[], history: History<S>): OpGenerator<S> =>
+    readAt(
+      Math.min(goal, Math.max(latest, history.end) + Math.min(Math.max(pause, PAUSE.least), PAUSE.most)),
+      // A key on which the nodes agree may diverge later.
+      stable > 0 ? expected.written(history) : keys,
+      history,
+    );
   return (history, pass) => {
-    const keys = pass === 0 ? checker.written(history) : checker.stale(history);
-    if (keys.length === 0) return undefined;
-    if (pass === 0) return readsOf(keys, history);
-    if (pass === PAUSES_MS.length + 1) return lastResort?.(keys, history);
-    return again(history, pass - 1, readsOf(keys, history));
+    if (pass === 0) {
+      const keys = expected.written(history);
+      [first, isOver] = [history.end + delay, false];
+      if (keys.length > 0) return readAt(first, keys, history);
+      latest = first;
+    }
+    if (isOver || (!compares && expected.stale(history).length === 0)) return undefined;
+    const final = replicas.finalReads(history);
+    if (final === undefined || final.keys.length === 0 || final.isRestless) return undefined;
+    const differing = compares ? differingIn(final) : [];
+    if (differing.length === 0 && stable > 0) {
+      // Replicas that have flipped may agree by chance, and only reads after the deadline can convict them.
+      const goal = Math.max(final.changed, final.hasFlipped ? final.deadline : 0) + stable;
+      if (latest < goal) return again(goal, 3 * (history.end - final.changed), [], history);
+    }
+    const open = [
+      ...new Set([...differing, ...(differing.length > 0 && stable > 0 ? [] : expected.stale(history))]),
+    ];
+    if (open.length === 0) return undefined;
+    const goal = final.deadline + Math.round(MARGIN * within);
+    if (latest < goal) return again(goal, history.end - first, open, history);
+    isOver = true;
+    return lastResort?.(open, history);
   };
 }
 
-/** The nth repetition of stale reads, counted from 0, after its pause. Nobody begins to wait when that time is over. */
-export function again<S extends Signature>(
-  history: History<S>,
-  nth: number,
-  reads: OpGenerator<S>,
-): OpGenerator<S> | undefined {
-  const pause = PAUSES_MS[nth];
-  const isOver = nth === 0 && history.end - (lastHeal(history)?.time ?? 0) > STALE;
-  return pause === undefined || isOver ? undefined : settled(pause, reads);
+/** The keys on which the nodes differ now, or have differed since the deadline. */
+function differingIn({ keys, deadline }: FinalReads): Json[] {
+  return keys.flatMap(({ key, last, sightings }) =>
+    differ(last) || differ(sightings.filter(({ by }) => by.invokeTime >= deadline)) ? [key] : [],
+  );
+}
+
+/** Waits for a moment rather than for a span, since the runner repeats a pass for the nodes that had no thread. */
+function until<S extends Signature>(time: Nanos): OpGenerator<S> {
+  const self: OpGenerator<S> = {
+    next: (context) => (context.time >= time ? { kind: "done" } : { kind: "wait", until: time, rest: self }),
+    update: () => self,
+  };
+  return self;
+}
+
+/** The parts of a workload whose replicas must converge. Its own `checkers` follow the comparison of the nodes. */
+export function converging<S extends Signature>(
+  expected: Expected<S>,
+  readsOf: Reader<S>,
+  checkers: readonly Checker<S>[],
+  needsEveryNode = false,
+): Required<Pick<Workload<S, unknown>, "readBack" | "checkers" | "settlesWithin" | "converges">> {
+  const { replicas } = expected;
+  return {
+    readBack: readingBack(expected, readsOf, { compares: true }),
+    checkers: [convergence(replicas, needsEveryNode), ...checkers],
+    settlesWithin: replicas.patience.within,
+    converges: true,
+  };
 }
 
 /** For reads that are never repeated. */

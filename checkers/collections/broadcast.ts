@@ -1,11 +1,15 @@
 /** Broadcast: every message reaches every node in the end, and within limits if there are any. */
 import type { Checker } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
-import type { Nanos } from "../../core/history/op.ts";
 import { asSet } from "../catalogue/translations.ts";
+import type { Replicas } from "../convergence/replicas.ts";
 import { Findings } from "../findings.ts";
-import { setChecker } from "./set.ts";
-import { onEveryNode } from "./settled.ts";
+import { type SetSignature, setChecker } from "./set.ts";
+
+export type BroadcastSignature = {
+  broadcast: { in: number; out: null };
+  read: { in: null; out: readonly number[] };
+};
 
 /** Milliseconds from the acknowledgement of a message to the last read that lacked it. */
 export interface LatencyLimits {
@@ -13,8 +17,9 @@ export interface LatencyLimits {
   readonly maxLatencyMs?: number | undefined;
 }
 
-export function broadcastChecker(settle: Nanos): Checker {
-  return onEveryNode(asSet(setChecker({ linearizable: false, settle }) as unknown as Checker), settle);
+export function broadcastChecker(replicas: Replicas<BroadcastSignature>): Checker<BroadcastSignature> {
+  const set = setChecker({ linearizable: false, replicas: replicas as unknown as Replicas<SetSignature> });
+  return asSet(set as unknown as Checker) as unknown as Checker<BroadcastSignature>;
 }
 
 /** Compares the stable latencies that a checker of sets measures with the limits. */

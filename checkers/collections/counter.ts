@@ -10,10 +10,10 @@
 
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
-import type { Nanos } from "../../core/history/op.ts";
+import type { Replicas } from "../convergence/replicas.ts";
 import { Findings, who } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
-import { lastReads } from "./last-reads.ts";
+import { doubtOfEarly, lastReads } from "./last-reads.ts";
 
 export type CounterSignature = {
   /** The amount. */
@@ -29,14 +29,14 @@ export interface CounterCheckerOptions {
   readonly linearizable: boolean;
   /** If true, every read must lie within its bounds although it is not linearizable. It may fall behind an earlier read. */
   readonly regular?: boolean;
-  /** If reads may lag, how long after the last add and the last fault they must have caught up. The default is 0. */
-  readonly settle?: Nanos;
+  /** If reads may lag, these say by when they must have caught up. Without them, the last reads must. */
+  readonly replicas?: Replicas<CounterSignature>;
 }
 
 export function counterChecker({
   linearizable,
   regular,
-  settle,
+  replicas,
 }: CounterCheckerOptions): Checker<CounterSignature> {
   const isFresh = linearizable || regular === true;
   return {
@@ -45,18 +45,28 @@ export function counterChecker({
       const findings = new Findings();
       // A failed add has no effect, and neither has an add of 0.
       const adds = history.byFunction("add").filter((add) => add.type !== "fail" && add.input !== 0);
-      const reads = isFresh
-        ? history.byFunction("read").filter((read) => read.type === "ok")
-        : lastReads(history, settle);
-      const widest = checkBounds(adds, reads, findings);
-      if (settle !== undefined && findings.none) checkSums(adds, reads, findings);
+      const { due: reads, early } = isFresh
+        ? { due: history.byFunction("read").filter((read) => read.type === "ok"), early: [] }
+        : lastReads(history, replicas);
+      let widest = 0;
+      const checkValues = (some: readonly Read[], found: Findings): void => {
+        widest = Math.max(widest, checkBounds(adds, some, found));
+        if (replicas !== undefined && some.length > 0 && found.none) checkSums(adds, some, found);
+      };
+      checkValues(reads, findings);
+      const lag = doubtOfEarly(history, replicas, (found) => checkValues(early, found));
       if (linearizable && adds.every((add) => add.input > 0)) checkDirection(reads, 1, findings);
       else if (linearizable && adds.every((add) => add.input < 0)) checkDirection(reads, -1, findings);
       const acknowledged = adds.filter((add) => add.type === "ok").length;
-      return findings.verdict("counter", reads.length, isFresh ? "reads" : "last reads", {
-        doubt: acknowledged === 0 ? "no add succeeded, so no read could miss one" : undefined,
+      return findings.verdict("counter", reads.length + early.length, isFresh ? "reads" : "last reads", {
+        doubt: acknowledged === 0 ? "no add succeeded, so no read could miss one" : lag.doubt,
         reads,
-        evidence: { adds: acknowledged, unknown: adds.length - acknowledged, widestInterval: widest },
+        evidence: {
+          adds: acknowledged,
+          unknown: adds.length - acknowledged,
+          widestInterval: widest,
+          ...lag.evidence,
+        },
       });
     },
   };

@@ -17,10 +17,11 @@
 import type { Anomaly, Checker, Facts } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import type { Replicas } from "../convergence/replicas.ts";
 import { Delays } from "../delays.ts";
 import { Findings, lastRight, who } from "../findings.ts";
 import { checkDeleted, firstDeletes } from "./deletes.ts";
-import { lastReads } from "./last-reads.ts";
+import { doubtOfEarly, lastReads } from "./last-reads.ts";
 
 export type SetSignature = {
   /** Elements are integers. */
@@ -33,8 +34,8 @@ export interface SetCheckerOptions {
   readonly linearizable: boolean;
   /** If true, reads that are not linearizable must still be regular: they have all that was acknowledged before them. */
   readonly regular?: boolean;
-  /** If reads may lag, how long after the last add and the last fault they must have caught up. The default is 0. */
-  readonly settle?: Nanos;
+  /** If reads may lag, these say by when they must have caught up. Without them, the last reads must. */
+  readonly replicas?: Replicas<SetSignature>;
   /** If true, a read may have an element once for each of its adds, as that of a store which keeps a list does. */
   readonly allowsCopies?: boolean;
 }
@@ -111,7 +112,7 @@ class Elements {
 export function setChecker({
   linearizable,
   regular,
-  settle,
+  replicas,
   allowsCopies = false,
 }: SetCheckerOptions): Checker<SetSignature> {
   const isRegular = regular === true && !linearizable;
@@ -152,7 +153,7 @@ export function setChecker({
         if (element.firstRead !== undefined && element.add?.type === "info") counts.recovered++;
       }
       noteAbsences(elements.all, reads);
-      const last = isFresh ? reads : lastReads(history, settle);
+      const { due: last, early } = isFresh ? { due: reads, early: [] } : lastReads(history, replicas);
       checkDeleted(
         history,
         last,
@@ -197,17 +198,26 @@ export function setChecker({
           lossOf(loss, isFresh ? reads : undefined, { affected: losses.length, outOf: checked }),
         );
 
+      const lag = doubtOfEarly(history, replicas, (found) => {
+        checkDeleted(history, early, "eventual", found);
+        for (const [element, gone] of missingIn(early, elements.all))
+          found.addLazily("lost element", "", () =>
+            lossOf({ element, gone, kept: undefined }, undefined, {}),
+          );
+      });
       const when = isFresh ? "" : " after all adds had ended";
-      const doubt = last.length === 0 ? `no read succeeded${when}, so no loss could show` : undefined;
+      const doubt =
+        last.length + early.length === 0 ? `no read succeeded${when}, so no loss could show` : lag.doubt;
       const verdict = findings.verdict("set", checked, "elements", {
         doubt,
         evidence: {
           ...counts,
+          ...lag.evidence,
           reads: reads.length,
           elements: elements.all.length,
           stableAfter: untilStable.quantiles,
           lostAfter: untilLost.quantiles,
-          ...(settle !== undefined && { stableLatencies: untilStable.at([0, 0.5, 0.95, 0.99, 1]) }),
+          ...(replicas !== undefined && { stableLatencies: untilStable.at([0, 0.5, 0.95, 0.99, 1]) }),
         },
       });
       if (!isRegular || reads.every(({ output }) => new Set(output).size === output.length)) return verdict;

@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { Budget, type Checker } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { convergence } from "../convergence/checker.ts";
+import { Replicas } from "../convergence/replicas.ts";
+import { transactionLedger } from "../durability/ledger.ts";
+import { wholeLedger } from "./last-reads.ts";
 import { successRate } from "../progress/success-rate.ts";
 import { replicationChecker } from "../transactions/replication.ts";
 import { broadcastChecker, stableLatency } from "./broadcast.ts";
@@ -9,6 +13,8 @@ import { offsetsChecker } from "./offsets.ts";
 import { setChecker } from "./set.ts";
 
 const settle = 10e9;
+const patience = { within: settle, stable: 0, delay: settle };
+const [sets, counters] = [new Replicas(wholeLedger("set"), patience), new Replicas(wholeLedger("value"), patience)];
 
 /** The names of the anomalies, or else the validity. */
 function check(checker: unknown, text: string) {
@@ -21,7 +27,7 @@ const op = (time: string, who: string, f: string, input: unknown, output: unknow
   `${time} ${who} invoke ${f} ${JSON.stringify(input)}\n${time} ${who} ok ${f} ${JSON.stringify(output)}\n`;
 
 describe("broadcast", () => {
-  const checker = broadcastChecker(settle);
+  const checker = broadcastChecker(sets);
   const sent = op("1s", "0@n0", "broadcast", 7) + op("1300ms", "1@n1", "read", null, []);
   const final = (time: string, second: number[]) =>
     op(time, "0@n0", "read", null, [7]) + op(time, "1@n1", "read", null, second);
@@ -41,7 +47,7 @@ describe("broadcast", () => {
   });
 
   it("is unknown if a node served no final read", () => {
-    expect(check(checker, sent + op("11s", "0@n0", "read", null, [7]))).toBe("unknown");
+    expect(check(convergence(sets, true), sent + op("11s", "0@n0", "read", null, [7]))).toBe("unknown");
   });
 
   it.each([
@@ -54,7 +60,7 @@ describe("broadcast", () => {
 });
 
 it("a set has an element once that was added twice", () => {
-  const checker = setChecker({ linearizable: false, settle });
+  const checker = setChecker({ linearizable: false, replicas: sets });
   const added = op("1s", "0", "add", 1) + op("2s", "0", "read", null, [1]) + op("3s", "0", "add", 1);
   expect(check(checker, added + op("13s", "0", "read", null, [1]))).toBe("valid");
   expect(check(checker, added + op("13s", "0", "read", null, [1, 1]))).toBe("duplicated element");
@@ -73,7 +79,7 @@ it.each([
     `2s ${process} invoke add ${delta}\n2s ${process} info add ${delta} ! timeout\n`;
   const history =
     op("1s", "0", "add", 2) + unknown(1, 4) + unknown(2, -3) + op("12s", "0", "read", null, value);
-  expect(check(counterChecker({ linearizable: false, settle }), history)).toBe(expected);
+  expect(check(counterChecker({ linearizable: false, replicas: counters }), history)).toBe(expected);
 });
 
 describe("offsets", () => {
@@ -125,14 +131,14 @@ describe("replication", () => {
     [
       read("0@n0", 1, 1) + read("1@n1", 2, 2),
       "no replication",
-      "no replication,diverged nodes,diverged nodes",
+      "diverged nodes,diverged nodes",
     ],
-    [read("0@n0", 1, 2) + read("1@n1", 1, 2), "G0,G0", "G0,G0"],
+    [read("0@n0", 1, 2) + read("1@n1", 1, 2), "G0,G0", "valid"],
     [read("0@n0", 2, 2), "unknown", "unknown"],
   ])("case %#", (reads, loosely, strictly) => {
     const history = write("0@n0", 1) + write("1@n1", 2) + reads;
-    expect(check(replicationChecker({ settle, converge: false }), history)).toBe(loosely);
-    expect(check(replicationChecker({ settle, converge: true }), history)).toBe(strictly);
+    expect(check(replicationChecker(settle), history)).toBe(loosely);
+    expect(check(convergence(new Replicas(transactionLedger("w"), patience), true), history)).toBe(strictly);
   });
 });
 

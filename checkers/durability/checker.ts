@@ -2,24 +2,21 @@
 
 import { Budget, type Checker } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Json, Nanos, Signature } from "../../core/history/op.ts";
+import type { Json, Signature } from "../../core/history/op.ts";
 import { DURABILITY } from "../../core/result/failure.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
+import { type Patience, Replicas } from "../convergence/replicas.ts";
 import { Findings, who } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
 import { ruledOutBy } from "../transactions/models.ts";
-import type { Entries, Ledger } from "./ledger.ts";
+import { type Entries, entriesIn, type Ledger, type Read } from "./ledger.ts";
 import { isAcknowledged, type Loss, lastHeal, lossesIn, type Track, tracksOf } from "./losses.ts";
-
-/** How long after the recovery a read may be stale, where stale reads are allowed and nothing else bounds them. */
-export const STALE: Nanos = 30 * SECOND;
 
 /** The most lost writes that a verdict lists. It counts all of them. */
 const MOST_LISTED = 200;
 
 /**
- * What a read must show. "fresh": all that was acknowledged before it. "eventual": the same after {@link STALE}.
+ * What a read must show. "fresh": all that was acknowledged before it. "eventual": the same after the replicas' deadline.
  * Otherwise reads may be stale for good, and a write that they lack is a violation only if this checker objects too.
  */
 export type Freshness<S extends Signature> = "fresh" | "eventual" | Checker<S>;
@@ -34,6 +31,7 @@ export function freshnessUnder<S extends Signature>(
 }
 
 export interface Durability<S extends Signature> extends Checker<S> {
+  readonly replicas: Replicas<S>;
   /** The keys that any operation has tried to write. */
   written(history: History<S>): Json[];
   /** The keys whose reads lack a write that they may yet show. */
@@ -43,11 +41,13 @@ export interface Durability<S extends Signature> extends Checker<S> {
 export function durability<S extends Signature>(
   ledger: Ledger<S>,
   freshness: Freshness<S> = "fresh",
+  patience?: Patience,
 ): Durability<S> {
+  const replicas = new Replicas(ledger, patience);
   const { isList = false, isTransactional = false } = ledger;
   const studies = new WeakMap<History<S>, Study>();
   const studyOf = (history: History<S>): Study => {
-    const study = studies.get(history) ?? studied(history, ledger);
+    const study = studies.get(history) ?? studied(history, ledger, freshness === "eventual");
     studies.set(history, study);
     return study;
   };
@@ -57,7 +57,7 @@ export function durability<S extends Signature>(
   const provenIn = (history: History<S>, budget: Budget): readonly Loss[] => {
     const { losses, lasting } = studyOf(history);
     if (freshness === "fresh" || losses.length === 0) return losses;
-    if (freshness === "eventual") return lasting.filter(({ missingFor }) => missingFor >= STALE);
+    if (freshness === "eventual") return lasting.filter(({ last }) => replicas.isDue(history, last.by));
     const witnesses = new Set(freshness.check(history, budget).anomalies.flatMap(({ witness }) => witness));
     const isObjected = ({ write, first, last }: Loss): boolean =>
       [write, first, last].some(({ by }) => witnesses.has(by.invokeIndex) || witnesses.has(by.completeIndex));
@@ -65,6 +65,7 @@ export function durability<S extends Signature>(
   };
   return {
     name: DURABILITY,
+    replicas,
     written: (history) => [...new Set(entriesIn(history, ledger).writes.map(({ key }) => key))],
     stale: (history) =>
       freshness === "fresh"
@@ -109,7 +110,7 @@ export function durability<S extends Signature>(
         unreadable.length > 0
           ? `no final read of ${keysIn(unreadable)} succeeded, so a loss could not show`
           : missing[0] &&
-            `${verb} writes are missing ${seconds(missing[0].missingFor)} after the faults, such as ${show(missing[0].write.value)} in ${keysIn([missing[0].write.key])}; they are lost, or the reads are stale, which is allowed`;
+            `${verb} writes are missing ${seconds(missing[0].missingFor)} after the faults, such as ${show(missing[0].write.value)} in ${keysIn([missing[0].write.key])}; ${freshness === "eventual" ? `they may yet appear, since ${replicas.whyUndecided(history)}` : "they are lost, or the reads are stale, which is allowed"}`;
       const older = lasting.filter((loss) => !isAbsent(loss)).map(({ write }) => write.key);
       const notCompared = [
         ...omission(unread, "not read after the last fault"),
@@ -144,10 +145,11 @@ interface Study {
   readonly unread: readonly Json[];
 }
 
-function studied<S extends Signature>(typed: History<S>, ledger: Ledger<S>): Study {
+function studied<S extends Signature>(typed: History<S>, ledger: Ledger<S>, mayLag: boolean): Study {
   const history = typed as unknown as History;
-  const tracks = tracksOf(entriesIn(typed, ledger));
   const healed = lastHeal(history)?.index ?? Number.POSITIVE_INFINITY;
+  const entries = entriesIn(typed, ledger);
+  const tracks = tracksOf(mayLag ? withLastReads(entries, healed) : entries);
   const finalsOf = ({ reads }: Track) => reads.filter(({ by }) => by.invokeIndex > healed);
   const study = { acknowledged: 0, checked: 0, unreadable: [] as Json[], unread: [] as Json[] };
   for (const [key, track] of tracks) {
@@ -162,14 +164,12 @@ function studied<S extends Signature>(typed: History<S>, ledger: Ledger<S>): Stu
   return { ...study, losses, lasting: losses.filter(({ last }) => last.by.invokeIndex > healed) };
 }
 
-/** A script may hold a malformed call, which the workload's own checkers report. */
-function entriesIn<S extends Signature>(history: History<S>, ledger: Ledger<S>): Entries {
-  try {
-    return ledger.entriesOf(history);
-  } catch (error) {
-    if (error instanceof TypeError) return { writes: [], reads: [] };
-    throw error;
-  }
+/** Of a node's reads of a key after the heal, only the last counts. A replica may show a write, and then lose it. */
+function withLastReads({ writes, reads }: Entries, healed: number): Entries {
+  const isFinal = ({ by, value }: Read): boolean => by.invokeIndex > healed && value !== undefined;
+  const last = new Map(reads.filter(isFinal).map((read) => [JSON.stringify([read.key, read.by.node]), read]));
+  const kept = new Set(last.values());
+  return { writes, reads: reads.filter((read) => !isFinal(read) || kept.has(read)) };
 }
 
 const show = (value: Json): string => JSON.stringify(value);

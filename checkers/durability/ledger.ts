@@ -33,7 +33,27 @@ export interface Ledger<S extends Signature> {
   readonly isList?: boolean;
   /** Writes are parts of transactions. */
   readonly isTransactional?: boolean;
+  /** A read returns a set, and the value of a write is the element that it adds or deletes. */
+  readonly isSet?: boolean;
+  /** The form in which the results of reads are compared between nodes. */
+  normalise?(value: Json): Json;
   entriesOf(history: History<S>): Entries;
+}
+
+const known = new WeakMap<object, WeakMap<object, Entries>>();
+
+/** Computes the entries once for all checkers. A script may hold a malformed call, which the workload's own checkers report. */
+export function entriesIn<S extends Signature>(history: History<S>, ledger: Ledger<S>): Entries {
+  const byLedger = known.get(history) ?? new WeakMap<object, Entries>();
+  known.set(history, byLedger);
+  try {
+    const entries = byLedger.get(ledger) ?? ledger.entriesOf(history);
+    byLedger.set(ledger, entries);
+    return entries;
+  } catch (error) {
+    if (error instanceof TypeError) return { writes: [], reads: [] };
+    throw error;
+  }
 }
 
 /** What an operation writes to its `key`, and what it has found there. */
@@ -71,6 +91,7 @@ export function transactionLedger(write: "append" | "w"): Ledger<TransactionSign
   return {
     isList: write === "append",
     isTransactional: true,
+    normalise: (value) => (Array.isArray(value) && value.length === 0 ? null : value),
     entriesOf(history) {
       const writes: Write[] = [];
       const reads: Read[] = [];

@@ -7,22 +7,25 @@ import type { Checker } from "../../core/checker.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { DURABILITY } from "../../core/result/failure.ts";
+import { wholeLedger } from "../collections/last-reads.ts";
+import { Replicas } from "../convergence/replicas.ts";
 import { Findings, who } from "../findings.ts";
 import { hasRepeats } from "../repeats/requests.ts";
 import { type BankSignature, balancesIn } from "../transactions/bank.ts";
-import { STALE } from "./checker.ts";
 import { lastHeal } from "./losses.ts";
 
 type Transfer = OperationOf<BankSignature, "transfer">;
 type Read = OperationOf<BankSignature, "read"> & { readonly type: "ok" };
 
 export interface TransferDurability extends Checker<BankSignature> {
+  readonly replicas: Replicas<BankSignature>;
   /** Whether the final reads lack transfers that they may yet show. */
   isStale(history: History<BankSignature>): boolean;
 }
 
 /** `balance` is that of each account at the start. */
 export function transferDurability(accounts: readonly string[], balance: number): TransferDurability {
+  const replicas = new Replicas<BankSignature>(wholeLedger("value"));
   /** Whether the read has these transfers, and any of those of unknown outcome. */
   const fitting = (history: History<BankSignature>, read: Read) => {
     const found = balancesIn(read.output);
@@ -74,6 +77,7 @@ export function transferDurability(accounts: readonly string[], balance: number)
 
   return {
     name: DURABILITY,
+    replicas,
     isStale(history) {
       const read = mismatch(history);
       return read !== undefined && (hasRepeats(history) || lostIn(history, read).length > 0);
@@ -87,7 +91,7 @@ export function transferDurability(accounts: readonly string[], balance: number)
       const read = mismatch(history);
       const lost = read === undefined ? [] : lostIn(history, read);
       const [newest] = lost;
-      const isSettled = read && read.invokeTime - (lastHeal(history)?.time ?? 0) >= STALE;
+      const isSettled = read && replicas.isDue(history, read);
       const isImpossible = read !== undefined && newest === undefined && hasRepeats(history);
       if (isSettled && isImpossible)
         findings.add(

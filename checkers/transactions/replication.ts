@@ -1,6 +1,6 @@
 /**
  * What weak consistency models leave open, and settled reads of every key on every node show: whether writes reach other
- * nodes at all, whether nodes end up equal, and write cycles among registers. The value that a register keeps is its
+ * nodes at all, and write cycles among registers. The value that a register keeps is its
  * last version, so every other write of it came before: without that, blind writes have no known order.
  */
 import type { Checker } from "../../core/checker.ts";
@@ -11,12 +11,6 @@ import { Findings, who } from "../findings.ts";
 import type { TransactionSignature } from "./transaction.ts";
 
 type Txn = Operation<TransactionSignature>;
-
-export interface ReplicationOptions {
-  readonly settle: Nanos;
-  /** All nodes must hold the same in the end. */
-  readonly converge: boolean;
-}
 
 interface Read {
   readonly txn: Txn;
@@ -30,7 +24,7 @@ interface Key {
   readonly reads: Map<string | undefined, Read>;
 }
 
-export function replicationChecker({ settle, converge }: ReplicationOptions): Checker<TransactionSignature> {
+export function replicationChecker(settle: Nanos): Checker<TransactionSignature> {
   return {
     name: "replication",
     check(history) {
@@ -55,7 +49,6 @@ export function replicationChecker({ settle, converge }: ReplicationOptions): Ch
       const findings = new Findings();
       const read = [...keys].filter(([, { reads }]) => reads.size > 0);
       if (!crossed) findIsolation(read, findings);
-      if (converge) for (const [name, key] of read) findDivergence(name, key, findings);
       findWriteCycles(read, findings);
       const nodes = new Set(history.client.map(({ askedNode }) => askedNode)).size;
       const unread = [...keys.values()].filter(({ reads }) => reads.size < nodes).length;
@@ -84,20 +77,6 @@ function findIsolation(keys: readonly (readonly [Json, Key])[], findings: Findin
       );
       return;
     }
-}
-
-function findDivergence(name: Json, { reads }: Key, findings: Findings): void {
-  const [first, ...rest] = [...reads.values()] as [Read, ...Read[]];
-  const other = rest.find(({ value }) => show(value) !== show(first.value));
-  if (other === undefined) return;
-  findings.add(
-    "diverged nodes",
-    "replication: nodes converge",
-    [first.txn.completeIndex, other.txn.completeIndex],
-    () =>
-      `In the end key ${show(name)} is ${show(first.value)} for ${who(first.txn)}, and ${show(other.value)} for ${who(other.txn)}.`,
-    { key: name, value: first.value, otherValue: other.value },
-  );
 }
 
 /** Two transactions that both wrote two keys, each of which kept the value of another one of them on one node. */

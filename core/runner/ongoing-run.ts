@@ -126,7 +126,7 @@ export class OngoingRun {
     this.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
     this.early = new EarlyCheck(test, recording.events, () => booted.observedSoFar?.());
     if (test.store !== undefined) {
-      const leaders = InferredLeaders.of(cluster, test.store);
+      const leaders = InferredLeaders.of(cluster, test.store, workload.converges);
       const history = (): History => recording.history();
       this.store = new Store(test, test.store, { ...this.caller, cluster, leaders, history });
     }

@@ -367,7 +367,11 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "impossible sum": ["Impossible counter value", "no choice of the adds sums to {value}"],
   "uncommitted offset": ["Uncommitted offset", "offset {offset} of {key} was returned, but never committed"],
   "no replication": ["No replication", "no write reached another node, such as {value} to key {key}"],
-  "diverged nodes": ["Replica divergence", "the final reads of key {key} return {value} and {otherValue}"],
+  "diverged nodes": [
+    "Replica divergence",
+    "in the end, {difference}",
+    "the final reads of key {key} return {value} and {otherValue}",
+  ],
   "malformed message": ["Malformed message"],
   "wrong reply": ["Wrong reply"],
   "failed start": ["Failed start"],

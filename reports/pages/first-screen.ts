@@ -23,6 +23,7 @@ import { logsPicture } from "../picture/logs.ts";
 import { prefixLine } from "../picture/prefix.ts";
 import { selecting } from "../viewer/address.ts";
 import { extentOf, type Origin, repeatBox } from "./origin.ts";
+import { replicaTable } from "./replica-table.ts";
 import { settingsLine } from "./settings.ts";
 
 /** The screen has room for 150 words, and the top of the viewer may have the rest. */
@@ -102,7 +103,12 @@ export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: stri
     content = { ...content, ...saving(content) };
   }
   // These parts have limits of their own, so that they never displace the evidence.
-  return screen(content, lossLine(whole), backgroundOf(whole), settingsLine(origin, MOST_SETTINGS));
+  return screen(
+    content,
+    html`${[replicaTable(run), lossLine(whole)]}`,
+    backgroundOf(whole),
+    settingsLine(origin, MOST_SETTINGS),
+  );
 }
 
 function testedIn({ run: { plan, history } }: Story, { source }: Origin, isTerse = false): string[] {

@@ -1,9 +1,24 @@
 /** Options of workloads that also suit systems whose reads lag behind. */
 import { z } from "zod";
+import { mayBeStale } from "../../checkers/collections/last-reads.ts";
+import { type Patience, type Replicas, USUAL_PATIENCE } from "../../checkers/convergence/replicas.ts";
 import type { Checker } from "../../core/checker.ts";
-import type { Signature } from "../../core/history/op.ts";
+import type { OpGenerator } from "../../core/generator/generator.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Nanos, Signature } from "../../core/history/op.ts";
 import { between } from "../../core/plan/bounds.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
+import type { WorkloadOptions } from "../../core/workload.ts";
+import { settlingMs } from "../options.ts";
+import { converging } from "../read-back.ts";
+
+/** How long replicas must agree before the final reads end. A write that arrives late may still make them differ. */
+const STABLE: Nanos = 5 * SECOND;
+
+export const settleOption = between(0, 600_000)
+  .default(USUAL_PATIENCE.within / MILLISECOND)
+  .describe("where reads may be stale, how long replicas may differ or lack a write without any progress");
 
 export const consistencyOptions = {
   consistency: z
@@ -12,10 +27,26 @@ export const consistencyOptions = {
     .describe(
       "with `regular`, a read need not be a snapshot, but has every add that was acknowledged before it began; with `eventual`, only the final reads must",
     ),
-  settleMs: between(0, 600_000)
-    .default(5_000)
-    .describe("with `eventual`, the time to converge before the final reads"),
+  settleMs: settleOption,
 };
+
+/** The replicas' time to converge. A plan that sets the option also has them watched for that long. */
+export function patienceOf(run: WorkloadOptions, settleMs: number): Patience {
+  const within = Math.round(settlingMs(run, settleMs) * MILLISECOND);
+  const stable = Math.min(STABLE, within);
+  return { within, stable, delay: "settleMs" in run.options ? within - stable : 0, option: "settleMs" };
+}
+
+/** The final reads and the checkers of a set or a counter whose reads may lag. `checker` must be made with `replicas`. */
+export function convergingWhole<S extends Signature>(
+  replicas: Replicas<S>,
+  checker: Checker<S>,
+  reads: OpGenerator<S>,
+  needsEveryNode = false,
+): ReturnType<typeof converging<S>> {
+  const stale = (history: History<S>): string[] => (mayBeStale(checker, history) ? [""] : []);
+  return converging({ replicas, written: () => [""], stale }, () => reads, [checker], needsEveryNode);
+}
 
 const SET_REGULAR = "--set workloadOptions.consistency=regular";
 const ADVICE = `if reads need not be snapshots, add ${SET_REGULAR}`;

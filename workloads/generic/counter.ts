@@ -2,7 +2,10 @@
 
 import { z } from "zod";
 import { type CounterSignature, counterChecker } from "../../checkers/collections/counter.ts";
+import { wholeLedger } from "../../checkers/collections/last-reads.ts";
+import { Replicas } from "../../checkers/convergence/replicas.ts";
 import { lift } from "../../core/generator/combinators.ts";
+import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Call } from "../../core/history/op.ts";
 import { int, share } from "../../core/plan/bounds.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
@@ -10,11 +13,17 @@ import { integer, returned } from "../client-errors.ts";
 import { type ClientWorkload, completed, overClient } from "../client-workload.ts";
 import type { CounterClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
-import { finalReads, settled } from "../final-reads.ts";
+import { finalReads, onEachReplica } from "../final-reads.ts";
 import { counterFunctions } from "../functions.ts";
-import { parseOptions, settlingMs } from "../options.ts";
+import { parseOptions } from "../options.ts";
 import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
-import { advisingRegular, consistencyOptions, eventualOmissions } from "./consistency.ts";
+import {
+  advisingRegular,
+  consistencyOptions,
+  convergingWhole,
+  eventualOmissions,
+  patienceOf,
+} from "./consistency.ts";
 
 export const counterOptions = {
   reads: share.default(0.4).describe("share of the operations that read"),
@@ -34,19 +43,18 @@ export const genericCounter: WorkloadFactory<SystemConnection<CounterClient>> = 
   create(run) {
     const options = parseOptions("counter", Options, run.options);
     const regular = counterChecker({ linearizable: false, regular: true });
+    const { final, ...load } = counterWorkload(options);
+    const replicas = new Replicas<CounterSignature>(wholeLedger("value"), patienceOf(run, options.settleMs));
+    const lagging = counterChecker({ linearizable: false, replicas });
     const level = {
-      linearizable: { checkers: [advisingRegular(counterChecker({ linearizable: true }), regular)] },
-      regular: { checkers: [regular] },
+      linearizable: { final, checkers: [advisingRegular(counterChecker({ linearizable: true }), regular)] },
+      regular: { final, checkers: [regular] },
       eventual: {
-        final: settled<CounterSignature>(settlingMs(run, options.settleMs), finalReads(READ)),
-        checkers: [counterChecker({ linearizable: false })],
+        ...convergingWhole(replicas, lagging, onEachReplica(run.nodes.length, [READ])),
         omissions: () => eventualOmissions("reads"),
       },
     }[options.consistency];
-    const workload: ClientWorkload<CounterSignature, CounterClient> = {
-      ...counterWorkload(options),
-      ...level,
-    };
+    const workload: ClientWorkload<CounterSignature, CounterClient> = { ...load, ...level };
     return overClient(withRequestIds(workload, run, { ...options, positions: { add: 1 } }));
   },
 };
@@ -57,7 +65,9 @@ export function counterWorkload({
   reads,
   most,
   negative,
-}: Load): ClientWorkload<CounterSignature, CounterClient> {
+}: Load): ClientWorkload<CounterSignature, CounterClient> & {
+  readonly final: OpGenerator<CounterSignature>;
+} {
   return {
     name: "counter",
     functions: counterFunctions,

@@ -4,6 +4,7 @@
  */
 
 import { z } from "zod";
+import type { Patience } from "../../checkers/convergence/replicas.ts";
 import { type Durability, durability } from "../../checkers/durability/checker.ts";
 import { registerLedger, swap } from "../../checkers/durability/ledger.ts";
 import { type Called, linearizable } from "../../checkers/linearizable/checker.ts";
@@ -162,16 +163,16 @@ export function readsOf<S extends Signature>(keys: readonly Json[]): Call<S>[] {
 
 /**
  * The checkers of linearizability and durability. `resultOf` gives what a read has found, and whether a cas has swapped.
- * A read that may be stale is no operation on a linearizable register.
+ * With a `patience`, reads may be stale, and are no operations on a linearizable register.
  */
 export function registerCheckers<S extends RegisterCalls = RegisterSignature>(
   resultOf: (operation: Operation<S>) => Json | undefined = ({ output }) => output as Json | undefined,
   revisionOf?: (operation: Operation<S>) => number | undefined,
-  freshness: "fresh" | "eventual" = "fresh",
+  patience?: Patience,
 ): readonly [Checker<S>, Durability<S>] {
   const called = (operation: Operation<S>): Called<RegisterCall, Json> | undefined => {
     const { f, input } = operation as Operation;
-    if (f === "stale-read" || (f === "read" && freshness !== "fresh")) return undefined;
+    if (f === "stale-read" || (f === "read" && patience !== undefined)) return undefined;
     if (f === "delete") return { input: { f: "write", value: null }, output: null };
     return { input: { f, value: input } as RegisterCall, output: f === "write" ? null : resultOf(operation) };
   };
@@ -182,7 +183,10 @@ export function registerCheckers<S extends RegisterCalls = RegisterSignature>(
     if (f === "delete") return { writes: null };
     return f === "read" ? { reads: resultOf(operation) } : {};
   });
-  return [linearizable(register(), called, revisionOf), durability(ledger, freshness)];
+  return [
+    linearizable(register(), called, revisionOf),
+    durability(ledger, patience ? "eventual" : "fresh", patience),
+  ];
 }
 
 /** A cas is a read and a write in one, and a write may be there only for what it returns. */

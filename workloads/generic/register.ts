@@ -14,6 +14,7 @@ import { FINAL_ATTEMPTS, onEachReplica } from "../final-reads.ts";
 import { word } from "../functions.ts";
 import { parseOptions } from "../options.ts";
 import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
+import { patienceOf, settleOption } from "./consistency.ts";
 import {
   FIRST_KEY,
   type RegisterSignature,
@@ -37,8 +38,9 @@ const Options = z.strictObject({
     .enum(["linearizable", "sequential", "eventual"])
     .default("linearizable")
     .describe(
-      "with `eventual`, reads may be stale until 30 s after the faults; with `sequential` too, but no client goes back in time",
+      "with `eventual`, reads may be stale, but the replicas must converge; with `sequential` too, but no client goes back in time",
     ),
+  settleMs: settleOption,
   ...repeatOptions,
 });
 
@@ -81,7 +83,7 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
       generator: deferred(() => registerLoad(load, run)),
       ...(asked.consistency === "linearizable"
         ? { final: deferred(() => readAll([...used])), checkers: registerCheckers() }
-        : withStaleReads(asked.consistency, readAll)),
+        : withStaleReads(asked.consistency, patienceOf(run, asked.settleMs), readAll)),
       probes() {
         // A store with one register may ignore keys.
         const hasOneKey = load.keys === 1 && (load.opsPerKey === Infinity || "opsPerKey" in options);

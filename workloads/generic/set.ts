@@ -1,7 +1,9 @@
 /** Adds unique elements to one set, and reads the whole set now and then. */
 
 import { z } from "zod";
+import { wholeLedger } from "../../checkers/collections/last-reads.ts";
 import { type SetSignature, setChecker } from "../../checkers/collections/set.ts";
+import { type Patience, Replicas } from "../../checkers/convergence/replicas.ts";
 import { causalReverse } from "../../checkers/ordering/causal-reverse.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
@@ -13,12 +15,18 @@ import { returnedIntegers } from "../client-errors.ts";
 import { type ClientWorkload, completed, overClient } from "../client-workload.ts";
 import type { SetClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
-import { finalReads, settled } from "../final-reads.ts";
+import { finalReads, onEachReplica } from "../final-reads.ts";
 import { setFunctions } from "../functions.ts";
-import { parseOptions, settlingMs } from "../options.ts";
+import { parseOptions } from "../options.ts";
 import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 import { stateful } from "../stateful.ts";
-import { advisingRegular, consistencyOptions, eventualOmissions } from "./consistency.ts";
+import {
+  advisingRegular,
+  consistencyOptions,
+  convergingWhole,
+  eventualOmissions,
+  patienceOf,
+} from "./consistency.ts";
 import { withDeletes } from "./set-deletes.ts";
 
 export const setOptions = {
@@ -65,7 +73,7 @@ export const genericSet: WorkloadFactory<SystemConnection<SetClient>> = {
     const deletes = manyDeletes && run.options.deletes === undefined ? 0.3 : options.deletes;
     const regular = setChecker({ linearizable: false, regular: true, allowsCopies: true });
     const snapshots = [setChecker({ linearizable: true, allowsCopies: true }), causalReverse];
-    const eventual = setWorkload(reads, [setChecker({ linearizable: false, allowsCopies: true })]);
+    const eventual = laggingSetWorkload(reads, run.nodes.length, patienceOf(run, settleMs));
     const workload = {
       linearizable: setWorkload(
         reads,
@@ -74,7 +82,6 @@ export const genericSet: WorkloadFactory<SystemConnection<SetClient>> = {
       regular: setWorkload(reads, [regular]),
       eventual: {
         ...eventual,
-        final: settled<SetSignature>(settlingMs(run, settleMs), finalReads(READ)),
         omissions: () => ({ ...eventual.omissions?.(), ...eventualOmissions("scans") }),
       },
     }[consistency];
@@ -97,6 +104,18 @@ export function additions<S extends Signature>(
       return { call: { f, value } as Call<S>, memory: Math.max(next, value + 1) };
     },
   });
+}
+
+/** For a set whose reads may lag until its replicas have converged. */
+export function laggingSetWorkload(
+  reads: number,
+  nodes: number,
+  patience?: Patience,
+): ClientWorkload<SetSignature, SetClient> {
+  const replicas = new Replicas<SetSignature>(wholeLedger("set"), patience);
+  const checker = setChecker({ linearizable: false, allowsCopies: true, replicas });
+  const { final: _, ...load } = setWorkload(reads, []);
+  return { ...load, ...convergingWhole(replicas, checker, onEachReplica(nodes, [READ])) };
 }
 
 export function setWorkload(

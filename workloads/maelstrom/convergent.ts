@@ -1,24 +1,25 @@
 /** The workloads whose reads may lag, but must be complete on every node in the end: broadcast, sets and counters. */
 import { z } from "zod";
-import { broadcastChecker, type LatencyLimits, stableLatency } from "../../checkers/collections/broadcast.ts";
+import {
+  type BroadcastSignature,
+  broadcastChecker,
+  type LatencyLimits,
+  stableLatency,
+} from "../../checkers/collections/broadcast.ts";
 import { type CounterSignature, counterChecker } from "../../checkers/collections/counter.ts";
+import { wholeLedger } from "../../checkers/collections/last-reads.ts";
 import { type SetSignature, setChecker } from "../../checkers/collections/set.ts";
-import { onEveryNode } from "../../checkers/collections/settled.ts";
+import { Replicas } from "../../checkers/convergence/replicas.ts";
 import type { Checker } from "../../core/checker.ts";
 import { lift } from "../../core/generator/combinators.ts";
-import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Call, Signature } from "../../core/history/op.ts";
-import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { finalReads, settled } from "../final-reads.ts";
+import type { WorkloadOptions } from "../../core/workload.ts";
+import { onEachReplica } from "../final-reads.ts";
 import { counterFunctions, NEW_NUMBER, natural, setFunctions, whole } from "../functions.ts";
+import { convergingWhole, patienceOf } from "../generic/consistency.ts";
 import { additions } from "../generic/set.ts";
 import { acknowledged, field, integer, integers, readOnly } from "./client.ts";
 import { ATTEMPTS, type Load, type MaelstromWorkload, maelstromWorkload, settleMs } from "./workload.ts";
-
-type BroadcastSignature = {
-  broadcast: { in: number; out: null };
-  read: { in: null; out: readonly number[] };
-};
 
 const READ = { f: "read", value: null } as const;
 /** Share of the adds to a set that repeat an element. */
@@ -30,23 +31,29 @@ const setOptions = {
   maxLatencyMs: z.number().min(0).optional().describe("limit on the greatest stable latency"),
 };
 
-function settledReads<S extends Signature>(afterMs: number): OpGenerator<S> {
-  return settled(afterMs, finalReads(READ as Call<S>, ATTEMPTS));
-}
-
-function withLimits(checker: Checker, limits: LatencyLimits): readonly Checker[] {
-  const isLimited = (limits.maxMedianLatencyMs ?? limits.maxLatencyMs) !== undefined;
-  return isLimited ? [checker, stableLatency(checker, limits)] : [checker];
+/** The final reads on every node, and the checkers that follow from `checkerOf`. */
+function converged<S extends Signature>(
+  run: WorkloadOptions,
+  options: LatencyLimits & { readonly settleMs: number },
+  kind: "set" | "value",
+  checkerOf: (replicas: Replicas<S>) => Checker<S>,
+): ReturnType<typeof convergingWhole<S>> {
+  const replicas = new Replicas<S>(wholeLedger(kind), patienceOf(run, options.settleMs));
+  const checker = checkerOf(replicas);
+  const reads = onEachReplica(run.nodes.length, [READ as Call<S>], ATTEMPTS);
+  const parts = convergingWhole(replicas, checker, reads, true);
+  if ((options.maxMedianLatencyMs ?? options.maxLatencyMs) === undefined) return parts;
+  const latency = stableLatency(checker as unknown as Checker, options) as unknown as Checker<S>;
+  return { ...parts, checkers: [...parts.checkers, latency] };
 }
 
 export const broadcast = maelstromWorkload(
   { name: "broadcast", summary: "a message given to one node reaches all of them" },
   setOptions,
-  (options): Load<BroadcastSignature> => ({
+  (options, run): Load<BroadcastSignature> => ({
     functions: () => ({ broadcast: NEW_NUMBER, read: setFunctions().read }),
     generator: additions<BroadcastSignature>("broadcast", 0.5),
-    final: settledReads(options.settleMs),
-    checkers: withLimits(broadcastChecker(options.settleMs * MILLISECOND), options),
+    ...converged<BroadcastSignature>(run, options, "set", broadcastChecker),
     handlers: (client) => ({
       broadcast: (message) => client.request({ type: "broadcast", message }, acknowledged),
       read: () =>
@@ -60,14 +67,13 @@ export const broadcast = maelstromWorkload(
 export const gSet = maelstromWorkload(
   { name: "g-set", summary: "a set that only grows: in the end every node has each element, once" },
   setOptions,
-  (options): Load<SetSignature> => {
-    const settle = options.settleMs * MILLISECOND;
-    const checker = onEveryNode(setChecker({ linearizable: false, settle }), settle);
+  (options, run): Load<SetSignature> => {
     return {
       functions: () => ({ ...setFunctions(), add: { argument: whole, draw: (serial) => serial } }),
       generator: additions<SetSignature>("add", 0.5, REPEATS),
-      final: settledReads(options.settleMs),
-      checkers: withLimits(checker as unknown as Checker, options),
+      ...converged<SetSignature>(run, options, "set", (replicas) =>
+        setChecker({ linearizable: false, replicas }),
+      ),
       handlers: (client) => ({
         add: (element) => client.request({ type: "add", element }, acknowledged),
         read: () =>
@@ -89,8 +95,7 @@ export const pnCounter = counter(
 );
 
 function counter(name: string, summary: string, leastDelta: number): MaelstromWorkload {
-  return maelstromWorkload({ name, summary }, { settleMs }, (options): Load<CounterSignature> => {
-    const settle = options.settleMs * MILLISECOND;
+  return maelstromWorkload({ name, summary }, { settleMs }, (options, run): Load<CounterSignature> => {
     return {
       functions: () => ({
         ...counterFunctions(),
@@ -100,8 +105,9 @@ function counter(name: string, summary: string, leastDelta: number): MaelstromWo
         const draw = random.fork("counter");
         return draw.chance(0.5) ? READ : { f: "add", value: draw.between(leastDelta, 4) };
       }),
-      final: settledReads(options.settleMs),
-      checkers: [onEveryNode(counterChecker({ linearizable: false, settle }), settle)],
+      ...converged<CounterSignature>(run, options, "value", (replicas) =>
+        counterChecker({ linearizable: false, replicas }),
+      ),
       handlers: (client) => ({
         add: (delta) => client.request({ type: "add", delta }, acknowledged),
         read: () =>

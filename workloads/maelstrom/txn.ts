@@ -1,6 +1,7 @@
 /** Transactions over lists and over registers with integer keys, checked against consistency models. */
 
 import { z } from "zod";
+import { Replicas } from "../../checkers/convergence/replicas.ts";
 import { consistencyModels } from "../../checkers/transactions/bounded-models.ts";
 import { timed } from "../../checkers/transactions/models.ts";
 import { replicationChecker } from "../../checkers/transactions/replication.ts";
@@ -11,7 +12,8 @@ import type { Json } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { onEachReplica, settled } from "../final-reads.ts";
 import { transactionFunctions } from "../functions.ts";
-import { inOnePass, readingBack } from "../read-back.ts";
+import { patienceOf } from "../generic/consistency.ts";
+import { converging, inOnePass, readingBack } from "../read-back.ts";
 import {
   readsOf,
   simplerTransactions,
@@ -50,7 +52,8 @@ export const txnRwRegister = txnWorkload(
 
 function txnWorkload(name: string, what: string, write: Write): MaelstromWorkload {
   const about = { name, summary: `${what} keep a consistency model`, simpler: simplerTransactions };
-  return maelstromWorkload(about, txnOptions, (options, { nodes }): Load<TransactionSignature> => {
+  return maelstromWorkload(about, txnOptions, (options, run): Load<TransactionSignature> => {
+    const { nodes } = run;
     const { generator, models, durable } = transactionLoad(write, options, options.consistency);
     const everyKey = (keys: readonly Json[]): OpGenerator<TransactionSignature> =>
       onEachReplica(nodes.length, readsOf(keys, options.maxOps), ATTEMPTS);
@@ -75,15 +78,15 @@ function txnWorkload(name: string, what: string, write: Write): MaelstromWorkloa
     // A model that respects real time needs no time to settle.
     if (!options.converge && options.consistency.some((model) => timed.has(model))) return load;
     const pauseMs = nodes.length === 1 ? 0 : options.settleMs;
-    return {
-      ...load,
-      readBack: inOnePass((history) => settled(pauseMs, everyKey(durable.written(history)))),
-      checkers: [
-        ...models,
-        replicationChecker({ settle: pauseMs * MILLISECOND, converge: options.converge }),
-        durable,
-      ],
-    };
+    const checkers = [...models, replicationChecker(pauseMs * MILLISECOND), durable];
+    if (!options.converge || nodes.length === 1)
+      return {
+        ...load,
+        readBack: inOnePass((history) => settled(pauseMs, everyKey(durable.written(history)))),
+        checkers,
+      };
+    const replicas = new Replicas(durable.replicas.ledger, patienceOf(run, pauseMs));
+    return { ...load, ...converging({ ...durable, replicas }, everyKey, checkers, true) };
   });
 }
 

@@ -29,10 +29,13 @@ const SETTLE_MS = 10_000;
 const LONGEST_SETTLE_MS = 600_000;
 export const settleMs = between(0, LONGEST_SETTLE_MS)
   .default(SETTLE_MS)
-  .describe("how long healed nodes get to converge before the final reads");
+  .describe("how long healed nodes get to converge");
 
 export interface Load<S extends Signature>
-  extends Pick<Workload<S, unknown>, "functions" | "generator" | "final" | "readBack"> {
+  extends Pick<
+    Workload<S, unknown>,
+    "functions" | "generator" | "final" | "readBack" | "settlesWithin" | "converges"
+  > {
   readonly checkers: readonly (Checker<S> | Checker)[];
   /** Unless the options say otherwise. */
   readonly availability?: number;

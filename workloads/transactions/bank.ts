@@ -15,7 +15,7 @@ import type { SystemConnection } from "../connection.ts";
 import { finalReads } from "../final-reads.ts";
 import { natural, whole } from "../functions.ts";
 import { parseOptions } from "../options.ts";
-import { again } from "../read-back.ts";
+import { readingBack } from "../read-back.ts";
 import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 
 const Options = z.strictObject({
@@ -43,8 +43,14 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
     const durable = transferDurability(accounts, balance);
     const workload: ClientWorkload<BankSignature, BankClient> = {
       ...load,
-      readBack: (history, pass) =>
-        durable.isStale(history) ? again(history, pass, finalReads(READ)) : undefined,
+      readBack: readingBack(
+        {
+          replicas: durable.replicas,
+          written: () => [],
+          stale: (history) => (durable.isStale(history) ? [""] : []),
+        },
+        () => finalReads(READ),
+      ),
       checkers: [...load.checkers, durable],
       probes: () => [
         {

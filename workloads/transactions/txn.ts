@@ -79,17 +79,15 @@ function txnWorkload(kind: Kind): WorkloadFactory<SystemConnection<TxnClient>> {
         name,
         functions: () => transactionFunctions(write, "k0"),
         generator,
-        readBack: readingBack(
-          durable,
-          (keys) => onEachReplica(nodes.length, readsOf(keys, shape.maxOps)),
-          (keys, { client }) =>
+        readBack: readingBack(durable, (keys) => onEachReplica(nodes.length, readsOf(keys, shape.maxOps)), {
+          lastResort: (keys, { client }) =>
             onThreads(
               (thread) => thread === 0,
               concat<TransactionSignature>(
                 ...rewritesOf(keys, write, client.length).map((call) => once<TransactionSignature>(call)),
               ),
             ),
-        ),
+        }),
         probes: () => [
           {
             f: "txn",

@@ -85,23 +85,28 @@ async function readAgain(
 async function readAll(run: OngoingRun): Promise<void> {
   const { plan, workload } = run.test;
   const { recording } = run;
-  const last = workload.probes === undefined ? 0 : recording.nodes.length - 1;
-  for (let first = 0; first <= last; first += plan.concurrency) {
-    recording.moveClientsTo(first);
-    await readOnce(run);
+  const turns = workload.probes === undefined ? 1 : Math.ceil(recording.nodes.length / plan.concurrency);
+  const positions = Array.from({ length: turns }, (_, turn) => turn * plan.concurrency);
+  // Nodes that are compared with each other are all read in each pass.
+  if (workload.converges) return readBack(run, positions);
+  for (const position of positions) {
+    recording.moveClientsTo(position);
+    if (workload.final !== undefined) await recording.driver.phase(clients(workload.final));
+    await readBack(run, [position]);
   }
 }
 
-/** A case has reads of its own. */
-async function readOnce(run: OngoingRun): Promise<void> {
-  const { recording } = run;
-  const { driver, events } = recording;
-  const { plan, workload } = run.test;
-  if (workload.final !== undefined) await driver.phase(clients(workload.final));
-  for (let pass = 0; workload.readBack && plan.exploredCase === undefined && !recording.isClosed; pass++) {
-    const reads = workload.readBack(new History(events.slice()), pass);
+/** Makes each pass with thread 0 at each of these positions among the nodes. A case needs no other reads than its own, unless they may be stale. */
+async function readBack({ test, recording }: OngoingRun, positions: readonly number[]): Promise<void> {
+  const { plan, workload } = test;
+  const mayRead = plan.exploredCase === undefined || workload.converges === true;
+  for (let pass = 0; mayRead && !recording.isClosed; pass++) {
+    const reads = workload.readBack?.(recording.history(), pass);
     if (reads === undefined) return;
-    await driver.phase(clients(reads));
+    for (const position of positions) {
+      recording.moveClientsTo(position);
+      await recording.driver.phase(clients(reads));
+    }
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Infers who leads a store: the node that serves while the others refuse, or the one that sends the
- * heartbeats. A store whose nodes each own some keys has no leader. The result aims faults and explains findings, and no
+ * heartbeats. A store has no leader if its nodes each own some keys, or each accept writes alone. The result aims faults and explains findings, and no
  * checker convicts by it.
  */
 import type { Cluster, ClusterEvent, Delivery } from "../../cluster.ts";
@@ -9,6 +9,7 @@ import type { Plan } from "../../plan.ts";
 import { isResponse } from "../../result/error-kinds.ts";
 import type { StoreTraits } from "../interfaces.ts";
 import { Heartbeats } from "./heartbeats.ts";
+import { Masters } from "./masters.ts";
 import { Owners } from "./owners.ts";
 
 interface Leadership {
@@ -27,7 +28,11 @@ interface Leadership {
   isOver?: boolean;
 }
 
-type Sources = Pick<StoreTraits, "boot"> & { isDead(node: NodeId): boolean };
+type Sources = Pick<StoreTraits, "boot"> & {
+  isDead(node: NodeId): boolean;
+  /** Whether the workload allows the replicas to differ for a while. */
+  readonly converges?: boolean;
+};
 
 export class InferredLeaders {
   /** Whether a majority has turned clients away, or was gone, between two writes that one node acknowledged. */
@@ -37,6 +42,7 @@ export class InferredLeaders {
   readonly #heartbeats: Heartbeats;
   #hasHeartbeats = false;
   readonly #owners = new Owners();
+  readonly #masters: Masters;
   readonly #leaderships: Leadership[] = [];
   /** For each process, its pending operation. */
   readonly #invoked = new Map<Process, Op>();
@@ -51,12 +57,13 @@ export class InferredLeaders {
     this.#nodes = nodes;
     this.#sources = sources;
     this.#heartbeats = new Heartbeats(nodes);
+    this.#masters = new Masters(sources.converges === true);
   }
 
   /** Listens to the messages of a cluster. Unless the system `hasLeads`, it also answers when a fault asks who leads. */
-  static of(cluster: Cluster<unknown>, { hasLeads, boot }: StoreTraits): InferredLeaders {
+  static of(cluster: Cluster<unknown>, { hasLeads, boot }: StoreTraits, converges = false): InferredLeaders {
     const isDead = (node: NodeId): boolean => cluster.can.processes?.state(node) === "dead";
-    const leaders = new InferredLeaders(cluster.nodes, { boot, isDead });
+    const leaders = new InferredLeaders(cluster.nodes, { boot, isDead, converges });
     cluster.onMessage?.((delivery) => leaders.hear(delivery));
     if (cluster.search !== undefined && !hasLeads) cluster.search.inferred = () => leaders.current();
     return leaders;
@@ -64,7 +71,7 @@ export class InferredLeaders {
 
   /** The last node that was seen to lead. */
   get leader(): NodeId | undefined {
-    if (this.#owners.areSeveral) return undefined;
+    if (this.#isLeaderless) return undefined;
     return this.#leaderships.at(-1)?.node ?? this.#sources.boot.server;
   }
 
@@ -98,6 +105,7 @@ export class InferredLeaders {
     this.#serves(node, invoked, time);
     if (!isWrite) return;
     this.#owners.recordWrite(asked, node, this.#hasHeartbeats);
+    this.#masters.recordWrite(asked, node, !this.#hasTakenPart(node, invoked), this.#owners.isCalm);
     this.#acknowledges(node, invoked, time, asked !== node);
   }
 
@@ -106,12 +114,18 @@ export class InferredLeaders {
     const isTold = trace.some(
       ({ kind, detail }) => kind === "role" || kind === "seen-leading" || detail.event === "become-leader",
     );
-    if (isTold || this.#owners.areSeveral || this.#leaderships.length === 0) return trace;
+    if (isTold || this.#isLeaderless || this.#leaderships.length === 0) return trace;
     const roles = this.#leaderships.flatMap(({ node, from, seenAt }, i) => {
       const next = this.#leaderships[i + 1];
       return [roleAt(from, node, true), ...(next ? [roleAt(Math.max(seenAt, next.from), node, false)] : [])];
     });
     return [...trace, ...roles].sort((a, b) => a.time - b.time);
+  }
+
+  /** Followers that refuse requests show a leader, whoever else has accepted a write. */
+  get #isLeaderless(): boolean {
+    const hasFollowers = this.followersRefuse || this.#sources.boot.server !== undefined;
+    return this.#owners.areSeveral || (this.#masters.areSeveral && !hasFollowers);
   }
 
   /** The last leader, if it is known to lead no more. */

@@ -26,6 +26,11 @@ export class Owners {
   readonly #servers = new Set<NodeId>();
   #redirecting: NodeId[] = [];
 
+  /** Whether no fault is in force. */
+  get isCalm(): boolean {
+    return this.#active.size === 0;
+  }
+
   recordFault({ f, type, value }: Op): void {
     this.#servers.clear();
     this.#redirecting = [];

@@ -14,7 +14,7 @@ import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { natural } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
-import { again } from "../../read-back.ts";
+import { converging } from "../../read-back.ts";
 import { stateful } from "../../stateful.ts";
 import { beforeWriting } from "../client/adapter.ts";
 import type { KvApi } from "../client/api.ts";
@@ -47,6 +47,7 @@ export const monotonic: WorkloadFactory<KvApi> = {
       }),
       serializable ? "eventual" : "fresh",
     );
+    const checkers = [monotonicChecker({ linearizable: !serializable }), durable];
     return untyped<MonotonicSignature, KvApi>({
       name: "monotonic",
       functions: () => ({
@@ -65,10 +66,9 @@ export const monotonic: WorkloadFactory<KvApi> = {
         learn: (newest, event) =>
           event.type === "ok" && event.f !== "read-at" ? Math.max(newest, event.value[0]) : newest,
       }),
-      final: finalReads(READ),
-      readBack: (history, pass) =>
-        durable.stale(history).length > 0 ? again(history, pass, finalReads(READ)) : undefined,
-      checkers: [monotonicChecker({ linearizable: !serializable }), durable],
+      ...(serializable
+        ? converging({ ...durable, written: () => [""] }, () => finalReads(READ), checkers)
+        : { final: finalReads(READ), checkers }),
       open: (api) => ({
         invoke: {
           inc: () => attemptWrite(() => increment(api)),

@@ -4,7 +4,7 @@ import { setChecker } from "../../../checkers/collections/set.ts";
 import { causalReverse } from "../../../checkers/ordering/causal-reverse.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import type { SetClient } from "../../clients.ts";
-import { genericSet, setOptions, setWorkload } from "../../generic/set.ts";
+import { genericSet, laggingSetWorkload, setOptions, setWorkload } from "../../generic/set.ts";
 import { parseOptions } from "../../options.ts";
 import { overKv } from "../client/adapter.ts";
 import type { KvApi } from "../client/api.ts";
@@ -25,10 +25,12 @@ export const set: WorkloadFactory<KvApi> = {
   name: "set",
   summary: genericSet.summary,
   swarm: { weight: 0.5, options: { serializable: [false, true] } },
-  create({ options }) {
+  create({ options, nodes }) {
     const { reads, serializable } = parseOptions("set", Options, options);
-    const checkers = [setChecker({ linearizable: !serializable }), causalReverse];
-    const workload = setWorkload(reads, checkers);
+    const base = serializable
+      ? laggingSetWorkload(reads, nodes.length)
+      : setWorkload(reads, [setChecker({ linearizable: true })]);
+    const workload = { ...base, checkers: [...base.checkers, causalReverse] };
     return {
       ...overKv(workload, (api) => setClient(api, serializable)),
       omissions: () => workload.omissions?.() ?? {},

@@ -1,0 +1,173 @@
+/**
+ * The one rule for reads that may be stale. The *final reads* follow the last write and the last fault. The replicas have
+ * `within` to catch up, and that time starts anew whenever a node shows a value that it has not shown before. All reads
+ * after that *deadline* must be equal and complete. Earlier reads prove nothing, so a shrunk script may read at any time.
+ */
+import { faultCall } from "../../core/history/fault-call.ts";
+import { faultSpans, fields, strings } from "../../core/history/fault-spans.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import { AWAIT_MAJORITY } from "../../core/history/minority.ts";
+import type { Json, Nanos, NodeId, Signature } from "../../core/history/op.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { type Entries, entriesIn, type Ledger } from "../durability/ledger.ts";
+import { lastHeal } from "../durability/losses.ts";
+import { seconds, stateKey } from "../properties/settling.ts";
+
+export interface Patience {
+  /** How long a wrong state must stay unchanged before it is a violation. */
+  readonly within: Nanos;
+  /** How long the replicas must agree before the final reads end. */
+  readonly stable: Nanos;
+  /** The pause before the first of the final reads. */
+  readonly delay: Nanos;
+  /** The workload's option that sets `within` in milliseconds, if it has one. */
+  readonly option?: string;
+}
+
+/** For a store whose reads are seldom stale, and whose runs therefore end at the first complete reads. */
+export const USUAL_PATIENCE: Patience = { within: 30 * SECOND, stable: 0, delay: 0 };
+
+/** Replicas that still change after so many times `within` are not waited for. */
+const LONGEST = 4;
+
+/** A final read of one key that has succeeded. Equal values have the same `state`. */
+export interface Sighting {
+  readonly by: Operation;
+  readonly value: Json;
+  readonly state: string;
+}
+
+/** The final reads of one key. */
+export interface FinalKey {
+  readonly key: Json;
+  readonly sightings: readonly Sighting[];
+  /** The last sighting of each node. */
+  readonly last: readonly Sighting[];
+}
+
+export interface FinalReads {
+  /** When the last write or fault ended. */
+  readonly calm: Nanos;
+  readonly deadline: Nanos;
+  /** When a node last answered for the first time, or with another value than before. */
+  readonly changed: Nanos;
+  /** Whether a node has gone back to a value that it had left. */
+  readonly hasFlipped: boolean;
+  /** Whether new values still appeared when the longest wait was over. */
+  readonly isRestless: boolean;
+  readonly keys: readonly FinalKey[];
+  /** The nodes that clients have asked, apart from those that have left the cluster. */
+  readonly nodes: readonly NodeId[];
+  /** Those of the nodes that lack a final read of some key, or whose last attempt has failed. */
+  readonly unread: readonly NodeId[];
+}
+
+/** The replicas of a store, as a workload's reads show them. */
+export class Replicas<S extends Signature> {
+  readonly ledger: Ledger<S>;
+  readonly patience: Patience;
+  readonly #studies = new WeakMap<History<S>, FinalReads | undefined>();
+
+  constructor(ledger: Ledger<S>, patience: Patience = USUAL_PATIENCE) {
+    this.ledger = ledger;
+    this.patience = patience;
+  }
+
+  /** Undefined if the history is unfinished, or if it ends under a fault. */
+  finalReads(history: History<S>): FinalReads | undefined {
+    if (!this.#studies.has(history)) this.#studies.set(history, this.#study(history));
+    return this.#studies.get(history);
+  }
+
+  /** Whether a read began so late that it must be right. */
+  isDue(history: History<S>, { invokeTime }: Pick<Operation, "invokeTime">): boolean {
+    return invokeTime >= (this.finalReads(history)?.deadline ?? Infinity);
+  }
+
+  /** The end of a sentence about a state that may yet become right. It says why, and how to allow more time. */
+  whyUndecided(history: History<S>): string {
+    const final = this.finalReads(history);
+    const { within, option } = this.patience;
+    if (final === undefined || !final.isRestless)
+      return `the reads did not go on for the ${seconds(within)} that replicas have to catch up`;
+    const took = final.deadline - within - final.calm;
+    const more = `; to allow more time, add --set workloadOptions.${option}=${Math.ceil(Math.min(600, took / SECOND)) * 1000}`;
+    return `the replicas were still changing ${seconds(took)} after the last write and fault${option ? more : ""}`;
+  }
+
+  #study(typed: History<S>): FinalReads | undefined {
+    const history = typed as unknown as History;
+    if (history.columns.unfinished === true) return undefined;
+    const { writes, reads } = entriesIn(typed, this.ledger);
+    const calm = calmAfter(history, writes);
+    if (calm === undefined) return undefined;
+    const removed = strings(fields(lastHeal(history)?.value ?? null).removed);
+    const { normalise = (value: Json): Json => value } = this.ledger;
+    const byKey = new Map<Json, Sighting[]>();
+    const written = new Set<Json>(["", ...writes.map(({ key }) => key)]);
+    const hasAnswered = new Map<NodeId | undefined, boolean>();
+    for (const { key, value: raw, by } of reads) {
+      if (by.invokeIndex < calm.index || !written.has(key) || removed.includes(by.node ?? "")) continue;
+      hasAnswered.set(by.node, raw !== undefined);
+      if (raw === undefined) continue;
+      const value = normalise(raw);
+      const sighting = { by, value, state: stateKey(value) };
+      if (!byKey.get(key)?.push(sighting)) byKey.set(key, [sighting]);
+    }
+    let [progress, changed, hasFlipped] = [calm.time, calm.time, false];
+    const keys = [...byKey].map(([key, sightings]) => {
+      const byNode = new Map<NodeId | undefined, { last: Sighting; readonly states: Set<string> }>();
+      for (const sighting of sightings) {
+        const { by, state } = sighting;
+        const own = byNode.get(by.node);
+        if (own?.last.state !== state) changed = Math.max(changed, by.completeTime);
+        if (own !== undefined && own.last.state !== state) {
+          if (own.states.has(state)) hasFlipped = true;
+          else progress = Math.max(progress, by.completeTime);
+        }
+        byNode.set(by.node, { last: sighting, states: (own?.states ?? new Set<string>()).add(state) });
+      }
+      return { key, sightings, last: [...byNode.values()].map(({ last }) => last) };
+    });
+    const { within } = this.patience;
+    const asked = new Set(history.client.flatMap(({ askedNode }) => askedNode ?? []));
+    const nodes = [...asked].filter((node) => !removed.includes(node));
+    const isRead = (node: NodeId): boolean =>
+      hasAnswered.get(node) === true && keys.every(({ last }) => last.some(({ by }) => by.node === node));
+    return {
+      calm: calm.time,
+      deadline: progress + within,
+      changed,
+      hasFlipped,
+      isRestless: progress - calm.time > LONGEST * within,
+      keys,
+      nodes,
+      unread: nodes.filter((node) => !isRead(node)),
+    };
+  }
+}
+
+export function differ(sightings: readonly Sighting[]): boolean {
+  return sightings.some(({ state }) => state !== sightings[0]?.state);
+}
+
+/**
+ * The end of the last write and of the last fault. The tests of a minority are faults too, and only `heal-all` ends them.
+ * A write of unknown outcome may land later, which then counts as progress.
+ */
+function calmAfter(history: History, writes: Entries["writes"]): { index: number; time: Nanos } | undefined {
+  const { nemesis, end } = history;
+  const healed = lastHeal(history);
+  const stage = nemesis.findLast(({ f }) => f === "heal-all" || f === "heal-core" || f === AWAIT_MAJORITY);
+  if (stage !== undefined && stage !== lastHeal({ nemesis: [stage] })) return undefined;
+  if (!healed && faultSpans(history).some((span) => span.until === end && span.healed === null))
+    return undefined;
+  let { index = -1, time = 0 } =
+    nemesis.findLast(({ f }) => ["start", "heal"].includes(faultCall(f).verb)) ?? {};
+  for (const { by } of writes) {
+    const isOpen = by.completeIndex === Infinity;
+    index = Math.max(index, isOpen ? by.invokeIndex : by.completeIndex);
+    time = Math.max(time, isOpen ? by.invokeTime : by.completeTime);
+  }
+  return { index, time };
+}
