@@ -70,8 +70,11 @@ export function readingBack<S extends Signature>(
     const differing = compares ? differingIn(final) : [];
     if (differing.length === 0 && stable > 0) {
       // Replicas that have flipped may agree by chance, and only reads after the deadline can convict them.
-      const goal = Math.max(final.changed, final.hasFlipped ? final.deadline : 0) + stable;
-      if (latest < goal) return again(goal, 3 * (history.end - final.changed), [], history);
+      const goal = final.hasFlipped ? final.deadline + Math.ceil(within / 2) : final.changed + stable;
+      const pause = final.hasFlipped
+        ? Math.max(final.deadline - latest, 3 * PAUSE.least)
+        : 3 * (history.end - final.changed);
+      if (latest < goal) return again(goal, pause, [], history);
     }
     const open = [
       ...new Set([...differing, ...(differing.length > 0 && stable > 0 ? [] : expected.stale(history))]),

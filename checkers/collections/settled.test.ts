@@ -4,17 +4,20 @@ import { parseHistory } from "../../core/history/notation.ts";
 import { convergence } from "../convergence/checker.ts";
 import { Replicas } from "../convergence/replicas.ts";
 import { transactionLedger } from "../durability/ledger.ts";
-import { wholeLedger } from "./last-reads.ts";
 import { successRate } from "../progress/success-rate.ts";
 import { replicationChecker } from "../transactions/replication.ts";
 import { broadcastChecker, stableLatency } from "./broadcast.ts";
 import { counterChecker } from "./counter.ts";
+import { wholeLedger } from "./last-reads.ts";
 import { offsetsChecker } from "./offsets.ts";
 import { setChecker } from "./set.ts";
 
 const settle = 10e9;
 const patience = { within: settle, stable: 0, delay: settle };
-const [sets, counters] = [new Replicas(wholeLedger("set"), patience), new Replicas(wholeLedger("value"), patience)];
+const [sets, counters] = [
+  new Replicas(wholeLedger("set"), patience),
+  new Replicas(wholeLedger("value"), patience),
+];
 
 /** The names of the anomalies, or else the validity. */
 function check(checker: unknown, text: string) {
@@ -128,11 +131,7 @@ describe("replication", () => {
   it.each([
     [read("0@n0", 2, 2) + read("1@n1", 2, 2), "valid", "valid"],
     [read("0@n0", 2, 2) + read("1@n1", 1, 1), "valid", "diverged nodes,diverged nodes"],
-    [
-      read("0@n0", 1, 1) + read("1@n1", 2, 2),
-      "no replication",
-      "diverged nodes,diverged nodes",
-    ],
+    [read("0@n0", 1, 1) + read("1@n1", 2, 2), "no replication", "diverged nodes,diverged nodes"],
     [read("0@n0", 1, 2) + read("1@n1", 1, 2), "G0,G0", "valid"],
     [read("0@n0", 2, 2), "unknown", "unknown"],
   ])("case %#", (reads, loosely, strictly) => {

@@ -4,6 +4,7 @@ import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
 import type { Omission } from "../../core/scope.ts";
+import { SPARE_KEY } from "../../core/workload.ts";
 import { entriesIn } from "../durability/ledger.ts";
 import { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
@@ -29,8 +30,13 @@ export function convergence<S extends Signature>(replicas: Replicas<S>, needsEve
       const final = replicas.finalReads(history);
       if (final === undefined) return findings.verdict(CONVERGENCE, 0, "final reads");
       const isDue = ({ by }: Sighting): boolean => replicas.isDue(history, by);
-      const diverged = final.keys.filter(({ sightings }) => differ(sightings.filter(isDue)));
-      const extent = diverged.length > 1 ? { affected: diverged.length, outOf: final.keys.length } : {};
+      const all = final.keys.filter(({ sightings }) => differ(sightings.filter(isDue)));
+      // The workload's own keys show a divergence better than the key that the runner writes.
+      const diverged = all.length > 1 ? all.filter(({ key }) => key !== SPARE_KEY) : all;
+      const extent =
+        diverged.length > 1
+          ? { affected: diverged.length, outOf: final.keys.filter(({ key }) => key !== SPARE_KEY).length }
+          : {};
       for (const key of diverged)
         findings.addLazily("diverged nodes", "eventual consistency", () =>
           divergence(replicas, history, key.key, proofOf(key, isDue), extent),
@@ -41,7 +47,9 @@ export function convergence<S extends Signature>(replicas: Replicas<S>, needsEve
       });
       const { unread } = final;
       const isLacking = needsEveryNode && unread.length > 0;
-      const doubt = isLacking ? `no final read succeeded on ${namesOf(unread)}` : doubtOf(replicas, history, final);
+      const doubt = isLacking
+        ? `no final read succeeded on ${namesOf(unread)}`
+        : doubtOf(replicas, history, final);
       const isCompared = final.keys.some(({ last }) => last.length > 1);
       return {
         ...findings.verdict(CONVERGENCE, final.keys.length, "keys", { doubt, evidence: { differences } }),

@@ -51,7 +51,7 @@ export interface FinalReads {
   readonly deadline: Nanos;
   /** When a node last answered for the first time, or with another value than before. */
   readonly changed: Nanos;
-  /** Whether a node has gone back to a value that it had left. */
+  /** Whether a node has gone back to a value that it had left. Each delete of a register brings back null. */
   readonly hasFlipped: boolean;
   /** Whether new values still appeared when the longest wait was over. */
   readonly isRestless: boolean;
@@ -122,8 +122,8 @@ export class Replicas<S extends Signature> {
         const own = byNode.get(by.node);
         if (own?.last.state !== state) changed = Math.max(changed, by.completeTime);
         if (own !== undefined && own.last.state !== state) {
-          if (own.states.has(state)) hasFlipped = true;
-          else progress = Math.max(progress, by.completeTime);
+          if (!own.states.has(state)) progress = Math.max(progress, by.completeTime);
+          else if (sighting.value !== null) hasFlipped = true;
         }
         byNode.set(by.node, { last: sighting, states: (own?.states ?? new Set<string>()).add(state) });
       }

@@ -37,6 +37,17 @@ describe("liveness", () => {
     });
   });
 
+  it("lets a follower refuse late reads only if it has refused them all, and another node serves them", () => {
+    const read = (time: string, who: string, outcome: string) =>
+      `\n${time} ${who} invoke read\n${time} ${who} ${outcome}`;
+    const [served, late] = [
+      read("14s", "0@n1", "ok read 1"),
+      read("50s", "1@n2", "fail read ! not the leader"),
+    ];
+    const histories = [served + late, late, served + read("14s", "1@n2", "ok read 1") + late];
+    expect(histories.map((text) => check(healed + text).validity)).toEqual(["valid", "invalid", "invalid"]);
+  });
+
   it("names who does not serve, if the history tells", () => {
     const told = (more: string) =>
       check(healed.replace("13s", "33s").replace('"recovered": 500000000', `"recovered": null${more}`))

@@ -11,11 +11,11 @@
 import type { Checker, Verdict } from "../../core/checker.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields, strings } from "../../core/history/fault-spans.ts";
-import type { History } from "../../core/history/history.ts";
+import type { History, Operation } from "../../core/history/history.ts";
 import { AWAIT_MAJORITY } from "../../core/history/minority.ts";
 import type { Json, Nanos, NodeId, Op } from "../../core/history/op.ts";
 import { PROBE, probedIn } from "../../core/history/probed.ts";
-import { classify, mayBeRole, namesDefect, TIMED_OUT } from "../../core/result/error-kinds.ts";
+import { classify, isResponse, mayBeRole, namesDefect, TIMED_OUT } from "../../core/result/error-kinds.ts";
 import { seconds } from "../../core/runtime/runtime.ts";
 import { periodAt } from "../../core/timeline/periods.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
@@ -112,6 +112,10 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
     history.byFunction(f).some(({ type }) => type === "ok"),
   );
   const removed = strings(fields(event.value).removed);
+  const served = history.client.filter(({ type, invokeIndex }) => type === "ok" && invokeIndex > event.index);
+  const isLeftToOthers = ({ f, askedNode }: Operation): boolean =>
+    served.some((each) => each.f === f) &&
+    !served.some((each) => each.f === f && each.askedNode === askedNode);
   let unread: string | undefined;
   let successes = 0;
   let operations = 0;
@@ -128,6 +132,11 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
     const late = completeTime - invokeTime > healed.bound;
     if (type === "ok") successes++;
     if (!late && (type === "ok" || invokeTime - event.time < healed.bound)) continue;
+    // Replicas that converge slowly are read for long, and a follower refuses those reads from the first to the last.
+    if (!late && f !== FINAL && isResponse(operation) && isLeftToOthers(operation)) {
+      excused.push(operation);
+      continue;
+    }
     // The state is polled for long, in reads of many requests. Only a node that stays unreadable has failed.
     if (f === FINAL) {
       const mayBeLong = error === TIMED_OUT && completeTime - invokeTime > FINAL_TIMEOUT / 2;

@@ -81,6 +81,11 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "divergent state": ["Divergent history", ...FORKED],
   "divergent event": ["Divergent history", `clients disagree about ${EVENT}`],
   "replicas differ": ["Replica divergence", "{nodes} have different hashes at revision {revision}"],
+  "diverged nodes": [
+    "Replica divergence",
+    "in the end, {difference}",
+    "the final reads of key {key} return {value} and {otherValue}",
+  ],
   "lost update": [
     "Lost update",
     LOST_UPDATE,
@@ -367,11 +372,6 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "impossible sum": ["Impossible counter value", "no choice of the adds sums to {value}"],
   "uncommitted offset": ["Uncommitted offset", "offset {offset} of {key} was returned, but never committed"],
   "no replication": ["No replication", "no write reached another node, such as {value} to key {key}"],
-  "diverged nodes": [
-    "Replica divergence",
-    "in the end, {difference}",
-    "the final reads of key {key} return {value} and {otherValue}",
-  ],
   "malformed message": ["Malformed message"],
   "wrong reply": ["Wrong reply"],
   "failed start": ["Failed start"],

@@ -30,11 +30,11 @@ export const consistencyOptions = {
   settleMs: settleOption,
 };
 
-/** The replicas' time to converge. A plan that sets the option also has them watched for that long. */
+/** The replicas' time to converge. If the plan sets the option, they must also agree for that long. */
 export function patienceOf(run: WorkloadOptions, settleMs: number): Patience {
   const within = Math.round(settlingMs(run, settleMs) * MILLISECOND);
-  const stable = Math.min(STABLE, within);
-  return { within, stable, delay: "settleMs" in run.options ? within - stable : 0, option: "settleMs" };
+  const stable = "settleMs" in run.options ? within : Math.min(STABLE, within);
+  return { within, stable, delay: 0, option: "settleMs" };
 }
 
 /** The final reads and the checkers of a set or a counter whose reads may lag. `checker` must be made with `replicas`. */

@@ -61,11 +61,10 @@ export const genericCounter: WorkloadFactory<SystemConnection<CounterClient>> = 
 
 type Load = { readonly [K in keyof typeof counterOptions]: number };
 
-export function counterWorkload({
-  reads,
-  most,
-  negative,
-}: Load): ClientWorkload<CounterSignature, CounterClient> & {
+export function counterWorkload({ reads, most, negative }: Load): ClientWorkload<
+  CounterSignature,
+  CounterClient
+> & {
   readonly final: OpGenerator<CounterSignature>;
 } {
   return {

@@ -16,10 +16,17 @@ import type { Call, Signature } from "../../core/history/op.ts";
 import type { WorkloadOptions } from "../../core/workload.ts";
 import { onEachReplica } from "../final-reads.ts";
 import { counterFunctions, NEW_NUMBER, natural, setFunctions, whole } from "../functions.ts";
-import { convergingWhole, patienceOf } from "../generic/consistency.ts";
+import { convergingWhole } from "../generic/consistency.ts";
 import { additions } from "../generic/set.ts";
 import { acknowledged, field, integer, integers, readOnly } from "./client.ts";
-import { ATTEMPTS, type Load, type MaelstromWorkload, maelstromWorkload, settleMs } from "./workload.ts";
+import {
+  ATTEMPTS,
+  type Load,
+  type MaelstromWorkload,
+  maelstromWorkload,
+  patienceOf,
+  settleMs,
+} from "./workload.ts";
 
 const READ = { f: "read", value: null } as const;
 /** Share of the adds to a set that repeat an element. */
@@ -38,7 +45,7 @@ function converged<S extends Signature>(
   kind: "set" | "value",
   checkerOf: (replicas: Replicas<S>) => Checker<S>,
 ): ReturnType<typeof convergingWhole<S>> {
-  const replicas = new Replicas<S>(wholeLedger(kind), patienceOf(run, options.settleMs));
+  const replicas = new Replicas<S>(wholeLedger(kind), patienceOf(options.settleMs));
   const checker = checkerOf(replicas);
   const reads = onEachReplica(run.nodes.length, [READ as Call<S>], ATTEMPTS);
   const parts = convergingWhole(replicas, checker, reads, true);

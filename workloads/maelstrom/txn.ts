@@ -12,7 +12,6 @@ import type { Json } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { onEachReplica, settled } from "../final-reads.ts";
 import { transactionFunctions } from "../functions.ts";
-import { patienceOf } from "../generic/consistency.ts";
 import { converging, inOnePass, readingBack } from "../read-back.ts";
 import {
   readsOf,
@@ -22,7 +21,14 @@ import {
   type Write,
 } from "../transactions/load.ts";
 import { type Body, field, integers, list, readOnly, WrongReply } from "./client.ts";
-import { ATTEMPTS, type Load, type MaelstromWorkload, maelstromWorkload, settleMs } from "./workload.ts";
+import {
+  ATTEMPTS,
+  type Load,
+  type MaelstromWorkload,
+  maelstromWorkload,
+  patienceOf,
+  settleMs,
+} from "./workload.ts";
 
 const txnOptions = {
   ...transactionOptions,
@@ -52,8 +58,7 @@ export const txnRwRegister = txnWorkload(
 
 function txnWorkload(name: string, what: string, write: Write): MaelstromWorkload {
   const about = { name, summary: `${what} keep a consistency model`, simpler: simplerTransactions };
-  return maelstromWorkload(about, txnOptions, (options, run): Load<TransactionSignature> => {
-    const { nodes } = run;
+  return maelstromWorkload(about, txnOptions, (options, { nodes }): Load<TransactionSignature> => {
     const { generator, models, durable } = transactionLoad(write, options, options.consistency);
     const everyKey = (keys: readonly Json[]): OpGenerator<TransactionSignature> =>
       onEachReplica(nodes.length, readsOf(keys, options.maxOps), ATTEMPTS);
@@ -85,7 +90,7 @@ function txnWorkload(name: string, what: string, write: Write): MaelstromWorkloa
         readBack: inOnePass((history) => settled(pauseMs, everyKey(durable.written(history)))),
         checkers,
       };
-    const replicas = new Replicas(durable.replicas.ledger, patienceOf(run, pauseMs));
+    const replicas = new Replicas(durable.replicas.ledger, patienceOf(pauseMs));
     return { ...load, ...converging({ ...durable, replicas }, everyKey, checkers, true) };
   });
 }

@@ -1,6 +1,7 @@
 /** What all of Maelstrom's workloads have in common. */
 
 import { z } from "zod";
+import type { Patience } from "../../checkers/convergence/replicas.ts";
 import { successRate } from "../../checkers/progress/success-rate.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
@@ -8,6 +9,7 @@ import type { OpGenerator } from "../../core/generator/generator.ts";
 import { eachThread, onThreads } from "../../core/generator/threads.ts";
 import type { NodeId, Signature } from "../../core/history/op.ts";
 import { between, share } from "../../core/plan/bounds.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import {
   type ShrinkHints,
   untyped,
@@ -76,6 +78,13 @@ export function maelstromWorkload<Shape extends z.ZodRawShape, S extends Signatu
 
 function withSettling(run: WorkloadOptions): WorkloadOptions["options"] {
   return { settleMs: Math.min(settlingMs(run, SETTLE_MS), LONGEST_SETTLE_MS), ...run.options };
+}
+
+/** The final reads begin after a pause, as in Maelstrom, since reads right after the heal would add to the stable latencies. */
+export function patienceOf(settleMs: number): Patience {
+  const within = Math.round(settleMs * MILLISECOND);
+  const delay = Math.round((Math.min(settleMs, SETTLE_MS) / 2) * MILLISECOND);
+  return { within, delay, stable: within - delay, option: "settleMs" };
 }
 
 /** Few, since each may take a whole timeout of real time. */

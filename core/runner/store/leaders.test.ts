@@ -6,9 +6,9 @@ import { InferredLeaders } from "./leaders.ts";
 const NODES = ["n1", "n2", "n3"];
 
 /** Times are in milliseconds. */
-function cluster(boot = {}) {
+function cluster(boot = {}, converges = false) {
   const dead = new Set<string>();
-  const leaders = new InferredLeaders(NODES, { boot, isDead: (node) => dead.has(node) });
+  const leaders = new InferredLeaders(NODES, { boot, converges, isDead: (node) => dead.has(node) });
   const send = (from: string, to: string, at: number, over: object | null = {}) => {
     const connection = over ?? undefined;
     const [sentAt, deliveredAt] = [at * MILLISECOND, (at + 1) * MILLISECOND];
@@ -257,4 +257,27 @@ it("a follower's write leaves a leader alone that has taken part in it", () => {
 
 it("the node that served alone at the boot leads before any operation", () => {
   expect(cluster({ server: "n2" }).leaders.current()).toEqual(["n2"]);
+});
+
+describe("where every node accepts writes", () => {
+  /** n2 talks to its peers as a leader would, and then some nodes acknowledge a write each. */
+  function rolesAfter(writers: string[], { forwards = false, converges = false } = {}) {
+    const { leaders, ask, every100, write, roles } = cluster({}, converges);
+    every100(0, 2_000, (at) => ask("n2", ["n1", "n3"], at));
+    for (const [i, node] of writers.entries()) {
+      if (forwards) ask("n2", ["n1", "n3"], 2_000 + 100 * i);
+      write(2_000 + 100 * i, node);
+    }
+    return [leaders.leader, roles().length];
+  }
+
+  it("infers no leader if they do so alone", () => {
+    expect(rolesAfter(NODES)).toEqual([undefined, 0]);
+    expect(rolesAfter(["n1", "n3"], { converges: true })).toEqual([undefined, 0]);
+  });
+
+  it.each([false, true])("keeps a leader to which they forward, or which alone takes writes", (converges) => {
+    expect(rolesAfter(NODES, { forwards: true, converges })).toEqual(["n2", 1]);
+    expect(rolesAfter(["n2", "n2", "n2"], { converges })).toEqual(["n2", 1]);
+  });
 });

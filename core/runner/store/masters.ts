@@ -24,7 +24,9 @@ export class Masters {
 
   get areSeveral(): boolean {
     if (this.#hasRedirected) return false;
-    return this.#changes >= CALM_CHANGES || (this.#converges && this.#hasServedAlone && this.#servers.size > 1);
+    return (
+      this.#changes >= CALM_CHANGES || (this.#converges && this.#hasServedAlone && this.#servers.size > 1)
+    );
   }
 
   /** A write was sent to `asked`, and `server` acknowledged it. */

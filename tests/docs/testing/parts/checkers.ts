@@ -15,6 +15,7 @@ const EXPIRY = "checkers/coordination/expiry.ts";
 
 /** The files in which each checker names its anomalies. */
 const SOURCES: { readonly [checker: string]: readonly string[] } = {
+  convergence: ["checkers/convergence/checker.ts"],
   linearizable: ["checkers/linearizable/explanation.ts", "checkers/models/mutex.ts"],
   revisions: ["checkers/etcd/revisions.ts"],
   etcd: ["order", "mismatch", "execution", "leases", "replay", "compaction", "refused"].map(
