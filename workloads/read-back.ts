@@ -50,13 +50,8 @@ export function readingBack<S extends Signature>(
     latest = Math.max(time, history.end);
     return time > history.end ? phases(until(time), readsOf(keys, history)) : readsOf(keys, history);
   };
-  const again = (goal: Nanos, pause: Nanos, keys: readonly Json[], history: History<S>): OpGenerator<S> =>
-    readAt(
-      Math.min(goal, Math.max(latest, history.end) + Math.min(Math.max(pause, PAUSE.least), PAUSE.most)),
-      // A key on which the nodes agree may diverge later.
-      stable > 0 ? expected.written(history) : keys,
-      history,
-    );
+  const after = (pause: Nanos, history: History<S>): Nanos =>
+    Math.max(latest, history.end) + Math.min(Math.max(pause, PAUSE.least), PAUSE.most);
   return (history, pass) => {
     if (pass === 0) {
       const keys = expected.written(history);
@@ -74,16 +69,18 @@ export function readingBack<S extends Signature>(
       const pause = final.hasFlipped
         ? Math.max(final.deadline - latest, 3 * PAUSE.least)
         : 3 * (history.end - final.changed);
-      if (latest < goal) return again(goal, pause, [], history);
+      if (latest < goal) return readAt(Math.min(goal, after(pause, history)), expected.written(history), history);
     }
     const open = [
       ...new Set([...differing, ...(differing.length > 0 && stable > 0 ? [] : expected.stale(history))]),
     ];
     if (open.length === 0) return undefined;
-    const goal = final.deadline + Math.round(MARGIN * within);
-    if (latest < goal) return again(goal, history.end - first, open, history);
-    isOver = true;
-    return lastResort?.(open, history);
+    isOver = latest >= final.deadline;
+    if (isOver) return lastResort?.(open, history);
+    const next = after(history.end - first, history);
+    const time = next < final.deadline ? next : final.deadline + Math.round(MARGIN * within);
+    // A key on which the nodes agree may diverge later.
+    return readAt(time, stable > 0 ? expected.written(history) : open, history);
   };
 }
 

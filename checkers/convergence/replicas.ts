@@ -62,6 +62,12 @@ export interface FinalReads {
   readonly unread: readonly NodeId[];
 }
 
+/** The sightings of one key so far, and the states that each node has shown. */
+interface Track {
+  readonly sightings: Sighting[];
+  readonly nodes: Map<NodeId | undefined, { readonly last: Sighting; readonly states: Set<string> }>;
+}
+
 /** The replicas of a store, as a workload's reads show them. */
 export class Replicas<S extends Signature> {
   readonly ledger: Ledger<S>;
@@ -103,33 +109,34 @@ export class Replicas<S extends Signature> {
     if (calm === undefined) return undefined;
     const removed = strings(fields(lastHeal(history)?.value ?? null).removed);
     const { normalise = (value: Json): Json => value } = this.ledger;
-    const byKey = new Map<Json, Sighting[]>();
+    const { within } = this.patience;
     const written = new Set<Json>(["", ...writes.map(({ key }) => key)]);
     const hasAnswered = new Map<NodeId | undefined, boolean>();
+    const byKey = new Map<Json, Track>();
+    let [progress, changed, hasFlipped] = [calm.time, calm.time, false];
     for (const { key, value: raw, by } of reads) {
       if (by.invokeIndex < calm.index || !written.has(key) || removed.includes(by.node ?? "")) continue;
       hasAnswered.set(by.node, raw !== undefined);
       if (raw === undefined) continue;
       const value = normalise(raw);
       const sighting = { by, value, state: stateKey(value) };
-      if (!byKey.get(key)?.push(sighting)) byKey.set(key, [sighting]);
-    }
-    let [progress, changed, hasFlipped] = [calm.time, calm.time, false];
-    const keys = [...byKey].map(([key, sightings]) => {
-      const byNode = new Map<NodeId | undefined, { last: Sighting; readonly states: Set<string> }>();
-      for (const sighting of sightings) {
-        const { by, state } = sighting;
-        const own = byNode.get(by.node);
-        if (own?.last.state !== state) changed = Math.max(changed, by.completeTime);
-        if (own !== undefined && own.last.state !== state) {
-          if (!own.states.has(state)) progress = Math.max(progress, by.completeTime);
-          else if (sighting.value !== null) hasFlipped = true;
-        }
-        byNode.set(by.node, { last: sighting, states: (own?.states ?? new Set<string>()).add(state) });
+      const track: Track = byKey.get(key) ?? { sightings: [], nodes: new Map() };
+      const { last, states = new Set<string>() } = track.nodes.get(by.node) ?? {};
+      if (last?.state !== sighting.state) changed = Math.max(changed, by.completeTime);
+      if (last !== undefined && last.state !== sighting.state) {
+        if (states.has(sighting.state)) hasFlipped ||= value !== null;
+        // A node that still had its old value after the deadline has changed too late.
+        else if (last.by.invokeTime < progress + within) progress = Math.max(progress, by.completeTime);
       }
-      return { key, sightings, last: [...byNode.values()].map(({ last }) => last) };
-    });
-    const { within } = this.patience;
+      track.sightings.push(sighting);
+      track.nodes.set(by.node, { last: sighting, states: states.add(sighting.state) });
+      byKey.set(key, track);
+    }
+    const keys = [...byKey].map(([key, { sightings, nodes }]) => ({
+      key,
+      sightings,
+      last: [...nodes.values()].map(({ last }) => last),
+    }));
     const asked = new Set(history.client.flatMap(({ askedNode }) => askedNode ?? []));
     const nodes = [...asked].filter((node) => !removed.includes(node));
     const isRead = (node: NodeId): boolean =>

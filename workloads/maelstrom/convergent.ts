@@ -13,8 +13,7 @@ import { Replicas } from "../../checkers/convergence/replicas.ts";
 import type { Checker } from "../../core/checker.ts";
 import { lift } from "../../core/generator/combinators.ts";
 import type { Call, Signature } from "../../core/history/op.ts";
-import type { WorkloadOptions } from "../../core/workload.ts";
-import { onEachReplica } from "../final-reads.ts";
+import { finalReads } from "../final-reads.ts";
 import { counterFunctions, NEW_NUMBER, natural, setFunctions, whole } from "../functions.ts";
 import { convergingWhole } from "../generic/consistency.ts";
 import { additions } from "../generic/set.ts";
@@ -40,14 +39,13 @@ const setOptions = {
 
 /** The final reads on every node, and the checkers that follow from `checkerOf`. */
 function converged<S extends Signature>(
-  run: WorkloadOptions,
   options: LatencyLimits & { readonly settleMs: number },
   kind: "set" | "value",
   checkerOf: (replicas: Replicas<S>) => Checker<S>,
 ): ReturnType<typeof convergingWhole<S>> {
   const replicas = new Replicas<S>(wholeLedger(kind), patienceOf(options.settleMs));
   const checker = checkerOf(replicas);
-  const reads = onEachReplica(run.nodes.length, [READ as Call<S>], ATTEMPTS);
+  const reads = finalReads(READ as Call<S>, ATTEMPTS);
   const parts = convergingWhole(replicas, checker, reads, true);
   if ((options.maxMedianLatencyMs ?? options.maxLatencyMs) === undefined) return parts;
   const latency = stableLatency(checker as unknown as Checker, options) as unknown as Checker<S>;
@@ -57,10 +55,10 @@ function converged<S extends Signature>(
 export const broadcast = maelstromWorkload(
   { name: "broadcast", summary: "a message given to one node reaches all of them" },
   setOptions,
-  (options, run): Load<BroadcastSignature> => ({
+  (options): Load<BroadcastSignature> => ({
     functions: () => ({ broadcast: NEW_NUMBER, read: setFunctions().read }),
     generator: additions<BroadcastSignature>("broadcast", 0.5),
-    ...converged<BroadcastSignature>(run, options, "set", broadcastChecker),
+    ...converged<BroadcastSignature>(options, "set", broadcastChecker),
     handlers: (client) => ({
       broadcast: (message) => client.request({ type: "broadcast", message }, acknowledged),
       read: () =>
@@ -74,11 +72,11 @@ export const broadcast = maelstromWorkload(
 export const gSet = maelstromWorkload(
   { name: "g-set", summary: "a set that only grows: in the end every node has each element, once" },
   setOptions,
-  (options, run): Load<SetSignature> => {
+  (options): Load<SetSignature> => {
     return {
       functions: () => ({ ...setFunctions(), add: { argument: whole, draw: (serial) => serial } }),
       generator: additions<SetSignature>("add", 0.5, REPEATS),
-      ...converged<SetSignature>(run, options, "set", (replicas) =>
+      ...converged<SetSignature>(options, "set", (replicas) =>
         setChecker({ linearizable: false, replicas }),
       ),
       handlers: (client) => ({
@@ -102,7 +100,7 @@ export const pnCounter = counter(
 );
 
 function counter(name: string, summary: string, leastDelta: number): MaelstromWorkload {
-  return maelstromWorkload({ name, summary }, { settleMs }, (options, run): Load<CounterSignature> => {
+  return maelstromWorkload({ name, summary }, { settleMs }, (options): Load<CounterSignature> => {
     return {
       functions: () => ({
         ...counterFunctions(),
@@ -112,7 +110,7 @@ function counter(name: string, summary: string, leastDelta: number): MaelstromWo
         const draw = random.fork("counter");
         return draw.chance(0.5) ? READ : { f: "add", value: draw.between(leastDelta, 4) };
       }),
-      ...converged<CounterSignature>(run, options, "value", (replicas) =>
+      ...converged<CounterSignature>(options, "value", (replicas) =>
         counterChecker({ linearizable: false, replicas }),
       ),
       handlers: (client) => ({

@@ -31,7 +31,7 @@ const SETTLE_MS = 10_000;
 const LONGEST_SETTLE_MS = 600_000;
 export const settleMs = between(0, LONGEST_SETTLE_MS)
   .default(SETTLE_MS)
-  .describe("how long healed nodes get to converge");
+  .describe("how long healed nodes get to converge before the final reads");
 
 export interface Load<S extends Signature>
   extends Pick<
@@ -80,11 +80,13 @@ function withSettling(run: WorkloadOptions): WorkloadOptions["options"] {
   return { settleMs: Math.min(settlingMs(run, SETTLE_MS), LONGEST_SETTLE_MS), ...run.options };
 }
 
-/** The final reads begin after a pause, as in Maelstrom, since reads right after the heal would add to the stable latencies. */
+/**
+ * As in Maelstrom, the nodes are left alone until the deadline. Earlier reads would add to the stable latencies, and would
+ * help a node that reads stale values from `seq-kv` to catch up.
+ */
 export function patienceOf(settleMs: number): Patience {
   const within = Math.round(settleMs * MILLISECOND);
-  const delay = Math.round((Math.min(settleMs, SETTLE_MS) / 2) * MILLISECOND);
-  return { within, delay, stable: within - delay, option: "settleMs" };
+  return { within, delay: within, stable: 0, option: "settleMs" };
 }
 
 /** Few, since each may take a whole timeout of real time. */

@@ -129,8 +129,10 @@ export function play(toy: Toy, { steps, ids }: Life, loss?: Loss): Played {
   record(NEMESIS, "invoke", { f: "heal-all", value: null });
   record(NEMESIS, "ok", { f: "heal-all", value: { recovered: 0 } });
   read(false);
-  // No level lets a read be stale for so long.
-  time += 31 * SECOND;
-  read(true);
+  // No level lets a read be stale for so long. As in a run, a state that has changed is given that time once more.
+  for (let pass = 0; pass < 2; pass++) {
+    time += 31 * SECOND;
+    read(true);
+  }
   return { history: new History(events), requests, looks };
 }
