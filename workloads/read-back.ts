@@ -69,7 +69,8 @@ export function readingBack<S extends Signature>(
       const pause = final.hasFlipped
         ? Math.max(final.deadline - latest, 3 * PAUSE.least)
         : 3 * (history.end - final.changed);
-      if (latest < goal) return readAt(Math.min(goal, after(pause, history)), expected.written(history), history);
+      if (latest < goal)
+        return readAt(Math.min(goal, after(pause, history)), expected.written(history), history);
     }
     const open = [
       ...new Set([...differing, ...(differing.length > 0 && stable > 0 ? [] : expected.stale(history))]),

@@ -76,9 +76,7 @@ export const gSet = maelstromWorkload(
     return {
       functions: () => ({ ...setFunctions(), add: { argument: whole, draw: (serial) => serial } }),
       generator: additions<SetSignature>("add", 0.5, REPEATS),
-      ...converged<SetSignature>(options, "set", (replicas) =>
-        setChecker({ linearizable: false, replicas }),
-      ),
+      ...converged<SetSignature>(options, "set", (replicas) => setChecker({ linearizable: false, replicas })),
       handlers: (client) => ({
         add: (element) => client.request({ type: "add", element }, acknowledged),
         read: () =>
