@@ -163,3 +163,19 @@ describe("bank checker", () => {
     expect(check(read(0, 2, opened, opened)).validity).toBe("unknown");
   });
 });
+
+describe("a balance that no acknowledged transfer explains", () => {
+  const other = (type: string, amount: number) => {
+    const value = `{"from":"a","to":"b","amount":${amount}}`;
+    return `9 invoke transfer ${value}\n9 ${type} transfer ${value} ! no\n`;
+  };
+
+  it.each([
+    ["fail", 2, ["unexplained balance"]],
+    ["info", 3, ["unexplained balance"]],
+    ["info", 2, []],
+  ])("is checked against a transfer with the outcome %s and the amount %d", (type, amount, names) => {
+    const text = transfer(0, 1, 3, 9, 11) + other(type, amount) + read(1, 4, [7, 4, 3], [13, 4, 3]);
+    expect([...new Set(check(text).anomalies.map(({ name }) => name))]).toEqual(names);
+  });
+});
