@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Fault } from "../../core/fault.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
+import { causesIn } from "../../core/history/causes.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
@@ -50,8 +51,10 @@ function renamed(fault: Fault, name: string, seed: number): Fault {
 /** What the run concludes, with the prefix of the new names removed. */
 function conclusionOf({ result, history, trace }: Run): unknown {
   const { validity, vacuous, verdicts, scope, faults, longestOutage } = result;
-  const times = faultsInForce({ history, trace }).map(({ from, until }) => [from, until]);
-  const conclusion = { validity, vacuous, verdicts, scope, faults, longestOutage, times };
+  // A correct store needs few excuses, so the law also compares what any checker would be told about the faults.
+  const spans = [...faultsInForce({ history, trace }), ...causesIn(history)({ from: 0, until: history.end })];
+  const causes = spans.map(({ from, until, effect, needs }) => ({ from, until, effect, needs }));
+  const conclusion = { validity, vacuous, verdicts, scope, faults, longestOutage, causes };
   return JSON.parse(JSON.stringify(conclusion).replaceAll("my-own-", ""));
 }
 
