@@ -117,6 +117,19 @@ export function converging<S extends Signature>(
   };
 }
 
+/** Makes the passes of one stage after those of another. Each stage counts its own passes from 0. */
+export function inStages<S extends Signature>(...stages: readonly (ReadBack<S> | undefined)[]): ReadBack<S> {
+  let [stage, first] = [0, 0];
+  return (history, pass) => {
+    if (pass === 0) [stage, first] = [0, 0];
+    for (; stage < stages.length; stage++, first = pass) {
+      const reads = stages[stage]?.(history, pass - first);
+      if (reads !== undefined) return reads;
+    }
+    return undefined;
+  };
+}
+
 /** For reads that are never repeated. */
 export function inOnePass<S extends Signature>(make: (history: History<S>) => OpGenerator<S>): ReadBack<S> {
   return (history, pass) => (pass === 0 ? make(history) : undefined);

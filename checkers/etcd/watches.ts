@@ -31,7 +31,7 @@ export const recordedWatches: Checker<EtcdSignature> = {
 };
 
 /** The same operations, at the same events, as the watch checker knows them. */
-function translated(history: History<EtcdSignature>): History<WatchSignature> {
+export function translated(history: History<EtcdSignature>): History<WatchSignature> {
   const events: Op[] = [...history.nemesis];
   const keys = new Set<string>();
   let processes = 0;

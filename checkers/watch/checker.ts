@@ -5,41 +5,80 @@
  * filter, ordered, unique, atomic, reliable, resumable, bookmarkable, prevKV and isCreate. Each watch is compared
  * with the log of all changes that left a trace, over the range of revisions that it vouches for: from its start
  * to its last event or bookmark. Near-linear in what was delivered and in the log that each watch spans; memory
- * for the log and for what is wrong.
+ * for the log and for what is wrong. A watch must also keep delivering, as silence.ts defines.
  */
 
 import type { Anomaly, Checker, Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Process } from "../../core/history/op.ts";
+import type { Nanos, Process } from "../../core/history/op.ts";
 import { Delays } from "../delays.ts";
 import { Findings } from "../findings.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch } from "./comparison.ts";
-import { EventLog } from "./log.ts";
+import { EventLog, effects } from "./log.ts";
 import type { WatchSignature } from "./signature.ts";
+import { LONGEST_SILENCE, Silences, type Standing, type Written } from "./silence.ts";
 import { readAbreast, WatchStream } from "./stream.ts";
 
-export const watchChecker: Checker<WatchSignature> = {
-  name: "watch",
-  check: (history) => check(history, false),
-};
+export interface WatchRules {
+  /** True for a store that others may compact. Their writes need no allowance, since they are outside the watched keys. */
+  readonly isShared?: boolean;
+  /** True for a store whose watches deliver only the latest value, as blocking queries do. */
+  readonly isLatestOnly?: boolean;
+  readonly longestSilence?: Nanos;
+}
 
-/** For a store that others may compact. Their writes need no allowance, since they are outside the watched keys. */
-export const sharedWatchChecker: Checker<WatchSignature> = {
-  name: "watch",
-  check: (history) => ({
-    ...check(history, true),
-    notCompared: [
-      { what: "who requested a compaction", why: "others may compact the store", isRoutine: true },
-    ],
-  }),
-};
+const COMPACTIONS = { what: "who requested a compaction", why: "others may compact the store", isRoutine: true };
+const SKIPPED = { what: "values that a watch skips", why: "the store delivers only the latest value" };
 
-function check(history: History<WatchSignature>, isShared: boolean): Verdict {
+export function watchCheckerFor(rules: WatchRules): Checker<WatchSignature> {
+  const notCompared = [...(rules.isShared ? [COMPACTIONS] : []), ...(rules.isLatestOnly ? [SKIPPED] : [])];
+  return {
+    name: "watch",
+    check: (history) => ({ ...check(history, rules), ...(notCompared.length > 0 && { notCompared }) }),
+  };
+}
+
+export const watchChecker = watchCheckerFor({});
+export const sharedWatchChecker = watchCheckerFor({ isShared: true });
+
+/** By process, the standing of the watches that are still open at the end of the history. */
+export function openWatches(
+  history: History<WatchSignature>,
+  longestSilence = LONGEST_SILENCE,
+): ReadonlyMap<Process, Standing> {
+  return silencesOf(history, streamsOf(history), longestSilence, new Findings()).open;
+}
+
+function silencesOf(
+  history: History<WatchSignature>,
+  streams: readonly WatchStream[],
+  bound: Nanos,
+  findings: Findings,
+): Silences {
+  const changes: Written[] = [];
+  for (const f of ["put", "delete", "txn"] as const)
+    for (const by of history.byFunction(f))
+      if (by.type === "ok")
+        for (const { key, type } of effects(by)) changes.push({ revision: by.output.revision, key, type, by });
+  const silences = new Silences(history as unknown as History, changes, bound, findings);
+  const last = new Map<Process, unknown>();
+  // An unknown outcome ends a process, and its watches with it.
+  for (const each of history.client) if (each.f === "watch" || each.type === "info") last.set(each.process, each);
+  for (const stream of streams)
+    silences.check(stream.listener(bound, last.get(stream.opening.process) === stream.last?.operation));
+  return silences;
+}
+
+function check(
+  history: History<WatchSignature>,
+  { isShared = false, isLatestOnly = false, longestSilence = LONGEST_SILENCE }: WatchRules,
+): Verdict {
   const findings = new Findings();
   const streams = streamsOf(history);
   const log = new EventLog(history, streams, findings);
-  const reference = { log, compactions: new Compactions(history, isShared), delays: new Delays(), findings };
+  const compactions = new Compactions(history, isShared);
+  const reference = { log, compactions, delays: new Delays(), findings, isLatestOnly };
   const watches = streams.map((stream) => new CheckedWatch(stream, reference));
   readAbreast(
     streams.map((stream, i) => {
@@ -61,9 +100,10 @@ function check(history: History<WatchSignature>, isShared: boolean): Verdict {
     behind ??= watch.behind;
   }
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
+  const silences = silencesOf(history, streams, longestSilence, findings);
   const evidence = { ...counts, changes: log.entries.length, delay: reference.delays.quantiles };
   const nothing = counts.events === 0 ? "no watch delivered an event" : undefined;
-  return findings.verdict("watch", counts.watches, "watches", { doubt: nothing ?? behind, evidence });
+  return findings.verdict("watch", counts.watches, "watches", { doubt: nothing ?? behind, excused: [silences.excused], evidence });
 }
 
 /** A bookmark in the wrong place often comes with wrong or missing events: those are reported, and shrunk to, first. */
@@ -84,7 +124,7 @@ function streamsOf(history: History<WatchSignature>): readonly WatchStream[] {
       streams.push(...current);
     }
     open.set(process, current);
-    for (const [i, { responses }] of output.watches.entries()) current[i]?.add(responses, operation);
+    for (const [i, heard] of output.watches.entries()) current[i]?.add(heard, operation);
   }
   return streams.sort(byNode);
 }

@@ -27,6 +27,8 @@ export interface Reference {
   readonly compactions: Compactions;
   readonly delays: Delays;
   readonly findings: Findings;
+  /** True if a watch may skip and repeat values, as long as it does not go back. */
+  readonly isLatestOnly: boolean;
 }
 
 /** An event that did not come in its place in the log; compared when its revision is over. */
@@ -101,9 +103,12 @@ export class CheckedWatch {
 
   /** The reason why it is not certain that the watch received everything that it should. */
   get behind(): string | undefined {
-    const { until } = this.#operation.input;
+    const { operation = this.#operation, ended = "" } = this.#stream.last ?? {};
+    const { until, continues, keep } = operation.input;
     if (until === 0 || this.compacted || this.reached >= until) return undefined;
-    return `a watch of ${who(this.#operation)} was to reach revision ${until} and reached only ${this.reached}`;
+    // A store may end a watch that it has served for a while.
+    if (ended !== "" && continues && keep) return undefined;
+    return `a watch of ${who(operation)} was to reach revision ${until} and reached only ${this.reached}`;
   }
 
   /** `lead` describes its events, if that is known: see WatchStream. */
@@ -131,6 +136,7 @@ export class CheckedWatch {
     this.#finishRevision(this.#lastEvent <= this.reached);
     if (this.#from === undefined && this.#first !== undefined) this.#startFrom(this.#first);
     if (this.#from !== undefined) this.#passOver(this.reached + 1, false);
+    if (this.#reference.isLatestOnly) return;
     for (const missed of this.#missed.values()) this.#checkMissed(missed);
   }
 
@@ -171,8 +177,10 @@ export class CheckedWatch {
     for (; at < events.length; at++) {
       const event = events[at] as ObservedEvent;
       const { revision } = event;
+      const { isLatestOnly } = this.#reference;
+      if (isLatestOnly && revision === Math.max(this.#lastEvent, this.#request.start - 1)) continue;
       if (this.#first !== undefined && revision < this.#first) this.#checkEarly(event, this.#first);
-      const repeated = revision <= this.#lastEvent && this.#isRepeated(event);
+      const repeated = !isLatestOnly && revision <= this.#lastEvent && this.#isRepeated(event);
       // A bookmark is not wrong about events that were delivered in time.
       if (revision <= this.#lastBookmark && !repeated) this.#checkBehindBookmark(event);
       if (revision > this.#lastEvent) this.#begin(revision);

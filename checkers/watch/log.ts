@@ -406,7 +406,7 @@ function changesOf(write: OperationOf<WatchSignature, "put" | "txn">): readonly 
 }
 
 /** What an acknowledged write changed, in order. */
-function effects(write: AcknowledgedWrite): readonly Change[] {
+export function effects(write: AcknowledgedWrite): readonly Change[] {
   if (write.f === "delete") return write.output.deleted.map((key) => ({ type: "delete", key }));
   if (write.f === "put") return [{ type: "put", ...write.input }];
   const { deleted } = write.output;

@@ -84,6 +84,11 @@ export type WatchSignature = {
       readonly watches: readonly {
         readonly responses: readonly ObservedResponse[];
         readonly ended: string;
+        /**
+         * For a store whose responses name no revision: the watch owes the writes that began after this time, counted
+         * from the invocation. Events that are not among the responses may have replaced earlier writes.
+         */
+        readonly owesFrom?: Nanos;
       }[];
     };
   };

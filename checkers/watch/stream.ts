@@ -1,7 +1,10 @@
 /** Collects what one watch received, over all the operations that listened to it. */
 import { listIn } from "../../core/history/group.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import type { ObservedResponse, WatchOperation, WatchRequest } from "./signature.ts";
+import { describeRequest, matches, type ObservedResponse, type WatchOperation, type WatchRequest } from "./signature.ts";
+import type { Listener, Silence } from "./silence.ts";
+
+type Received = WatchOperation["output"]["watches"][number] & { readonly operation: WatchOperation };
 
 /** Revisions that all watches read before any goes on: what they share stays in the processor's cache. */
 const STRETCH = 128;
@@ -10,10 +13,7 @@ export class WatchStream {
   readonly request: WatchRequest;
   /** The operation that opened it. */
   readonly opening: WatchOperation;
-  readonly #received: {
-    readonly responses: readonly ObservedResponse[];
-    readonly operation: WatchOperation;
-  }[] = [];
+  readonly #received: Received[] = [];
 
   #leads = new Int32Array(0);
   #length = 0;
@@ -24,9 +24,50 @@ export class WatchStream {
   }
 
   /** Adds what an operation heard, in order. */
-  add(responses: readonly ObservedResponse[], operation: WatchOperation): void {
-    this.#received.push({ responses, operation });
-    this.#length += responses.length;
+  add(heard: Omit<Received, "operation">, operation: WatchOperation): void {
+    this.#received.push({ ...heard, operation });
+    this.#length += heard.responses.length;
+  }
+
+  /** What the last operation that listened to the watch has heard. */
+  get last(): Received | undefined {
+    return this.#received.at(-1);
+  }
+
+  /** The watch as the rule of silence sees it. `isCurrent` says that its client has opened no later watch. */
+  listener(bound: Nanos, isCurrent: boolean): Listener {
+    const { request, opening, last } = this;
+    const silences: Silence[] = [];
+    let from = opening.invokeTime;
+    let reached = Math.max(0, request.start - 1);
+    let since: Nanos | undefined = request.start > 0 ? 0 : undefined;
+    let open: Received | undefined;
+    for (const part of this.#received) {
+      const { responses, ended, owesFrom, operation } = part;
+      for (const { kind, at, revision, events } of responses) {
+        const isStart = kind === "created" && request.start === 0;
+        const passed = kind === "progress" || isStart ? revision : (events.at(-1)?.revision ?? 0);
+        if (passed <= reached) continue;
+        const until = operation.invokeTime + at;
+        if (until - from >= bound && since !== undefined) silences.push({ from, until, reached, since, by: operation });
+        from = until;
+        reached = passed;
+        since ??= 0;
+      }
+      if (owesFrom !== undefined) since = operation.invokeTime + owesFrom;
+      // Nothing says when during an operation a watch has ended.
+      if (ended === "") open = part;
+    }
+    if (open && open.operation.completeTime >= from)
+      silences.push({ from, until: open.operation.completeTime, reached, since, by: open.operation });
+    return {
+      opening,
+      request: () => describeRequest(request),
+      silences,
+      isOpen: isCurrent && last?.ended === "" && last.operation.input.keep,
+      wants: ({ key, type }) =>
+        matches(request, key) && !request.filters.includes(type === "put" ? "no-put" : "no-delete"),
+    };
   }
 
   /** All its responses, with their times. */

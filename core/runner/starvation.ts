@@ -24,6 +24,7 @@ const TIMELY: ReadonlySet<string> = new Set([
   "liveness",
   "availability",
   "lease: gone after its ttl",
+  "watch: progress",
   "end state",
 ]);
 

@@ -23,6 +23,7 @@ const GUARANTEES: { readonly [name: string]: string } = {
   "watch: reliable": "A watch delivers every change in its range, without gaps.",
   "watch: resumable": "A watch from a past revision delivers every change since, or a compaction error.",
   "watch: bookmarkable": "A progress notification comes after all events up to its revision.",
+  "watch: progress": "An open watch keeps delivering the writes that are acknowledged.",
   "watch: atomic": "The events of one revision arrive together.",
   watch: "A watch delivers exactly the requested changes, in order, each once.",
   lease: "A lease lives for its TTL after its last renewal, ends once, and takes its keys with it.",

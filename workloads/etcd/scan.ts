@@ -6,7 +6,7 @@ import type { Signature } from "../../core/history/op.ts";
 import { untyped, type Workload } from "../../core/workload.ts";
 import { inTurn } from "../final-reads.ts";
 import { PLAIN_READ } from "../functions.ts";
-import { readingBack } from "../read-back.ts";
+import { inStages, readingBack } from "../read-back.ts";
 import type { KvApi } from "./client/api.ts";
 import { attemptRead, ok } from "./client/outcome.ts";
 import { keysUnder } from "./requests.ts";
@@ -24,7 +24,7 @@ export function withScan<S extends Signature>(
   return {
     ...inner,
     functions: () => ({ ...inner.functions?.(), scan: PLAIN_READ }),
-    readBack: readingBack(durable, () => inTurn([{ f: "scan", value: null }])),
+    readBack: inStages(inner.readBack, readingBack(durable, () => inTurn([{ f: "scan", value: null }]))),
     checkers: [...inner.checkers, durable],
     open(api, process, runtime) {
       const client = inner.open(api, process, runtime);

@@ -10,7 +10,8 @@ import { eachThread } from "../../../core/generator/threads.ts";
 import type { Call, Nanos } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
-import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
+import { withWatchProbe } from "../watch/probe.ts";
+import type { WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
@@ -50,7 +51,7 @@ export const election: WorkloadFactory<KvApi> = {
     const parsed = parseOptions("election", Options, options);
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
-    return untyped<ElectionSignature, KvApi>({
+    return withWatchProbe<ElectionSignature>((views) => views.length > 1, {
       name: "election",
       functions: electionFunctions,
       generator: eachThread(

@@ -17,7 +17,7 @@ import { sleep } from "../../../core/generator/timing.ts";
 import type { Nanos, Outcome } from "../../../core/history/op.ts";
 import { int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
-import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
+import type { WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads, inTurn } from "../../final-reads.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
@@ -26,6 +26,7 @@ import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import * as shared from "../options.ts";
 import { KvClient, keysUnder, revisionOf, sendRead, sendWrite } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
+import { withWatchProbe } from "../watch/probe.ts";
 import { registryFunctions } from "./functions.ts";
 
 const Options = z
@@ -68,7 +69,7 @@ export const registry: WorkloadFactory<KvApi> = {
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
     const idle: Instance = { made: 0, left: undefined, due: 0 };
-    return untyped<RegistrySignature, KvApi>({
+    return withWatchProbe<RegistrySignature>(({ changes }) => changes.length > 0, {
       name: "registry",
       functions: registryFunctions,
       generator: eachThread(stateful<RegistrySignature, Instance>(idle, traffic(parsed, concurrency))),

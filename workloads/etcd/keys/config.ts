@@ -5,7 +5,8 @@ import type { Client } from "../../../core/client.ts";
 import type { Call, Nanos, Outcome } from "../../../core/history/op.ts";
 import { int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
+import { withWatchProbe } from "../watch/probe.ts";
+import type { WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { natural, PLAIN_READ } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
@@ -39,7 +40,7 @@ export const config: WorkloadFactory<KvApi> = {
   create({ options }) {
     const { parts, updates, follows, atomic, maxLifetimeMs } = parseOptions("config", Options, options);
     const keys = Array.from({ length: parts }, (_, i) => PREFIX + String(i).padStart(2, "0"));
-    return untyped<ConfigSignature, KvApi>({
+    return withWatchProbe<ConfigSignature>((views) => views.length > 1, {
       name: "config",
       functions: () => ({
         update: {

@@ -8,7 +8,8 @@
 import { z } from "zod";
 import { etcdChecker } from "../../../checkers/etcd/checker.ts";
 import type { EtcdOperation, EtcdSignature } from "../../../checkers/etcd/signature.ts";
-import { recordedWatches } from "../../../checkers/etcd/watches.ts";
+import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
+import { recordedWatches, translated } from "../../../checkers/etcd/watches.ts";
 import type { Client } from "../../../core/client.ts";
 import { concat, concurrencyLimit, weightedMix } from "../../../core/generator/combinators.ts";
 import { int } from "../../../core/plan/bounds.ts";
@@ -28,7 +29,7 @@ import { patience } from "../client/wait-limit.ts";
 import { kvExperiments } from "../experiments.ts";
 import { revisionOf, sendRead, sendWrite } from "../requests.ts";
 import { kvStandIns, simplerKv } from "../simpler.ts";
-import { follow, followAll } from "../watch/following.ts";
+import { awaitUnfinished, follow, followAll } from "../watch/following.ts";
 import { WatchClient } from "../watch/watch-client.ts";
 import { kvFunctions } from "./kv-functions.ts";
 import { ALL_KEYS, kvLoad, PREFIX } from "./kv-load.ts";
@@ -119,6 +120,8 @@ function create(
     functions: kvFunctions,
     generator: weightedMix([shares, kvLoad(weights, keys)], [watch, follower]),
     final: concurrencyLimit(1, concat(...ranges, ...(watch > 0 ? [rest] : []))),
+    readBack: awaitUnfinished(translated),
+    settlesWithin: LONGEST_SILENCE,
     checkers: [etcdChecker(1 + initialRevisions), ...(watch > 0 ? [recordedWatches] : [])],
     open: (api, _process, runtime) => open(api, runtime),
   };

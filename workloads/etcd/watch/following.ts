@@ -1,8 +1,13 @@
 /** Watches that take over from each other, so that nothing of the log of changes is missed. */
+import { openWatches } from "../../../checkers/watch/checker.ts";
 import type { ObservedResponse, WatchRequest, WatchSignature } from "../../../checkers/watch/signature.ts";
 import type { OpGenerator } from "../../../core/generator/generator.ts";
+import type { History } from "../../../core/history/history.ts";
 import type { Call, Nanos, Op, Signature } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import type { ReadBack } from "../../../core/workload.ts";
+import { isAwaited, isUndecided, LOOK, oneEach } from "../../awaited-watches.ts";
+import { inStages } from "../../read-back.ts";
 import { stateful } from "../../stateful.ts";
 
 /** What watches, among other things. */
@@ -78,4 +83,46 @@ export function followAll<S extends Watching>(keys: Keys, read: Call<S>, start =
       },
     },
   );
+}
+
+/** Gives the history as the checker of watches reads it. */
+type Translation<S extends Signature> = (history: History<S>) => History<WatchSignature>;
+
+function lastLooks(history: History<Signature>) {
+  const looks = (history as unknown as History<WatchSignature>).byFunction("watch");
+  return new Map(looks.map((look) => [look.process, look]));
+}
+
+/** Listens to the watches that are still open and lack a write, until they have delivered it or have stalled. */
+export function awaitOpen<S extends Watching>(
+  translated: Translation<S> = (history) => history as unknown as History<WatchSignature>,
+): ReadBack<S> {
+  return (history, pass) => {
+    const looks = lastLooks(history as unknown as History);
+    if (![...looks.values()].some(({ input }) => input.keep)) return undefined;
+    const standings = openWatches(translated(history));
+    if (!isUndecided(standings, pass)) return undefined;
+    // Most watches have their events by now, and only have to report them.
+    const lifetime = pass === 0 ? 0 : LOOK;
+    return oneEach<S>((process) => {
+      const { input } = (isAwaited(standings.get(process)) && looks.get(process)) || {};
+      return input && ({ f: "watch", value: { ...input, lifetime, ask: [], continues: true } } as Call<Watching> as Call<S>);
+    });
+  };
+}
+
+/** After `followAll`: opens again each watch that has not reached its revision, and waits for it. */
+export function awaitUnfinished<S extends Watching>(translated?: Translation<S>): ReadBack<S> {
+  const reopen: ReadBack<S> = (history, pass) => {
+    const unfinished = [...lastLooks(history as unknown as History).values()].filter(({ input, output }) => {
+      const [watch] = output?.watches ?? [];
+      return input.until > 0 && watch?.ended === "" && resumption(1, watch.responses) <= input.until;
+    });
+    if (pass > 0 || unfinished.length === 0) return undefined;
+    return oneEach<S>((process) => {
+      const input = unfinished.find((look) => look.process === process)?.input;
+      return input && ({ f: "watch", value: { ...input, keep: true } } as Call<Watching> as Call<S>);
+    });
+  };
+  return inStages(reopen, awaitOpen(translated));
 }

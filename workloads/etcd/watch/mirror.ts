@@ -5,6 +5,8 @@
 
 import { z } from "zod";
 import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
+import { copyChecker, type MirrorSignature, openCopies } from "../../../checkers/watch/copies.ts";
+import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Client } from "../../../core/client.ts";
 import { type Noter, noter } from "../../../core/cluster/client-notes.ts";
 import { phases } from "../../../core/generator/combinators.ts";
@@ -15,6 +17,7 @@ import type { Call } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
 import { type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
+import { isAwaited, isUndecided, oneEach } from "../../awaited-watches.ts";
 import { finalReads } from "../../final-reads.ts";
 import { PLAIN_READ } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
@@ -22,7 +25,6 @@ import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptRead, ok } from "../client/outcome.ts";
 import {
-  type ChangeSignature,
   changeFunctions,
   changeHandlers,
   changeOptions,
@@ -33,7 +35,7 @@ import {
   sightsOf,
 } from "../keys/changes.ts";
 import { withScan } from "../scan.ts";
-import { type Copied, MirroredCopy, PREFIX } from "./mirrored-copy.ts";
+import { MirroredCopy, PREFIX } from "./mirrored-copy.ts";
 
 const Options = z.strictObject({
   keys: int(1, 1_000).default(10).describe("keys in the pool"),
@@ -49,11 +51,6 @@ const Options = z.strictObject({
     .describe("after a compaction error: list all keys again, or go on with the events that are left"),
 });
 type Options = z.infer<typeof Options>;
-
-type MirrorSignature = ChangeSignature & {
-  /** The copy as it is, and the revision it claims to be of. */
-  look: { in: null; out: Copied };
-};
 
 const LOOK: Call<MirrorSignature> = { f: "look", value: null };
 
@@ -80,7 +77,13 @@ export const mirror: WorkloadFactory<KvApi> = {
         stateful<MirrorSignature, Memory>({ next: 1, head: 1 }, traffic(pool, concurrency)),
       ),
       final: phases<MirrorSignature>(sleep(SECOND), finalReads(LOOK)),
-      checkers: [revisions((operation: Operation<MirrorSignature>) => evidenceOf(operation, pool))],
+      readBack(history, pass) {
+        const standings = openCopies(history);
+        if (!isUndecided(standings, pass)) return undefined;
+        return phases(sleep(SECOND), oneEach((process) => (isAwaited(standings.get(process)) ? LOOK : undefined)));
+      },
+      settlesWithin: LONGEST_SILENCE,
+      checkers: [revisions((operation: Operation<MirrorSignature>) => evidenceOf(operation, pool)), copyChecker],
       open: (api, process, runtime) => open(api, runtime, parsed, noter(runtime, process)),
     };
     return withScan(workload, PREFIX, (operation) => {

@@ -1,5 +1,6 @@
 /** A copy of all keys with a prefix, kept by one list and a watch, and the ways in which such copies go wrong. */
 
+import type { MirrorSignature } from "../../../checkers/watch/copies.ts";
 import type { Noter } from "../../../core/cluster/client-notes.ts";
 import { MILLISECOND, type Runtime, type Timer } from "../../../core/runtime/runtime.ts";
 import type { KvApi, Watch, WatchResponse } from "../client/api.ts";
@@ -22,8 +23,8 @@ const AGAIN = 100 * MILLISECOND;
 /** The same for a watch that ended without an error. */
 const AT_ONCE = 1 * MILLISECOND;
 
-type Entry = { readonly key: string; readonly value: number; readonly modRevision: number };
-export type Copied = { readonly revision: number; readonly entries: readonly Entry[] };
+type Copied = MirrorSignature["look"]["out"];
+type Entry = Copied["entries"][number];
 
 export class MirroredCopy {
   readonly #api: KvApi;

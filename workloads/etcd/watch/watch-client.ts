@@ -49,26 +49,26 @@ export class WatchClient extends KvClient implements Client<WatchSignature> {
   };
 
   override close(): void {
-    this.#stop();
+    this.stop();
     super.close();
   }
 
   #watch(request: WatchIn, signal: AbortSignal): Promise<Outcome<WatchOut>> {
     const asked = JSON.stringify(request.watches);
     if (!request.continues) {
-      this.#stop();
+      this.stop();
       this.#asked = asked;
       this.#open = request.watches.map(() => new RecordedWatch(this.runtime));
     } else if (this.#open.length === 0 || asked !== this.#asked) {
       // A script may have lost the operation that opened them, and kept one that opened others.
-      this.#stop();
+      this.stop();
       return Promise.resolve({ type: "fail", error: "no watch is open" });
     }
     return new Promise((resolve) => {
       const abort = (): void => recording.end();
       const recording = new Recording(this.runtime, this.#open, request, (outcome) => {
         signal.removeEventListener("abort", abort);
-        if (!request.keep) this.#stop();
+        if (!request.keep) this.stop();
         resolve(outcome);
       });
       signal.addEventListener("abort", abort);
@@ -79,7 +79,8 @@ export class WatchClient extends KvClient implements Client<WatchSignature> {
     });
   }
 
-  #stop(): void {
+  /** Ends the watches, and leaves the connection open. */
+  stop(): void {
     for (const watch of this.#open) watch.stop();
     this.#open = [];
   }

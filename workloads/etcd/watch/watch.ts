@@ -2,8 +2,8 @@
  * Writers change a few keys, watchers follow from every kind of revision, and compaction runs behind them.
  *
  * Half of the threads write; the other half open watches for drawn lifetimes and record all that they receive. A watch
- * that ends is often resumed by the same thread where it stopped. At the end every thread reads the head and
- * follows the whole history that is left up to it.
+ * that ends is often resumed by the same thread where it stopped. At the end, the watches that are still open
+ * must catch up. Then every thread reads the head and follows the whole history that is left up to it.
  */
 
 import { z } from "zod";
@@ -19,14 +19,16 @@ import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Functions } from "../../../core/script/functions.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
-import { deferred } from "../../deferred.ts";
+import { inOnePass, inStages } from "../../read-back.ts";
+import { concat } from "../../../core/generator/combinators.ts";
+import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import { keyUnder, natural, PLAIN_READ, watchForm, word } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { withScan } from "../scan.ts";
 import { simplerWatches } from "../simpler.ts";
-import { followAll, resumption } from "./following.ts";
+import { awaitOpen, awaitUnfinished, followAll, resumption } from "./following.ts";
 import { WatchClient } from "./watch-client.ts";
 
 const Options = z
@@ -146,11 +148,14 @@ export const watch: WorkloadFactory<KvApi> = {
         },
         learn: (knowledge, event, context) => learn(knowledge, event, context.thread(event.process)),
       }),
-      final: deferred(() =>
-        eachThread(
-          followAll<WatchSignature>({ key: PREFIX, end: PREFIX_END }, { f: "read", value: null }, oldest),
-        ),
+      // The load cannot go on afterwards, so the workload has a `final`. Its reads depend on the history, though.
+      final: concat(),
+      readBack: inStages<WatchSignature>(
+        awaitOpen(),
+        inOnePass(() => eachThread(followAll({ key: PREFIX, end: PREFIX_END }, { f: "read", value: null }, oldest))),
+        awaitUnfinished(),
       ),
+      settlesWithin: 2 * LONGEST_SILENCE,
       checkers: [isShared || asked.shared ? sharedWatchChecker : watchChecker],
       open: (api, _process, runtime) => new WatchClient(api, runtime, null),
     };

@@ -1,11 +1,15 @@
 /** What the clients of the `watch` workload do: each writes, and keeps one watch open. */
+import { openWatches } from "../../../checkers/watch/checker.ts";
 import type { WatchRequest, WatchSignature } from "../../../checkers/watch/signature.ts";
 import { phases } from "../../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../../core/generator/generator.ts";
-import { eachThread, onThreads } from "../../../core/generator/threads.ts";
+import { onThreads } from "../../../core/generator/threads.ts";
 import type { History } from "../../../core/history/history.ts";
 import type { Call, Nanos, Op, Process, Thread } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import type { ReadBack } from "../../../core/workload.ts";
+import { isAwaited, isUndecided, LOOK, oneEach } from "../../awaited-watches.ts";
+import { inOnePass, inStages } from "../../read-back.ts";
 import { stateful } from "../../stateful.ts";
 
 type Watched = WatchSignature["watch"]["out"]["watches"][number];
@@ -23,7 +27,7 @@ export type Signature = {
 export interface Shape {
   readonly keys: readonly string[];
   readonly reconnects: number;
-  /** How long an event may take once the faults are healed. */
+  /** How long a watch may stay silent. */
   readonly settle: Nanos;
   /** One thread of each node makes the final writes. */
   readonly writers: number;
@@ -31,17 +35,25 @@ export interface Shape {
   overlaps(): boolean;
 }
 
+type Write = { readonly key: string; readonly value: number };
+
 interface Open {
   readonly request: WatchRequest;
   readonly reached: number;
   readonly canResume: boolean;
+  /** The last revision among the acknowledged writes to its key that began while it was open; 0 if there is none. */
+  readonly owed: number;
+  /** The value of the first write that could begin after it was opened. */
+  readonly firstValue: number;
+  /** Whether its last look brought no event, although it lacked a write. */
+  readonly isSilent: boolean;
 }
 
 /** What the history has shown so far. */
 interface Known {
   readonly next: number;
-  /** By process: the key that it is writing, its watch, and whether its last write was acknowledged. */
-  readonly writing: { readonly [process: Process]: string | undefined };
+  /** By process: its write in progress, its watch, and whether its last write was acknowledged. */
+  readonly writing: { readonly [process: Process]: Write | undefined };
   readonly open: { readonly [process: Process]: Open | undefined };
   readonly isServed: { readonly [process: Process]: boolean | undefined };
   /** By key, where the last watch that can be resumed has ended. Any client may go on from there, on its own node. */
@@ -54,7 +66,7 @@ export const PROBE_VALUES = 1_000_000_000;
 /** A new watch is observed for this long, so that a refusal fails its operation. */
 const OPENING: Nanos = 100 * MILLISECOND;
 /** In the end, how long a watch gets to be in place, or to deliver a burst before it is waited for. */
-export const GRACE: Nanos = SECOND;
+const GRACE: Nanos = SECOND;
 /** The final writes of one node to one key, and how many failures end them. */
 const BURST = { writes: 10, failures: 3 };
 
@@ -62,7 +74,7 @@ export function load({ keys, reconnects, overlaps }: Shape): OpGenerator<Signatu
   return stateful<Signature, Known>(NOTHING, {
     draw(memory, thread, random, context) {
       const process = context.process(thread);
-      const busy = overlaps() ? [] : Object.values(memory.writing);
+      const busy = overlaps() ? [] : Object.values(memory.writing).map((write) => write?.key);
       // Most writes go to one key, since only events in quick succession overtake each other.
       const key = random.chance(0.5) ? (keys[0] as string) : random.pick(keys);
       const own = memory.open[process];
@@ -71,10 +83,11 @@ export function load({ keys, reconnects, overlaps }: Shape): OpGenerator<Signatu
       if (!busy.includes(key) && random.chance(share))
         return {
           call: { f: "put", value: { key, value: String(memory.next) } },
-          memory: { ...memory, next: memory.next + 1, writing: { ...memory.writing, [process]: key } },
+          memory: { ...memory, next: memory.next + 1, writing: { ...memory.writing, [process]: { key, value: memory.next } } },
         };
       const after = random.chance(0.8) ? memory.ended[key] : undefined;
-      const call = own ? continued(own, { keep: !random.chance(reconnects) }) : opened(key, after, OPENING);
+      // A silent watch stays open, since closing it would hide that it has stalled.
+      const call = own ? continued(own, { keep: !random.chance(reconnects) || own.isSilent }) : opened(key, after, OPENING);
       return { call, memory };
     },
     learn,
@@ -82,70 +95,53 @@ export function load({ keys, reconnects, overlaps }: Shape): OpGenerator<Signatu
 }
 
 /**
- * Only a later event shows that one was lost. So the watches that have outlived the faults get a burst of writes, and
- * then another after they have been opened again, which they have to deliver to the end.
+ * Only a later event or a long silence shows that an event was lost. So the watches that have outlived the faults get a
+ * burst of writes, and then another after they have been opened again. They have to deliver both bursts to the end.
  */
-export function ending(
-  shape: Shape,
-  history: History<Signature>,
-  pass: number,
-): OpGenerator<Signature> | undefined {
-  const known = history.events.reduce(learn, NOTHING);
+export function ending(shape: Shape): ReadBack<Signature> {
   const keyOf = (thread: Thread): string => shape.keys[thread % shape.keys.length] as string;
-  const byEach = (call: (own: Open | undefined, thread: Thread) => Call<Signature> | undefined) =>
-    eachThread(
-      stateful<Signature, boolean>(false, {
-        draw(isDone, thread, _random, context) {
-          const drawn = isDone ? undefined : call(known.open[context.process(thread)], thread);
-          return drawn && { call: drawn, memory: true };
-        },
-      }),
-    );
-  const write = () => bursts(shape, known.next);
-  const collect = () => byEach((own) => own && continued(own, { lifetime: GRACE }));
-  const resume = () =>
-    byEach((own, thread) => {
-      const key = own?.request.key ?? keyOf(thread);
-      return opened(key, own?.canResume ? own.reached : known.ended[key], GRACE);
+  const knownIn = (history: History<Signature>): Known => history.events.reduce(learn, NOTHING);
+  const byEach = (call: (own: Open | undefined, thread: Thread, known: Known) => Call<Signature> | undefined) =>
+    inOnePass<Signature>((history) => {
+      const known = knownIn(history);
+      return oneEach((process, thread) => call(known.open[process], thread, known));
     });
+  const write = inOnePass<Signature>((history) => bursts(shape, knownIn(history).next, BURST.writes));
+  const collect = byEach((own) => own && continued(own, { lifetime: GRACE }));
+  const resume = byEach((own, thread, { open, ended }) => {
+    const isEachWatched = shape.keys.every((key) => Object.values(open).some((each) => each?.request.key === key));
+    const key = own && isEachWatched ? own.request.key : keyOf(thread);
+    return opened(key, own?.canResume && own.request.key === key ? own.reached : ended[key], GRACE);
+  });
   // A store may refuse a cursor that has become too old.
-  const reopen = () => byEach((own, thread) => (own ? undefined : opened(keyOf(thread), undefined, GRACE)));
-  const awaitRest = () =>
-    byEach((own) => {
-      const until = own ? lastBurstTo(own.request.key, history) : 0;
-      return own && own.reached < until
-        ? continued(own, { lifetime: shape.settle, until, keep: false })
-        : undefined;
+  const reopen = byEach((own, thread) => (own ? undefined : opened(keyOf(thread), undefined, GRACE)));
+  const awaitRest: ReadBack<Signature> = (history, pass) => {
+    const standings = openWatches(history as unknown as History<WatchSignature>, shape.settle);
+    // The first look of every watch records in the history how far that watch had to get.
+    if (pass > 0 && !isUndecided(standings, pass, shape.settle)) return undefined;
+    const known = knownIn(history);
+    const looks = oneEach<Signature>((process) => {
+      const [own, standing] = [known.open[process], standings.get(process)];
+      const isCurrent = standing === "current";
+      if (own === undefined || !(isAwaited(standing) || (pass === 0 && isCurrent))) return undefined;
+      return continued(own, { lifetime: isCurrent ? 0 : LOOK, until: isCurrent ? Math.min(own.owed, own.reached) : own.owed });
     });
-  return [write, collect, resume, reopen, write, collect, awaitRest][pass]?.();
-}
-
-/** Whether a watch that has outlived the faults lacks the end of the first burst, when it is about to be opened again. */
-export function hasSilentWatch(history: History<Signature>, pass: number): boolean {
-  if (pass !== 2) return false;
-  const { open } = history.events.reduce(learn, NOTHING);
-  return Object.values(open).some((own) => own && own.reached < lastBurstTo(own.request.key, history));
-}
-
-/** The last revision that was written to a key since the last watch was opened; 0 if there is none. */
-function lastBurstTo(key: string, history: History<Signature>): number {
-  const since = history.byFunction("watch").findLast(({ input }) => !input.continues)?.invokeIndex ?? 0;
-  const last = history
-    .byFunction("put")
-    .findLast(({ type, input, invokeIndex }) => type === "ok" && input.key === key && invokeIndex > since);
-  return last?.output?.revision ?? 0;
+    // A watch that may have begun after the burst owes only later writes.
+    return [...standings.values()].includes("unproven") ? phases(bursts(shape, known.next, 1), looks) : looks;
+  };
+  return inStages(write, collect, awaitRest, resume, reopen, write, collect, awaitRest);
 }
 
 /** Through one node after another, since any may be the only one that takes writes. */
-function bursts({ keys, writers }: Shape, first: number): OpGenerator<Signature> {
-  const writes = BURST.writes * keys.length;
+function bursts({ keys, writers }: Shape, first: number, perKey: number): OpGenerator<Signature> {
+  const writes = perKey * keys.length;
   const burst = (writer: Thread): OpGenerator<Signature> =>
     stateful<Signature, { readonly sent: number; readonly failures: number }>(
       { sent: 0, failures: 0 },
       {
         draw({ sent, failures }) {
           if (sent === writes || failures === BURST.failures) return undefined;
-          const key = keys[Math.floor(sent / BURST.writes)] as string;
+          const key = keys[Math.floor(sent / perKey)] as string;
           const value = String(first + writer * writes + sent);
           return { call: { f: "put", value: { key, value } }, memory: { sent: sent + 1, failures } };
         },
@@ -180,10 +176,12 @@ function learn(known: Known, event: Op<Signature>): Known {
   if (event.f === "put") {
     if (event.type === "invoke") {
       const value = Number(event.value.value);
-      return value >= known.next && value < PROBE_VALUES ? { ...known, next: value + 1 } : known;
+      const next = value >= known.next && value < PROBE_VALUES ? value + 1 : known.next;
+      return { ...known, next, writing: { ...known.writing, [process]: { key: event.value.key, value } } };
     }
-    const { [process]: _, ...writing } = known.writing;
+    const { [process]: write, ...writing } = known.writing;
     const after = { ...known, writing, isServed: { ...known.isServed, [process]: event.type === "ok" } };
+    if (event.type === "ok" && write) return owing(after, write, event.value.revision);
     // The process has crashed, and its watch with it.
     return event.type === "info" ? closed(after, process) : after;
   }
@@ -192,14 +190,23 @@ function learn(known: Known, event: Op<Signature>): Known {
   if (event.type === "invoke") {
     const [request] = event.value.watches;
     if (request === undefined) return known;
-    const open = event.value.continues && own ? own : { request, reached: 0, canResume: false };
+    const open = event.value.continues && own ? own : { request, reached: 0, canResume: false, owed: 0, firstValue: known.next, isSilent: false };
     const before = event.value.continues ? known : closed(known, process);
     return { ...before, open: { ...before.open, [process]: open } };
   }
   if (event.type !== "ok" || own === undefined) return closed(known, process);
   const [{ reached, canResume, ended }] = event.value.watches;
-  const after = { ...known, open: { ...known.open, [process]: { ...own, reached, canResume } } };
+  const isSilent = reached === own.reached && reached < own.owed;
+  const after = { ...known, open: { ...known.open, [process]: { ...own, reached, canResume, isSilent } } };
   return ended === "" ? after : closed(after, process);
+}
+
+function owing(known: Known, { key, value }: Write, revision: number): Known {
+  const open = Object.entries(known.open).map(([process, own]) => [
+    process,
+    own?.request.key === key && value >= own.firstValue ? { ...own, owed: Math.max(own.owed, revision) } : own,
+  ]);
+  return { ...known, open: Object.fromEntries(open) };
 }
 
 function closed(known: Known, process: Process): Known {

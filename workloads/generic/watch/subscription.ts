@@ -18,10 +18,11 @@ export interface Gaps {
   hasUnknownWrites: boolean;
 }
 
-interface Surroundings {
+export interface Surroundings {
   readonly writes: Writes;
   readonly gaps: Gaps;
   readonly runtime: Runtime;
+  readonly isLatestOnly: boolean;
 }
 
 /** Of a store that sends without end, an operation reports no more than this; the first few prove the bug. */
@@ -30,21 +31,20 @@ const MOST_WAITING = 10_000;
 const UNVERSIONED = { created: 0, version: 0 } as const;
 const PLAIN = { fragment: false, compactRevision: 0 } as const;
 
-export function cancellation(at: Nanos, revision: number): ObservedResponse {
-  return { kind: "canceled", at, revision, events: [], ...PLAIN };
-}
-
 export class Subscription {
   readonly key: string;
   /** The revision of the last event that was reported, or after which it began. */
   reached: number;
   /** Set once the client's iterable has ended or thrown. */
   end: { readonly error?: unknown } | undefined;
+  /** The watch owes the writes that began after this time. It is undefined if only the watch's events say what it owes. */
+  owesFrom: Nanos | undefined;
   readonly #around: Surroundings;
   readonly #abort = new AbortController();
   readonly #waiting: Delivery[] = [];
   /** When the store confirmed it, and how many writes had begun by then. */
   #confirmed: { readonly time: Nanos; readonly writes: number } | undefined;
+  #lastUnknown: number | undefined;
   #wake: (() => void) | undefined;
 
   /** `after` is a revision that has a cursor, or 0 to begin now. */
@@ -67,6 +67,7 @@ export class Subscription {
       lines: (path) => lines(path, signal),
       confirm: () => {
         this.#confirmed ??= { time: runtime.clock.monotonic(), writes: writes.count };
+        if (this.reached === 0) this.owesFrom ??= this.#confirmed.time;
       },
     };
     const finish = (end: Subscription["end"]): void => {
@@ -103,13 +104,16 @@ export class Subscription {
    * revision, so its events are left out. `invoked` is the time of the operation that reports them.
    */
   take(invoked: Nanos): ObservedResponse[] {
-    const { writes, gaps } = this.#around;
+    const { writes, gaps, isLatestOnly } = this.#around;
     const pending = this.#waiting.findIndex(({ value }) => writes.of(value)?.outcome === "pending");
     const responses: ObservedResponse[] = [];
     for (const { value, cursor, time } of this.#waiting.splice(0, pending < 0 ? Infinity : pending)) {
       const write = writes.of(value);
       if (write?.outcome === "info") {
         gaps.hasUnknownWrites = true;
+        // This value may have replaced every write so far, so that the watch never delivers the last acknowledged one.
+        if (isLatestOnly && value !== this.#lastUnknown) this.owesFrom = time;
+        this.#lastUnknown = value;
         continue;
       }
       // The checker then finds that no write accounts for the event.

@@ -1,13 +1,15 @@
 /** Writes unique values to a few keys, and watches them: each watch gets every write to its key, once and in order. */
 import { z } from "zod";
-import { watchChecker } from "../../../checkers/watch/checker.ts";
+import { watchCheckerFor } from "../../../checkers/watch/checker.ts";
+import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Checker } from "../../../core/checker.ts";
 import type { Handlers } from "../../../core/client.ts";
 import type { Outcome } from "../../../core/history/op.ts";
 import { between, int, share } from "../../../core/plan/bounds.ts";
-import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
+import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Omissions } from "../../../core/scope.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
+import { LOOK } from "../../awaited-watches.ts";
 import { describeFailure, type Expected, isDefect, isInteger, returned } from "../../client-errors.ts";
 import { overClient } from "../../client-workload.ts";
 import type { WatchClient } from "../../clients.ts";
@@ -16,23 +18,25 @@ import { watchForm, word } from "../../functions.ts";
 import { parseOptions, settlingMs } from "../../options.ts";
 import {
   ending,
-  GRACE,
-  hasSilentWatch,
   load,
   PROBE_VALUES,
   type Shape,
   type Signature,
 } from "./generators.ts";
 import { linesOf } from "./lines.ts";
-import { cancellation, type Gaps, Subscription } from "./subscription.ts";
+import { type Gaps, Subscription, type Surroundings } from "./subscription.ts";
 import { Writes } from "./writes.ts";
 
 const Options = z.strictObject({
   keys: int(1, 20).default(2).describe("how many keys there are, named k0, k1, …"),
   reconnects: share.default(0.1).describe("share of the looks at a watch after which its client closes it"),
   settleMs: between(0, 600_000)
-    .default(5_000)
-    .describe("how long an event may take once all faults are healed"),
+    .default(LONGEST_SILENCE / MILLISECOND)
+    .describe("how long a watch that lacks an acknowledged write may stay silent without a fault"),
+  delivery: z
+    .enum(["all", "latest"])
+    .default("all")
+    .describe("`latest` if a watch may skip values on its way to the latest one, as a blocking query does"),
 });
 
 /** No watch is on it. */
@@ -54,7 +58,7 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
     const options = parseOptions("watch", Options, run.options);
     const writes = new Writes();
     const gaps: Gaps = { isUnconfirmed: false, hasUnknownWrites: false };
-    let hasSilent = false;
+    const isLatestOnly = options.delivery === "latest";
     const watchers = new WeakMap<Connection<WatchClient>, Watcher>();
     const shape: Shape = {
       keys: Array.from({ length: options.keys }, (_, i) => `k${i}`),
@@ -76,11 +80,8 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
         watch: watchForm("k0"),
       }),
       generator: load(shape),
-      readBack(history, pass) {
-        hasSilent ||= hasSilentWatch(history, pass);
-        return ending(shape, history, pass);
-      },
-      settlesWithin: shape.settle,
+      readBack: ending(shape),
+      settlesWithin: 2 * shape.settle,
       probes: () => [
         {
           f: "put",
@@ -89,16 +90,16 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
           draw: (serial) => ({ value: { key: PROBE_KEY, value: String(PROBE_VALUES + serial) } }),
         },
       ],
-      checkers: [watchChecker as unknown as Checker<Signature>],
+      checkers: [watchCheckerFor({ isLatestOnly, longestSilence: shape.settle }) as unknown as Checker<Signature>],
       setup(client) {
         writes.hasRevisions = client.hasRevisions === true;
         return client.setup?.();
       },
       handlers(connection, _, runtime) {
-        const watcher = new Watcher(connection as SystemConnection<WatchClient>, writes, gaps, runtime);
+        const watcher = new Watcher(connection as SystemConnection<WatchClient>, { writes, gaps, runtime, isLatestOnly });
         watchers.set(connection, watcher);
         return {
-          put: async (call) => put(connection, writes, call),
+          put: async (call, { signal }) => put(connection, writes, call, signal),
           watch: async (call) => watcher.watch(call),
         };
       },
@@ -113,8 +114,8 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
         };
         return { ...client, close };
       },
-      timeouts: { watch: run.timeout + Math.max(shape.settle, GRACE) },
-      omissions: () => omissionsOf(writes, gaps, hasSilent),
+      timeouts: { watch: run.timeout + Math.max(shape.settle, LOOK) },
+      omissions: () => omissionsOf(writes, gaps),
     };
   },
 };
@@ -123,14 +124,22 @@ async function put(
   connection: Connection<WatchClient>,
   writes: Writes,
   { key, value }: Signature["put"]["in"],
+  signal: AbortSignal,
 ): ReturnType<Handlers<Signature>["put"]> {
   const write =
     key === PROBE_KEY ? { revision: writes.number(), outcome: "" } : writes.begin(key, Number(value));
   if (typeof write === "string") return { type: "fail", error: write };
+  // The events behind that of a pending write are held back, so a write that hangs must not stay pending.
+  const giveUp = (): void => {
+    write.outcome = "info";
+  };
+  signal.addEventListener("abort", giveUp);
   const outcome = await connection.write(async (client) => {
     const result = await client.write(key, Number(value));
     return { revision: writes.hasRevisions ? returned("write", result, revision) : write.revision };
   });
+  signal.removeEventListener("abort", giveUp);
+  if (write.outcome === "info") return outcome;
   write.outcome = outcome.type;
   if (outcome.type === "ok") write.revision = outcome.value.revision;
   return outcome;
@@ -141,12 +150,12 @@ type Watched = Outcome<Signature["watch"]["out"]>;
 /** The one watch of a process. A script may continue one that was never opened, which then counts as ended. */
 class Watcher {
   readonly #connection: SystemConnection<WatchClient>;
-  readonly #around: { readonly writes: Writes; readonly gaps: Gaps; readonly runtime: Runtime };
+  readonly #around: Surroundings;
   #current: Subscription | undefined;
 
-  constructor(connection: SystemConnection<WatchClient>, writes: Writes, gaps: Gaps, runtime: Runtime) {
+  constructor(connection: SystemConnection<WatchClient>, around: Surroundings) {
     this.#connection = connection;
-    this.#around = { writes, gaps, runtime };
+    this.#around = around;
   }
 
   async watch({
@@ -173,11 +182,10 @@ class Watcher {
     const reached = own?.reached ?? 0;
     const ended = error !== undefined ? describeFailure(error) : own && !own.end && keep ? "" : "closed";
     if (ended !== "") this.close();
-    // The checker sees how far a watch had to get only in an operation with a response.
-    if (ended !== "" && until > 0) responses.push(cancellation(runtime.clock.monotonic() - invoked, reached));
+    const owed = own?.owesFrom === undefined ? {} : { owesFrom: own.owesFrom - invoked };
     return {
       type: "ok",
-      value: { watches: [{ responses, ended, reached, canResume: writes.cursors.has(reached) }] },
+      value: { watches: [{ responses, ended, ...owed, reached, canResume: writes.cursors.has(reached) }] },
     };
   }
 
@@ -202,7 +210,7 @@ class Watcher {
   }
 }
 
-function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps, hasSilent: boolean): Omissions {
+function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
   const unresumed = {
     what: "events between two watches",
     why: "a watch cannot resume",
@@ -214,10 +222,6 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps, hasSilent: b
     remedy: "Let the client call `confirm` once the watch has begun.",
   };
   const unknown = { what: "events of writes with an unknown outcome", why: "their order is not known" };
-  const silent = {
-    what: "watches that fell silent",
-    why: "a dead connection looks the same",
-  };
   const overlapping = {
     what: "concurrent writes to a key",
     why: "their order would not be known",
@@ -225,7 +229,6 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps, hasSilent: b
   };
   return {
     notCompared: [
-      ...(hasSilent ? [silent] : []),
       ...(cursors.size === 0 ? [unresumed] : []),
       ...(gaps.isUnconfirmed ? [unconfirmed] : []),
       ...(gaps.hasUnknownWrites ? [unknown] : []),

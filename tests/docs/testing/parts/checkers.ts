@@ -21,7 +21,7 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   etcd: ["order", "mismatch", "execution", "leases", "replay", "compaction", "refused"].map(
     (file) => `checkers/etcd/${file}.ts`,
   ),
-  watch: ["checkers/watch/comparison.ts", "checkers/watch/log.ts"],
+  watch: ["comparison", "log", "silence"].map((file) => `checkers/watch/${file}.ts`),
   api: ["checker", "observation"].map((file) => `workloads/etcd/conformance/${file}.ts`),
   ...inFolder("etcd", "authorization replica snapshot"),
   ...inFolder("coordination", "lease registry config"),

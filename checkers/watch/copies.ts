@@ -1,0 +1,61 @@
+/** A copy that a client keeps by a watch must move on while writes are acknowledged, as silence.ts defines. */
+import type { Checker } from "../../core/checker.ts";
+import { groupBy } from "../../core/history/group.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Process } from "../../core/history/op.ts";
+import type { SnapshotSignature } from "../etcd/snapshot.ts";
+import { Findings } from "../findings.ts";
+import { LONGEST_SILENCE, type Silence, Silences, type Standing, type Written } from "./silence.ts";
+
+export type MirrorSignature = Pick<SnapshotSignature, "put" | "delete" | "compact"> & {
+  /** The copy as it is, and the revision it claims to be of. */
+  look: {
+    in: null;
+    out: {
+      readonly revision: number;
+      readonly entries: readonly { readonly key: string; readonly value: number; readonly modRevision: number }[];
+    };
+  };
+};
+
+export const copyChecker: Checker<MirrorSignature> = {
+  name: "watch",
+  appliesTo: (history) => history.byFunction("look").some(({ type }) => type === "ok"),
+  check(history) {
+    const findings = new Findings();
+    const { excused, count } = silencesOf(history, findings);
+    return findings.verdict("watch", count, "copies", { excused: [{ ...excused, isWhole: true }] });
+  },
+};
+
+/** By process, the standing of its copy at the end of the history. */
+export function openCopies(history: History<MirrorSignature>): ReadonlyMap<Process, Standing> {
+  return silencesOf(history, new Findings()).open;
+}
+
+function silencesOf(history: History<MirrorSignature>, findings: Findings): Silences {
+  const changes: Written[] = [];
+  const crashed = new Set<Process>();
+  for (const by of history.client)
+    if (by.type === "info") crashed.add(by.process);
+    else if (by.type === "ok" && (by.f === "put" || (by.f === "delete" && by.output.deleted)))
+      changes.push({ revision: by.output.revision, key: by.input.key, type: by.f, by });
+  const all = new Silences(history as unknown as History, changes, LONGEST_SILENCE, findings);
+  const looks = history.byFunction("look").filter((look) => look.type === "ok");
+  for (const [process, own] of groupBy(looks, (look) => look.process)) {
+    const silences: Silence[] = [];
+    let first = own[0] as (typeof own)[number];
+    const opening = first;
+    for (const [i, by] of own.entries()) {
+      const next = own[i + 1];
+      if (next?.output.revision === by.output.revision) continue;
+      const [from, until] = [first.completeTime, by.completeTime];
+      if (next === undefined || until - from >= LONGEST_SILENCE)
+        silences.push({ from, until, reached: by.output.revision, since: 0, by });
+      first = next ?? first;
+    }
+    const request = (): string => "all keys, for its cache";
+    all.check({ opening, request, silences, isOpen: !crashed.has(process), wants: () => true });
+  }
+  return all;
+}
