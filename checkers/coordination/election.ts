@@ -16,7 +16,7 @@ import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
-import { EXPIRY_SLACK } from "./expiry.ts";
+import { EXPIRY_SLACK, type Expiry } from "./expiry.ts";
 import { type Act, begin, checkTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 import { checkOverdueLeaders } from "./overdue-holders.ts";
 
@@ -125,6 +125,7 @@ class ElectionCheck {
   })[] = [];
   readonly #sights: { readonly sight: Sight; readonly views: readonly View[] }[] = [];
   readonly #outlived: number;
+  readonly #expiry: Expiry | undefined;
 
   constructor(
     history: History<ElectionSignature>,
@@ -138,12 +139,12 @@ class ElectionCheck {
     this.#checkAgreement();
     this.#outlived = this.#checkLives();
     // An observation that is stale or wrong says nothing of a lease.
-    if (this.#findings.none) checkOverdueLeaders(history, expirySlack, this.#findings);
+    if (this.#findings.none) this.#expiry = checkOverdueLeaders(history, expirySlack, this.#findings);
   }
 
   verdict() {
     const idle = this.#sights.length === 0 ? "no client observed the leader" : undefined;
-    return this.#findings.verdict("election", this.#tenures.length, "terms", {
+    const verdict = this.#findings.verdict("election", this.#tenures.length, "terms", {
       doubt: idle,
       evidence: {
         terms: this.#tenures.length,
@@ -152,6 +153,7 @@ class ElectionCheck {
         observations: this.#sights.length,
       },
     });
+    return this.#expiry?.addedTo(verdict) ?? verdict;
   }
 
   #collect(history: History<ElectionSignature>, clockSlack: Nanos): void {

@@ -1,9 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { Budget, type Checker } from "../../core/checker.ts";
+import { Budget, type Checker, type Verdict } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import { type Json, NEMESIS, type Op } from "../../core/history/op.ts";
+import { scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { EXPIRY_SLACK } from "./expiry.ts";
+import { EXPIRY_SLACK, overstayIn } from "./expiry.ts";
+import { leaseChecker } from "./lease.ts";
 import { lockChecker, TAKEN } from "./lock.ts";
 import { registryChecker } from "./registry.ts";
 
@@ -21,10 +23,12 @@ function op(second: number, process: number, f: string, input: Json, result: Jso
   ];
 }
 
-function namesIn(checker: object, events: readonly Event[]): string[] {
+function verdictOf(checker: object, events: readonly Event[]): Verdict {
   const sorted = events.toSorted((a, b) => a.time - b.time).map((each, index) => ({ ...each, index }) as Op);
-  return (checker as Checker).check(new History(sorted), new Budget(0)).anomalies.map(({ name }) => name);
+  return (checker as Checker).check(new History(sorted), new Budget(0));
 }
+
+const namesIn = (checker: object, events: readonly Event[]) => verdictOf(checker, events).anomalies.map(({ name }) => name);
 
 const fault = (name: string, did: Json = {}) => op(1, NEMESIS, `start-${name}`, null, did);
 
@@ -82,5 +86,42 @@ describe("a lock with a lease of 1 s that is refused after 50 s", () => {
     const acquire = op(0, 0, "acquire", null, { token: null, leaseMs: 1_000 });
     const names = namesIn(lockChecker({ clockDrift: 0.1 }), [...acquire, ...events, ...refused(1)]);
     expect(names).toEqual(isOverdue ? ["gone late"] : []);
+  });
+});
+
+describe("a lease with a TTL of 5 s that is granted at 1 s and never renewed", () => {
+  const options = { clockSlack: 0, expirySlack: EXPIRY_SLACK };
+  type Sighting = [second: number, term: number, isThere: boolean];
+  const asEntry = (sightings: Sighting[]) =>
+    verdictOf(registryChecker(options), [
+      ...op(1, 0, "register", { id: 0, ttl: 5 }, { revision: 2, ttl: 5, term: 1 }),
+      ...sightings.flatMap(([second, term, isThere]) =>
+        op(second, 1, "list", { settled: false }, { revision: isThere ? 2 : 3, term, ids: isThere ? [0] : [] }),
+      ),
+    ]);
+  const asLease = (sightings: Sighting[]) =>
+    verdictOf(leaseChecker(options), [
+      ...op(1, 0, "grant", { ttl: 5 }, { lease: "7", ttl: 5 }),
+      ...op(2, 0, "put", { lease: "7", key: "k" }, { revision: 2, term: 1 }),
+      ...sightings.flatMap(([second, term, isThere]) =>
+        op(second, 1, "read", { settled: false }, { revision: isThere ? 2 : 3, term, leases: isThere ? { k: "7" } : {} }),
+      ),
+    ]);
+
+  it.each<[string, Sighting[], string, number, boolean, boolean]>([
+    ["goes in time", [[4, 1, true], [7, 1, false]], "valid", 0, false, true],
+    ["goes a little late", [[8, 1, true], [9, 1, false]], "valid", 2, false, true],
+    ["stays under one leader", [[30, 1, true]], "invalid", 24, true, true],
+    ["stays while leaders change", [[15, 2, true], [30, 3, true]], "valid", 24, true, false],
+    ["stays long after the last change", [[5, 2, true], [30, 2, true]], "invalid", 24, true, true],
+  ])("and %s", (_, sightings, validity, overstay, isLowerBound, isChecked) => {
+    for (const verdict of [asEntry(sightings), asLease(sightings)]) {
+      expect(verdict.validity).toBe(validity);
+      expect(overstayIn([verdict])?.isLowerBound).toBe(isLowerBound);
+      expect((overstayIn([verdict])?.longestNs ?? Number.NaN) / SECOND).toBeCloseTo(overstay);
+      const omitted = scopeOfVerdicts([verdict]).notCompared.map(({ detail }) => detail);
+      expect(omitted).toEqual(isChecked ? [] : [expect.stringContaining("a new leader had renewed them")]);
+    }
+    expect(asLease(sightings).guarantee === undefined).toBe(isChecked);
   });
 });

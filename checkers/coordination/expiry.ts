@@ -5,16 +5,31 @@
  * time counts from its last renewal, or from when the store became steady. A jump of the time of day hinders nothing, since
  * a TTL is a duration. Times are those of the tester.
  */
+import type { Verdict } from "../../core/checker.ts";
 import { takesNodesOut } from "../../core/fault.ts";
 import { coreIsolationOf, type FaultSpan, faultSpans, fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { partsOf } from "../../core/result/excused.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
 import { type Act, firstHeardOf, seconds } from "./lease-lifetime.ts";
 
 /** How much later than its TTL a lease may expire, unless a workload's options say otherwise. */
 export const EXPIRY_SLACK: Nanos = 10_000_000_000;
+
+const GUARANTEE = "lease: gone after its ttl";
+const NEW_LEADER = "a new leader had renewed them";
+const HINDERED = "a fault or an error had hindered the store";
+const UNKNOWN_RENEWAL = "a renewal had an unknown outcome";
+type Excuse = typeof NEW_LEADER | typeof HINDERED | typeof UNKNOWN_RENEWAL;
+
+/** The longest time for which a client has found a lease alive beyond its TTL, as the `overstay` of a verdict's evidence. */
+export type Overstay = {
+  readonly longestNs: Nanos;
+  /** True if that lease was still there when the load ended. */
+  readonly isLowerBound: boolean;
+};
 
 const JUMPS: readonly unknown[] = ["jump-forward", "jump-back", "strobe"];
 
@@ -35,6 +50,8 @@ interface Signs {
   /** Without these, a change of the leader shows only in `errors`. */
   readonly stamped?: readonly Stamped[];
   readonly errors?: readonly Act[];
+  /** The operations that show every lease that lives. */
+  readonly lists?: readonly Act[];
 }
 
 interface Span {
@@ -59,18 +76,25 @@ class Greatest {
 
 /**
  * Tells a checker of leases whether a lease was still alive more than `slack` after it should have expired. It allows for
- * the faults and the elections in the history, during which a correct store may expire nothing.
+ * the faults and the elections in the history, during which a correct store may expire nothing. It also counts
+ * the leases that needed such an excuse, and measures by how much they overstayed.
  */
 export class Expiry {
   readonly #slack: Nanos;
   /** By the time at which a hindrance began, the time at which the store had got over it. */
   readonly #steady: Greatest;
+  readonly #elections: Greatest;
   readonly #revisions: Greatest;
+  /** When the last list of the load began. */
+  readonly #lastList: Nanos;
+  /** By the invocation of its grant, each lease that was gone in time, or that has needed an excuse. */
+  readonly #outcomes = new Map<number | undefined, Excuse | "in time">();
+  #overstay: Overstay | undefined;
 
   constructor(
     history: Pick<History, "nemesis" | "end">,
     slack: Nanos,
-    { writes, stamped = [], errors = [] }: Signs,
+    { writes, stamped = [], errors = [], lists = [] }: Signs,
   ) {
     const sorted = writes.toSorted((a, b) => a.invokeTime - b.invokeTime);
     const nextWrite = (time: Nanos): Act | undefined =>
@@ -88,17 +112,25 @@ export class Expiry {
       ...[...hindrances, ...(isolation ? [isolation] : []), ...failures].map(
         ({ from, until }): [Nanos, Nanos] => [from, nextWrite(until)?.completeTime ?? Infinity],
       ),
-      ...[...firstHeardOf(stamped).values()].map((time): [Nanos, Nanos] => [time, time]),
     ]);
+    this.#elections = new Greatest([...firstHeardOf(stamped).values()].map((time) => [time, time]));
+    const healed =
+      isolation?.from ?? history.nemesis.findLast(({ f }) => f === "heal-all")?.time ?? history.end;
+    this.#lastList = lists.findLast(({ invokeTime }) => invokeTime < healed)?.invokeTime ?? healed;
     this.#revisions = new Greatest(
       stamped.map(({ completeIndex, output }) => [completeIndex, output.revision]),
     );
   }
 
   /** For how long the lease had been overdue when `look` found it alive. It was in time unless that is positive. */
-  overdue({ ttl, renewals }: LeaseLife, look: Act): Nanos {
+  overdue(life: LeaseLife, look: Act): Nanos {
+    const steady = Math.max(this.#steady.upTo(look.completeTime), this.#elections.upTo(look.completeTime));
+    return this.#overdueSince(steady, life, look);
+  }
+
+  #overdueSince(steady: Nanos, { ttl, renewals }: LeaseLife, look: Act): Nanos {
     // A new leader starts each lease afresh, and may add an election timeout, which is shorter than any TTL that it grants.
-    let end = this.#steady.upTo(look.completeTime) + 2 * ttl;
+    let end = steady + 2 * ttl;
     if (look.invokeTime <= end + this.#slack) return 0;
     let unknown = 0;
     for (const { type, invokeIndex, completeTime } of renewals) {
@@ -110,6 +142,59 @@ export class Expiry {
     return end === -Infinity ? 0 : look.invokeTime - (end + this.#slack + unknown * (ttl + this.#slack));
   }
 
+  /** Notes that `look` found the lease alive. */
+  foundAlive(life: LeaseLife, look: Act): void {
+    // Most leases are within their TTL, which the last renewal shows at once.
+    const last = life.renewals.findLast(({ invokeIndex }) => invokeIndex < look.invokeIndex);
+    if (last === undefined) return;
+    const overstay =
+      look.invokeTime <= last.completeTime + life.ttl ? 0 : look.invokeTime - endOf(life, look);
+    if (overstay > (this.#overstay?.longestNs ?? -Infinity))
+      this.#overstay = {
+        longestNs: Math.max(0, overstay),
+        isLowerBound: overstay > 0 && look.invokeTime >= this.#lastList,
+      };
+    if (overstay <= this.#slack || this.overdue(life, look) > 0) return;
+    const isExcusedBy = (steady: Nanos): boolean => this.#overdueSince(steady, life, look) <= 0;
+    const byLeader = isExcusedBy(this.#elections.upTo(look.completeTime)) ? NEW_LEADER : HINDERED;
+    this.#outcomes.set(life.renewals[0]?.invokeIndex, isExcusedBy(-Infinity) ? UNKNOWN_RENEWAL : byLeader);
+  }
+
+  /** Notes that `look` was the first to find a lease gone whose end no client had requested. */
+  foundGone(life: LeaseLife, look: Act): void {
+    const grant = life.renewals[0]?.invokeIndex;
+    this.#overstay ??= { longestNs: 0, isLowerBound: false };
+    if (!this.#outcomes.has(grant) && look.completeTime <= endOf(life, look) + this.#slack)
+      this.#outcomes.set(grant, "in time");
+  }
+
+  /**
+   * Adds the excuses and the longest overstay to a verdict. `rest` is for a checker that is known for checking expiry: it
+   * names what the checker has still checked if most leases were excused.
+   */
+  addedTo(verdict: Verdict, rest?: string): Verdict {
+    const overstay = this.#overstay;
+    if (overstay === undefined) return verdict;
+    const counts = { "in time": 0, [NEW_LEADER]: 0, [HINDERED]: 0, [UNKNOWN_RENEWAL]: 0 };
+    for (const outcome of this.#outcomes.values()) counts[outcome]++;
+    const { "in time": checked, ...causes } = counts;
+    const remedy = "Leave more time between the faults with --fault-interval.";
+    const length = `${overstay.isLowerBound ? "at least " : ""}${seconds(overstay.longestNs)}`;
+    const whole: Verdict = {
+      ...verdict,
+      ...(verdict.validity === "valid" && {
+        reason: `${verdict.reason}; longest overstay of a lease: ${length}`,
+      }),
+      excused: [
+        ...(verdict.excused ?? []),
+        { guarantee: GUARANTEE, unit: "leases", checked, causes, remedy },
+      ],
+      evidence: { ...fields(verdict.evidence ?? null), overstay },
+    };
+    const isOmitted = partsOf(whole).omitted.some(({ what }) => what === GUARANTEE);
+    return isOmitted && rest !== undefined ? { ...whole, guarantee: rest } : whole;
+  }
+
   /** Whether a client knew of a later revision before this read began. Such a read says nothing of the present. */
   isStale({ invokeIndex, output }: Stamped): boolean {
     return output.revision < this.#revisions.upTo(invokeIndex);
@@ -117,18 +202,35 @@ export class Expiry {
 
   /** Reports the lease if it was overdue. `how` says what `look` did, as in "renewed it". */
   check(lease: string, life: LeaseLife, look: Act, how: string, findings: Findings): void {
+    this.foundAlive(life, look);
     const over = this.overdue(life, look);
     const last = over > 0 && life.renewals.findLast(({ completeIndex }) => completeIndex < look.invokeIndex);
     if (!last) return;
     findings.add(
       "gone late",
-      "lease: gone after its ttl",
+      GUARANTEE,
       [last.completeIndex, look.completeIndex],
       () =>
         `Lease ${lease} has a TTL of ${seconds(life.ttl)}, and nobody had renewed it for ${seconds(look.invokeTime - last.completeTime)}. Allowing for faults and elections, it was ${seconds(over)} overdue when ${who(look)} ${how}.`,
       { lease, elapsedNs: over },
     );
   }
+}
+
+/** When the TTL ended after the last renewal that began before `look` had ended; Infinity if there is no such renewal. */
+function endOf({ ttl, renewals }: LeaseLife, look: Act): Nanos {
+  let last = -Infinity;
+  for (const { invokeIndex, completeTime } of renewals)
+    if (invokeIndex < look.completeIndex && invokeIndex !== look.invokeIndex)
+      last = Math.max(last, completeTime);
+  return last === -Infinity ? Infinity : last + ttl;
+}
+
+/** The longest overstay that any of the verdicts has measured. */
+export function overstayIn(verdicts: readonly Verdict[]): Overstay | undefined {
+  const all = verdicts.map(({ evidence }) => fields(fields(evidence ?? null).overstay ?? null));
+  const measured = all.filter(({ longestNs }) => typeof longestNs === "number") as Overstay[];
+  return measured.sort((a, b) => b.longestNs - a.longestNs)[0];
 }
 
 function isHarmless({ effect, needs = [], did }: FaultSpan): boolean {

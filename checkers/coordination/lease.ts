@@ -107,13 +107,14 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
       checkKeepalives(history, leases, options, findings);
       checkInspections(history, leases, options, findings);
       checkReads(history, leases, options, findings);
-      checkExpiry(history, leases, options, findings);
+      const expiry = checkExpiry(history, leases, options, findings);
       for (const lease of leases.values()) {
         if (lease.revoked !== undefined) evidence.revoked++;
         else if (lease.absent !== undefined) evidence.seenExpired++;
         checkTogether(lease, findings);
       }
-      return findings.verdict("lease", leases.size, "leases", { evidence });
+      const verdict = findings.verdict("lease", leases.size, "leases", { evidence });
+      return expiry.addedTo(verdict, "the minimum lifetime of leases");
     },
   };
 }
@@ -251,18 +252,20 @@ function checkExpiry(
   leases: ReadonlyMap<string, Lease>,
   { expirySlack }: LeaseCheckerOptions,
   findings: Findings,
-): void {
+): Expiry {
   const done = history.client.filter((each) => each.type === "ok");
   const writes = done.filter(({ f }) => f === "grant" || f === "put" || f === "revoke");
   const stamped = done.filter((each) => each.f === "put" || each.f === "read");
-  const byTerm = new Expiry(history, expirySlack, { writes, stamped });
+  const lists = stamped.filter(({ f }) => f === "read");
+  const byTerm = new Expiry(history, expirySlack, { writes, stamped, lists });
   // The other responses name no term, so they may come from a former leader, or from one that nobody has heard of.
   const byFaults = new Expiry(history, expirySlack, { writes });
-  const alive = (id: string, look: Act, how: string, hasTerm: boolean): void => {
+  const alive = (id: string, look: Act, how: string, hasTerm: boolean, isSettled = false): void => {
     const lease = leases.get(id);
     if (lease === undefined || (lease.revoked?.invokeIndex ?? Infinity) < look.completeIndex) return;
     const life = { ttl: lease.ttl * SECOND, renewals: lease.renewals };
-    if (hasTerm || byFaults.overdue(life, look) > 0) byTerm.check(id, life, look, how, findings);
+    if (isSettled) byTerm.foundAlive(life, look);
+    else if (hasTerm || byFaults.overdue(life, look) > 0) byTerm.check(id, life, look, how, findings);
   };
   for (const look of done)
     if (look.f === "put") alive(look.input.lease, look, "put a key under it", true);
@@ -270,9 +273,13 @@ function checkExpiry(
       alive(look.input.lease, look, "renewed it", false);
     else if (look.f === "inspect" && look.output.ttl >= 0)
       alive(look.input.lease, look, "found it alive", false);
-    else if (look.f === "read" && !look.input.settled && !byTerm.isStale(look))
+    else if (look.f === "read" && !byTerm.isStale(look))
       for (const id of new Set(Object.values(look.output.leases)))
-        alive(id, look, "still read its keys", true);
+        alive(id, look, "still read its keys", true, look.input.settled);
+  for (const { ttl, renewals, absent, revokeAsked } of leases.values())
+    if (absent && revokeAsked > absent.read.completeIndex)
+      byTerm.foundGone({ ttl: ttl * SECOND, renewals }, absent.read);
+  return byTerm;
 }
 
 function checkKeepalives(

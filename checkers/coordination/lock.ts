@@ -63,8 +63,8 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
         FENCES,
       );
       checkFreed(history, findings);
-      if (findings.none) checkExpiry(history, findings);
-      return findings.verdict("lock", certain.length, "holds of the lock", {
+      const expiry = findings.none ? checkExpiry(history, findings) : undefined;
+      const verdict = findings.verdict("lock", certain.length, "holds of the lock", {
         doubt:
           certain.length === 1 && !wasContested(certain[0] as Hold, history)
             ? "the lock was held only once, and no other client was refused meanwhile; raise --duration"
@@ -82,6 +82,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
         ],
         evidence: { holds: holds.length, withToken: fenced.length },
       });
+      return expiry?.addedTo(verdict) ?? verdict;
     },
   };
 }
@@ -169,10 +170,10 @@ function checkFreed(history: History<HoldsSignature>, findings: Findings): void 
  * During the run, a lock with a lease must not be refused long after anybody can have acquired or renewed it. Where no
  * client calls `renew`, a holder may keep a session alive unseen, so its lease counts only once it has let go or is closed.
  */
-function checkExpiry(history: History<HoldsSignature>, findings: Findings): void {
+function checkExpiry(history: History<HoldsSignature>, findings: Findings): Expiry | undefined {
   const { client } = history;
   const leaseMs = history.byFunction("acquire").find(({ type }) => type === "ok")?.output?.leaseMs ?? null;
-  if (leaseMs === null) return;
+  if (leaseMs === null) return undefined;
   const isRefusal = (each: Operation<HoldsSignature>): boolean =>
     each.f === "try" ? each.output?.acquired === false : each.error?.endsWith(TAKEN) === true;
   const ttl = leaseMs * MILLISECOND;
@@ -199,6 +200,7 @@ function checkExpiry(history: History<HoldsSignature>, findings: Findings): void
       expiry.check("of the lock's holder", life, each, "was refused the lock", findings);
     }
   }
+  return expiry;
 }
 
 /** Whether an acquire may have taken effect without a release that succeeded. */

@@ -86,8 +86,8 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
       checkIncrements(written, findings);
       const unknown = increments.filter((i) => i.type === "info").length;
       checkFinalReads(history, written, unknown, findings);
-      checkOverdueHolders(history, options.expirySlack ?? EXPIRY_SLACK, findings);
-      return findings.verdict("mutual-exclusion", holds.length, "holds of the lock", {
+      const expiry = checkOverdueHolders(history, options.expirySlack ?? EXPIRY_SLACK, findings);
+      const verdict = findings.verdict("mutual-exclusion", holds.length, "holds of the lock", {
         excused: [
           {
             guarantee: "mutual exclusion",
@@ -105,6 +105,7 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
           unknownIncrements: unknown,
         },
       });
+      return expiry?.addedTo(verdict) ?? verdict;
     },
   };
 }

@@ -38,7 +38,7 @@ export function checkOverdueLeaders(
   history: History<ElectionSignature>,
   slack: Nanos,
   findings: Findings,
-): void {
+): Expiry {
   const expiry = expiryIn(history as unknown as History, "campaign", slack);
   const longest = longestTtl(history.byFunction("campaign"));
   const [byProcess, byValue] = [new Map<Process, Lease>(), new Map<number | undefined, Lease | undefined>()];
@@ -60,12 +60,17 @@ export function checkOverdueLeaders(
       looks.push([byValue.get(each.output?.leader?.value), each, "still saw its owner lead"]);
   }
   for (const [lease, look, how] of looks) if (lease) expiry.check(lease.name, lease, look, how, findings);
+  return expiry;
 }
 
-export function checkOverdueHolders(history: History<LockSignature>, slack: Nanos, findings: Findings): void {
+export function checkOverdueHolders(
+  history: History<LockSignature>,
+  slack: Nanos,
+  findings: Findings,
+): Expiry | undefined {
   const acquires = history.byFunction("acquire");
   // The lock has no lease.
-  if (acquires.some(({ output }) => output?.lease === "0")) return;
+  if (acquires.some(({ output }) => output?.lease === "0")) return undefined;
   const expiry = expiryIn(history as unknown as History, "acquire", slack);
   const durationOf = ({ invokeTime, completeTime }: Operation): Nanos => completeTime - invokeTime;
   const fastest = acquires.reduce(
@@ -101,6 +106,7 @@ export function checkOverdueHolders(history: History<LockSignature>, slack: Nano
         renewals = renewals.filter(({ completeIndex }) => completeIndex > each.invokeIndex);
       renewals.push(each);
     }
+  return expiry;
 }
 
 /** A wait in vain comes after every operation that began before its end. */

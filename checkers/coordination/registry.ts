@@ -99,6 +99,7 @@ class RegistryCheck {
   readonly #findings = new Findings();
   readonly #entries = new Map<number, Entry>();
   readonly #holdings: Holding[] = [];
+  readonly #expiry: Expiry;
   #vanished = 0;
 
   constructor(history: History<RegistrySignature>, options: RegistryOptions) {
@@ -108,15 +109,16 @@ class RegistryCheck {
       for (const look of history.byFunction(f)) if (look.type === "ok") this.#collectClaims(look);
     this.#claimAbsences();
     for (const entry of this.#entries.values()) this.#checkEntry(entry);
-    this.#checkExpiry(history);
+    this.#expiry = this.#checkExpiry(history);
   }
 
   verdict() {
     const blind = this.#holdings.length === 0 ? "no client read the registry" : undefined;
-    return this.#findings.verdict("registry", this.#entries.size, "entries", {
+    const verdict = this.#findings.verdict("registry", this.#entries.size, "entries", {
       doubt: blind,
       evidence: { entries: this.#entries.size, looks: this.#holdings.length, seenToEnd: this.#vanished },
     });
+    return this.#expiry.addedTo(verdict);
   }
 
   #collectEntries(history: History<RegistrySignature>): void {
@@ -269,18 +271,23 @@ class RegistryCheck {
   }
 
   /** Entries that are not renewed must disappear soon. A new leader restarts all leases. */
-  #checkExpiry(history: History<RegistrySignature>): void {
+  #checkExpiry(history: History<RegistrySignature>): Expiry {
     const { expirySlack } = this.#options;
     const done = history.client.filter((each) => each.type === "ok");
     const writes = done.filter(({ f }) => f === "register" || f === "deregister");
     const stamped = done.filter((each) => each.f === "register" || each.f === "list");
-    const [began, expiry] = [firstHeardOf(stamped), new Expiry(history, expirySlack, { writes, stamped })];
+    const lists = stamped.filter(({ f }) => f === "list");
+    const [began, expiry] = [
+      firstHeardOf(stamped),
+      new Expiry(history, expirySlack, { writes, stamped, lists }),
+    ];
     for (const list of stamped) {
       if (list.f !== "list" || (!list.input.settled && expiry.isStale(list))) continue;
       for (const id of list.output.ids) {
         const entry = this.#entries.get(id);
         if (entry === undefined) continue;
         const [{ renewals }, ttl] = [entry, entry.ttl * SECOND];
+        expiry.foundAlive({ ttl, renewals }, list);
         const since = Math.max(renewals.at(-1)?.completeTime ?? 0, began.get(list.output.term) as Nanos);
         const over = list.input.settled
           ? list.invokeTime - (since + ttl + expirySlack)
@@ -296,5 +303,9 @@ class RegistryCheck {
         );
       }
     }
+    for (const { ttl, renewals, missed, tenure } of this.#entries.values())
+      if (missed && tenure && tenure.endAsked > missed.completeIndex)
+        expiry.foundGone({ ttl: ttl * SECOND, renewals }, missed);
+    return expiry;
   }
 }

@@ -28,7 +28,11 @@ export interface WatchRules {
   readonly longestSilence?: Nanos;
 }
 
-const COMPACTIONS = { what: "who requested a compaction", why: "others may compact the store", isRoutine: true };
+const COMPACTIONS = {
+  what: "who requested a compaction",
+  why: "others may compact the store",
+  isRoutine: true,
+};
 const SKIPPED = { what: "values that a watch skips", why: "the store delivers only the latest value" };
 
 export function watchCheckerFor(rules: WatchRules): Checker<WatchSignature> {
@@ -60,11 +64,13 @@ function silencesOf(
   for (const f of ["put", "delete", "txn"] as const)
     for (const by of history.byFunction(f))
       if (by.type === "ok")
-        for (const { key, type } of effects(by)) changes.push({ revision: by.output.revision, key, type, by });
+        for (const { key, type } of effects(by))
+          changes.push({ revision: by.output.revision, key, type, by });
   const silences = new Silences(history as unknown as History, changes, bound, findings);
   const last = new Map<Process, unknown>();
   // An unknown outcome ends a process, and its watches with it.
-  for (const each of history.client) if (each.f === "watch" || each.type === "info") last.set(each.process, each);
+  for (const each of history.client)
+    if (each.f === "watch" || each.type === "info") last.set(each.process, each);
   for (const stream of streams)
     silences.check(stream.listener(bound, last.get(stream.opening.process) === stream.last?.operation));
   return silences;
@@ -103,7 +109,11 @@ function check(
   const silences = silencesOf(history, streams, longestSilence, findings);
   const evidence = { ...counts, changes: log.entries.length, delay: reference.delays.quantiles };
   const nothing = counts.events === 0 ? "no watch delivered an event" : undefined;
-  return findings.verdict("watch", counts.watches, "watches", { doubt: nothing ?? behind, excused: [silences.excused], evidence });
+  return findings.verdict("watch", counts.watches, "watches", {
+    doubt: nothing ?? behind,
+    excused: [silences.excused],
+    evidence,
+  });
 }
 
 /** A bookmark in the wrong place often comes with wrong or missing events: those are reported, and shrunk to, first. */

@@ -13,7 +13,11 @@ export type MirrorSignature = Pick<SnapshotSignature, "put" | "delete" | "compac
     in: null;
     out: {
       readonly revision: number;
-      readonly entries: readonly { readonly key: string; readonly value: number; readonly modRevision: number }[];
+      readonly entries: readonly {
+        readonly key: string;
+        readonly value: number;
+        readonly modRevision: number;
+      }[];
     };
   };
 };

@@ -100,8 +100,13 @@ export class Silences {
     let standing: Standing = "current";
     let excuse: typeof CUT_OFF | typeof HINDERED | undefined;
     for (const silence of watch.silences) {
-      const [first, local] = this.#owed(watch, silence, silence.since ?? watch.opening.invokeTime);
-      standing = first === undefined ? "current" : silence.since === undefined ? "unproven" : "behind";
+      const since = silence.since ?? watch.opening.invokeTime;
+      const [first, local] = this.#owed(watch, silence, since);
+      // A watch that is still open also owes the writes after its last look.
+      const isLacking =
+        first !== undefined ||
+        (watch.isOpen && this.#owed(watch, { ...silence, until: Infinity }, since)[0] !== undefined);
+      standing = !isLacking ? "current" : silence.since === undefined ? "unproven" : "behind";
       if (first === undefined) continue;
       if (this.#mayBeCutOff(watch, silence)) {
         // A watch that has delivered again has kept its connection.
@@ -194,7 +199,17 @@ export class Silences {
  * Whether a fault that hit a node may have ended the connections of its clients without telling them. A pause, or a cut
  * between nodes, leaves those connections alone, so a store that drops a watch then can and must say so.
  */
-function breaksConnections({ effect, needs, nodes, cut, did, healed, from, until, index }: FaultSpan): boolean {
+function breaksConnections({
+  effect,
+  needs,
+  nodes,
+  cut,
+  did,
+  healed,
+  from,
+  until,
+  index,
+}: FaultSpan): boolean {
   // Faultline's own cuts, which are no events of the history, are between nodes.
   if (index < 0 || effect === "paused" || effect === "stalled" || needs?.includes("clocks")) return false;
   if (effect === "down" || cut.flat().includes(CLIENTS)) return true;

@@ -1,7 +1,13 @@
 /** Collects what one watch received, over all the operations that listened to it. */
 import { listIn } from "../../core/history/group.ts";
 import type { Nanos } from "../../core/history/op.ts";
-import { describeRequest, matches, type ObservedResponse, type WatchOperation, type WatchRequest } from "./signature.ts";
+import {
+  describeRequest,
+  matches,
+  type ObservedResponse,
+  type WatchOperation,
+  type WatchRequest,
+} from "./signature.ts";
 import type { Listener, Silence } from "./silence.ts";
 
 type Received = WatchOperation["output"]["watches"][number] & { readonly operation: WatchOperation };
@@ -49,7 +55,8 @@ export class WatchStream {
         const passed = kind === "progress" || isStart ? revision : (events.at(-1)?.revision ?? 0);
         if (passed <= reached) continue;
         const until = operation.invokeTime + at;
-        if (until - from >= bound && since !== undefined) silences.push({ from, until, reached, since, by: operation });
+        if (until - from >= bound && since !== undefined)
+          silences.push({ from, until, reached, since, by: operation });
         from = until;
         reached = passed;
         since ??= 0;

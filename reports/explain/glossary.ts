@@ -449,7 +449,10 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "broken connection": ["Broken connection", "{f} failed[ on {replica}] without any fault: {error}"],
   hang: ["Hang", "{f} got no response[ from {replica}] without any fault"],
   "waiter not woken": ["Lost wake-up", "a waiter did not get lock {key} after its holder had gone"],
-  "stalled watch": ["Stalled watch", "a watch lacked the {change} of {key} at revision {revision}, and stayed silent for {elapsedNs}"],
+  "stalled watch": [
+    "Stalled watch",
+    "a watch lacked the {change} of {key} at revision {revision}, and stayed silent for {elapsedNs}",
+  ],
   "missing progress notification": ["Missing progress notification"],
   "lagging replica": [
     "Lagging replica",

@@ -38,7 +38,7 @@ it("a night does not count a limit as checked on a p99 that equals the timeout",
 });
 
 it("a study measures every metric of a night, and can have the failover time as its goal", async () => {
-  const metrics = [...WATCHED, "unserved", "longest-outage"];
+  const metrics = [...WATCHED.filter((name) => name !== "lease-overstay"), "unserved", "longest-outage"];
   const vary = { "raftkv.electionTicks": [10, 40] };
   const incident = {
     system: "raftkv",

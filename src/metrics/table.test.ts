@@ -270,6 +270,12 @@ describe("operations", () => {
   });
 });
 
+it("takes the longest overstay of a lease from whichever checker has measured it", () => {
+  const evidence = { checker: "registry", evidence: { overstay: { longestNs: 21 * SECOND, isLowerBound: true } } };
+  expect(measured("lease-overstay", { evidence })).toEqual({ value: 21, isLowerBound: true });
+  expect(measured("lease-overstay", {})).toBeUndefined();
+});
+
 it("takes from the checker of watches how late and how wrong they were", () => {
   const evidence = {
     checker: "watch",

@@ -3,6 +3,7 @@
  * then ask for the metric, and with `compared.isWatched` a suite's `maxSlowdown` can limit it.
  */
 
+import { overstayIn } from "../../checkers/coordination/expiry.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { type Interval, median, sumOf } from "../../core/statistics.ts";
 import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
@@ -21,6 +22,9 @@ import { type Compared, MARGIN, type Metric, type Planned } from "./metric.ts";
 type Definition = Omit<Metric, "name" | "margin"> &
   Partial<Pick<Metric, "margin">> &
   ({ better: "less" } | { compared?: never });
+
+/** Every workload with leases or sessions has one of these operations. */
+const LEASING = ["keepalive", "acquire", "resume"];
 
 /** Any fault may take a leader away, as a lossy link or a fast clock can. So only a plan without faults is ruled out. */
 function withoutFaults({ hasFaults }: Planned): string | undefined {
@@ -229,6 +233,31 @@ const TABLE = {
       operations.some(({ f }) => f === "keepalive")
         ? perHour(leasesLost(operations), until - from)
         : undefined,
+  },
+  "lease-overstay": {
+    unit: "s",
+    summary: "the longest time for which a lease was still alive after its TTL had passed",
+    better: "less",
+    method: 1,
+    compared: {
+      noun: "longest overstay of a lease",
+      shortName: "overstay",
+      isWatched: true,
+      // Stores look for expired leases about twice a second.
+      least: 0.5,
+      notable: 2,
+      isOfFaults: true,
+    },
+    obstacle: ({ operations }) =>
+      operations?.some((f) => LEASING.includes(f)) === false
+        ? "needs a workload with leases, such as lease or registry; choose another workload"
+        : undefined,
+    measure({ run }) {
+      const { longestNs, isLowerBound } = overstayIn(run.result.verdicts) ?? {};
+      return longestNs === undefined
+        ? undefined
+        : { value: longestNs / SECOND, ...(isLowerBound && { isLowerBound }) };
+    },
   },
   duplicates: {
     unit: "%",

@@ -8,6 +8,8 @@ it.each([
   ["outage", { faults: [] }, /^outage is measured at faults/],
   ["duplicates", { workload: "register" }, /needs the operation add/],
   ["leases-lost", { workload: "register" }, /needs the operation keepalive/],
+  ["lease-overstay", { workload: "register" }, /needs a workload with leases/],
+  ["lease-overstay", { workload: "registry" }, undefined],
   ["failover", { faults: ["clock"] }, undefined],
   ["failover", { faults: [], faultSchedule: [{ at: 1, fault: "kill" }] }, undefined],
   ["latency-p99.read", { faults: [] }, undefined],

@@ -24,7 +24,10 @@ export function withScan<S extends Signature>(
   return {
     ...inner,
     functions: () => ({ ...inner.functions?.(), scan: PLAIN_READ }),
-    readBack: inStages(inner.readBack, readingBack(durable, () => inTurn([{ f: "scan", value: null }]))),
+    readBack: inStages(
+      inner.readBack,
+      readingBack(durable, () => inTurn([{ f: "scan", value: null }])),
+    ),
     checkers: [...inner.checkers, durable],
     open(api, process, runtime) {
       const client = inner.open(api, process, runtime);

@@ -3,6 +3,7 @@
 import { dirname } from "node:path";
 import { stdout } from "node:process";
 import pc from "picocolors";
+import { overstayIn } from "../../../checkers/coordination/expiry.ts";
 import { failedWithoutFault } from "../../../checkers/progress/errors.ts";
 import { commonestError } from "../../../checkers/progress/stats.ts";
 import { lostWrite } from "../../../cluster/full-disk.ts";
@@ -19,7 +20,7 @@ import { culpritTurnStep } from "../../../reports/explain/last-stage.ts";
 import { describeLoss, lostWritesOf } from "../../../reports/explain/lost-writes.ts";
 import { describeSender, sendersOf } from "../../../reports/explain/sender.ts";
 import type { Story } from "../../../reports/explain/story.ts";
-import { counted } from "../../../reports/html/format.ts";
+import { counted, lasting } from "../../../reports/html/format.ts";
 import { describeQuote, quotesOf } from "../../../reports/logs/quotes.ts";
 import { describeOutage } from "../../../reports/longest-outage.ts";
 import { named } from "../../../reports/names.ts";
@@ -203,6 +204,7 @@ export function printResult(
 
 function figuresOf({ plan, result }: RunSummary): string[] {
   const { counts, longestOutage, outOfMemory, cutShort, phases, validity } = result;
+  const overstay = overstayIn(result.verdicts);
   const early = cutShort || phases.recovery === undefined ? ", ended early" : "";
   const time = `${counts.virtualSeconds.toFixed(1)} s${outOfMemory ? ", ended early for lack of memory" : early}`;
   return figureLines({
@@ -212,6 +214,9 @@ function figuresOf({ plan, result }: RunSummary): string[] {
     [isDeterministic(plan) ? "Virtual time" : "Time"]: time,
     "Longest outage":
       validity === "valid" && longestOutage !== undefined ? describeOutage(longestOutage) : undefined,
+    "Longest lease overstay": overstay?.longestNs
+      ? `${overstay.isLowerBound ? "at least " : ""}${lasting(overstay.longestNs)}`
+      : undefined,
   }).map(painted);
 }
 

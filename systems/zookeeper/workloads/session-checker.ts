@@ -38,16 +38,24 @@ export const sessionExpiry: Checker<SessionSignature> = {
   check(history) {
     const findings = new Findings();
     const opens = history.byFunction("open").filter((open) => open.type === "ok");
-    const expired = checkLives(history, opens, findings);
+    const gone = checkLives(history, opens, findings);
     const timeoutMs = opens.reduce((longest, { output }) => Math.max(longest, output.timeoutMs), 0);
     const doubt = checkFinalLists(history, timeoutMs, findings);
-    if (findings.none) checkExpiry(history, timeoutMs, findings);
-    return findings.verdict("session-expiry", opens.length, "sessions", { doubt, evidence: { expired } });
+    const expiry = findings.none ? checkExpiry(history, timeoutMs, gone, findings) : undefined;
+    const verdict = findings.verdict("session-expiry", opens.length, "sessions", {
+      doubt,
+      evidence: { expired: gone.size },
+    });
+    return expiry?.addedTo(verdict, "the minimum lifetime of sessions") ?? verdict;
   },
 };
 
-/** Returns the number of sessions that were seen to expire. */
-function checkLives(history: History<SessionSignature>, opens: readonly Open[], findings: Findings): number {
+/** Returns the sessions that were seen to expire, each with the first list without it. */
+function checkLives(
+  history: History<SessionSignature>,
+  opens: readonly Open[],
+  findings: Findings,
+): ReadonlyMap<number, Any> {
   const opened = opens.toSorted((a, b) => b.completeIndex - a.completeIndex);
   const living = new Map<number, Open>();
   /** For each session, the first list without it. */
@@ -96,17 +104,23 @@ function checkLives(history: History<SessionSignature>, opens: readonly Open[], 
       gone.set(id, look);
     }
   }
-  return gone.size;
+  return gone;
 }
 
 /** The lists of the load. Any resume that was not refused may have renewed its session. */
-function checkExpiry(history: History<SessionSignature>, timeoutMs: number, findings: Findings): void {
+function checkExpiry(
+  history: History<SessionSignature>,
+  timeoutMs: number,
+  gone: ReadonlyMap<number, Any>,
+  findings: Findings,
+): Expiry {
   const { client } = history;
   const ttl = timeoutMs * MILLISECOND;
   const lists = history.byFunction("list");
   const expiry = new Expiry(history, expiresWithin(timeoutMs) - ttl, {
     writes: lists.filter(({ type }) => type === "ok"),
     errors: lists.filter(({ type }) => type !== "ok"),
+    lists: lists.filter(({ type }) => type === "ok"),
   });
   const uses = new Map<unknown, typeof client>();
   for (const use of client)
@@ -121,6 +135,8 @@ function checkExpiry(history: History<SessionSignature>, timeoutMs: number, find
         "still found its znode",
         findings,
       );
+  for (const [id, list] of gone) expiry.foundGone({ ttl, renewals: uses.get(id) ?? [] }, list);
+  return expiry;
 }
 
 /** Returns a doubt if the lists ended before all sessions had expired or one was overdue. */

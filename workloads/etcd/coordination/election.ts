@@ -10,7 +10,6 @@ import { eachThread } from "../../../core/generator/threads.ts";
 import type { Call, Nanos } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
-import { withWatchProbe } from "../watch/probe.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
@@ -18,6 +17,7 @@ import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { patience } from "../client/wait-limit.ts";
 import * as shared from "../options.ts";
+import { withWatchProbe } from "../watch/probe.ts";
 import { ElectionClient } from "./election-client.ts";
 import { electionFunctions } from "./functions.ts";
 

@@ -5,7 +5,6 @@ import type { Client } from "../../../core/client.ts";
 import type { Call, Nanos, Outcome } from "../../../core/history/op.ts";
 import { int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
-import { withWatchProbe } from "../watch/probe.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { natural, PLAIN_READ } from "../../functions.ts";
@@ -19,6 +18,7 @@ import { followForm } from "../coordination/functions.ts";
 import * as shared from "../options.ts";
 import { KvClient, keysUnder, txn, unchanged } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
+import { withWatchProbe } from "../watch/probe.ts";
 
 const Options = z.strictObject({
   parts: int(1, 50).default(5).describe("keys of the configuration"),

@@ -8,8 +8,8 @@
 import { z } from "zod";
 import { etcdChecker } from "../../../checkers/etcd/checker.ts";
 import type { EtcdOperation, EtcdSignature } from "../../../checkers/etcd/signature.ts";
-import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import { recordedWatches, translated } from "../../../checkers/etcd/watches.ts";
+import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Client } from "../../../core/client.ts";
 import { concat, concurrencyLimit, weightedMix } from "../../../core/generator/combinators.ts";
 import { int } from "../../../core/plan/bounds.ts";

@@ -106,7 +106,10 @@ export function awaitOpen<S extends Watching>(
     const lifetime = pass === 0 ? 0 : LOOK;
     return oneEach<S>((process) => {
       const { input } = (isAwaited(standings.get(process)) && looks.get(process)) || {};
-      return input && ({ f: "watch", value: { ...input, lifetime, ask: [], continues: true } } as Call<Watching> as Call<S>);
+      return (
+        input &&
+        ({ f: "watch", value: { ...input, lifetime, ask: [], continues: true } } as Call<Watching> as Call<S>)
+      );
     });
   };
 }

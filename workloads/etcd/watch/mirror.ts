@@ -80,10 +80,16 @@ export const mirror: WorkloadFactory<KvApi> = {
       readBack(history, pass) {
         const standings = openCopies(history);
         if (!isUndecided(standings, pass)) return undefined;
-        return phases(sleep(SECOND), oneEach((process) => (isAwaited(standings.get(process)) ? LOOK : undefined)));
+        return phases(
+          sleep(SECOND),
+          oneEach((process) => (isAwaited(standings.get(process)) ? LOOK : undefined)),
+        );
       },
       settlesWithin: LONGEST_SILENCE,
-      checkers: [revisions((operation: Operation<MirrorSignature>) => evidenceOf(operation, pool)), copyChecker],
+      checkers: [
+        revisions((operation: Operation<MirrorSignature>) => evidenceOf(operation, pool)),
+        copyChecker,
+      ],
       open: (api, process, runtime) => open(api, runtime, parsed, noter(runtime, process)),
     };
     return withScan(workload, PREFIX, (operation) => {

@@ -21,7 +21,15 @@ import { WatchClient } from "./watch-client.ts";
 /** So many watches of a node in a row must have been silent. */
 const SUSPICIOUS = 3;
 const KEY = "watch-probe";
-const REQUEST = { key: KEY, end: "", start: 0, previous: false, progress: false, fragment: false, filters: [] };
+const REQUEST = {
+  key: KEY,
+  end: "",
+  start: 0,
+  previous: false,
+  progress: false,
+  fragment: false,
+  filters: [],
+};
 
 type Following = Signature & { follow: { in: Json; out: Json } };
 
@@ -35,15 +43,25 @@ export function withWatchProbe<S extends Following>(
     const follows = history.byFunction("follow").filter(({ type }) => type === "ok");
     return [...groupBy(follows, ({ node }) => node).values()].some(
       (own) =>
-        own.length >= SUSPICIOUS && !own.slice(-SUSPICIOUS).some(({ output }) => hasHeard(output as S["follow"]["out"])),
+        own.length >= SUSPICIOUS &&
+        !own.slice(-SUSPICIOUS).some(({ output }) => hasHeard(output as S["follow"]["out"])),
     );
   };
   const probe: ReadBack<WatchSignature> = (history, pass) => {
     if (pass > 0 || !isSuspicious(history as unknown as History)) return undefined;
     const value = { watches: [REQUEST], lifetime: LOOK, ask: [], until: 0, continues: false, keep: true };
     // Each attempt has a value of its own, since an attempt that has timed out may still take effect.
-    const puts = Array.from({ length: FINAL_ATTEMPTS }, (_, i): Call<WatchSignature> => ({ f: "put", value: { key: KEY, value: `v${history.events.length}.${i}` } }));
-    return phases<WatchSignature>(finalReads({ f: "watch", value }), concurrencyLimit(1, untilOk(concat(...puts))));
+    const puts = Array.from(
+      { length: FINAL_ATTEMPTS },
+      (_, i): Call<WatchSignature> => ({
+        f: "put",
+        value: { key: KEY, value: `v${history.events.length}.${i}` },
+      }),
+    );
+    return phases<WatchSignature>(
+      finalReads({ f: "watch", value }),
+      concurrencyLimit(1, untilOk(concat(...puts))),
+    );
   };
   const checker: Checker<WatchSignature> = {
     ...watchChecker,
@@ -60,7 +78,7 @@ export function withWatchProbe<S extends Following>(
       const watches = new WatchClient(api, runtime, null);
       const { put, watch } = watches.invoke;
       return {
-        invoke: { ...client.invoke, put, watch } as typeof client.invoke,
+        invoke: { ...client.invoke, put, watch } as unknown as typeof client.invoke,
         close() {
           watches.stop();
           client.close();

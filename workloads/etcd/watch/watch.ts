@@ -10,6 +10,8 @@ import { z } from "zod";
 import { sharedWatchChecker, watchChecker } from "../../../checkers/watch/checker.ts";
 import type { Change, WatchRequest, WatchSignature } from "../../../checkers/watch/signature.ts";
 import { matches } from "../../../checkers/watch/signature.ts";
+import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
+import { concat } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Call, Nanos, Op, Process, Thread } from "../../../core/history/op.ts";
@@ -19,11 +21,9 @@ import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Functions } from "../../../core/script/functions.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
-import { inOnePass, inStages } from "../../read-back.ts";
-import { concat } from "../../../core/generator/combinators.ts";
-import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import { keyUnder, natural, PLAIN_READ, watchForm, word } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
+import { inOnePass, inStages } from "../../read-back.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { withScan } from "../scan.ts";
@@ -152,7 +152,9 @@ export const watch: WorkloadFactory<KvApi> = {
       final: concat(),
       readBack: inStages<WatchSignature>(
         awaitOpen(),
-        inOnePass(() => eachThread(followAll({ key: PREFIX, end: PREFIX_END }, { f: "read", value: null }, oldest))),
+        inOnePass(() =>
+          eachThread(followAll({ key: PREFIX, end: PREFIX_END }, { f: "read", value: null }, oldest)),
+        ),
         awaitUnfinished(),
       ),
       settlesWithin: 2 * LONGEST_SILENCE,

@@ -83,11 +83,17 @@ export function load({ keys, reconnects, overlaps }: Shape): OpGenerator<Signatu
       if (!busy.includes(key) && random.chance(share))
         return {
           call: { f: "put", value: { key, value: String(memory.next) } },
-          memory: { ...memory, next: memory.next + 1, writing: { ...memory.writing, [process]: { key, value: memory.next } } },
+          memory: {
+            ...memory,
+            next: memory.next + 1,
+            writing: { ...memory.writing, [process]: { key, value: memory.next } },
+          },
         };
       const after = random.chance(0.8) ? memory.ended[key] : undefined;
       // A silent watch stays open, since closing it would hide that it has stalled.
-      const call = own ? continued(own, { keep: !random.chance(reconnects) || own.isSilent }) : opened(key, after, OPENING);
+      const call = own
+        ? continued(own, { keep: !random.chance(reconnects) || own.isSilent })
+        : opened(key, after, OPENING);
       return { call, memory };
     },
     learn,
@@ -101,7 +107,9 @@ export function load({ keys, reconnects, overlaps }: Shape): OpGenerator<Signatu
 export function ending(shape: Shape): ReadBack<Signature> {
   const keyOf = (thread: Thread): string => shape.keys[thread % shape.keys.length] as string;
   const knownIn = (history: History<Signature>): Known => history.events.reduce(learn, NOTHING);
-  const byEach = (call: (own: Open | undefined, thread: Thread, known: Known) => Call<Signature> | undefined) =>
+  const byEach = (
+    call: (own: Open | undefined, thread: Thread, known: Known) => Call<Signature> | undefined,
+  ) =>
     inOnePass<Signature>((history) => {
       const known = knownIn(history);
       return oneEach((process, thread) => call(known.open[process], thread, known));
@@ -109,7 +117,9 @@ export function ending(shape: Shape): ReadBack<Signature> {
   const write = inOnePass<Signature>((history) => bursts(shape, knownIn(history).next, BURST.writes));
   const collect = byEach((own) => own && continued(own, { lifetime: GRACE }));
   const resume = byEach((own, thread, { open, ended }) => {
-    const isEachWatched = shape.keys.every((key) => Object.values(open).some((each) => each?.request.key === key));
+    const isEachWatched = shape.keys.every((key) =>
+      Object.values(open).some((each) => each?.request.key === key),
+    );
     const key = own && isEachWatched ? own.request.key : keyOf(thread);
     return opened(key, own?.canResume && own.request.key === key ? own.reached : ended[key], GRACE);
   });
@@ -117,19 +127,27 @@ export function ending(shape: Shape): ReadBack<Signature> {
   const reopen = byEach((own, thread) => (own ? undefined : opened(keyOf(thread), undefined, GRACE)));
   const awaitRest: ReadBack<Signature> = (history, pass) => {
     const standings = openWatches(history as unknown as History<WatchSignature>, shape.settle);
-    // The first look of every watch records in the history how far that watch had to get.
-    if (pass > 0 && !isUndecided(standings, pass, shape.settle)) return undefined;
-    const known = knownIn(history);
+    if (!isUndecided(standings, pass, shape.settle)) return undefined;
+    const { open, next } = knownIn(history);
     const looks = oneEach<Signature>((process) => {
-      const [own, standing] = [known.open[process], standings.get(process)];
-      const isCurrent = standing === "current";
-      if (own === undefined || !(isAwaited(standing) || (pass === 0 && isCurrent))) return undefined;
-      return continued(own, { lifetime: isCurrent ? 0 : LOOK, until: isCurrent ? Math.min(own.owed, own.reached) : own.owed });
+      const own = isAwaited(standings.get(process)) ? open[process] : undefined;
+      return own && continued(own, { lifetime: LOOK, until: own.owed });
     });
     // A watch that may have begun after the burst owes only later writes.
-    return [...standings.values()].includes("unproven") ? phases(bursts(shape, known.next, 1), looks) : looks;
+    return [...standings.values()].includes("unproven") ? phases(bursts(shape, next, 1), looks) : looks;
   };
-  return inStages(write, collect, awaitRest, resume, reopen, write, collect, awaitRest);
+  // A last look records in the history how far each watch had to get, unless a fault excuses that watch.
+  const conclude = inOnePass<Signature>((history) => {
+    const standings = openWatches(history as unknown as History<WatchSignature>, shape.settle);
+    const { open } = knownIn(history);
+    return oneEach((process) => {
+      const [own, standing] = [open[process], standings.get(process)];
+      if (own === undefined || standing === "excused") return undefined;
+      return continued(own, { until: standing === "current" ? Math.min(own.owed, own.reached) : own.owed });
+    });
+  });
+  const burst = [write, collect, awaitRest, conclude];
+  return inStages(...burst, resume, reopen, ...burst);
 }
 
 /** Through one node after another, since any may be the only one that takes writes. */
@@ -190,7 +208,10 @@ function learn(known: Known, event: Op<Signature>): Known {
   if (event.type === "invoke") {
     const [request] = event.value.watches;
     if (request === undefined) return known;
-    const open = event.value.continues && own ? own : { request, reached: 0, canResume: false, owed: 0, firstValue: known.next, isSilent: false };
+    const open =
+      event.value.continues && own
+        ? own
+        : { request, reached: 0, canResume: false, owed: 0, firstValue: known.next, isSilent: false };
     const before = event.value.continues ? known : closed(known, process);
     return { ...before, open: { ...before.open, [process]: open } };
   }
@@ -204,7 +225,9 @@ function learn(known: Known, event: Op<Signature>): Known {
 function owing(known: Known, { key, value }: Write, revision: number): Known {
   const open = Object.entries(known.open).map(([process, own]) => [
     process,
-    own?.request.key === key && value >= own.firstValue ? { ...own, owed: Math.max(own.owed, revision) } : own,
+    own?.request.key === key && value >= own.firstValue
+      ? { ...own, owed: Math.max(own.owed, revision) }
+      : own,
   ]);
   return { ...known, open: Object.fromEntries(open) };
 }

@@ -135,9 +135,10 @@ it.each(["applies a refused write", "mixes keys"])("a store that %s has a phanto
   expect(anomalies(await play({ mistake }))).toContain("phantom event");
 });
 
-it("a watch that falls silent leaves the verdict open", async () => {
-  const { result } = await play({ mistake: "falls silent" });
-  expect(result).toMatchObject({ validity: "unknown", summary: expect.stringMatching(/on n3 was to reach/) });
+it("a watch that falls silent on one node has stalled, although that node was also killed", async () => {
+  const run = await play({ mistake: "falls silent" });
+  expect(run.result.summary).toMatch(/on n3/);
+  expect(anomalies(run)).toContain("stalled watch");
 });
 
 it.each<[string, unknown]>([

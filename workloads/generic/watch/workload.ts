@@ -16,13 +16,7 @@ import type { WatchClient } from "../../clients.ts";
 import type { Connection, SystemConnection } from "../../connection.ts";
 import { watchForm, word } from "../../functions.ts";
 import { parseOptions, settlingMs } from "../../options.ts";
-import {
-  ending,
-  load,
-  PROBE_VALUES,
-  type Shape,
-  type Signature,
-} from "./generators.ts";
+import { ending, load, PROBE_VALUES, type Shape, type Signature } from "./generators.ts";
 import { linesOf } from "./lines.ts";
 import { type Gaps, Subscription, type Surroundings } from "./subscription.ts";
 import { Writes } from "./writes.ts";
@@ -90,13 +84,20 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
           draw: (serial) => ({ value: { key: PROBE_KEY, value: String(PROBE_VALUES + serial) } }),
         },
       ],
-      checkers: [watchCheckerFor({ isLatestOnly, longestSilence: shape.settle }) as unknown as Checker<Signature>],
+      checkers: [
+        watchCheckerFor({ isLatestOnly, longestSilence: shape.settle }) as unknown as Checker<Signature>,
+      ],
       setup(client) {
         writes.hasRevisions = client.hasRevisions === true;
         return client.setup?.();
       },
       handlers(connection, _, runtime) {
-        const watcher = new Watcher(connection as SystemConnection<WatchClient>, { writes, gaps, runtime, isLatestOnly });
+        const watcher = new Watcher(connection as SystemConnection<WatchClient>, {
+          writes,
+          gaps,
+          runtime,
+          isLatestOnly,
+        });
         watchers.set(connection, watcher);
         return {
           put: async (call, { signal }) => put(connection, writes, call, signal),
