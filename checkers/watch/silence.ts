@@ -21,6 +21,9 @@ import { type Findings, who } from "../findings.ts";
 /** How long a watch may stay silent, unless a workload's options say otherwise. */
 export const LONGEST_SILENCE: Nanos = 30 * SECOND;
 
+/** A watch that has lacked a write for less than this needs no excuse. */
+const IN_FLIGHT: Nanos = SECOND / 2;
+
 const GUARANTEE = "watch: progress";
 const CUT_OFF = "a fault may have broken their connection";
 const HINDERED = "faults were in force while they were silent";
@@ -108,9 +111,12 @@ export class Silences {
         (watch.isOpen && this.#owed(watch, { ...silence, until: Infinity }, since)[0] !== undefined);
       standing = !isLacking ? "current" : silence.since === undefined ? "unproven" : "behind";
       if (first === undefined) continue;
+      const waited = (change: Written | undefined): Nanos =>
+        change ? silence.until - Math.max(silence.from, change.by.completeTime) : 0;
       if (this.#mayBeCutOff(watch, silence)) {
         // A watch that has delivered again has kept its connection.
-        [standing, excuse] = ["excused", silence === watch.silences.at(-1) ? CUT_OFF : HINDERED];
+        standing = "excused";
+        if (waited(first) >= IN_FLIGHT) excuse = silence === watch.silences.at(-1) ? CUT_OFF : HINDERED;
         continue;
       }
       // A watch whose start nobody has confirmed is in place once the bound has passed.
@@ -118,8 +124,6 @@ export class Silences {
         silence.since === undefined
           ? this.#owed(watch, silence, watch.opening.invokeTime + this.#bound)
           : [first, local];
-      const waited = (change: Written | undefined): Nanos =>
-        change ? silence.until - Math.max(silence.from, change.by.completeTime) : 0;
       if (waited(owed[0]) < this.#bound) continue;
       if (owed.some((change) => change && this.#reportIfStalled(watch, silence, change))) {
         [standing, excuse] = ["stalled", undefined];

@@ -17,7 +17,7 @@ import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { patience } from "../client/wait-limit.ts";
 import * as shared from "../options.ts";
-import { withWatchProbe } from "../watch/probe.ts";
+import { type Follows, withWatchProbe } from "../watch/probe.ts";
 import { ElectionClient } from "./election-client.ts";
 import { electionFunctions } from "./functions.ts";
 
@@ -41,6 +41,8 @@ type Turn = {
   readonly due: Nanos;
 };
 
+const FOLLOWS: Follows<ElectionSignature> = { hasHeard: (views) => views.length > 1, isChange: (each) => (each.f === "proclaim" || each.f === "resign") && each.output?.accepted === true };
+
 export const election: WorkloadFactory<KvApi> = {
   name: "election",
   summary:
@@ -51,7 +53,7 @@ export const election: WorkloadFactory<KvApi> = {
     const parsed = parseOptions("election", Options, options);
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
-    return withWatchProbe<ElectionSignature>((views) => views.length > 1, {
+    return withWatchProbe(FOLLOWS, {
       name: "election",
       functions: electionFunctions,
       generator: eachThread(

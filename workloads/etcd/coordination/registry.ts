@@ -26,7 +26,7 @@ import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import * as shared from "../options.ts";
 import { KvClient, keysUnder, revisionOf, sendRead, sendWrite } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
-import { withWatchProbe } from "../watch/probe.ts";
+import { type Follows, withWatchProbe } from "../watch/probe.ts";
 import { registryFunctions } from "./functions.ts";
 
 const Options = z
@@ -58,6 +58,8 @@ type Instance = {
   readonly due: Nanos;
 };
 
+const FOLLOWS: Follows<RegistrySignature> = { hasHeard: ({ changes }) => changes.length > 0, isChange: ({ f }) => f === "register" };
+
 export const registry: WorkloadFactory<KvApi> = {
   name: "registry",
   summary:
@@ -69,7 +71,7 @@ export const registry: WorkloadFactory<KvApi> = {
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
     const idle: Instance = { made: 0, left: undefined, due: 0 };
-    return withWatchProbe<RegistrySignature>(({ changes }) => changes.length > 0, {
+    return withWatchProbe(FOLLOWS, {
       name: "registry",
       functions: registryFunctions,
       generator: eachThread(stateful<RegistrySignature, Instance>(idle, traffic(parsed, concurrency))),

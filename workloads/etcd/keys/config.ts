@@ -18,7 +18,7 @@ import { followForm } from "../coordination/functions.ts";
 import * as shared from "../options.ts";
 import { KvClient, keysUnder, txn, unchanged } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
-import { withWatchProbe } from "../watch/probe.ts";
+import { type Follows, withWatchProbe } from "../watch/probe.ts";
 
 const Options = z.strictObject({
   parts: int(1, 50).default(5).describe("keys of the configuration"),
@@ -33,6 +33,8 @@ const ALL = keysUnder(PREFIX);
 const READ: Call<ConfigSignature> = { f: "read", value: null };
 const MISSING: Part = { version: 0, token: -1 };
 
+const FOLLOWS: Follows<ConfigSignature> = { hasHeard: (views) => views.length > 1, isChange: ({ f }) => f === "update" };
+
 export const config: WorkloadFactory<KvApi> = {
   name: "config",
   summary: "updates a configuration of several keys: no read mixes two versions",
@@ -40,7 +42,7 @@ export const config: WorkloadFactory<KvApi> = {
   create({ options }) {
     const { parts, updates, follows, atomic, maxLifetimeMs } = parseOptions("config", Options, options);
     const keys = Array.from({ length: parts }, (_, i) => PREFIX + String(i).padStart(2, "0"));
-    return withWatchProbe<ConfigSignature>((views) => views.length > 1, {
+    return withWatchProbe(FOLLOWS, {
       name: "config",
       functions: () => ({
         update: {

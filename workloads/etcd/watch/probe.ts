@@ -1,15 +1,15 @@
 /**
  * The recipes follow changes by watches that are too short to tell a stalled watch from a slow one. So if the last such
- * watches of a node have all delivered nothing, the run ends with a write that a watch on every node has to deliver.
+ * watches of a node have all missed a change, the run ends with a write that a watch on every node has to deliver.
  */
 import { watchChecker } from "../../../checkers/watch/checker.ts";
 import type { WatchSignature } from "../../../checkers/watch/signature.ts";
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Checker } from "../../../core/checker.ts";
 import { concat, concurrencyLimit, phases, untilOk } from "../../../core/generator/combinators.ts";
-import { groupBy } from "../../../core/history/group.ts";
-import type { History } from "../../../core/history/history.ts";
-import type { Call, Json, Signature } from "../../../core/history/op.ts";
+import { lowerBound } from "../../../checkers/bisect.ts";
+import type { History, Operation } from "../../../core/history/history.ts";
+import type { Call, Json, NodeId, Signature } from "../../../core/history/op.ts";
 import { type ReadBack, untyped, type Workload } from "../../../core/workload.ts";
 import { LOOK } from "../../awaited-watches.ts";
 import { FINAL_ATTEMPTS, finalReads } from "../../final-reads.ts";
@@ -18,8 +18,8 @@ import type { KvApi } from "../client/api.ts";
 import { awaitOpen } from "./following.ts";
 import { WatchClient } from "./watch-client.ts";
 
-/** So many watches of a node in a row must have been silent. */
-const SUSPICIOUS = 3;
+/** So many watches of a node in a row must have missed a change. */
+const SUSPICIOUS = 2;
 const KEY = "watch-probe";
 const REQUEST = {
   key: KEY,
@@ -33,22 +33,33 @@ const REQUEST = {
 
 type Following = Signature & { follow: { in: Json; out: Json } };
 
-/** `hasHeard` says whether a `follow` has received a change. The workload's checkers must ignore `put` and `watch`. */
-export function withWatchProbe<S extends Following>(
-  hasHeard: (result: S["follow"]["out"]) => boolean,
-  workload: Workload<S, KvApi>,
-): Workload<Signature, KvApi> {
+export interface Follows<S extends Following> {
+  /** Whether a `follow` has received a change. */
+  hasHeard(result: S["follow"]["out"]): boolean;
+  /** Whether an operation that has succeeded made a change that every `follow` receives. */
+  isChange(operation: Operation<S>): boolean;
+}
+
+/** Whether the last follows of some node that ran during a change have all received nothing. */
+function isSuspicious<S extends Following>(history: History, { hasHeard, isChange }: Follows<S>): boolean {
+  const changes = history.client.filter((each) => each.type === "ok" && isChange(each as Operation<S>));
+  const silent = new Map<NodeId | undefined, number>();
+  for (const { type, node, output, invokeTime, completeTime } of history.byFunction("follow")) {
+    if (type !== "ok") continue;
+    // A follow begins with a read, and its last events may still be on their way when it ends.
+    const margin = (completeTime - invokeTime) / 4;
+    const change = changes[lowerBound(changes, (each) => each.invokeTime < invokeTime + margin)];
+    if (hasHeard(output as S["follow"]["out"])) silent.delete(node);
+    else if (change && change.completeTime < completeTime - margin) silent.set(node, (silent.get(node) ?? 0) + 1);
+  }
+  return [...silent.values()].some((count) => count >= SUSPICIOUS);
+}
+
+/** The workload's checkers must ignore the functions `put` and `watch`. */
+export function withWatchProbe<S extends Following>(follows: Follows<S>, workload: Workload<S, KvApi>): Workload<Signature, KvApi> {
   const inner = untyped(workload);
-  const isSuspicious = (history: History): boolean => {
-    const follows = history.byFunction("follow").filter(({ type }) => type === "ok");
-    return [...groupBy(follows, ({ node }) => node).values()].some(
-      (own) =>
-        own.length >= SUSPICIOUS &&
-        !own.slice(-SUSPICIOUS).some(({ output }) => hasHeard(output as S["follow"]["out"])),
-    );
-  };
   const probe: ReadBack<WatchSignature> = (history, pass) => {
-    if (pass > 0 || !isSuspicious(history as unknown as History)) return undefined;
+    if (pass > 0 || !isSuspicious(history as unknown as History, follows)) return undefined;
     const value = { watches: [REQUEST], lifetime: LOOK, ask: [], until: 0, continues: false, keep: true };
     // Each attempt has a value of its own, since an attempt that has timed out may still take effect.
     const puts = Array.from(
