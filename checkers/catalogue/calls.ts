@@ -136,6 +136,9 @@ export const watch = {
   scan,
 } satisfies Calls;
 
+/** A run of a recipe may end with these calls, if its watches have missed changes. */
+const watchProbe = { put: watch.put, watch: WATCH } as const;
+
 export const election = {
   campaign: "{ttl: number, value: any} -> {term: number, revision: number, ttl: number, renewed: number}",
   keepalive: "any -> {ttl: number}",
@@ -143,6 +146,7 @@ export const election = {
   resign: "any -> {accepted: boolean, revision: number}",
   observe: `any -> ${LEADER}`,
   follow: `any -> (${LEADER})[]`,
+  ...watchProbe,
 } satisfies Calls;
 export const lease = {
   grant: "{ttl: number} -> {lease: string, ttl: number}",
@@ -166,11 +170,13 @@ export const registry = {
   list: "{settled: boolean} -> {revision: number, term: number, ids: number[]}",
   follow:
     "any -> {revision: number, ids: number[], changes: {revision: number, id: number, present: boolean}[], reached: number}",
+  ...watchProbe,
 } satisfies Calls;
 export const config = {
   update: "{token: number} -> {version: number}",
   read: `any -> ${PARTS}`,
   follow: `any -> (${PARTS})[]`,
+  ...watchProbe,
 } satisfies Calls;
 export const replica = {
   put: `{key: string} -> ${REVISION}`,

@@ -469,7 +469,7 @@ const entries: readonly Specification[] = [
     summary: "elections that give one leader at a time, in terms that grow, and that all observe alike",
     calls: calls.election,
     fits: calling("campaign"),
-    checker: () => untyped(electionChecker({ clockSlack: CLOCK_SLACK })),
+    checker: () => withWatches(untyped(electionChecker({ clockSlack: CLOCK_SLACK }))),
   },
   {
     name: "lease",
@@ -491,14 +491,15 @@ const entries: readonly Specification[] = [
       "entries of services that stay while their lease lives, go when it ends, and look the same to all",
     calls: calls.registry,
     fits: calling("register"),
-    checker: () => untyped(registryChecker({ clockSlack: CLOCK_SLACK, expirySlack: EXPIRY_SLACK })),
+    checker: () =>
+      withWatches(untyped(registryChecker({ clockSlack: CLOCK_SLACK, expirySlack: EXPIRY_SLACK }))),
   },
   {
     name: "config",
     summary: "a configuration of several parts that is read whole, and whose versions form one chain",
     calls: calls.config,
     fits: calling("update"),
-    checker: () => untyped(configChecker),
+    checker: () => withWatches(untyped(configChecker)),
   },
   {
     name: "replica",
@@ -580,6 +581,15 @@ function initialBank(history: History<BankSignature>, init: Json): BankCheckerOp
   for (const read of reads)
     for (const [name, balance] of Object.entries(read)) if (balance === 0) others.add(name);
   return { accounts, others: [...others].filter((name) => !accounts.includes(name)), total };
+}
+
+/** Also checks the watches of a history that has any. */
+function withWatches(checker: Checker): Checker {
+  const both = compose(checker.name, [checker, untyped(watchChecker)]);
+  return {
+    ...checker,
+    check: (history, budget) => (calling("watch")(history) ? both : checker).check(history, budget),
+  };
 }
 
 /** Tests whether a history calls one of these functions. A model's other functions are shared with more models. */

@@ -28,7 +28,8 @@ function verdictOf(checker: object, events: readonly Event[]): Verdict {
   return (checker as Checker).check(new History(sorted), new Budget(0));
 }
 
-const namesIn = (checker: object, events: readonly Event[]) => verdictOf(checker, events).anomalies.map(({ name }) => name);
+const namesIn = (checker: object, events: readonly Event[]) =>
+  verdictOf(checker, events).anomalies.map(({ name }) => name);
 
 const fault = (name: string, did: Json = {}) => op(1, NEMESIS, `start-${name}`, null, did);
 
@@ -96,7 +97,13 @@ describe("a lease with a TTL of 5 s that is granted at 1 s and never renewed", (
     verdictOf(registryChecker(options), [
       ...op(1, 0, "register", { id: 0, ttl: 5 }, { revision: 2, ttl: 5, term: 1 }),
       ...sightings.flatMap(([second, term, isThere]) =>
-        op(second, 1, "list", { settled: false }, { revision: isThere ? 2 : 3, term, ids: isThere ? [0] : [] }),
+        op(
+          second,
+          1,
+          "list",
+          { settled: false },
+          { revision: isThere ? 2 : 3, term, ids: isThere ? [0] : [] },
+        ),
       ),
     ]);
   const asLease = (sightings: Sighting[]) =>
@@ -104,16 +111,62 @@ describe("a lease with a TTL of 5 s that is granted at 1 s and never renewed", (
       ...op(1, 0, "grant", { ttl: 5 }, { lease: "7", ttl: 5 }),
       ...op(2, 0, "put", { lease: "7", key: "k" }, { revision: 2, term: 1 }),
       ...sightings.flatMap(([second, term, isThere]) =>
-        op(second, 1, "read", { settled: false }, { revision: isThere ? 2 : 3, term, leases: isThere ? { k: "7" } : {} }),
+        op(
+          second,
+          1,
+          "read",
+          { settled: false },
+          { revision: isThere ? 2 : 3, term, leases: isThere ? { k: "7" } : {} },
+        ),
       ),
     ]);
 
   it.each<[string, Sighting[], string, number, boolean, boolean]>([
-    ["goes in time", [[4, 1, true], [7, 1, false]], "valid", 0, false, true],
-    ["goes a little late", [[8, 1, true], [9, 1, false]], "valid", 2, false, true],
+    [
+      "goes in time",
+      [
+        [4, 1, true],
+        [7, 1, false],
+      ],
+      "valid",
+      0,
+      false,
+      true,
+    ],
+    [
+      "goes a little late",
+      [
+        [8, 1, true],
+        [9, 1, false],
+      ],
+      "valid",
+      2,
+      false,
+      true,
+    ],
     ["stays under one leader", [[30, 1, true]], "invalid", 24, true, true],
-    ["stays while leaders change", [[15, 2, true], [30, 3, true]], "valid", 24, true, false],
-    ["stays long after the last change", [[5, 2, true], [30, 2, true]], "invalid", 24, true, true],
+    [
+      "stays while leaders change",
+      [
+        [15, 2, true],
+        [30, 3, true],
+      ],
+      "valid",
+      24,
+      true,
+      false,
+    ],
+    [
+      "stays long after the last change",
+      [
+        [5, 2, true],
+        [30, 2, true],
+      ],
+      "invalid",
+      24,
+      true,
+      true,
+    ],
   ])("and %s", (_, sightings, validity, overstay, isLowerBound, isChecked) => {
     for (const verdict of [asEntry(sightings), asLease(sightings)]) {
       expect(verdict.validity).toBe(validity);

@@ -25,7 +25,15 @@ const put = (second: number, node: string, revision: number) =>
   op(second, revision, node, "put", { key: "k", value: `v${revision}` }, { revision });
 
 function look(second: number, continues: boolean, responses: Json[], ended = "") {
-  const request = { key: "k", end: "", start: 0, previous: false, progress: false, fragment: false, filters: [] };
+  const request = {
+    key: "k",
+    end: "",
+    start: 0,
+    previous: false,
+    progress: false,
+    fragment: false,
+    filters: [],
+  };
   const input = { watches: [request], lifetime: 0, ask: [], until: 0, continues, keep: true };
   return op(second, 0, "n1", "watch", input, { watches: [{ responses, ended }] });
 }
@@ -43,7 +51,8 @@ const WATCH = [
   ...put(20, "n1", 3),
 ];
 /** The same for a copy. */
-const copy = (second: number, revision: number) => op(second, 0, "n1", "look", null, { revision, entries: [] });
+const copy = (second: number, revision: number) =>
+  op(second, 0, "n1", "look", null, { revision, entries: [] });
 const COPY = [...copy(10, 1), ...put(11, "n2", 2), ...copy(12, 2), ...put(20, "n1", 3)];
 
 function outcomeOf(checker: object, events: readonly { time: number }[]): string {

@@ -271,7 +271,10 @@ describe("operations", () => {
 });
 
 it("takes the longest overstay of a lease from whichever checker has measured it", () => {
-  const evidence = { checker: "registry", evidence: { overstay: { longestNs: 21 * SECOND, isLowerBound: true } } };
+  const evidence = {
+    checker: "registry",
+    evidence: { overstay: { longestNs: 21 * SECOND, isLowerBound: true } },
+  };
   expect(measured("lease-overstay", { evidence })).toEqual({ value: 21, isLowerBound: true });
   expect(measured("lease-overstay", {})).toBeUndefined();
 });

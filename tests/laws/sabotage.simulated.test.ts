@@ -22,7 +22,6 @@ const WITHOUT_ORACLE = `
 register/etcd
 kv/etcd
 api/etcd
-watch/etcd
 mirror/etcd
 lock/etcd
 election/etcd
@@ -38,7 +37,6 @@ sequential/etcd
 causal/etcd
 lapse/etcd-server
 lock/lock
-watch/watch
 sequential/zookeeper-server
 watch/zookeeper-server
 session/zookeeper-server

@@ -41,7 +41,10 @@ type Turn = {
   readonly due: Nanos;
 };
 
-const FOLLOWS: Follows<ElectionSignature> = { hasHeard: (views) => views.length > 1, isChange: (each) => (each.f === "proclaim" || each.f === "resign") && each.output?.accepted === true };
+const FOLLOWS: Follows<ElectionSignature> = {
+  hasHeard: (views) => views.length > 1,
+  isChange: (each) => (each.f === "proclaim" || each.f === "resign") && each.output?.accepted === true,
+};
 
 export const election: WorkloadFactory<KvApi> = {
   name: "election",

@@ -58,7 +58,10 @@ type Instance = {
   readonly due: Nanos;
 };
 
-const FOLLOWS: Follows<RegistrySignature> = { hasHeard: ({ changes }) => changes.length > 0, isChange: ({ f }) => f === "register" };
+const FOLLOWS: Follows<RegistrySignature> = {
+  hasHeard: ({ changes }) => changes.length > 0,
+  isChange: ({ f }) => f === "register",
+};
 
 export const registry: WorkloadFactory<KvApi> = {
   name: "registry",

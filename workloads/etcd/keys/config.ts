@@ -33,7 +33,10 @@ const ALL = keysUnder(PREFIX);
 const READ: Call<ConfigSignature> = { f: "read", value: null };
 const MISSING: Part = { version: 0, token: -1 };
 
-const FOLLOWS: Follows<ConfigSignature> = { hasHeard: (views) => views.length > 1, isChange: ({ f }) => f === "update" };
+const FOLLOWS: Follows<ConfigSignature> = {
+  hasHeard: (views) => views.length > 1,
+  isChange: ({ f }) => f === "update",
+};
 
 export const config: WorkloadFactory<KvApi> = {
   name: "config",

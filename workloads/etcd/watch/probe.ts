@@ -2,12 +2,13 @@
  * The recipes follow changes by watches that are too short to tell a stalled watch from a slow one. So if the last such
  * watches of a node have all missed a change, the run ends with a write that a watch on every node has to deliver.
  */
+
+import { lowerBound } from "../../../checkers/bisect.ts";
 import { watchChecker } from "../../../checkers/watch/checker.ts";
 import type { WatchSignature } from "../../../checkers/watch/signature.ts";
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Checker } from "../../../core/checker.ts";
 import { concat, concurrencyLimit, phases, untilOk } from "../../../core/generator/combinators.ts";
-import { lowerBound } from "../../../checkers/bisect.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Call, Json, NodeId, Signature } from "../../../core/history/op.ts";
 import { type ReadBack, untyped, type Workload } from "../../../core/workload.ts";
@@ -50,13 +51,17 @@ function isSuspicious<S extends Following>(history: History, { hasHeard, isChang
     const margin = (completeTime - invokeTime) / 4;
     const change = changes[lowerBound(changes, (each) => each.invokeTime < invokeTime + margin)];
     if (hasHeard(output as S["follow"]["out"])) silent.delete(node);
-    else if (change && change.completeTime < completeTime - margin) silent.set(node, (silent.get(node) ?? 0) + 1);
+    else if (change && change.completeTime < completeTime - margin)
+      silent.set(node, (silent.get(node) ?? 0) + 1);
   }
   return [...silent.values()].some((count) => count >= SUSPICIOUS);
 }
 
 /** The workload's checkers must ignore the functions `put` and `watch`. */
-export function withWatchProbe<S extends Following>(follows: Follows<S>, workload: Workload<S, KvApi>): Workload<Signature, KvApi> {
+export function withWatchProbe<S extends Following>(
+  follows: Follows<S>,
+  workload: Workload<S, KvApi>,
+): Workload<Signature, KvApi> {
   const inner = untyped(workload);
   const probe: ReadBack<WatchSignature> = (history, pass) => {
     if (pass > 0 || !isSuspicious(history as unknown as History, follows)) return undefined;

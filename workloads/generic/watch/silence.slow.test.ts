@@ -60,7 +60,15 @@ async function play(habit: string, settings: object = {}, confirms = true) {
     clients: { watch: client },
   };
   const project = { ...projectOf({}, "test"), systems: [system], backends: [simulatedBackend] };
-  const plan = { system: "watched", workload: "watch", nodes: 3, concurrency: 3, duration: 5, rate: 20, seed: 1 };
+  const plan = {
+    system: "watched",
+    workload: "watch",
+    nodes: 3,
+    concurrency: 3,
+    duration: 5,
+    rate: 20,
+    seed: 1,
+  };
   const { result } = await runInMemory({ ...plan, faults: [], ...settings }, project);
   const names = result.verdicts.flatMap((verdict) => verdict.anomalies.map(({ name }) => name));
   return { ...result, found: result.validity === "invalid" ? [...new Set(names)].join() : result.validity };

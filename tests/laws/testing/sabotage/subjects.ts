@@ -4,6 +4,7 @@ import { delivered } from "./oracles/effects.ts";
 import { queues } from "./oracles/queues.ts";
 import { registers } from "./oracles/registers.ts";
 import { transactional } from "./oracles/transactions.ts";
+import { watchSubjects } from "./oracles/watches.ts";
 import type { Subject } from "./subject.ts";
 
 export const SUBJECTS: readonly Subject[] = [
@@ -12,4 +13,5 @@ export const SUBJECTS: readonly Subject[] = [
   ...queues,
   ...transactional,
   ...delivered,
+  ...watchSubjects,
 ];
