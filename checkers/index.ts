@@ -11,6 +11,7 @@ export {
   type Validity,
   type Verdict,
 } from "../core/checker.ts";
+export type { FaultEffect } from "../core/history/declared.ts";
 export { FormatError } from "../core/history/formats/text-source.ts";
 export { History, MalformedHistory, type Operation } from "../core/history/history.ts";
 export { parseHistory, printHistory } from "../core/history/notation.ts";
