@@ -117,8 +117,12 @@ export interface Abilities {
 }
 export type Ability = keyof Abilities;
 
+/** What a fault's `start` or `resume` resolves to while another fault keeps the node down or paused. */
+export const LEFT_TO_ANOTHER_FAULT = "left to another fault";
+
 /**
  * Controls the processes of nodes. Each method resolves to evidence of what it did, such as process ids or lost bytes.
+ * If several faults have halted a node, the node runs again when the last of them calls `start` or `resume`.
  */
 export interface Processes {
   /** Ends the process at once; what it wrote stays in the page cache. */
@@ -139,6 +143,27 @@ export interface Commands {
   inject(fault: string, node?: NodeId): Promise<Json>;
   /** Heals the fault if it is active. */
   heal(fault: string, node?: NodeId): Promise<Json>;
+  /**
+   * Begins to look for an effect of the commands with these names. It resolves when the commands may run.
+   *
+   * @hidden
+   */
+  observe?(commands: readonly string[]): Promise<NodeObserver>;
+}
+
+/**
+ * Looks at the nodes during one injection by commands.
+ *
+ * @hidden
+ */
+export interface NodeObserver {
+  /** What has shown an effect so far, such as "n1 stopped responding". */
+  readonly sign: string | undefined;
+  /** Ignores all other nodes, also in what has been seen so far. */
+  keepTo(nodes: readonly NodeId[]): void;
+  /** Takes a last look before the heal. With `mayProbe`, a node that fails its readiness probe is a sign too. */
+  conclude(mayProbe: boolean): Promise<void>;
+  close(): void;
 }
 
 /**
@@ -240,7 +265,7 @@ export interface Clocks {
   jump(node: NodeId, by: Nanos): Promise<Json>;
   /** Lets the monotonic and the wall clock run at `rate` times true time. */
   drift(node: NodeId, rate: number): Promise<Json>;
-  /** Resets the clocks to true time and rate 1. */
+  /** Resets the clocks to true time and rate 1. If a fault calls this, what other faults have done to the clocks stays. */
   reset(node: NodeId): Promise<Json>;
   /** Returns the wall clock minus true time. */
   offset(node: NodeId): Promise<Nanos>;
@@ -253,6 +278,11 @@ export interface Cpus {
    * how often the node was `throttled`.
    */
   limit(node: NodeId, share: number): Promise<LinkHandle>;
+  /**
+   * The share that the node's kernel enforced when a limit was last applied, if the backend has read that share back. A
+   * container runtime may round the share that it is given.
+   */
+  enforced?(node: NodeId): number | undefined;
 }
 
 export type DiskFault =
@@ -292,9 +322,12 @@ export interface Disks {
    *
    * @hidden
    */
-  effects?(node: NodeId): { readonly [effect: string]: number };
-  /** Undoes what can be undone; returns counts of what was hit. */
-  heal(node: NodeId): Promise<{ readonly [effect: string]: number }>;
+  effects?(node: NodeId, only?: readonly DiskFault[]): { readonly [effect: string]: number };
+  /**
+   * Undoes what can be undone; returns counts of what was hit. With `only`, other faults stay in force and keep their
+   * counts. Faultline passes `only` for a fault that calls this method.
+   */
+  heal(node: NodeId, only?: readonly DiskFault[]): Promise<{ readonly [effect: string]: number }>;
 }
 
 /** Changes the membership of a consensus group. With `on`, only that node gets the request. */

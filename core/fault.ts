@@ -7,7 +7,7 @@
 import type { Ability, Cluster, Events } from "./cluster.ts";
 import type { OpGenerator } from "./generator/generator.ts";
 import type { FaultEffect } from "./history/declared.ts";
-import type { Json, Nanos, NodeId, Signature } from "./history/op.ts";
+import type { Json, Nanos, NodeId, Op, Signature } from "./history/op.ts";
 import type { ServiceNodes } from "./plan/services.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
@@ -32,6 +32,12 @@ export const CALL_ACKNOWLEDGED = "call-acknowledged";
 export interface Calls extends Events {
   /** For each function, the latency of its last acknowledged call. */
   readonly latencies: ReadonlyMap<string, Nanos>;
+  /**
+   * The events of the history so far.
+   *
+   * @hidden
+   */
+  readonly history?: readonly Op[];
 }
 
 /** What a fault's schedule knows of the run. */
@@ -112,6 +118,12 @@ export interface Fault {
    * @hidden
    */
   readonly isOptIn?: boolean;
+  /**
+   * True if only the fault's own heal says whether an injection took effect, so the recovery begins with that heal.
+   *
+   * @hidden
+   */
+  readonly isConfirmedAtHeal?: boolean;
   /**
    * What the fault does, and nothing else. A majority must go on serving only beside faults that are `"down"`, `"paused"`
    * or `"cut"`. Callers get time to end their backoff after a long fault, unless it is `"degraded"`. So a fault that

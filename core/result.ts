@@ -39,6 +39,8 @@ const FaultSummaryFields = z.object({
   error: z.string().exactOptional(),
   /** How many injections overlapped no request. Their effects are not among `hits`. Missing if there was none, or if the run failed. */
   unseen: z.number().exactOptional(),
+  /** How many injections by a command do not count, since nothing has shown their effect. Missing if there was none. */
+  unconfirmed: z.number().exactOptional(),
   /**
    * Why a fault without effects would have none in a longer run either, with the remedy.
    *

@@ -19,6 +19,7 @@ it("keeps a link and a processor within their limits, also after a restart", asy
     expect(each?.got).toBeGreaterThan(0);
     expect(each?.got).toBeLessThan(1.15 * limit);
   }
+  expect(cpu.enforced).toEqual({ n2: "5%" });
 });
 
 it("says so if the relay cannot keep up with a limit", async ({ skip }) => {

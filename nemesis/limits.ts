@@ -1,8 +1,9 @@
 /** The faults that limit a resource: the bandwidth of links, and the CPU time of nodes. */
 import { abilityOf } from "../core/cluster/abilities.ts";
-import type { LinkHandle } from "../core/cluster.ts";
+import type { Cpus, LinkHandle } from "../core/cluster.ts";
 import type { Fault } from "../core/fault.ts";
-import { BANDWIDTH, CPU_SHARE, type Quantity } from "../core/plan/quantities.ts";
+import type { NodeId } from "../core/history/op.ts";
+import { BANDWIDTH, CPU_SHARE, percentOf, type Quantity } from "../core/plan/quantities.ts";
 import type { Plan } from "../core/plan.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { around } from "./network/packet.ts";
@@ -53,24 +54,39 @@ export function limitFaults({ bandwidthLimit, cpuLimit }: PlannedLimits = {}): F
     async begin(cluster, value, random) {
       const { target, limit = cpuLimit ?? null } = value;
       const nodes = await resolveTarget(String(target), cluster, random);
+      const [cpus, share] = [abilityOf(cluster, "cpus"), amount(CPU_SHARE, limit)];
       const handles: LinkHandle[] = [];
       const heal = async (): Promise<Healed> => {
+        // A node that was down at the start has got its limit since.
+        const enforced = enforcedOn(cpus, nodes);
         let throttled = 0;
         for (const handle of handles) throttled += total(await handle.heal());
-        return { evidence: { throttled }, hits: throttled };
+        return { evidence: { throttled, ...(enforced && { enforced }) }, hits: throttled };
       };
       try {
-        for (const node of nodes)
-          handles.push(await abilityOf(cluster, "cpus").limit(node, amount(CPU_SHARE, limit)));
+        for (const node of nodes) handles.push(await cpus.limit(node, share));
       } catch (error) {
         await heal();
         throw error;
       }
       const isIneffective = (): boolean => handles.every((handle) => isNone(handle.effects?.()));
-      return { evidence: { ...value, limit, nodes }, heal, isIneffective };
+      const enforced = enforcedOn(cpus, nodes);
+      const [real, ...others] = new Set(Object.values(enforced ?? {}));
+      const isChanged = real !== undefined && others.length === 0 && real !== percentOf(share);
+      const limits = isChanged ? { limit: real, requested: limit } : { limit };
+      return { evidence: { ...value, ...limits, nodes, ...(enforced && { enforced }) }, heal, isIneffective };
     },
   });
   return [bandwidth, cpuSlow].map((fault) => ({ ...fault, isOptIn: true }));
+}
+
+/** The limit that each node's kernel enforces, as far as the backend has read it back. */
+function enforcedOn(cpus: Cpus, nodes: readonly NodeId[]): { readonly [node: string]: string } | undefined {
+  const known = nodes.flatMap((node) => {
+    const share = cpus.enforced?.(node);
+    return share === undefined ? [] : [[node, percentOf(share)]];
+  });
+  return known.length > 0 ? Object.fromEntries(known) : undefined;
 }
 
 /** The fault with the plan's limit, if it is one of these. */

@@ -27,9 +27,15 @@ export function healOf(fault: string): string {
   return HEALS.get(fault) ?? `heal-${fault}`;
 }
 
-/** The faults that commands of these names inject. */
+/** The command that checks whether the command of a fault has taken effect. */
+export function confirmationOf(fault: string): string {
+  return `confirm-${fault}`;
+}
+
+/** The faults that commands of these names inject. A command that has a heal of its own is a fault, whatever its name. */
 export function faultsOf(names: readonly string[]): string[] {
-  const others = [...HEALS.values(), CLEANUP];
+  const confirmations = [...HEALS.keys()].map(confirmationOf).filter((name) => !names.includes(healOf(name)));
+  const others = [...HEALS.values(), CLEANUP, ...confirmations];
   return names.filter((name) => !others.includes(name) && !name.startsWith("heal-"));
 }
 
@@ -49,7 +55,9 @@ export function checkCommands(commands: CommandsByName): void {
     };
     if (command === undefined) continue;
     if (lineOf(command).trim() === "") refuse("is empty");
-    const peers = healOf("partition") === name || name === "partition" ? NODE_VARIABLES : [];
+    const peers = ["partition", healOf("partition"), confirmationOf("partition")].includes(name)
+      ? NODE_VARIABLES
+      : [];
     const known = [
       "namespace",
       ...(name === CLEANUP ? [] : NODE_VARIABLES),
@@ -60,7 +68,10 @@ export function checkCommands(commands: CommandsByName): void {
     const single = known.find((each) => new RegExp(`(?<![{$])\\{${each}\\}`).test(lineOf(command)));
     if (single !== undefined) refuse(`has {${single}}; write {{ ${single} }}`);
     if (!faults.includes(name)) {
-      if (name !== CLEANUP && !faults.some((fault) => healOf(fault) === name))
+      const confirmed = [...HEALS.keys()].find((fault) => confirmationOf(fault) === name);
+      if (confirmed !== undefined && !faults.includes(confirmed))
+        refuse(`confirms a fault that has no command; add ${confirmed}`);
+      if (name !== CLEANUP && confirmed === undefined && !faults.some((fault) => healOf(fault) === name))
         refuse(`heals a fault that has no command; add ${faultHealedBy(name)}`);
       continue;
     }
@@ -69,8 +80,9 @@ export function checkCommands(commands: CommandsByName): void {
       refuse(
         `needs the command ${healOf(name)}${HEALS.has(name) ? "" : `, unless it is misspelt: ${suggestion(name, [...HEALS.keys()])}`}`,
       );
-    if (heal !== undefined && scopeOf(heal) === "pair" && scopeOf(command) !== "pair")
-      refuse(`names no peer, but ${healOf(name)} does`);
+    for (const other of [healOf(name), confirmationOf(name)])
+      if (commands[other] !== undefined && scopeOf(commands[other]) === "pair" && scopeOf(command) !== "pair")
+        refuse(`names no peer, but ${other} does`);
   }
 }
 

@@ -6,9 +6,20 @@ import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Attached } from "./attachment.ts";
-import { filled, healOf, type NodeVariables, scopeOf } from "./commands.ts";
-import type { Labelled } from "./reap.ts";
+import { confirmationOf, filled, healOf, type NodeVariables, scopeOf } from "./commands.ts";
+import { type Observed, Observer } from "./observer.ts";
+import type { Labelled, Order, Reply } from "./reap.ts";
 import type { ReaperHandle } from "./reaper-handle.ts";
+
+const HALTING: readonly string[] = ["kill", "stop", "pause"];
+
+interface Injected {
+  readonly name: string;
+  readonly node: NodeId | undefined;
+  readonly peer: NodeId | undefined;
+  /** When its command or its heal last ended, by `performance.now`. It is Infinity while either runs. */
+  changedAt: number;
+}
 
 export class CommandFaults implements Commands {
   /** Each reason for which a command has failed. */
@@ -19,13 +30,19 @@ export class CommandFaults implements Commands {
   readonly #reaper: ReaperHandle;
   /** How many injections share each active fault, by label. */
   readonly #inForce = new Map<string, number>();
+  /** Each fault that has been injected so far, by label. */
+  readonly #injected = new Map<string, Injected>();
+  readonly #observed: Observed;
+  #observers: Observer[] = [];
 
   constructor(
     attached: Attached,
     namespace: string,
     nodes: ReadonlyMap<NodeId, NodeVariables>,
     reaper: ReaperHandle,
+    observed: Observed,
   ) {
+    this.#observed = observed;
     this.#attached = attached;
     this.#namespace = namespace;
     this.#nodes = nodes;
@@ -38,8 +55,9 @@ export class CommandFaults implements Commands {
     const shares = this.#inForce.get(fault.label) ?? 0;
     this.#inForce.set(fault.label, shares + 1);
     if (shares > 0) return "in force already";
+    this.#injected.set(fault.label, { name, node, peer, changedAt: Infinity });
     const heal = this.#labelled(healOf(name), node, peer);
-    const [failure] = await this.#reaper.send({ kind: "inject", fault, heal });
+    const [failure] = await this.#change(fault.label, { kind: "inject", fault, heal });
     if (failure === undefined) return { command: name };
     this.#inForce.delete(fault.label);
     this.failures.add(failure);
@@ -48,6 +66,23 @@ export class CommandFaults implements Commands {
 
   heal(name: string, node?: NodeId, peer?: NodeId): Promise<Json> {
     return this.#heal(labelOf(name, node, peer));
+  }
+
+  async observe(commands: readonly string[]): Promise<Observer> {
+    // A node that is cut off from its peers may still respond, and then shows whether it is halted.
+    const isExplained = (node: NodeId, since: number): boolean =>
+      [...this.#injected].some(([label, other]) => {
+        if (commands.includes(other.name) || (other.node ?? node) !== node) return false;
+        return other.changedAt >= since || (HALTING.includes(other.name) && this.#inForce.has(label));
+      });
+    const observer = new Observer(this.#observed, commands, isExplained);
+    this.#observers = [...this.#observers.filter(({ isClosed }) => !isClosed), observer];
+    await observer.arm();
+    return observer;
+  }
+
+  close(): void {
+    for (const observer of this.#observers) observer.close();
   }
 
   async healAll(): Promise<void> {
@@ -127,13 +162,40 @@ export class CommandFaults implements Commands {
     const shares = this.#inForce.get(label) ?? 0;
     if (shares > 1) this.#inForce.set(label, shares - 1);
     if (shares !== 1) return null;
-    const [failure] = await this.#reaper.send({ kind: "heal", label });
+    await this.#confirm(label);
+    const [failure] = await this.#change(label, { kind: "heal", label });
     if (failure !== undefined) {
       this.failures.add(failure);
       throw new Error(failure);
     }
     this.#inForce.delete(label);
     return "healed";
+  }
+
+  async #change(label: string, order: Order): Promise<Reply> {
+    const injected = this.#injected.get(label) as Injected;
+    injected.changedAt = Infinity;
+    const reply = await this.#reaper.send(order);
+    injected.changedAt = performance.now();
+    return reply;
+  }
+
+  /** Runs the user's check of a fault that is about to be healed, unless its effect has been seen. */
+  async #confirm(label: string): Promise<void> {
+    const { name = "", node, peer } = this.#injected.get(label) ?? {};
+    const waiting = this.#observers.filter(
+      (each) => !each.isClosed && !each.sign && each.commands.includes(name),
+    );
+    const check = this.#labelled(confirmationOf(name), node, peer);
+    if (
+      check === undefined ||
+      waiting.length === 0 ||
+      healOf(confirmationOf(name)) in this.#attached.commands
+    )
+      return;
+    const [failure] = await this.#reaper.send({ kind: "confirm", check });
+    if (failure === undefined)
+      for (const observer of waiting) observer.note(`the command ${check.label} succeeded`);
   }
 
   #labelled(name: string, node?: NodeId, peer?: NodeId): Labelled | undefined {

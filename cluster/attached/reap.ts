@@ -34,6 +34,7 @@ export type Order =
   | { readonly kind: "use" }
   | { readonly kind: "inject"; readonly fault: Labelled; readonly heal: Labelled | undefined }
   | { readonly kind: "heal"; readonly label: string }
+  | { readonly kind: "confirm"; readonly check: Labelled }
   /** These nodes may be no members now. */
   | { readonly kind: "absent"; readonly nodes: readonly string[] }
   | { readonly kind: "end" };
@@ -100,6 +101,7 @@ class Reaper {
     if (this.#isAbandoned) return ["the run was interrupted"];
     if (order.kind === "inject") return this.#inject(order.fault, order.heal);
     if (order.kind === "heal") return this.#heal(order.label);
+    if (order.kind === "confirm") return [(await this.#run(order.check)) ?? []].flat();
     if (order.kind === "end") return this.end();
     if (order.kind === "begin") await this.#awaitTurn();
     else if (order.kind === "absent") this.#absent = order.nodes;

@@ -52,7 +52,10 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
   const runtime = new RealRuntime(plan.seed);
   const proxies = options.isProxied ? await openProxies(layout.targets) : undefined;
   const reaper = new ReaperHandle(mark);
-  const commands = new CommandFaults(attached, namespace, layout.variables, reaper);
+  const commands: CommandFaults = new CommandFaults(attached, namespace, layout.variables, reaper, {
+    targets: layout.targets,
+    serves: (node) => cluster.serves(node),
+  });
   const endpoints = (fronts: readonly Pick<Target, "host" | "port">[] = []): ReadonlyMap<NodeId, Endpoint> =>
     new Map([...layout.targets].map(([node, target], i) => [node, endpointOf(target, namespace, fronts[i])]));
   const [direct, ofClients] = [endpoints(), endpoints(proxies?.fronts)];
@@ -75,6 +78,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
 
   let left: readonly string[] = [];
   const close = async (): Promise<void> => {
+    commands.close();
     await operator.restore();
     await cluster.stop();
     await proxies?.links.close();

@@ -154,14 +154,14 @@ export class Drive {
     return this.faults.end();
   }
 
-  /** Ends all faults. Returns what was hit since the last heal. */
-  heal(): { readonly [effect: string]: number } {
-    return this.faults.heal();
+  /** Ends `only` these faults, or all. Returns what faults of their kinds have hit since their last heal. */
+  heal(only?: readonly DiskFault[]): { readonly [effect: string]: number } {
+    return this.faults.heal(only);
   }
 
-  /** What was hit since the last heal. */
-  get effects(): { readonly [effect: string]: number } {
-    return this.faults.effects;
+  /** The result that `heal` would have now. */
+  effects(only?: readonly DiskFault[]): { readonly [effect: string]: number } {
+    return this.faults.effects(only);
   }
 
   /** Makes everything durable, whatever the faults. */

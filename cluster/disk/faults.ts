@@ -25,6 +25,33 @@ export function isLasting(fault: DiskFault): fault is LastingFault {
   return !(ROT as readonly string[]).includes(fault.kind);
 }
 
+/** The effects that count for each kind of fault. A lying sync shows in what the next power loss takes. */
+const EFFECTS: { readonly [kind in DiskFault["kind"]]: readonly Effect[] } = {
+  slow: ["slowed"],
+  error: ["errors"],
+  full: ["full"],
+  "sync-error": ["syncErrors"],
+  "lying-sync": ["liedSyncs", "lostPages", "tornPages", "lostNames"],
+  "bit-flip": ["bitsFlipped"],
+  truncate: ["bytesTruncated"],
+  damage: ["bitsFlipped", "bytesTruncated"],
+  repair: [],
+  loss: ["disksLost"],
+};
+
+/** Returns `faults` without one equal fault for each of `ended`. A fault may have been sent through another process. */
+export function without<Fault extends DiskFault>(
+  faults: readonly Fault[],
+  ended: readonly DiskFault[],
+): Fault[] {
+  const left = [...faults];
+  for (const text of ended.map((fault) => JSON.stringify(fault))) {
+    const at = left.findIndex((fault) => JSON.stringify(fault) === text);
+    if (at >= 0) left.splice(at, 1);
+  }
+  return left;
+}
+
 /** Each question is asked by a request that would feel the answer, and counted if it does. */
 export class DiskFaults {
   readonly #random: Random;
@@ -54,16 +81,19 @@ export class DiskFaults {
     return Object.fromEntries(this.#effects);
   }
 
-  /** Ends all faults. Returns what was hit since the last heal. */
-  heal(): { readonly [effect: string]: number } {
-    const effects = this.end();
-    this.#effects = new Map();
+  /** Ends `only` these faults, or all. Returns what faults of their kinds have hit since their last heal. */
+  heal(only?: readonly DiskFault[]): { readonly [effect: string]: number } {
+    const effects = this.effects(only);
+    this.#inForce = only === undefined ? [] : without(this.#inForce, only);
+    this.#effects = new Map([...this.#effects].filter(([effect]) => !(effect in effects)));
     return effects;
   }
 
-  /** What was hit since the last heal. */
-  get effects(): { readonly [effect: string]: number } {
-    return Object.fromEntries(this.#effects);
+  /** The result that `heal` would have now. */
+  effects(only?: readonly DiskFault[]): { readonly [effect: string]: number } {
+    const isOwn = (effect: Effect): boolean =>
+      only?.some(({ kind }) => EFFECTS[kind].includes(effect)) ?? true;
+    return Object.fromEntries([...this.#effects].filter(([effect]) => isOwn(effect)));
   }
 
   /** How much longer a request takes. */

@@ -192,6 +192,7 @@ export class DockerMachines implements Machines {
       pause: () => member.pause(),
       resume: () => member.resume(),
       limitCpu: (share) => member.limitCpu(share),
+      enforcedCpu: () => member.enforcedCpu,
     };
   }
 

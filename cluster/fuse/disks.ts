@@ -21,8 +21,9 @@ export interface Service {
 
 export type Command =
   | { readonly kind: "inject"; readonly fault: DiskFault }
+  | { readonly kind: "heal"; readonly only: readonly DiskFault[] | undefined }
   | {
-      readonly kind: "end-faults" | "heal" | "power-fails" | "power-off" | "power-on" | "write-back" | "wipe";
+      readonly kind: "end-faults" | "power-fails" | "power-off" | "power-on" | "write-back" | "wipe";
     }
   /** What is called `name` on the disk goes to a path of the machine that does not exist yet. */
   | { readonly kind: "copy"; readonly name: string; readonly to: string };
@@ -92,9 +93,9 @@ export class ServedDisks {
     return (await this.#ask(disk, { kind: "end-faults" })) as { readonly [effect: string]: number };
   }
 
-  /** Ends all faults. Resolves to what was hit since the last heal. */
-  async heal(disk: string): Promise<{ readonly [effect: string]: number }> {
-    return (await this.#ask(disk, { kind: "heal" })) as { readonly [effect: string]: number };
+  /** Ends `only` these faults, or all. Resolves to what faults of their kinds have hit since their last heal. */
+  async heal(disk: string, only?: readonly DiskFault[]): Promise<{ readonly [effect: string]: number }> {
+    return (await this.#ask(disk, { kind: "heal", only })) as { readonly [effect: string]: number };
   }
 
   /**

@@ -104,7 +104,7 @@ function obey(disk: Disk, command: Command): Json {
     case "end-faults":
       return files.endFaults();
     case "heal":
-      return files.heal();
+      return files.heal(command.only);
     case "power-fails":
       disk.power = "fails";
       return files.powerOff();

@@ -2,10 +2,20 @@
 
 import { normalize } from "node:path";
 import { type DiskControl, type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
-import type { Abilities, Ability, Clients, Clocks, Cpus, Power, Processes } from "../../core/cluster.ts";
+import type {
+  Abilities,
+  Ability,
+  Clients,
+  Clocks,
+  Cpus,
+  DiskFault,
+  Power,
+  Processes,
+} from "../../core/cluster.ts";
 import { LINKS_BROKEN, LINKS_HEALED } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
-import { isLasting } from "../disk/faults.ts";
+import { percentOf } from "../../core/plan/quantities.ts";
+import { isLasting, without } from "../disk/faults.ts";
 import { SPARED } from "../services/admin/nodes.ts";
 import { tracedClocks } from "./clock/traced.ts";
 import type { NodeDisks, Outage, RealLinks } from "./machines.ts";
@@ -59,17 +69,27 @@ function clocksOf({ clocks: own, core, runtime }: Nodes): Clocks {
 
 function cpusOf(nodes: Nodes): Cpus {
   const { cpuLimits } = nodes;
-  const apply = async (node: NodeId): Promise<number> => {
-    const shares = [...cpuLimits].flatMap((limit) => (limit.node === node ? limit.share : []));
-    return (await nodes.get(node).member.limitCpu?.(Math.min(...shares))) ?? 0;
+  const lowest = (node: NodeId): number =>
+    Math.min(...[...cpuLimits].flatMap((limit) => (limit.node === node ? limit.share : [])));
+  const apply = async (node: NodeId): Promise<number> =>
+    (await nodes.get(node).member.limitCpu?.(lowest(node))) ?? 0;
+  const enforced = (node: NodeId): number | undefined => nodes.get(node).member.enforcedCpu?.();
+  const noteRounding = (node: NodeId): void => {
+    const [asked, got] = [lowest(node), enforced(node)];
+    if (got !== undefined && got > asked && percentOf(got) !== percentOf(asked))
+      nodes.roundedCpuLimits.add(
+        `The container runtime has changed the CPU limit from ${percentOf(asked)} to ${percentOf(got)}.`,
+      );
   };
   return {
+    enforced,
     async limit(node, share) {
       if (nodes.core.has(node)) return { heal: async () => ({}) };
       const limit = { node, share };
       let before = 0;
       let throttled: number | undefined;
       const heal = async (): Promise<{ throttled: number }> => {
+        if (cpuLimits.has(limit)) noteRounding(node);
         cpuLimits.delete(limit);
         throttled ??= (await apply(node)) - before;
         return { throttled };
@@ -116,6 +136,8 @@ function clientsOf({ core, linkFaults }: Nodes, clients: Clients): Clients {
 }
 
 function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
+  /** The faults of each node that last, and have not been healed. */
+  const lasting = new Map<NodeId, DiskFault[]>();
   return {
     inject: (node, fault) =>
       nodes.inject(node, "disk fault", async () => {
@@ -124,15 +146,18 @@ function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
           const own = nodes.get(node);
           if (!isLasting(fault)) own.disk = "corrupt";
           else if (own.disk === "sound") own.disk = "faulty";
+          if (isLasting(fault)) lasting.set(node, [...(lasting.get(node) ?? []), fault]);
           nodes.excuse(node);
         }
         if (fault.kind === "loss") await nodes.wipe(node);
         if (fault.kind !== "damage") return disks.inject(node, fault);
         return disks.inject(node, { ...fault, spared: Object.keys(nodes.launch(node).files).map(normalize) });
       }),
-    async heal(node) {
-      const effects = await disks.heal(node);
-      await diskHealed(nodes, node, effects);
+    async heal(node, only) {
+      const effects = await disks.heal(node, only);
+      const left = only === undefined ? [] : without(lasting.get(node) ?? [], only);
+      lasting.set(node, left);
+      await diskHealed(nodes, node, effects, left.length > 0);
       return effects;
     },
   };
@@ -140,17 +165,20 @@ function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
 
 /**
  * A node that has met a disk error will exit, perhaps seconds later. It must be dead before anything tries to start it
- * again.
+ * again. A paused node stays paused, and is ended at its next start.
  */
 export async function diskHealed(
   nodes: Nodes,
   node: NodeId,
   effects: { readonly [effect: string]: number },
+  hasOtherFaults = false,
 ): Promise<void> {
   const own = nodes.get(node);
   if (own.disk !== "faulty") return;
-  own.disk = "sound";
-  if (DISK_ERRORS.some((effect) => effect in effects)) await own.member.kill();
+  if (!hasOtherFaults) own.disk = "sound";
+  if (!DISK_ERRORS.some((effect) => effect in effects)) return;
+  if (own.member.state === "paused") own.hasMetDiskError = true;
+  else await own.member.kill();
 }
 
 function powerOf(nodes: Nodes, outage: Outage, disks: NodeDisks): Power {

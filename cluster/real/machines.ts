@@ -145,4 +145,6 @@ export interface Member {
   resume(): Promise<Json>;
   /** Leaves it this share of a core, or Infinity, also after a restart. Resolves to how often it has been throttled so far. */
   limitCpu?(share: number): Promise<number>;
+  /** The share that its kernel enforced under the latest limit, if that share could be read. */
+  enforcedCpu?(): number | undefined;
 }

@@ -151,10 +151,11 @@ class RealStage<Api> implements Stage<Api> {
 
   /** Machines and clocks may be in other processes, from which they send sentences. */
   #alterations(): Omission[] {
-    const { machines, clocks, wasRelayOverloaded } = this.#nodes;
+    const { machines, clocks, wasRelayOverloaded, roundedCpuLimits } = this.#nodes;
     return [
       ...this.#unreachedData,
       ...(wasRelayOverloaded ? [NARROWER_LINK] : []),
+      ...[...roundedCpuLimits].map((text) => altered("the CPU limit as it was set", text)),
       ...(machines.remarks?.() ?? []).map((text) => altered("the project's files as they are", text)),
       ...(clocks.remarks?.() ?? []).map((text) => altered("a part of the clock faults", text)),
     ];

@@ -139,11 +139,12 @@ class Injector {
             const spared = hooks.givenFiles?.(node) ?? [];
             return host.disk.apply(fault.kind === "damage" ? { ...fault, spared } : fault);
           }),
-        effects: (node) => machines.host(node).disk.effects,
-        heal: async (node) => {
-          machines.service(node).hooks.onDiskFault?.(node, undefined);
+        effects: (node, only) => machines.disk(node).effects(only),
+        heal: async (node, only) => {
           machines.calm.disturb();
-          return machines.host(node).disk.heal();
+          const effects = machines.disk(node).heal(only);
+          if (!machines.disk(node).faulty) machines.service(node).hooks.onDiskFault?.(node, undefined);
+          return effects;
         },
       }),
     };

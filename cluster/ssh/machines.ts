@@ -73,7 +73,7 @@ export class RemoteMachines implements Machines {
     this.disks = diskSettings(plan, system, needs) && {
       inject: (node, fault) => at(node).call("inject", node, fault),
       endFaults: (node) => at(node).call("endFaults", node),
-      heal: (node) => at(node).call("heal", node),
+      heal: (node, ...only) => at(node).call("heal", node, ...only),
       writeBack: (node) => at(node).call("writeBack", node),
       powerFails: (node) => at(node).call("powerFails", node),
       powerOff: (node) => at(node).call("powerOff", node),

@@ -60,5 +60,5 @@ export function linksOf({ can: { links } }: Cluster<unknown>): LinkControl {
  */
 export function disksOf({ can: { disks } }: Cluster<unknown>): DiskControl {
   if (disks === undefined) throw new Error("this backend cannot inject disk faults");
-  return { inject: (node, fault) => disks.spoil(node, fault), heal: (node) => disks.heal(node) };
+  return { inject: (node, fault) => disks.spoil(node, fault), heal: (node, only) => disks.heal(node, only) };
 }

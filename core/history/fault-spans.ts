@@ -107,9 +107,14 @@ export function tookEffect({ needs, refused, hits, did, nodes }: FaultSpan): boo
   return refused === undefined && hits !== 0 && !isEmpty;
 }
 
+/** Whether the fault's command has succeeded, but nothing has shown an effect. Such an injection may have had one. */
+export function isUnconfirmed({ healed }: Pick<FaultSpan, "healed">): boolean {
+  return fields(healed).unconfirmed === true;
+}
+
 /** How many spans of one fault took effect, given the number of its visible effects in the whole run. */
 export function countEffective(spans: readonly FaultSpan[], hits: number): number {
-  const possible = spans.filter(tookEffect);
+  const possible = spans.filter((span) => tookEffect(span) && !isUnconfirmed(span));
   const isUncounted = (span: FaultSpan): boolean =>
     span.isOpen ? span.nodes.length + span.cut.length > 0 : isInstant(span.fault, span.did);
   const certain = possible.filter((span) => span.hits !== undefined || isUncounted(span));

@@ -58,3 +58,8 @@ export const CPU_SHARE = quantity(
   1,
   (unit) => (unit === "%" ? 0.01 : unit === "m" ? 0.001 : Number.NaN),
 );
+
+/** A share of a core as a plan would give it, such as "0.3%". */
+export function percentOf(share: number): string {
+  return share === Infinity ? "unlimited" : `${Number((100 * share).toPrecision(3))}%`;
+}

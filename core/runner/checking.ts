@@ -36,6 +36,7 @@ import {
 import type { RunStage } from "./stage.ts";
 import { WRITES, withoutWrites } from "./stages/unwritten.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
+import { unreachedNodes } from "./unreached.ts";
 
 const ONLY_READS: Verdict = {
   checker: WRITES,
@@ -75,6 +76,7 @@ export function checkedRun(
   if (workload.lacksWrites && faultStarts(history).length > 0) found.push(ONLY_READS);
   const unwritten = withoutWrites(run, history, found);
   if (unwritten.verdict) found.push(unwritten.verdict);
+  found.push(...unreachedNodes(history));
   const { summaries } = assertions;
   if (stuck !== undefined) found.push(noProgress(stuck, events.length));
   const declared = withoutSecrets(test.reportDeclarations?.(found), booted);

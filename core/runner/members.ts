@@ -1,4 +1,5 @@
 /** Which nodes are members of a store, as far as the outcomes of an operator's requests tell. */
+import { originOf } from "../cluster/views.ts";
 import type { Cluster } from "../cluster.ts";
 import type { NodeId } from "../history/op.ts";
 
@@ -39,7 +40,7 @@ const rosters = new WeakMap<object, Roster>();
 
 /** The roster that the faults and the runner of one run share. */
 export function rosterOf(cluster: Pick<Cluster<unknown>, "nodes">): Roster {
-  const roster = rosters.get(cluster) ?? new Roster(cluster.nodes);
-  rosters.set(cluster, roster);
+  const roster = rosters.get(originOf(cluster)) ?? new Roster(cluster.nodes);
+  rosters.set(originOf(cluster), roster);
   return roster;
 }

@@ -276,8 +276,9 @@ export class OngoingRun {
     if (call.f === AWAIT_MAJORITY) return this.minority.awaitMajority(call.value as Minority);
     if (call.f === END_MINORITY) return this.minority.end();
     if (call.f === "heal-core") return this.healer.healCore(this.store?.servesAmong);
-    if (call.f === "heal-all") return { ...(await this.healer.healAll()), ...this.#failedWrites() };
-    return this.recording.injectors.invoke(call);
+    if (call.f !== "heal-all") return this.recording.injectors.invoke(call);
+    this.recording.ownership.clear();
+    return { ...(await this.healer.healAll()), ...this.#failedWrites() };
   }
 
   /** The timeline has only the history, so the heal records which of the refused functions are unconditional writes. */

@@ -19,6 +19,10 @@ import { type Omission, reasonAgainstPass } from "../scope.ts";
 import { CORRECT_THE_STEP, nameOfStep } from "../script/step-scope.ts";
 import type { Step } from "../script/steps.ts";
 
+/** Why an injection is unconfirmed, with the remedy. */
+export const NO_SIGN =
+  "its command exited with 0, but no node or request showed an effect; correct the command, or add a command such as confirm-partition that checks the effect";
+
 /** The steps of a script by roles or of a schedule, and what became of them. */
 interface Steps {
   readonly stated: readonly { readonly path: string; readonly step: Step }[];
@@ -94,12 +98,17 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
       "could not be injected (its command failed)",
     ),
     ...vain.flatMap(({ fault, obstacle }) => (obstacle ? `${fault} never took effect (${obstacle})` : [])),
+    ...vain.flatMap(({ fault, unconfirmed, obstacle }) =>
+      unconfirmed && !obstacle ? `${fault} is unconfirmed (${NO_SIGN})` : [],
+    ),
     ...say(
-      vain.filter(({ unseen, obstacle }) => unseen && !obstacle),
+      vain.filter(({ unseen, unconfirmed, obstacle }) => unseen && !unconfirmed && !obstacle),
       "overlapped no request (raise --rate, or make the fault begin earlier or last longer)",
     ),
     ...say(
-      vain.filter(({ starts, unseen, obstacle }) => starts > 0 && !unseen && !obstacle),
+      vain.filter(
+        ({ starts, unseen, unconfirmed, obstacle }) => starts > 0 && !unseen && !unconfirmed && !obstacle,
+      ),
       `never took effect${scripted ? "" : " (raise --duration, or lower --fault-interval)"}`,
     ),
   ];

@@ -21,6 +21,7 @@ import { Driver } from "./driver.ts";
 import type { EndingScene } from "./ending.ts";
 import { CallEvents } from "./faults/calls.ts";
 import { Injectors } from "./faults/injectors.ts";
+import { Ownership } from "./faults/ownership.ts";
 import type { Test } from "./interfaces.ts";
 import { membersAmong } from "./members.ts";
 import { Worker, type WorkerOptions } from "./worker.ts";
@@ -39,6 +40,7 @@ type UnrecordedClients = Pick<EndingScene, "nodes" | "invoke" | "bind" | "reconn
 export class Recording<Api> {
   readonly driver: Driver;
   readonly injectors: Injectors;
+  readonly ownership: Ownership;
   /** The nodes that clients connect to. */
   readonly nodes: readonly NodeId[];
   readonly events: Op[] = [];
@@ -54,11 +56,12 @@ export class Recording<Api> {
     const { plan, workload } = test;
     const nodes = stage.cluster.entry ?? stage.cluster.nodes;
     this.nodes = nodes;
-    const calls = new CallEvents();
+    const calls = new CallEvents(this.events);
     const { traffic } = stage.cluster.can;
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
     const marked = traffic && plan.failOn?.length ? markingContention(traffic, isRace) : (event: Op) => event;
-    const open = (fault: Fault): Injector => fault.open(stage.cluster, stage.runtime, calls);
+    this.ownership = new Ownership(stage.cluster, stage.runtime);
+    const open = (fault: Fault): Injector => fault.open(this.ownership.view(), stage.runtime, calls);
     this.injectors = new Injectors(test.faults, open);
     this.driver = new Driver({
       ...this.#clientsOf(

@@ -8,6 +8,7 @@ import { partsOf } from "../result/excused.ts";
 import { mostTelling, type Unsuccessful } from "../result/unsuccessful.ts";
 import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
+import { NO_SIGN } from "./overall-verdict.ts";
 
 /** Precedes the name of a fault that took effect, but not each time. */
 export const SOME_INJECTIONS = "some injections of ";
@@ -83,14 +84,18 @@ export function scopeOfFaults(
   return mergeScopes(
     faults.map((summary): Partial<Scope> => {
       const fault = { kind: "fault", what: summary.fault } as const;
+      const some = SOME_INJECTIONS + summary.fault;
       const isUncounted = hitsOf(summary) === 0 && (summary.effective ?? 0) > 0;
       if (hitsOf(summary) > 0 || (isUncounted && hasFailed))
         return {
           checked: [{ ...fault, count: Math.max(1, injectionsOf(summary)), unit: "injections" }],
-          notTried: summary.error
-            ? [{ what: SOME_INJECTIONS + summary.fault, why: "they failed", detail: summary.error }]
-            : [],
+          notTried: [
+            ...(summary.error ? [{ what: some, why: "they failed", detail: summary.error }] : []),
+            ...(summary.unconfirmed ? [{ what: some, why: "unconfirmed", detail: NO_SIGN }] : []),
+          ],
         };
+      if (summary.unconfirmed && !summary.obstacle)
+        return { notTried: [{ ...fault, why: "unconfirmed", detail: NO_SIGN }] };
       const vain = summary.unseen ? "overlapped no request" : "never took effect";
       const why = isUncounted && !summary.error ? "never healed, so its effects were not counted" : vain;
       const detail = summary.error ?? summary.obstacle;

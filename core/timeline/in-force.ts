@@ -70,7 +70,12 @@ function byClocks(span: FaultSpan, changes: readonly ClockChange[]): FaultSpan {
       own.find((change, i) => i > first && change.node === node && isReset(change))?.time ?? span.until,
   );
   const from = (own[first] as ClockChange).time;
-  return { ...span, from, doneBy: Math.max(from, span.doneBy), until: Math.max(...resets) };
+  return {
+    ...span,
+    from,
+    doneBy: Math.max(from, span.doneBy),
+    until: Math.min(span.until, Math.max(...resets)),
+  };
 }
 
 /** It only waits until the first call that it hits. */

@@ -1,5 +1,7 @@
 /** Changes of membership. */
+
 import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
+import { originOf } from "../../core/cluster/views.ts";
 import type { Cluster, LinkHandle, MemberChanges } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
@@ -43,7 +45,7 @@ export const membership: Fault = spanFault({
 });
 
 /** For each cluster, the last request that a script has not waited for. */
-const pending = new WeakMap<Cluster<unknown>, Promise<unknown>>();
+const pending = new WeakMap<object, Promise<unknown>>();
 
 /** One span of the fault. */
 class Change {
@@ -89,7 +91,7 @@ class Change {
   async beginAddition(): Promise<Damage> {
     const [cluster, random] = [this.#cluster, this.#random];
     if (this.#members.add === undefined) throw new Error("the system has no admin.add");
-    await pending.get(cluster);
+    await pending.get(originOf(cluster));
     const { members } = rosterOf(cluster);
     const leaders = await cluster.leaders();
     const named = await candidatesOf(this.#value, cluster, random);
@@ -104,7 +106,7 @@ class Change {
     const [cluster, on] = [this.#cluster, askedNode(this.#value)];
     const isOut = (node: NodeId): boolean => rosterOf(cluster).standing(node) !== "member";
     const heal: Damage["heal"] = async () => {
-      await pending.get(cluster);
+      await pending.get(originOf(cluster));
       if (this.#members.add === undefined && !this.#isAcknowledged) await attempt(this.#remove(victim));
       if (this.#members.add === undefined)
         return { evidence: { absent: victim }, hits: Number(this.#isAcknowledged) };
@@ -123,7 +125,7 @@ class Change {
   #outcomeOf(request: Promise<Json>): Promise<Json> {
     const outcome = attempt(request);
     if (askedNode(this.#value) === undefined) return outcome;
-    pending.set(this.#cluster, Promise.all([pending.get(this.#cluster), outcome]));
+    pending.set(originOf(this.#cluster), Promise.all([pending.get(originOf(this.#cluster)), outcome]));
     return briefly(outcome, this.#runtime);
   }
 

@@ -1,7 +1,7 @@
 /** Disk faults: slow, failing, full, lying and corrupt disks. */
 
 import { abilityOf, disksOf } from "../../core/cluster/abilities.ts";
-import type { DiskFault } from "../../core/cluster.ts";
+import { type DiskFault, LEFT_TO_ANOTHER_FAULT } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
@@ -143,7 +143,10 @@ function rot(
           async heal() {
             if (!refused) {
               hit = { ...hit, ...(await disks.heal(node)) };
-              await processes.start(node);
+              if ((await processes.start(node)) === LEFT_TO_ANOTHER_FAULT)
+                throw new Error(
+                  `another fault halts ${node}, so it is not known whether ${node} can read its disk`,
+                );
               refused = await refuses(cluster, node, runtime);
             }
             if (refused && !removed) {

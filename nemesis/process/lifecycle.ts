@@ -50,26 +50,18 @@ export function killAll(cluster: Cluster<unknown>, victims: readonly NodeId[]): 
   return outage(cluster, victims, (node) => abilityOf(cluster, "processes").kill(node));
 }
 
-/** For each paused node of a cluster, the pauses that hold it. */
-const pauses = new WeakMap<object, Map<NodeId, Set<symbol>>>();
-
-/** The pauses of a script may overlap, and a node then resumes at the end of the last. */
+/** A pause also holds a node that another fault has paused already. */
 async function pauseAll(cluster: Cluster<unknown>, victims: readonly NodeId[]): Promise<Damage> {
   const ability = abilityOf(cluster, "processes");
-  const holders = pauses.get(ability) ?? new Map<NodeId, Set<symbol>>();
-  pauses.set(ability, holders);
-  const own = Symbol();
-  const held = victims.filter((node) => ability.state(node) === "paused" && holders.get(node)?.size);
-  for (const node of held) holders.get(node)?.add(own);
-  const down = (node: NodeId): Promise<Json> => {
-    holders.set(node, new Set([own]));
-    return ability.pause(node);
-  };
-  const up = (node: NodeId): Promise<Json> => {
-    holders.get(node)?.delete(own);
-    return holders.get(node)?.size ? Promise.resolve(null) : ability.resume(node);
-  };
-  return outage(cluster, victims, down, Object.fromEntries(held.map((node) => [node, null])), up);
+  const shared: { [node: string]: Json } = {};
+  for (const node of victims) if (ability.state(node) === "paused") shared[node] = await ability.pause(node);
+  return outage(
+    cluster,
+    victims,
+    (node) => ability.pause(node),
+    shared,
+    (node) => ability.resume(node),
+  );
 }
 
 function stopAll(cluster: Cluster<unknown>, victims: readonly NodeId[]): Promise<Damage> {

@@ -96,17 +96,22 @@ export interface Measurement {
   readonly restarts?: boolean;
 }
 
+interface Measured {
+  readonly got: number;
+  readonly hits: number;
+  readonly omitted: string[];
+  /** The CPU limits that the backend has read back. */
+  readonly enforced: Json | undefined;
+}
+
 /** Boots one cluster. Resolves to what n2 got under each fault, in bytes per second or in cores, and to the fault's hits. */
-export async function measure(
-  place: string,
-  wanted: readonly Measurement[],
-): Promise<{ got: number; hits: number; omitted: string[] }[]> {
+export async function measure(place: string, wanted: readonly Measurement[]): Promise<Measured[]> {
   const plan = resolve(
     { place, timeout: 60, faults: [...new Set(wanted.map(({ fault }) => fault))] },
     project,
   );
   const test = assemble(plan, project);
-  const results: { got: number; hits: number; omitted: string[] }[] = [];
+  const results: Measured[] = [];
   const work = async ({ cluster, runtime }: Stage<unknown>): Promise<void> => {
     await cluster.ready(cluster.nodes);
     for (const { fault, limit, seconds, restarts } of wanted) {
@@ -123,9 +128,10 @@ export async function measure(
       );
       connection.close();
       if (outcome.type !== "ok") throw new Error(outcome.error);
-      const { limited, throttled } = fields((await injector?.heal()) ?? null);
+      const { limited, throttled, enforced } = fields((await injector?.heal()) ?? null);
       results.push({
         got: Number(outcome.value),
+        enforced,
         hits: Number(limited ?? throttled ?? 0),
         omitted: (stage.observed().omissions?.notTried ?? []).flatMap(({ what, isRequired }) =>
           isRequired ? what : [],

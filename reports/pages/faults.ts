@@ -1,6 +1,6 @@
 /** The panel "Faults": what was injected, the evidence that it took effect, and how long service was interrupted. */
 
-import type { FaultSpan } from "../../core/history/fault-spans.ts";
+import { type FaultSpan, isUnconfirmed } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd } from "../../core/result.ts";
 import { type Duration, isPrecise } from "../../core/timeline/outages.ts";
@@ -57,6 +57,9 @@ function evidence(spans: readonly FaultSpan[], summary: FaultSummary, healed: bo
   const uncounted = uncountedOf(spans, summary, healed);
   if (uncounted !== undefined)
     return `never healed, so its effects were not counted: ${shown(uncounted.did, 160)}`;
+  if (hitsOf(summary) === 0 && summary.obstacle) return `none: ${summary.obstacle}`;
+  if (hitsOf(summary) === 0 && summary.unconfirmed)
+    return "unconfirmed: its command succeeded, but nothing showed an effect";
   if (hitsOf(summary) === 0) return "none: it had no visible effect";
   const best = done.find((span) => (span.hits ?? 0) > 0);
   return best === undefined ? "" : shown(best.healed ?? best.did, 160);
@@ -75,7 +78,7 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
     .slice(0, MOST_ROWS)
     .map(
       (span) =>
-        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${span.hits ?? ""}</td>${costsOf(span)}</tr>`,
+        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${isUnconfirmed(span) ? "unconfirmed" : (span.hits ?? "")}</td>${costsOf(span)}</tr>`,
     );
   const numbers = ["Effects", "Outage", "Recovery"].map((name) => ({ numbers: name }));
   return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: the longest time during the fault in which no node served some kind of operation. Recovery: the time from the end of the fault until every node served every kind, unless another fault was in force. Bounds follow in brackets where too few requests were sent to know the length well.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;

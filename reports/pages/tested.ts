@@ -25,11 +25,13 @@ export function testedSummary(run: FinishedRun, origin: Origin, colourOf: (fault
     return [shortened(checker, 60), html`${verdictBadge(validity)} <span class="muted">${extent}</span>`];
   });
   const injected = faults.map((summary): Fact => {
-    const { fault, starts } = summary;
+    const { fault, starts, unconfirmed } = summary;
     const effects = hitsOf(summary) > 0 ? counted(hitsOf(summary), "visible effect") : "no effect counted";
     return [
       html`<span class="swatch" style="background:${colourOf(fault)}"></span>${shortened(faultName(fault, faultSpans(run.history)), 60)}`,
-      starts === 0 ? "never started" : `×${injectionsOf(summary)}, ${effects}`,
+      starts === 0
+        ? "never started"
+        : `×${injectionsOf(summary)}, ${effects}${unconfirmed ? `; ${unconfirmed} unconfirmed` : ""}`,
     ];
   });
   const isOwn = origin.source === undefined;

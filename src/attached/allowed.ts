@@ -1,9 +1,10 @@
 /** The built-in workloads and faults that may run on a cluster with other users. Whatever is not listed is refused. */
 import { type CommandsByName, faultsOf, healOf, scopeOf } from "../../cluster/attached/commands.ts";
 import { type Admin, REQUESTS } from "../../cluster/attached/operator.ts";
-import type { Fault } from "../../core/fault.ts";
+import { type Fault, haltsNodes, takesShape } from "../../core/fault.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { commandFault } from "../../nemesis/command.ts";
+import { confirmed } from "../../nemesis/confirmation/confirmed.ts";
 
 /** The allowed workloads, by client. They stay within their namespace, and their checkers tolerate the writes of others. */
 const WORKLOADS: { readonly [client: string]: readonly string[] } = {
@@ -71,6 +72,13 @@ const COMMANDS = new Map<string, readonly string[]>([
 /** Names that a command may have although a built-in fault has them. */
 export const COMMANDED: readonly string[] = ["kill", "stop", "pause", "partition"];
 
+const COMMANDS_OF_EFFECTS: { readonly [effect: string]: readonly string[] } = {
+  down: ["kill", "stop"],
+  paused: ["pause"],
+  cut: ["partition"],
+  flapping: ["partition"],
+};
+
 const ONLY_COMMANDS = "Faultline changes such a cluster only through your commands";
 
 export function isAllowed({ name, client = "etcd" }: WorkloadFactory<unknown>): boolean {
@@ -106,6 +114,19 @@ export function adapted(
     return `the command ${each} has to name ${each === "partition" ? "a {{ peer.host }}" : "its {{ node }}"}`;
   }
   return fault;
+}
+
+/** A fault that halts nodes or cuts links counts only if something shows that effect. */
+export function onEvidence(fault: Fault, commands: CommandsByName, isOwn: boolean): Fault {
+  const { name, effect } = fault;
+  if (isOwn ? !haltsNodes(effect) && !takesShape(effect) : !COMMANDS.has(name)) return fault;
+  const halts = haltsNodes(effect) || (!isOwn && name !== "partition" && COMMANDED.includes(name));
+  const given = commandsOf(name, commands, isOwn);
+  // A project's own fault may run any command, but its effect tells which of the usual commands are not its own.
+  const own = given.filter(
+    (each) => !isOwn || !COMMANDED.includes(each) || COMMANDS_OF_EFFECTS[effect ?? ""]?.includes(each),
+  );
+  return confirmed(fault, { commands: own, halts });
 }
 
 /** The names of the commands that a fault may run, without their heals. A project's own fault may run any. */

@@ -1,6 +1,6 @@
 /** `--place attached`: a cluster that somebody else runs (docs/guides/ssh.md). */
 import { type Attached, applying, attach } from "../../cluster/attached/attachment.ts";
-import { CLEANUP, faultsOf, healOf } from "../../cluster/attached/commands.ts";
+import { CLEANUP, confirmationOf, faultsOf, healOf } from "../../cluster/attached/commands.ts";
 import type { Attachment } from "../../cluster/attached/definition.ts";
 import { layoutOf, sized } from "../../cluster/attached/layout.ts";
 import { abilitiesOf, adminOf } from "../../cluster/attached/operator.ts";
@@ -16,7 +16,7 @@ import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { adapted, commandsOf, isAllowed } from "./allowed.ts";
+import { adapted, commandsOf, isAllowed, onEvidence } from "./allowed.ts";
 
 export const ATTACHED = "attached";
 
@@ -85,7 +85,7 @@ export function attachedBackend(
     clusterOf(system, faults) {
       const { commands, ...rest } = attachedOf(system);
       const names = faults.flatMap((fault) => commandsOf(fault, commands, isOwn(fault)));
-      const used = [CLEANUP, ...names, ...names.map(healOf)];
+      const used = [CLEANUP, ...names, ...names.map(healOf), ...names.map(confirmationOf)];
       return {
         ...rest,
         commands: Object.fromEntries(Object.entries(commands).filter(([name]) => used.includes(name))),
@@ -133,7 +133,8 @@ export function attachedBackend(
       },
       adapt(fault) {
         const { commands, targets } = attachedOf(system);
-        return isOwn(fault.name) ? fault : adapted(fault, commands, targets.length, adminOf(system));
+        const form = isOwn(fault.name) ? fault : adapted(fault, commands, targets.length, adminOf(system));
+        return typeof form === "string" ? form : onEvidence(form, commands, isOwn(fault.name));
       },
       services: (plan) => layoutOf(plan, system, attachedOf(system)).services,
       async boot(plan, _, needs = new Set()) {

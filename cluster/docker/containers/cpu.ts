@@ -1,6 +1,7 @@
 /** The CPU limit of a running container. The daemon sets it, so the tester needs no privileges. */
 import fs from "node:fs";
 import type Docker from "dockerode";
+import { unlessThrown } from "../../../core/attempt.ts";
 import { MICROSECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { cpuQuotaOf } from "../../limits.ts";
@@ -22,28 +23,58 @@ export function withCpusAsQuota({ NanoCpus, ...others }: Docker.HostConfig = {})
   return { ...others, CpuPeriod: USUAL_PERIOD, CpuQuota: Math.round((NanoCpus / 1e9) * USUAL_PERIOD) };
 }
 
-/**
- * Leaves the container this share of a core, unless its own limit is lower. Resolves to a function that lifts the limit,
- * and returns in how many periods the container was throttled.
- */
+export interface Throttle {
+  /** The share of a core that the kernel enforces; undefined if the container's cgroup cannot be read from here. */
+  readonly enforced: number | undefined;
+  /** Lifts the limit, and resolves to the number of periods in which the container was throttled. */
+  lift(): Promise<number>;
+}
+
+/** Leaves the container this share of a core, unless its own limit is lower. */
 export async function throttle(
   container: Docker.Container,
   daemon: Daemon,
   share: number,
-): Promise<() => Promise<number>> {
+): Promise<Throttle> {
   const { HostConfig, State } = await container.inspect();
   const own = { quota: HostConfig.CpuQuota || -1, period: HostConfig.CpuPeriod || USUAL_PERIOD };
-  if (own.quota > 0 && own.quota / own.period <= share) return async () => 0;
+  const enforced = (): number | undefined => shareIn(cgroupOf(container, State.Pid));
+  if (own.quota > 0 && own.quota / own.period <= share) return { enforced: enforced(), lift: async () => 0 };
   const { quota, period } = cpuQuotaOf(share);
   const before = await throttledPeriods(container, State.Pid);
   await setQuota(container, daemon, {
     quota: Math.round(quota / MICROSECOND),
     period: Math.round(period / MICROSECOND),
   });
-  return async () => {
-    await setQuota(container, daemon, own);
-    return Math.max(0, (await throttledPeriods(container, State.Pid)) - before);
+  return {
+    enforced: enforced(),
+    async lift() {
+      await setQuota(container, daemon, own);
+      return Math.max(0, (await throttledPeriods(container, State.Pid)) - before);
+    },
   };
+}
+
+/**
+ * The share of a core that a cgroup of either version allows, which is Infinity without a limit. The daemon reports the quota
+ * that it was asked for, while runc with systemd rounds that quota up to a whole percent.
+ */
+export function shareIn(cgroup: string | undefined): number | undefined {
+  if (cgroup === undefined) return undefined;
+  const read = (file: string): string =>
+    unlessThrown(() => fs.readFileSync(`${cgroup}/${file}`, "latin1")) ?? "";
+  const text = read("cpu.max") || `${read("cpu.cfs_quota_us")} ${read("cpu.cfs_period_us")}`;
+  const [quota, period] = text.trim().split(/\s+/);
+  if (period === undefined) return undefined;
+  return quota === "max" || quota === "-1" ? Infinity : Number(quota) / Number(period);
+}
+
+/** The folder of the container's cgroup for the controller cpu, if the container runs on this machine. */
+function cgroupOf(container: Docker.Container, pid: number): string | undefined {
+  const cgroups = readProc(pid, "cgroup");
+  const [, controllers, path = ""] =
+    /^\d+:((?:\w+,)*cpu(?:,\w+)*):(.*)$/m.exec(cgroups) ?? /^0:():(.*)$/m.exec(cgroups) ?? [];
+  return path.includes(container.id) ? `/sys/fs/cgroup/${controllers}${path}` : undefined;
 }
 
 async function setQuota(container: Docker.Container, { engine }: Daemon, cpu: Quota): Promise<void> {
@@ -70,11 +101,9 @@ function updateInPodman({ modem, id }: Docker.Container, cpu: Quota): Promise<un
 
 /** Podman's statistics lack this count, so it is read from the cgroup if the container runs on this machine. */
 async function throttledPeriods(container: Docker.Container, pid: number): Promise<number> {
-  const cgroups = readProc(pid, "cgroup");
-  const [, controllers, path = ""] =
-    /^\d+:((?:\w+,)*cpu(?:,\w+)*):(.*)$/m.exec(cgroups) ?? /^0:():(.*)$/m.exec(cgroups) ?? [];
-  const file = `/sys/fs/cgroup/${controllers}${path}/cpu.stat`;
-  if (path.includes(container.id) && fs.existsSync(file))
+  const cgroup = cgroupOf(container, pid);
+  const file = `${cgroup}/cpu.stat`;
+  if (cgroup !== undefined && fs.existsSync(file))
     return Number(/^nr_throttled (\d+)$/m.exec(fs.readFileSync(file, "latin1"))?.[1] ?? 0);
   if (!(await container.inspect()).State.Running) return 0;
   const { cpu_stats } = await container.stats({ stream: false, "one-shot": true });

@@ -50,6 +50,8 @@ export class ContainerMember {
   #cpuShare = Infinity;
   #throttled = 0;
   #liftCpuLimit: (() => Promise<number>) | undefined;
+  /** The share of a core that the kernel enforced under the latest limit, if that share could be read. */
+  enforcedCpu: number | undefined;
   /** What is done to it is done in order. */
   readonly #next = turns();
 
@@ -155,6 +157,7 @@ export class ContainerMember {
     return this.#next(async () => {
       await this.#unthrottle();
       this.#cpuShare = share;
+      if (share < Infinity) this.enforcedCpu = undefined;
       await this.#throttle();
       return this.#throttled;
     });
@@ -162,7 +165,13 @@ export class ContainerMember {
 
   async #throttle(): Promise<void> {
     if (this.#cpuShare === Infinity || this.#life?.paused !== false) return;
-    this.#liftCpuLimit = await throttle(this.#life.container, this.#container.parts.daemon, this.#cpuShare);
+    const { enforced, lift } = await throttle(
+      this.#life.container,
+      this.#container.parts.daemon,
+      this.#cpuShare,
+    );
+    this.#liftCpuLimit = lift;
+    this.enforcedCpu = enforced;
   }
 
   /** The limit would also slow down the daemon's own work of starting, freezing and ending the container. */

@@ -35,6 +35,8 @@ export interface RealNode extends ManagedNode {
   silence: LinkHandle | undefined;
   /** A power loss that is in progress. */
   losingPower?: Promise<Json> | undefined;
+  /** True if it was paused when its disk was healed, and would exit over an earlier error of that disk. */
+  hasMetDiskError?: boolean;
   /** Traces its newest start, unless that has been done. */
   traceStart?: TookEffect;
 }
@@ -75,6 +77,8 @@ export class Nodes implements ManagedNodes {
   wasRelayOverloaded = false;
   /** The CPU limits that are in force. */
   readonly cpuLimits = new Set<{ readonly node: NodeId; readonly share: number }>();
+  /** A sentence for each CPU limit that was not enforced as it was set. */
+  readonly roundedCpuLimits = new Set<string>();
   /** All link faults and CPU limits so far. Healing one twice does nothing. */
   readonly linkFaults: LinkHandle[] = [];
   readonly replacing = new Set<NodeId>();
@@ -180,6 +184,8 @@ export class Nodes implements ManagedNodes {
   async start(node: NodeId): Promise<Json> {
     const own = this.get(node);
     await own.losingPower?.catch(() => undefined);
+    if (own.hasMetDiskError) await own.member.kill();
+    own.hasMetDiskError = false;
     await this.resume(node);
     await own.silence?.heal();
     own.silence = undefined;

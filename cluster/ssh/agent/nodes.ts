@@ -103,7 +103,7 @@ export async function serveNodes(
     offset: (node) => clocks.offset(node),
     inject: (node, fault) => served.inject(node, fault),
     endFaults: (node) => served.endFaults(node),
-    heal: (node) => served.heal(node),
+    heal: (node, only) => served.heal(node, only ?? undefined),
     writeBack: (node) => served.writeBack(node),
     powerFails: (node) => served.powerFails(node),
     powerOff: (node) => served.powerOff(node),

@@ -11,8 +11,13 @@ interface Subscription {
 export class CallEvents implements Calls {
   readonly kinds = [CALL_BEGUN, CALL_ACKNOWLEDGED];
   readonly latencies = new Map<string, Nanos>();
+  readonly history: readonly Op[];
   readonly #begun = new Map<Process, Nanos>();
   readonly #subscriptions = new Set<Subscription>();
+
+  constructor(history: readonly Op[] = []) {
+    this.history = history;
+  }
 
   subscribe(kinds: readonly string[], listener: (event: ClusterEvent) => void): () => void {
     const subscription = { kinds, listener };

@@ -6,6 +6,7 @@ import {
   type FaultSpan,
   faultSpans,
   fields,
+  isUnconfirmed,
   strings,
   tookEffect,
 } from "../../history/fault-spans.ts";
@@ -38,8 +39,9 @@ export function countedFaults(
   const spans = groupBy(faultSpans(history), ({ fault }) => fault);
   return faults.map((summary) => {
     const own = spans.get(summary.fault) ?? [];
-    const seen = own.filter(({ index }) => !unseen.has(index));
-    const missed = own.filter(({ index }) => unseen.has(index));
+    const unconfirmed = own.filter(isUnconfirmed).length;
+    const seen = own.filter((span) => !unseen.has(span.index) && !isUnconfirmed(span));
+    const missed = own.filter((span) => unseen.has(span.index) && !isUnconfirmed(span));
     // The recovery heals without a count for each span, so the remaining effects may belong to any span that it has healed.
     const ownsRest = missed.length === 0 || seen.some((span) => span.hits === undefined && tookEffect(span));
     const hits = ownsRest ? hitsOf(summary) - sumOfHits(missed) : sumOfHits(seen);
@@ -50,6 +52,7 @@ export function countedFaults(
       bites: hits,
       effective: Math.min(countEffective(seen, hits), summary.starts),
       ...(missed.length > 0 && { unseen: missed.length }),
+      ...(unconfirmed > 0 && { unconfirmed }),
       ...(obstacle && { obstacle }),
     };
   });

@@ -5,6 +5,7 @@ import { lengthOfSteps } from "../../script/player.ts";
 import { Load } from "../load.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import type { RunStage } from "../stage.ts";
+import { awaitingConfirmation } from "./recovery.ts";
 
 export function script(run: OngoingRun): RunStage {
   const { test, recording } = run;
@@ -18,7 +19,10 @@ export function script(run: OngoingRun): RunStage {
       await recording.driver.phase(load.scripted(recording.now()));
       run.isScripting = false;
       run.player?.stop();
-      return concludes(plan.script ?? []) && !run.hasFailed ? "continue" : "stop";
+      if (concludes(plan.script ?? []) && !run.hasFailed) return "continue";
+      for (const name of awaitingConfirmation(run))
+        await recording.nemesisDoes({ f: `heal-${name}`, value: null });
+      return "stop";
     },
   };
 }

@@ -1,0 +1,119 @@
+/** A command that exits with 0 counts as a fault only if something shows its effect. */
+import fs from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import type { RunResult } from "../../core/result.ts";
+import { freePort } from "../../systems/raftkv/live/testing/ports.ts";
+import { background } from "../cli/testing/background-command.ts";
+import { Servers } from "./testing/servers.ts";
+
+/** The nodes share a folder. A node does not serve while a file says that it is cut off. */
+const SERVER = `
+const fs = require("node:fs");
+const [name, port] = process.argv.slice(2);
+require("node:http").createServer(async (request, response) => {
+  const [file, body] = ["data" + request.url.replaceAll("/", "-"), (await request.toArray()).join("")];
+  if (fs.existsSync("cut-" + name)) return response.writeHead(503).end();
+  if (request.method === "PUT") fs.writeFileSync(name, body), fs.renameSync(name, file);
+  response.writeHead(fs.existsSync(file) ? 200 : 404).end(fs.existsSync(file) ? fs.readFileSync(file) : "");
+}).listen(port, "127.0.0.1");`;
+
+const CONFIG = `
+import { defineConfig, defineSystem, spanFault } from "faultline";
+const register = ({ http }) => ({
+  write: (key, value) => http.put("/" + key, value),
+  read: (key) => http.get("/" + key, { results: { 404: null } }).then((text) => text === null ? null : Number(text)),
+});
+const freeze = spanFault({
+  name: "freeze", summary: "", needs: [], effect: "paused", colour: "red", draw: () => ({}),
+  begin: async () => ({ evidence: { nodes: ["n1"] }, heal: async () => ({ evidence: {}, hits: 1 }) }),
+});
+export default defineConfig({ systems: [defineSystem({ name: "toy", clients: { register } })], faults: [freeze] });`;
+
+const servers = new Servers();
+const endpoints: string[] = [];
+beforeAll(async () => {
+  servers.write("toy.cjs", SERVER);
+  servers.write("faultline.config.mjs", CONFIG);
+  for (const name of ["a", "b"]) {
+    const port = await freePort();
+    await servers.start(name, port, [process.execPath, "toy.cjs", name, String(port)]);
+    endpoints.push(`${name}=http://127.0.0.1:${port}`);
+  }
+});
+afterAll(() => servers.end());
+
+/** Injects each fault into n1 at 1 s, and leaves the heals to Faultline. In an `idle` run, no request overlaps the faults. */
+async function run(faults: readonly string[], commands: Record<string, string>, isIdle = false) {
+  const times = isIdle ? [0, 0.2] : [0, 0.2, 0.4, 1.2, 1.4, 1.6, 1.8, 2, 2.2];
+  const writes = times.flatMap((at, value) =>
+    [0, 1].map((thread) => ({ at, thread, f: "write", key: "r0", value })),
+  );
+  const starts = faults.map((fault) => ({
+    at: 1,
+    f: `start-${fault}`,
+    value: fault === "pause" && faults.length > 1 ? { target: "n2" } : { target: "n1" },
+  }));
+  const script = [...writes, ...starts].sort((a, b) => a.at - b.at);
+  const plan = { system: "toy", workload: "register", concurrency: 2, timeout: 2, faults, script };
+  servers.write("plan.json", JSON.stringify(plan));
+  servers.write("attach.json", JSON.stringify({ endpoints, commands }));
+  const { status, stdout, output } = await background(
+    "run --plan plan.json --attach attach.json --seed 1 --yes --json".split(" "),
+    servers.home,
+  ).ended;
+  expect(status, output).not.toBe(254);
+  const result = JSON.parse(stdout) as RunResult;
+  const counted = result.scope.checked.flatMap(({ kind, what }) => (kind === "fault" ? what : []));
+  expect(result.faults.flatMap(({ fault, effective }) => (effective ? fault : []))).toEqual(counted);
+  return {
+    status,
+    counted,
+    result,
+    page: fs.readFileSync(join(servers.home, "store/latest/report.html"), "utf8"),
+  };
+}
+
+const NOTHING = "true {{ name }}";
+const PAUSE = { pause: "./server pause {{ name }}", resume: "./server resume {{ name }}" };
+const IDLE_PARTITION = { partition: NOTHING, heal: NOTHING };
+const PARTITION = { partition: "touch cut-{{ name }}", heal: "rm cut-{{ name }}" };
+
+it.each([
+  ["kill", { kill: NOTHING }],
+  ["pause", { pause: NOTHING, resume: NOTHING }],
+  ["freeze", {}],
+])("does not count a %s through which the node goes on answering", async (fault, commands) => {
+  const { status, counted, result } = await run([fault], commands);
+  expect([status, counted, result.summary]).toEqual([2, [], expect.stringContaining("n1 went on answering")]);
+});
+
+it.each([
+  ["kill", { kill: "./server kill {{ name }}; ./server start {{ name }}; sleep 2" }],
+  ["pause", PAUSE],
+  ["partition", PARTITION],
+  ["partition", { ...IDLE_PARTITION, "confirm-partition": NOTHING }],
+])("counts a %s by %j, although no request overlaps it", async (fault, commands) => {
+  expect(await run([fault], commands, true)).toMatchObject({ status: 0, counted: [fault] });
+});
+
+it("calls a partition unconfirmed if nothing shows it", async () => {
+  const { status, counted, result, page } = await run(["partition"], {
+    ...IDLE_PARTITION,
+    "confirm-partition": "false",
+  });
+  expect([status, counted, result.faults[0].unconfirmed]).toEqual([2, [], 1]);
+  expect(result.scope.notTried).toContainEqual(
+    expect.objectContaining({ what: "partition", why: "unconfirmed" }),
+  );
+  expect(page).toContain("unconfirmed: its command succeeded");
+});
+
+it("does not take the effect of one fault for that of another", async () => {
+  const { status, counted } = await run(["kill", "partition", "pause"], {
+    kill: NOTHING,
+    ...IDLE_PARTITION,
+    ...PAUSE,
+  });
+  expect([status, counted]).toEqual([2, ["pause"]]);
+});
