@@ -31,12 +31,15 @@ export interface CounterCheckerOptions {
   readonly regular?: boolean;
   /** If reads may lag, these say by when they must have caught up. Without them, the last reads must. */
   readonly replicas?: Replicas<CounterSignature>;
+  /** If true, a read must also be a sum of adds, which Jepsen's checker does not demand. `replicas` implies this. */
+  readonly isExact?: boolean;
 }
 
 export function counterChecker({
   linearizable,
   regular,
   replicas,
+  isExact = false,
 }: CounterCheckerOptions): Checker<CounterSignature> {
   const isFresh = linearizable || regular === true;
   return {
@@ -51,7 +54,7 @@ export function counterChecker({
       let widest = 0;
       const checkValues = (some: readonly Read[], found: Findings): void => {
         widest = Math.max(widest, checkBounds(adds, some, found));
-        if (replicas !== undefined && some.length > 0 && found.none) checkSums(adds, some, found);
+        if ((isExact || replicas !== undefined) && found.none) checkSums(adds, some, found);
       };
       checkValues(reads, findings);
       const lag = doubtOfEarly(history, replicas, (found) => checkValues(early, found));
@@ -136,25 +139,49 @@ function checkBounds(adds: readonly Add[], reads: readonly Read[], findings: Fin
   return widest;
 }
 
-/** Once all adds have ended, a read is the sum of the acknowledged ones and of some of the others. */
+/** Beyond so many possible values, nearly every value within the bounds is a possible sum, and finding out takes long. */
+const WIDEST_SUMS = 1 << 14;
+
+/** Some sums, of which bit i stands for `least + i`. */
+interface Sums {
+  readonly least: number;
+  readonly width: number;
+  readonly bits: bigint;
+}
+
+function withOptional({ least, width, bits }: Sums, { input }: Add): Sums {
+  const wider = Number.isInteger(input) ? width + Math.abs(input) : Infinity;
+  const more = wider > WIDEST_SUMS ? bits : bits | (bits << BigInt(Math.abs(input)));
+  return { least: least + Math.min(0, input), width: wider, bits: more };
+}
+
+/** A read within its bounds is the sum of the adds that were acknowledged before it, and of some of the others. */
 function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findings): void {
-  let least = 0;
-  // Bit i: `least + i` is a possible sum.
-  let sums = 1n;
-  for (const { type, input } of adds) {
-    if (type === "ok" || input < 0) least += input;
-    if (type !== "ok") sums |= sums << BigInt(Math.abs(input));
+  let unknown: Sums = { least: 0, width: 0, bits: 1n };
+  let running: Add[] = [];
+  let [acknowledged, next] = [0, 0];
+  for (const read of reads) {
+    for (let add = adds[next]; add && add.invokeIndex < read.invokeIndex; add = adds[++next])
+      if (add.type === "ok") running.push(add);
+      else unknown = withOptional(unknown, add);
+    for (const add of running) if (add.completeIndex < read.invokeIndex) acknowledged += add.input;
+    running = running.filter(({ completeIndex }) => completeIndex > read.invokeIndex);
+    if (read.output === acknowledged) continue;
+    let sums = running.reduce(withOptional, unknown);
+    for (let i = next; (adds[i]?.invokeIndex ?? Infinity) < read.completeIndex; i++)
+      sums = withOptional(sums, adds[i] as Add);
+    const offset = read.output - acknowledged - sums.least;
+    if (sums.width > WIDEST_SUMS || (Number.isInteger(offset) && (sums.bits >> BigInt(offset)) & 1n))
+      continue;
+    findings.add(
+      "impossible sum",
+      "counter: every read within its bounds",
+      [read.invokeIndex, read.completeIndex],
+      () =>
+        `${who(read)} read ${read.output}, which the acknowledged adds do not make with any of those that were running or whose outcome is unknown.`,
+      { value: read.output },
+    );
   }
-  for (const read of reads)
-    if (((sums >> BigInt(read.output - least)) & 1n) === 0n)
-      findings.add(
-        "impossible sum",
-        "counter: every read within its bounds",
-        [read.invokeIndex, read.completeIndex],
-        () =>
-          `${who(read)} read ${read.output}, which the acknowledged adds do not make with any of those whose outcome is unknown.`,
-        { value: read.output },
-      );
 }
 
 /** A counter that only rises (1) or only falls (-1) is never read behind an earlier read. */

@@ -35,8 +35,11 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
         if (each.f !== "read") writes.set(id, [...(writes.get(id) ?? []), each]);
       }
       const sessions = new Map<string, Seen[]>();
+      /** By process, key and value: a compare-and-set that has shown the process that the value was replaced. */
+      const refusals = new Map<string, Operation>();
       let reads = 0;
       for (const by of client) {
+        if (consistency === "sequential") checkRefusals(by, writes, refusals, findings);
         if (by.type !== "ok" || !mayHaveWorked(by)) continue;
         const isRead = by.f === "read";
         const value = isRead ? by.output : writtenBy(by);
@@ -92,6 +95,31 @@ function isExplained(read: Operation, writers: readonly Operation[], findings: F
     { key: read.key, value: read.output },
   );
   return false;
+}
+
+/** Writes are linearizable. So if a compare-and-set is refused after the only write of its value, that value is gone. */
+function checkRefusals(
+  by: Operation,
+  writes: ReadonlyMap<string, readonly Operation[]>,
+  refusals: Map<string, Operation>,
+  findings: Findings,
+): void {
+  const { f, key, process, input, output } = by;
+  if (f === "cas" && output === false && Array.isArray(input) && input[0] !== null) {
+    const [write, ...others] = writes.get(JSON.stringify([key, input[0]])) ?? [];
+    if (write?.type === "ok" && write.completeIndex < by.invokeIndex && others.length === 0)
+      refusals.set(`${process} ${key} ${input[0]}`, by);
+  }
+  const cas = f === "read" && refusals.size > 0 ? refusals.get(`${process} ${key} ${output}`) : undefined;
+  if (cas === undefined) return;
+  findings.add(
+    "stale read",
+    SEQUENTIAL,
+    [cas.invokeIndex, cas.completeIndex, by.invokeIndex, by.completeIndex],
+    () =>
+      `A compare-and-set had shown ${who(by)} that ${key} was no longer ${output}, and it then read ${output}.`,
+    { key, value: output },
+  );
 }
 
 /**

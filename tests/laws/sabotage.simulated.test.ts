@@ -54,8 +54,7 @@ it("has an oracle for every built-in workload", () => {
 const trialsBySubject = new Map<string, Trial[]>();
 
 /** The checkers of these subjects do not keep the law yet. */
-const PENDING =
-  /^(.*counter|set.*(eventual|serializable)|bank\/bank|register.*(sequential|eventual)|broadcast|g-set)/;
+const PENDING = /^bank\/bank accounts=3$/;
 
 for (const subject of SUBJECTS.filter((each) => !PENDING.test(nameOf(each))).filter(
   ({ isRare }) => !isRare || cases({ quick: 0, long: 1 }),

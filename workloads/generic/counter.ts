@@ -42,12 +42,15 @@ export const genericCounter: WorkloadFactory<SystemConnection<CounterClient>> = 
   swarm: { options: { reads: [0.2, 0.4, 0.7] } },
   create(run) {
     const options = parseOptions("counter", Options, run.options);
-    const regular = counterChecker({ linearizable: false, regular: true });
+    const regular = counterChecker({ linearizable: false, regular: true, isExact: true });
     const { final, ...load } = counterWorkload(options);
     const replicas = new Replicas<CounterSignature>(wholeLedger("value"), patienceOf(run, options.settleMs));
     const lagging = counterChecker({ linearizable: false, replicas });
     const level = {
-      linearizable: { final, checkers: [advisingRegular(counterChecker({ linearizable: true }), regular)] },
+      linearizable: {
+        final,
+        checkers: [advisingRegular(counterChecker({ linearizable: true, isExact: true }), regular)],
+      },
       regular: { final, checkers: [regular] },
       eventual: {
         ...convergingWhole(replicas, lagging, onEachReplica(run.nodes.length, [READ])),
@@ -81,7 +84,7 @@ export function counterWorkload({ reads, most, negative }: Load): ClientWorkload
       { f: "add", isRead: false, isUnconditional: true, draw: () => ({ value: 1 }) },
       { f: "read", isRead: true },
     ],
-    checkers: [counterChecker({ linearizable: true })],
+    checkers: [counterChecker({ linearizable: true, isExact: true })],
     setup: (client) => client.setup?.(),
     handlers: (connection) => ({
       add: (amount) => connection.write((client) => completed(client.add(amount))),

@@ -1,6 +1,7 @@
 /** Moves money between accounts in transactions; the total must not change. */
 
 import { z } from "zod";
+import { convergence } from "../../checkers/convergence/checker.ts";
 import { transferDurability } from "../../checkers/durability/transfers.ts";
 import { type BankSignature, bankChecker } from "../../checkers/transactions/bank.ts";
 import { DefiniteError } from "../../core/client.ts";
@@ -50,8 +51,9 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
           stale: (history) => (durable.isStale(history) ? [""] : []),
         },
         () => finalReads(READ),
+        { compares: true },
       ),
-      checkers: [...load.checkers, durable],
+      checkers: [...load.checkers, durable, convergence(durable.replicas)],
       probes: () => [
         {
           f: "transfer",
