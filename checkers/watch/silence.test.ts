@@ -80,6 +80,12 @@ it.each<[string, string, { time: number }[]]>([
   expect(outcomeOf(copyChecker, [...COPY, ...faults, ...copy(60, 2)])).toBe(outcome);
 });
 
+it("a cut lasts until its heal has completed", () => {
+  const events = fault(19, 20, { cut: ["n2>n1"] }, "cut");
+  const slowHeal = events.map((each, i) => (i === 3 ? { ...each, time: 55 * SECOND } : each));
+  expect(outcomeOf(watchChecker, [...WATCH, ...slowHeal, ...look(60, true, [])])).toBe("excused");
+});
+
 it("a watch may be silent for less than the limit, without writes, or once the store has ended it", () => {
   expect(outcomeOf(watchChecker, [...WATCH, ...look(49, true, [])])).toBe("fine");
   expect(outcomeOf(watchChecker, [...WATCH.slice(0, -2), ...look(60, true, [])])).toBe("fine");

@@ -27,7 +27,10 @@ export type Causes = (question: Question) => FaultSpan[];
 
 /** Besides the faults, the answers include the cuts by which Faultline itself tests a quorum or a minority. */
 export function causesIn(history: Pick<History, "nemesis" | "end">): Causes {
-  const spans = [...faultSpans(history).map((span) => untilHealed(span, history)), ...ownCuts(history)];
+  const heals = healsIn(history);
+  const widened = (span: FaultSpan): FaultSpan =>
+    untilHealed({ ...span, until: heals.get(`${span.fault} ${span.until}`) ?? span.until }, history);
+  const spans = [...faultSpans(history).map(widened), ...ownCuts(history)];
   spans.sort((a, b) => a.from - b.from);
   let latest = Number.NEGATIVE_INFINITY;
   /** For each span, when it and all earlier spans have ended. */
@@ -57,6 +60,19 @@ function answers({ effect, nodes, cut }: FaultSpan, { node, link, effects }: Que
   return cut.length > 0
     ? cut.some((pair) => link.every((end) => pair.includes(end)))
     : link.some((end) => nodes.includes(end));
+}
+
+/**
+ * When each heal completed, by its fault and the time of its invocation. The span of a cut ends at that invocation, but
+ * a heal may keep the links cut for long, as while it waits for a follower to fall behind.
+ */
+function healsIn({ nemesis }: Pick<History, "nemesis">): Map<string, Nanos> {
+  const heals = new Map<string, Nanos>();
+  for (const [i, { f, type, time }] of nemesis.entries()) {
+    const { verb, fault } = faultCall(f);
+    if (verb === "heal" && type !== "invoke") heals.set(`${fault} ${nemesis[i - 1]?.time}`, time);
+  }
+  return heals;
 }
 
 /** A start that has failed may have had a part of its effect, which lasts until a heal. */
