@@ -1,6 +1,6 @@
 /**
  * The durability of a bank without revisions. A lost transfer keeps the total, so it shows only in the final balances. So
- * does a transfer that was applied twice: if requests were repeated, final balances that fit no loss are a violation too.
+ * do a transfer that was applied twice, and a failed transfer that was applied.
  */
 
 import type { Checker } from "../../core/checker.ts";
@@ -23,8 +23,18 @@ export interface TransferDurability extends Checker<BankSignature> {
   isStale(history: History<BankSignature>): boolean;
 }
 
-/** `balance` is that of each account at the start. */
-export function transferDurability(accounts: readonly string[], balance: number): TransferDurability {
+/** Up to this many transfers of unknown outcome, every subset of them is tried. */
+const MOST_UNKNOWN = 10;
+
+/**
+ * `balance` is that of each account at the start. A store that `isShared` may have had the accounts before the run, with
+ * other balances.
+ */
+export function transferDurability(
+  accounts: readonly string[],
+  balance: number,
+  isShared = false,
+): TransferDurability {
   const replicas = new Replicas<BankSignature>(wholeLedger("value"));
   /** Whether the read has these transfers, and any of those of unknown outcome. */
   const fitting = (history: History<BankSignature>, read: Read) => {
@@ -44,8 +54,23 @@ export function transferDurability(accounts: readonly string[], balance: number)
       }
     };
     for (const transfer of history.byFunction("transfer")) apply(transfer);
+    const unknown = history.byFunction("transfer").filter(({ type }) => type === "info");
+    const isExplained = (excess: readonly number[], [next, ...rest]: readonly Transfer[]): boolean => {
+      if (next === undefined) return excess.every((each) => each === 0);
+      const { from, to, amount } = next.input;
+      const without = accounts.map(
+        (name, i) => Number(excess[i]) + (name === from ? amount : name === to ? -amount : 0),
+      );
+      return isExplained(excess, rest) || isExplained(without, rest);
+    };
     return {
-      fits: () => [...rows.values()].every(({ excess, least, most }) => least <= excess && excess <= most),
+      fits: () =>
+        [...rows.values()].every(({ excess, least, most }) => least <= excess && excess <= most) &&
+        (unknown.length > MOST_UNKNOWN ||
+          isExplained(
+            [...rows.values()].map(({ excess }) => excess),
+            unknown,
+          )),
       leaveOut: (transfer: Transfer) => apply(transfer, -1),
     };
   };
@@ -65,12 +90,12 @@ export function transferDurability(accounts: readonly string[], balance: number)
     return [];
   };
 
-  /** The last final read, unless the last one of any node has all transfers, or a wrong total explains it. */
+  /** The last final read of a node that does not fit the transfers, unless a wrong total explains that. */
   const mismatch = (history: History<BankSignature>): Read | undefined => {
     const reads = finalReads(history);
-    const last = reads.at(-1);
     const latest = [...new Map(reads.map((read) => [read.node, read])).values()];
-    if (last === undefined || latest.some((read) => fitting(history, read).fits())) return undefined;
+    const last = latest.findLast((read) => !fitting(history, read).fits());
+    if (last === undefined) return undefined;
     const total = Object.values(balancesIn(last.output)).reduce<number>((sum, each) => sum + (each ?? 0), 0);
     return total === accounts.length * balance ? last : undefined;
   };
@@ -80,7 +105,7 @@ export function transferDurability(accounts: readonly string[], balance: number)
     replicas,
     isStale(history) {
       const read = mismatch(history);
-      return read !== undefined && (hasRepeats(history) || lostIn(history, read).length > 0);
+      return read !== undefined && (!isShared || hasRepeats(history) || lostIn(history, read).length > 0);
     },
     appliesTo: (history) =>
       finalReads(history).length > 0 && history.byFunction("transfer").some(({ type }) => type === "ok"),
@@ -92,14 +117,14 @@ export function transferDurability(accounts: readonly string[], balance: number)
       const lost = read === undefined ? [] : lostIn(history, read);
       const [newest] = lost;
       const isSettled = read && replicas.isDue(history, read);
-      const isImpossible = read !== undefined && newest === undefined && hasRepeats(history);
+      const isImpossible = read !== undefined && newest === undefined && (!isShared || hasRepeats(history));
       if (isSettled && isImpossible)
         findings.add(
           "impossible balances",
           "bank: each transfer is applied once",
           [read.invokeIndex, read.completeIndex],
           () =>
-            `The balances that ${who(read)} read in the end do not fit the ${acknowledged} acknowledged transfers, some of which were repeated with the same id.`,
+            `The balances that ${who(read)} read in the end do not fit the ${acknowledged} acknowledged transfers${hasRepeats(history) ? ", some of which were repeated with the same id" : ", whichever of those of unknown outcome took effect"}.`,
           { transfers: acknowledged, against: undefined },
         );
       else if (isSettled && newest)
@@ -117,7 +142,7 @@ export function transferDurability(accounts: readonly string[], balance: number)
       const why =
         read !== undefined && newest === undefined
           ? "not explained by the transfers, nor by a loss in a fault"
-          : transfers.some(({ type }) => type === "info") &&
+          : transfers.filter(({ type }) => type === "info").length > MOST_UNKNOWN &&
             "known only within the transfers of unknown outcome";
       return {
         ...findings.verdict(DURABILITY, acknowledged, "acknowledged transfers", { doubt }),

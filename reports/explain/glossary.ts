@@ -155,7 +155,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   ],
   "impossible balances": [
     "Duplicate or lost transfer",
-    "the final balances do not fit the {transfers} acknowledged transfers, of which some were repeated",
+    "the final balances do not fit the {transfers} acknowledged transfers",
   ],
   "missing account": ["Missing account", "a read found no balance for {accounts}"],
   "negative balance": ["Negative balance", "account {key} holds {value}"],

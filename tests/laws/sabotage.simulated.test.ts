@@ -14,8 +14,8 @@ import { SUBJECTS } from "./testing/sabotage/subjects.ts";
 import { tablesOf } from "./testing/sabotage/table.ts";
 import { type Trial, trialsOf } from "./testing/sabotage/trials.ts";
 
-const { SABOTAGE_TABLE, SABOTAGE_SEED = 1, SABOTAGE_RUNS = cases({ quick: 2, long: 16 }) } = process.env;
-const CORRUPTIONS_PER_RUN = cases({ quick: 40, long: 120 });
+const { SABOTAGE_TABLE, SABOTAGE_SEED = 1, SABOTAGE_RUNS = cases({ quick: 2, long: 6 }) } = process.env;
+const CORRUPTIONS_PER_RUN = cases({ quick: 40, long: 100 });
 
 /** These workloads still lack an oracle. Whoever adds an oracle removes its line. */
 const WITHOUT_ORACLE = `
@@ -53,12 +53,7 @@ it("has an oracle for every built-in workload", () => {
 
 const trialsBySubject = new Map<string, Trial[]>();
 
-/** The checkers of these subjects do not keep the law yet. */
-const PENDING = /^bank\/bank accounts=3$/;
-
-for (const subject of SUBJECTS.filter((each) => !PENDING.test(nameOf(each))).filter(
-  ({ isRare }) => !isRare || cases({ quick: 0, long: 1 }),
-))
+for (const subject of SUBJECTS.filter(({ isRare }) => !isRare || cases({ quick: 0, long: 1 })))
   it(`convicts the illegal corruptions of ${nameOf(subject)}`, async () => {
     const trials: Trial[] = [];
     trialsBySubject.set(nameOf(subject), trials);

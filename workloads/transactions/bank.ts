@@ -41,7 +41,7 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
       run.options,
     );
     const { accounts, balance, ...load } = loadOf(own);
-    const durable = transferDurability(accounts, balance);
+    const durable = transferDurability(accounts, balance, run.isShared);
     const workload: ClientWorkload<BankSignature, BankClient> = {
       ...load,
       readBack: readingBack(

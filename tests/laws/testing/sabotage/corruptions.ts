@@ -137,12 +137,17 @@ function from(first: Part, parts: readonly Part[]): Part[] {
   return parts.filter(({ operation }) => operation.completeIndex >= first.operation.completeIndex);
 }
 
-/** One list ends early, and all later lists of that function are empty: for one client, one node, or everybody. */
-function cutOff(first: Part, { parts, random }: Target): Change[] {
+/** One list ends early, and the later lists of its kind are empty for a time: for one client, one node, or everybody. */
+function cutOff(first: Part, { history, parts, random }: Target): Change[] {
   const scope = random.pick(["process", "node", "f"] as const);
-  const { operation } = first;
+  const { operation, kind } = first;
+  const end = random.chance(0.5) ? Infinity : random.between(operation.completeIndex, history.events.length);
   const lists = from(first, parts).filter(
-    (each) => each.isList && each.operation.f === operation.f && each.operation[scope] === operation[scope],
+    (each) =>
+      each.isList &&
+      each.kind === kind &&
+      each.operation[scope] === operation[scope] &&
+      each.operation.completeIndex <= end,
   );
   const kept = itemsOf(first.value).slice(0, random.below(itemsOf(first.value).length));
   return [...lists.map((each): Change => [each, []]), [first, kept]];
@@ -184,8 +189,7 @@ function withoutEffect({ history, parts, random }: Target): Op[] {
     isLost(isScalar(item) ? item : Array.isArray(item) ? item.at(-1) : (Object(item).value ?? null));
   const changes = later.flatMap((part): Change[] => {
     if (part.isList) return [[part, itemsOf(part.value).filter((item) => !shows(item))]];
-    const isInList = typeof part.path.at(-1) === "number" && later.some((each) => holds(each, part));
-    if (isInList || !isLost(part.value)) return [];
+    if (!isLost(part.value) || later.some((each) => holds(each, part))) return [];
     return [[part, (earlier(part, parts).findLast(({ value }) => !isLost(value)) ?? part).value]];
   });
   if (changes.some(([part, value]) => !same(part.value, value)) && random.chance(0.8))

@@ -122,7 +122,11 @@ function compared(
   const validityOf = (all: readonly Verdict[]): string => worst(all.map(({ validity }) => validity));
   const isLegal = oracle.isLegal(history, plan);
   const first = check(history);
-  const verdicts = !isLegal && validityOf(first) === "unknown" ? check(readAgain(history)) : first;
+  const longer = !isLegal && validityOf(first) === "unknown" ? readAgain(history) : undefined;
+  const later = longer && check(longer);
+  // Time itself may excuse a result, as when a store forgets the id of a request.
+  const isExcused = longer && later && validityOf(later) === "valid" && oracle.isLegal(longer, plan);
+  const verdicts = later && !isExcused ? later : first;
   if (verdicts.some(({ reason }) => reason.startsWith("the checker failed"))) return ["crashed", verdicts];
   if (validityOf(verdicts) === "unknown") return ["unknown", verdicts];
   if (validityOf(verdicts) === "valid")

@@ -43,29 +43,66 @@ function hasEachElement(read: Operation, writes: readonly Operation[], isFresh: 
   });
 }
 
-function set(level: Level, copies: "allowed" | "forbidden"): { isLegal(history: History): boolean } {
+/** A read shows an add only together with the adds that came before it, unless those may have been deleted. */
+function hasEarlierAdds(history: History): boolean {
+  const deleted = history.byFunction("delete").map(({ input }) => input);
+  const adds = requestsOf(history).filter(({ f }) => f === "add");
+  return history
+    .byFunction("read")
+    .filter(isOk)
+    .every((read) => {
+      const shown = adds.filter(({ input }) => listOf(read).includes(Number(input)));
+      const missing = adds.filter((add) => !shown.includes(add) && !deleted.includes(add.input));
+      return missing.every((add) => !shown.some((later) => inRealTime(add, later)));
+    });
+}
+
+/** With `eventual`, a delete must win over an add only if the same node acknowledged both. */
+function withCertainDeletes(writes: readonly Operation[]): Operation[] {
+  const isElsewhere = ({ f, input, node }: Operation): boolean =>
+    f === "delete" && writes.some((add) => add.f === "add" && add.input === input && add.node !== node);
+  return writes.map((each) =>
+    isOk(each) && isElsewhere(each) ? ({ ...each, type: "info" } as Operation) : each,
+  );
+}
+
+function set(level: Level, copies: "allowed" | "forbidden"): Oracle {
+  const isDistinctIn = (history: History): boolean =>
+    copies === "allowed" || eachRead(history, level, (read) => isDistinct(listOf(read)));
+  const holds = (history: History, counted: (writes: Operation[]) => Operation[]): boolean =>
+    isDistinctIn(history) &&
+    (level !== "eventual" || converges(history, elementsOf)) &&
+    (level === "linearizable"
+      ? someOrder({ client: requestsOf(history) }, [], setStep)
+      : eachRead(history, level, (read, writes, isFresh) => hasEachElement(read, counted(writes), isFresh)));
   return {
     isLegal: (history) =>
-      (copies === "allowed" || eachRead(history, level, (read) => isDistinct(listOf(read)))) &&
-      (level !== "eventual" || converges(history, elementsOf)) &&
-      (level === "linearizable"
-        ? someOrder({ client: requestsOf(history) }, [], setStep)
-        : eachRead(history, level, hasEachElement)),
+      holds(history, (writes) => (level === "eventual" ? withCertainDeletes(writes) : writes)),
+    mustPass: (history) => holds(history, (writes) => writes),
+    // The checkers of a linearizable set check each element and the order of adds, but seek no order of all operations.
+    isBeyondLimits(history) {
+      const all = requestsOf(history);
+      const about = (element: unknown): Operation[] =>
+        all.flatMap((each) => {
+          if (each.f !== "read") return each.input === element ? [each] : [];
+          return isOk(each)
+            ? [{ ...each, output: elementsOf(each).filter((one) => one === element) } as Operation]
+            : [];
+        });
+      return (
+        level === "linearizable" &&
+        isDistinctIn(history) &&
+        hasEarlierAdds(history) &&
+        eachRead(history, level, hasEachElement) &&
+        history.byFunction("add").every(({ input }) => someOrder({ client: about(input) }, [], setStep))
+      );
+    },
   };
 }
 
-/** A serializable read of etcd may lag, but shows an add only together with the adds that came before it. */
+/** A serializable read of etcd may lag, but is a snapshot. */
 const oldSnapshots: Oracle = {
-  isLegal: (history) =>
-    set("eventual", "forbidden").isLegal(history) &&
-    history
-      .byFunction("read")
-      .filter(isOk)
-      .every((read) => {
-        const adds = history.byFunction("add");
-        const shown = adds.filter(({ input }) => listOf(read).includes(Number(input)));
-        return adds.every((add) => shown.includes(add) || !shown.some((later) => inRealTime(add, later)));
-      }),
+  isLegal: (history, plan) => set("eventual", "forbidden").isLegal(history, plan) && hasEarlierAdds(history),
 };
 
 /** A read has the adds that were acknowledged before it began, and any of the other adds that it may have seen. */

@@ -1,9 +1,16 @@
 /** The selections of operations that several oracles need. */
 import type { History, Operation } from "../../../../../core/history/history.ts";
 import type { Json } from "../../../../../core/history/op.ts";
+import { SECOND } from "../../../../../core/runtime/runtime.ts";
 import { same } from "../parts.ts";
 
-/** One operation for each request. It lasts from the first attempt that did not fail to the first acknowledgement. */
+/** How long a store must remember the id of a request. */
+const REMEMBERED = 20 * SECOND;
+
+/**
+ * One operation for each request. It lasts from the first attempt that did not fail to the first acknowledgement. Once
+ * the store may have forgotten the id, each other attempt of unknown outcome may take effect too.
+ */
 export function requestsOf({ client }: History): Operation[] {
   const requests: Operation[][] = [];
   for (const each of client) {
@@ -14,11 +21,16 @@ export function requestsOf({ client }: History): Operation[] {
     if (each.f === "repeat") alike.at(-1 - skip)?.push(each);
     else requests.push([each]);
   }
-  return requests.map((attempts) => {
-    const { f, input } = attempts[0] as Operation;
+  return requests.flatMap((attempts) => {
+    const { f, input, invokeTime } = attempts[0] as Operation;
     const start = attempts.find(({ type }) => type !== "fail") ?? (attempts[0] as Operation);
     const [end = start] = attempts.filter(isOk).sort((a, b) => a.completeIndex - b.completeIndex);
-    return { ...end, f, input, invokeIndex: start.invokeIndex };
+    const late = client.find((each) => each.completeTime > invokeTime + REMEMBERED)?.invokeIndex ?? Infinity;
+    const again = attempts.filter((each) => each.type === "info" && each !== end && late < Infinity);
+    return [
+      { ...end, f, input, invokeIndex: start.invokeIndex },
+      ...again.map((each) => ({ ...each, f, input, invokeIndex: late })),
+    ];
   });
 }
 

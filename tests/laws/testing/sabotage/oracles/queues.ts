@@ -13,6 +13,14 @@ function queue(fifo: boolean): Oracle {
     if (f === "browse") return same(output, elements) ? elements : undefined;
     return type !== "ok" || output === elements[0] ? elements.slice(1) : undefined;
   };
+  const isFifo = (load: readonly Operation[], browse: Operation): boolean => {
+    // Elements that are left over went in in the order in which they are shown. That keeps the search short.
+    const place = ({ f, input }: Operation): number =>
+      f === "enqueue" ? [browse.output].flat().indexOf(input) : -1;
+    const precedes = (a: Operation, b: Operation): boolean =>
+      inRealTime(a, b) || (place(a) >= 0 && place(a) < place(b));
+    return someOrder({ client: [...load, browse] }, [], step, precedes);
+  };
   const isBag = (all: readonly Operation[], browse: Operation): boolean => {
     const takings = [...all.filter(({ f, type }) => f === "dequeue" && type === "ok"), browse];
     const taken = takings.flatMap(({ output }) => [output].flat());
@@ -36,7 +44,7 @@ function queue(fifo: boolean): Oracle {
       const all = checked(history);
       const load = all.filter(({ f }) => f !== "browse");
       return lastReads(history, "browse").every((browse) =>
-        fifo ? someOrder({ client: [...load, browse] }, [], step) : isBag(load, browse),
+        fifo ? isFifo(load, browse) : isBag(load, browse),
       );
     },
     isPossible: (history) => lastReads(history, "browse").length > 0,

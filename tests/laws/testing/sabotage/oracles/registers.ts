@@ -15,25 +15,61 @@ function step(value: Json, { f, type, input, output }: Operation): Json | undefi
   return from === value ? to : value;
 }
 
+/** Of a client's equal reads in a row, only the first and the last add anything to the search. */
+function withoutEqualReads(all: readonly Operation[]): Operation[] {
+  return all.filter((each) => {
+    const own = all.filter(({ process, type }) => process === each.process && type !== "fail");
+    const around = [-1, 0, 1].map((offset) => own[own.indexOf(each) + offset]);
+    return !around.every((other) => other?.f === "read" && other.output === each.output);
+  });
+}
+
 /**
  * Writes are linearizable at every level. At the weak levels, a read may take effect before it was invoked, unless it is
- * the last read of its node. With `sequential`, a read still follows the earlier operations of its own client.
+ * the last read of its node. With `sequential`, a read still follows the values that its own client has seen.
  */
+function isOrdered(client: readonly Operation[], last: readonly number[], consistency: string): boolean {
+  if (consistency === "linearizable") return someOrder({ client }, null, step);
+  const follows = (a: Operation, b: Operation): boolean =>
+    b.f !== "read" ||
+    last.includes(b.invokeIndex) ||
+    (consistency === "sequential" && a.process === b.process);
+  const precedes = (a: Operation, b: Operation): boolean => inRealTime(a, b) && follows(a, b);
+  return someOrder({ client: withoutEqualReads(client) }, null, step, precedes);
+}
+
+/** A compare-and-set that may have succeeded counts as a plain write. */
+function withoutComparison(operation: Operation): Operation[] {
+  if (operation.f !== "cas") return [operation];
+  return operation.output === false ? [] : [{ ...operation, f: "write", input: Object(operation.input)[1] }];
+}
+
 function register(consistency: string): Oracle {
-  const isOrdered = (history: History, key: string): boolean => {
+  /** `partsOf` divides the requests of a key into the parts that each need an order. */
+  const holds = (history: History, partsOf: (all: Operation[], last: number[]) => Operation[][]): boolean => {
     const last = lastReads(history).map(({ invokeIndex }) => invokeIndex);
-    const follows = (a: Operation, b: Operation): boolean =>
-      consistency === "linearizable" ||
-      b.f !== "read" ||
-      last.includes(b.invokeIndex) ||
-      (consistency === "sequential" && a.process === b.process);
-    const client = requestsOf(history.forKey(key));
-    return someOrder({ client }, null, step, (a, b) => inRealTime(a, b) && follows(a, b));
+    const parts = history.keys().flatMap((key) => partsOf(requestsOf(history.forKey(key)), last));
+    return (
+      (consistency === "linearizable" || converges(history)) &&
+      parts.every((part) => isOrdered(part, last, consistency))
+    );
   };
   return {
-    isLegal: (history) =>
-      (consistency === "linearizable" || converges(history)) &&
-      history.keys().every((key) => isOrdered(history, key)),
+    isLegal: (history) => holds(history, (all) => [all]),
+    // At the weak levels, the checkers seek no single order for the writes, the final reads and each client's reads.
+    isBeyondLimits: (history) =>
+      consistency !== "linearizable" &&
+      holds(history, (all, last) => {
+        const writes = all.filter(({ f }) => f !== "read");
+        const isLast = ({ invokeIndex }: Operation): boolean => last.includes(invokeIndex);
+        const earlier = all.filter((each) => each.f === "read" && !isLast(each));
+        const clients = [...new Set(earlier.map(({ process }) => process))];
+        const reads = [
+          all.filter(isLast),
+          ...clients.map((one) => earlier.filter(({ process }) => process === one)),
+        ];
+        return [writes, ...reads.map((own) => [...writes.flatMap(withoutComparison), ...own])];
+      }),
   };
 }
 

@@ -62,7 +62,21 @@ function isLegalWatch(
       revisions.includes(output.revision),
   );
   const isSilent = last.output.watches[nth]?.ended === "" && reached < last.input.until;
-  return wereWritten && areOrdered && (areComplete || isLatest) && !isSilent;
+  // Without any fault, a watch that its client leaves open after the load must have received what was written.
+  const loadEnd = history.nemesis.find(({ f }) => f === "heal-all")?.index ?? Infinity;
+  const staysBehind =
+    !history.nemesis.some(({ f }) => f.startsWith("start-")) &&
+    last.invokeIndex > loadEnd &&
+    last.input.keep &&
+    last.output.watches[nth]?.ended === "" &&
+    puts.some(
+      ({ output, completeIndex }) =>
+        output !== undefined &&
+        output.revision >= first &&
+        output.revision > reached &&
+        completeIndex < last.invokeIndex,
+    );
+  return wereWritten && areOrdered && (areComplete || isLatest) && !isSilent && !staysBehind;
 }
 
 const watches: Oracle = {
