@@ -69,8 +69,8 @@ class Consumers {
 
   verdict() {
     const commits = new Map<string, { readonly offset: number; readonly invokeIndex: number }[]>();
-    for (const { input, invokeIndex } of this.#history.byFunction("commit"))
-      for (const [key, offset] of Object.entries(input))
+    for (const { input, invokeIndex, type } of this.#history.byFunction("commit"))
+      for (const [key, offset] of type === "fail" ? [] : Object.entries(input))
         commits.set(key, [...(commits.get(key) ?? []), { offset, invokeIndex }]);
     for (const call of this.#history.client) {
       if (call.type !== "ok") continue;
