@@ -31,6 +31,7 @@ export {
   type Translation,
 } from "./linearizable/checker.ts";
 export type { Access, Model } from "./linearizable/model.ts";
+export { type NondeterministicModel, powerSet } from "./linearizable/power-set.ts";
 export { counter as linearizableCounter } from "./models/counter.ts";
 export { etcd } from "./models/etcd.ts";
 export { kv } from "./models/kv.ts";

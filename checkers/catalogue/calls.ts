@@ -55,7 +55,7 @@ export const keyedRegister = {
 export const echo = { echo: "any -> any" } satisfies Calls;
 export const lock = { acquire: "any -> any", release: "any -> any" } satisfies Calls;
 export const fencedLock = {
-  acquire: "any -> number | boolean | null",
+  acquire: "any -> number | boolean | null | string | any[] | {[field]: any}",
   release: "any -> any",
 } satisfies Calls;
 export const set = {
@@ -138,6 +138,9 @@ export const watch = {
 
 /** A run of a recipe may end with these calls, if its watches have missed changes. */
 const watchProbe = { put: watch.put, watch: WATCH } as const;
+
+const LOG = "any -> {revision?: number | null, log: any[]}";
+export const watchLog = { write: "any -> any", watch: LOG, "final-watch": LOG } satisfies Calls;
 
 export const election = {
   campaign: "{ttl: number, value: any} -> {term: number, revision: number, ttl: number, renewed: number}",

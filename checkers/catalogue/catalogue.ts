@@ -30,7 +30,7 @@ import { asCalled, linearizable } from "../linearizable/checker.ts";
 import { counter as sum } from "../models/counter.ts";
 import { kv } from "../models/kv.ts";
 import { multiRegister } from "../models/multi-register.ts";
-import { fencedMutex, mutex, ownedMutex, reentrantMutex } from "../models/mutex.ts";
+import { ownedMutex, reentrantMutex } from "../models/mutex.ts";
 import { fifoQueue, stack, unorderedQueue } from "../models/queue.ts";
 import { set } from "../models/set.ts";
 import { versionedRegister } from "../models/versioned-register.ts";
@@ -62,13 +62,12 @@ import {
 } from "./dialects.ts";
 import { echo } from "./echo.ts";
 import { registersFrom, startingWith } from "./initial.ts";
+import { fencedChecker, mutexChecker, ownedChecker } from "./locks.ts";
 import {
   answersAsText,
   asCanonical,
   asSet,
   counterCall,
-  mutexCall,
-  ownerCall,
   perKey,
   readingNil,
   registerChecker,
@@ -78,6 +77,7 @@ import {
   untyped,
   versionedCall,
 } from "./translations.ts";
+import { watchLog } from "./watch-log.ts";
 
 /** How to interpret what a history's notation leaves open. */
 export interface Conventions {
@@ -87,6 +87,10 @@ export interface Conventions {
   readonly init: Json;
   /** The consistency models of transactions, separated by commas; strict-serializable if not given. */
   readonly consistency?: string;
+  /** True if the user has named the model. A part of a lock's values that the model does not read is then only listed. */
+  readonly isNamed?: boolean;
+  /** True if the values of a lock's operations do not name locks, so that the history has one lock for each key. */
+  readonly isOneObject?: boolean;
 }
 
 /** A model as `faultline check` offers it: the calls that it accepts, and its checker. */
@@ -232,9 +236,9 @@ const entries: readonly Specification[] = [
   },
   {
     name: "mutex",
-    summary: "linearizable: a lock with acquire and release",
+    summary: "linearizable: locks with acquire and release, whose values may give a name and a fencing token",
     calls: calls.lock,
-    checker: () => linearizable(mutex, mutexCall),
+    checker: mutexChecker,
   },
   {
     name: "set",
@@ -302,19 +306,19 @@ const entries: readonly Specification[] = [
     name: "owned-mutex",
     summary: "linearizable: a lock that only the process that acquired it can release",
     calls: calls.lock,
-    checker: () => linearizable(ownedMutex, ownerCall),
+    checker: ownedChecker(ownedMutex),
   },
   {
     name: "reentrant-mutex",
     summary: "linearizable: a lock that its holder can acquire twice, and must release as often",
     calls: calls.lock,
-    checker: () => linearizable(reentrantMutex(), ownerCall),
+    checker: ownedChecker(reentrantMutex()),
   },
   {
     name: "fenced-mutex",
     summary: "linearizable: an owned-mutex with fencing tokens that grow",
     calls: calls.fencedLock,
-    checker: () => linearizable(fencedMutex, ownerCall),
+    checker: fencedChecker,
   },
   {
     name: "multi-register",
@@ -522,6 +526,13 @@ const entries: readonly Specification[] = [
     calls: calls.watch,
     fits: calling("watch"),
     checker: () => untyped(watchChecker),
+  },
+  {
+    name: "watch-log",
+    summary: "watchers that each log all writes to a key, once and in one order, as in Jepsen's test of etcd",
+    calls: calls.watchLog,
+    fits: calling("watch", "final-watch"),
+    checker: () => perKey(watchLog),
   },
   {
     name: "kv-register",

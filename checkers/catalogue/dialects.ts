@@ -20,7 +20,7 @@ export function translated(
 ): History {
   const plain = renamed(history, (f) => {
     const synonym = SYNONYMS.get(f);
-    return synonym !== undefined && Object.hasOwn(calls, synonym) ? synonym : f;
+    return synonym !== undefined && Object.hasOwn(calls, synonym) && !Object.hasOwn(calls, f) ? synonym : f;
   });
   return dialect?.(plain) ?? plain;
 }

@@ -11,7 +11,6 @@ import { asCalled, type Called, linearizable } from "../linearizable/checker.ts"
 import type { CounterCall } from "../models/counter.ts";
 import type { KvCall } from "../models/kv.ts";
 import type { MultiRegisterCall, RegisterStep } from "../models/multi-register.ts";
-import type { MutexCall } from "../models/mutex.ts";
 import { type RegisterCall, register } from "../models/register.ts";
 import type { VersionResult } from "../models/versioned-register.ts";
 import { withColumns } from "./dialects.ts";
@@ -147,15 +146,6 @@ export function versionedCall({ f, input, output }: Operation): Called<RegisterC
     input: { f, value } as RegisterCall,
     output: (output && canonical(output)) as VersionResult | undefined,
   };
-}
-
-export function mutexCall({ f, input, output }: Operation): Called<MutexCall, Json> {
-  return { input: { f, value: input } as MutexCall, output };
-}
-
-/** The owner is the process. */
-export function ownerCall({ f, output, process }: Operation): Called<MutexCall, Json> {
-  return { input: { f, value: process } as MutexCall, output };
 }
 
 /** Jepsen repeats what was added. */

@@ -4,6 +4,7 @@
  * Required are name, summary, init, step and key. Each optional one says what it buys; a model without them is checked just as
  * correctly, only slower or with a longer witness.
  */
+import type { Budget } from "../../core/checker.ts";
 import type { Json, NodeId, Process } from "../../core/history/op.ts";
 import type { RegisterCall } from "../models/register.ts";
 import type { ObjectHistory } from "./object-history.ts";
@@ -57,6 +58,13 @@ export interface Model<State, In, Out> {
   show?(state: State): string;
   /** Returns the name of the violation if this operation cannot be linearized, unless `access` decides the name. */
   anomaly?(input: In, output: Out | undefined): string;
+  /**
+   * For a model whose state is a set of states: returns a `step` that charges its work to `budget`. That step returns
+   * `onRefusal()` if the budget is used up, or if the set would have more than `most` states.
+   *
+   * @hidden
+   */
+  limitedStep?(most: number, budget: Budget, onRefusal: () => undefined): Model<State, In, Out>["step"];
 }
 
 /** A call on an object, with its result. */

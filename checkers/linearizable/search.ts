@@ -24,7 +24,7 @@ import type { Budget } from "../../core/checker.ts";
 import { doubled } from "../doubled.ts";
 import { Configurations } from "./configurations.ts";
 import { Demand } from "./demand.ts";
-import type { Action, Model } from "./model.ts";
+import { type Action, type Model, PENDING } from "./model.ts";
 import { Sweep, type Sweeping, type Swept } from "./sweep/sweep.ts";
 import { Timeline } from "./timeline.ts";
 import { IMPOSSIBLE, Transitions } from "./transitions.ts";
@@ -58,6 +58,33 @@ const SWEEP_PATIENCE = 18;
 
 /** Decides whether `actions` are linearizable; any order of the list will do. One step is one operation placed. */
 export function search<State, In, Out>(
+  model: Model<State, In, Out>,
+  actions: readonly Action<In, Out>[],
+  budget: Budget,
+): SearchResult {
+  if (model.limitedStep === undefined) return searchByTurns(model, actions, budget);
+  // Operations of unknown outcome can make a set of states huge, so orders with small sets are tried first.
+  for (let most = FEW_STATES; ; most *= FEW_STATES) {
+    let isPartial = false;
+    const step = model.limitedStep(most, budget, () => {
+      isPartial = true;
+      return undefined;
+    });
+    const result = searchByTurns({ ...model, step }, actions, budget);
+    if (result.kind !== "violation" || !isPartial) return result;
+    if (budget.left > 0) continue;
+    const required = actions.filter(({ completed }) => completed !== PENDING);
+    const stuck = (actions[result.furthest] as Action<In, Out>).completed;
+    const placed = required.filter(({ completed }) => completed < stuck).length;
+    return { kind: "exhausted", placed, required: required.length };
+  }
+}
+
+/** The first limit on a set of states, and the factor by which that limit grows. */
+const FEW_STATES = 16;
+
+/** Lets the strategies take turns, with more steps in each round. */
+function searchByTurns<State, In, Out>(
   model: Model<State, In, Out>,
   actions: readonly Action<In, Out>[],
   budget: Budget,

@@ -1,14 +1,15 @@
 /** A user's sequential model, as the linearizability checker needs it. */
 
-import type { Checker, Verdict } from "../../core/checker.ts";
+import { Budget, type Checker, type Verdict } from "../../core/checker.ts";
 import { canonical } from "../../core/history/canonical.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
 import { assertionMessage } from "../../core/result/assertions/thrown.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { linearizable } from "../linearizable/checker.ts";
+import { linearizable, type Translation } from "../linearizable/checker.ts";
 import type { Model } from "../linearizable/model.ts";
+import { type NondeterministicModel, powerSet } from "../linearizable/power-set.ts";
 import type { Functions } from "./final-state.ts";
 import { neverReturned } from "./missing-result.ts";
 import { called, mistake, shown, unexpected } from "./property.ts";
@@ -31,7 +32,9 @@ export interface SequentialModel {
   readonly init: unknown;
   /** The argument that names the object. */
   readonly key: string | undefined;
-  readonly step: { readonly [f: string]: ((state: unknown, args: unknown) => unknown) | undefined };
+  readonly step: {
+    readonly [f: string]: ((state: unknown, args: unknown, result: unknown) => unknown) | undefined;
+  };
 }
 
 interface Input {
@@ -39,16 +42,32 @@ interface Input {
   readonly args: Json;
 }
 
-/** The functions whose result a step has compared: with anything, and with something other than null. */
+/** What the steps have shown during one check. */
 interface Compared {
+  /** The functions whose result a step has compared: with anything, and with something other than null. */
   readonly any: Set<string>;
   readonly valued: Set<string>;
+  /** The functions that have operations of unknown outcome. */
+  readonly indefinite: Set<string>;
+  /** Those of them whose step changes the state only if it is given a result. */
+  readonly needingResult: Set<string>;
 }
+
+/** One way in which a step may end. */
+type Outcome = { readonly state?: unknown; readonly result?: unknown };
+
+/** Ends a check that took the model for deterministic, when a step leads to several states. */
+class Branching extends Error {}
 
 export function modelChecker(definition: SequentialModel, functions: Functions): Checker {
   const { where, key, step } = definition;
-  const compared: Compared = { any: new Set(), valued: new Set() };
-  const checker = linearizable<Signature, string, Input, Json>(modelOf(definition, functions, compared), {
+  const compared: Compared = {
+    any: new Set(),
+    valued: new Set(),
+    indefinite: new Set(),
+    needingResult: new Set(),
+  };
+  const translation: Translation<Signature, Input, Json> = {
     calls({ f, input, output }) {
       if (!Object.hasOwn(step, f) || missingMaker(input) !== undefined) return [];
       const args = withoutOrigins(input);
@@ -60,19 +79,37 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
         { object: typeof object === "string" ? object : JSON.stringify(object), input: { f, args }, output },
       ];
     },
-  });
+  };
+  const model = modelOf(definition, functions, compared);
+  const deterministic = linearizable(asDeterministic(model), translation);
+  const general = linearizable(powerSet(model), translation);
+  const verdictOf = (history: History, budget: Budget): Verdict => {
+    const first = new Budget(budget.left);
+    try {
+      const verdict = deterministic.check(history, first);
+      budget.spend(first.total - first.left);
+      return verdict;
+    } catch (error) {
+      if (error instanceof Branching) return general.check(history, budget);
+      throw error;
+    }
+  };
   return {
-    name: checker.name,
-    linearizations: (history) => checker.linearizations?.(withoutRetries(history, functions.retried)) ?? [],
+    name: general.name,
+    linearizations: (history) =>
+      (model.hasBranched ? general : deterministic).linearizations?.(
+        withoutRetries(history, functions.retried),
+      ) ?? [],
     check(history, budget) {
-      compared.any.clear();
-      compared.valued.clear();
-      const verdict = checker.check(withoutRetries(history, functions.retried), budget);
+      for (const seen of Object.values(compared)) seen.clear();
+      const checked = withoutRetries(history, functions.retried);
+      for (const { f, type } of checked.operations()) if (type === "info") compared.indefinite.add(f);
+      const verdict = verdictOf(checked, budget);
       const reads = Object.keys(step).filter((f) => !functions.writes.includes(f));
       const reason = doubtOf(verdict, history, reads, compared);
       return reason === undefined
         ? verdict
-        : { checker: checker.name, validity: "unknown", reason, checked: 0, anomalies: [] };
+        : { checker: general.name, validity: "unknown", reason, checked: 0, anomalies: [] };
     },
   };
 }
@@ -82,12 +119,15 @@ function doubtOf(
   { validity }: Verdict,
   history: History,
   reads: readonly string[],
-  { any, valued }: Compared,
+  { any, valued, needingResult }: Compared,
 ): string | undefined {
   const resultsOf = (f: string): Json[] =>
     history.client.flatMap((each) => (each.f === f && each.type === "ok" ? [each.output] : []));
   const silent = validity === "invalid" ? [...valued].find((f) => resultsOf(f).every(isNothing)) : undefined;
   if (silent !== undefined) return neverReturned(silent);
+  const [needing] = validity === "invalid" ? needingResult : [];
+  if (needing !== undefined)
+    return `model.step.${needing} changes the state only if it is given a result, but some ${needing} has an unknown outcome; if the result is undefined, return a list of all that the operation may have done`;
   if (validity !== "valid") return undefined;
   const ignored = reads.find((f) => !any.has(f) && resultsOf(f).length > 0);
   if (ignored !== undefined)
@@ -97,31 +137,76 @@ function doubtOf(
     : "the model compared no result; an operation must succeed whose step returns { result }";
 }
 
+/** A model that notes whether one of its steps has ever led to several states. */
+type OwnModel = NondeterministicModel<string, Input, Json> & { hasBranched: boolean };
+
+/** The model for as long as no step leads to several states. Its search is faster, since reads can be placed at once. */
+function asDeterministic(model: OwnModel): Model<string, Input, Json> {
+  return {
+    ...model,
+    init: model.init[0] as string,
+    step(state, input, output) {
+      const after = model.steps(state, input, output);
+      if (after.every((each) => each === after[0])) return after[0];
+      model.hasBranched = true;
+      throw new Branching();
+    },
+  };
+}
+
 /** States are canonical JSON, so equal states have the same key, and each step gets a copy that it may change. */
 function modelOf(
   { where, init, key, step }: SequentialModel,
   { writes }: Functions,
   compared: Compared,
-): Model<string, Input, Json> {
+): OwnModel {
+  const steps = (before: string, { f, args }: Input, output: Json | undefined): readonly string[] => {
+    const place = `${where}.step.${f}`;
+    const own = step[f];
+    const [copy, given] = restored([JSON.parse(before) as Json, args], AS_ARGUMENTS) as unknown[];
+    const isShown = output !== undefined;
+    const result = isShown ? (restored(output, AS_ARGUMENTS) ?? null) : undefined;
+    const seesResult = (own?.length ?? 0) > 2;
+    const outcomes = stepped(
+      seesResult && !isShown ? `${place}, given undefined for an unknown result,` : place,
+      () => own?.(copy, given, result),
+    );
+    if (seesResult && isShown) compared.any.add(f);
+    const states: string[] = [];
+    for (const next of outcomes) {
+      const fits = output === undefined || !("result" in next) || matches(f, next.result, output);
+      // A single outcome is examined even if it does not fit, so that a mistake in its state is not taken for a violation.
+      if (!fits && outcomes.length > 1) continue;
+      const after = stateText(`the state of ${place}`, "state" in next ? next.state : copy);
+      if (after !== before && !writes.includes(f))
+        throw new UsageError(`${place} changes the state, but ${f} is a read; declare it with write()`);
+      if (fits) states.push(after);
+    }
+    if (seesResult && result !== undefined && result !== null) compared.valued.add(f);
+    const isChange = (after: string): boolean => after !== before;
+    if (
+      seesResult &&
+      isShown &&
+      compared.indefinite.has(f) &&
+      states.some(isChange) &&
+      !steps(before, { f, args }, undefined).some(isChange)
+    )
+      compared.needingResult.add(f);
+    return states;
+  };
+  const matches = (f: string, result: unknown, output: Json): boolean => {
+    const expected = JSON.parse(stateText(`the result of ${where}.step.${f}`, result)) as Json;
+    compared.any.add(f);
+    if (expected !== null) compared.valued.add(f);
+    return isEqual(expected, output);
+  };
   return {
     name: "model",
     summary: "the workload's own sequential model",
-    init: text(`${where}.init`, init),
+    init: [stateText(`${where}.init`, init)],
+    hasBranched: false,
     key: (state) => state,
-    step(before, { f, args }, output) {
-      const place = `${where}.step.${f}`;
-      const [copy, given] = restored([JSON.parse(before) as Json, args], AS_ARGUMENTS) as unknown[];
-      const next = stepped(place, () => step[f]?.(copy, given));
-      if (next === undefined) return undefined;
-      const after = text(`the state of ${place}`, "state" in next ? next.state : copy);
-      if (after !== before && !writes.includes(f))
-        throw new UsageError(`${place} changes the state, but ${f} is a read; declare it with write()`);
-      if (output === undefined || !("result" in next)) return after;
-      const expected = JSON.parse(text(`the result of ${place}`, next.result)) as Json;
-      compared.any.add(f);
-      if (expected !== null) compared.valued.add(f);
-      return isEqual(expected, output) ? after : undefined;
-    },
+    steps,
     observes: ({ f }) => !writes.includes(f),
     describe({ f, args }, output) {
       // Reports name the object already, and have little room.
@@ -136,27 +221,30 @@ function modelOf(
   };
 }
 
-function text(where: string, value: unknown): string {
+/** A value as canonical JSON. `where` names the value in errors. Throws UsageError. */
+export function stateText(where: string, value: unknown): string {
   const written = JSON.stringify(canonical(recordable(where, value ?? null)));
   if (hasNaN(written)) throw new UsageError(`${where} has NaN; look for a field that is missing or misspelt`);
   return written;
 }
 
-/** Undefined if the step fails an assertion: its operation cannot have taken effect in this state. */
-function stepped(
-  where: string,
-  step: () => unknown,
-): { readonly state?: unknown; readonly result?: unknown } | undefined {
+/** There is no outcome if the step fails an assertion: its operation cannot have taken effect in this state. */
+function stepped(where: string, step: () => unknown): readonly Outcome[] {
   let next: unknown;
   try {
     next = step();
   } catch (error) {
-    if (assertionMessage(error) !== undefined) return undefined;
+    if (assertionMessage(error) !== undefined) return [];
     throw mistake(where, error);
   }
-  const names = typeof next === "object" && next !== null ? Object.keys(next) : [];
-  if (names.length > 0 && names.every((name) => name === "state" || name === "result")) return next as object;
+  const outcomes: readonly unknown[] = Array.isArray(next) ? next : [next];
+  if (outcomes.every(isOutcome)) return outcomes;
   throw new UsageError(
-    `${where} returned ${unexpected(next)}; return { state }, { result } or { state, result }`,
+    `${where} returned ${unexpected(next)}; return { state }, { result } or { state, result }, or a list of these`,
   );
+}
+
+function isOutcome(value: unknown): value is Outcome {
+  const names = typeof value === "object" && value !== null ? Object.keys(value) : [];
+  return names.length > 0 && names.every((name) => name === "state" || name === "result");
 }

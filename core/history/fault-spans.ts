@@ -85,8 +85,9 @@ export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan
         for (const [name, position] of [...open])
           if (isWithin(spans[position] as FaultSpan, core)) close(name, ended, null);
       } else if (event.type === "ok")
+        // One operation of another tool's nemesis may end several faults.
         for (const key of [...open.keys()])
-          if (endsSpan(fault, asked, key))
+          if ([fault, ...strings(fields(healed).alsoEnds)].some((each) => endsSpan(each, asked, key)))
             close(key, event.time, key === spanKey(fault, asked) ? healed : null);
     }
   }

@@ -12,8 +12,9 @@ import { TYPES } from "../../core/history/columns.ts";
 import { parseJsonValue } from "../../core/history/formats/json.ts";
 import type { Origin } from "../../core/history/formats/origin.ts";
 import type { FormatError } from "../../core/history/formats/text-source.ts";
+import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Json } from "../../core/history/op.ts";
+import { IDLE, type Json } from "../../core/history/op.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -23,6 +24,7 @@ import { checkersOfPlan } from "../run/assemble.ts";
 import type { HistoryFile } from "../store/history-file.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import type { HistoryInput } from "./input.ts";
+import { isModelFile, loadModel } from "./model-file.ts";
 import { type CheckRequest, warnOfUnused } from "./request.ts";
 import { type CheckerSource, checkersOf } from "./source.ts";
 
@@ -50,15 +52,26 @@ export interface ModelCase {
 
 const TORN = "The file ends in the middle of a line: its writer died. Everything before it is checked.";
 
-/** Throws UsageError for flags that are wrong whatever the history is. */
-export function requireFlags(flags: CheckRequest): void {
+/**
+ * Adds the model of the file that `--model` may name. Rejects with UsageError for flags that are wrong whatever the
+ * history is.
+ */
+export async function prepared<Flags extends CheckRequest>(flags: Flags): Promise<Flags> {
   const { workload, model, consistency, init } = flags;
   if (workload !== undefined && model !== undefined)
     throw new UsageError("--model: the workload has its own checkers; give --model or --workload, not both");
   if (workload !== undefined) lookUp("workload", workload, flags.project.workloads);
-  if (model !== undefined) lookUp("model", model, specifications);
   if (consistency !== undefined) consistencyOf(consistency);
   initOf(init);
+  if (model === undefined) return flags;
+  if (!isModelFile(model)) {
+    lookUp("model", model, specifications);
+    return flags;
+  }
+  if (init !== undefined)
+    throw new UsageError(`--init: ${model} gives the initial state in its field init; leave the flag out`);
+  warnOfUnused(flags, ["jobs"], "a model from a file is checked on one thread");
+  return { ...flags, modelFile: await loadModel(model) };
 }
 
 /** Normalizes a list of model names that are separated by commas. Throws UsageError. */
@@ -90,6 +103,13 @@ export function caseOf(input: HistoryInput, flags: CheckRequest): Case {
   }
   if (flags.model === undefined && file.origin.plan !== undefined && flags.init === undefined)
     return workloadCase(input, file, parsePlan({ ...file.origin.plan, faults: [] }, name), flags);
+  if (flags.modelFile !== undefined)
+    return modelCase(
+      input,
+      file,
+      { specification: flags.modelFile(file.history.columns.functions), why: "" },
+      flags,
+    );
   // Models name their functions in lower case.
   const history = renamed(file.history, (f) => f.toLowerCase());
   const chosen = modelFor(history, file.origin, flags);
@@ -225,8 +245,16 @@ function modelCase(
       `it is for the transactions of list-append and rw-register, and the model is ${name}`,
     );
   const consistency = consistencyOf(flags.consistency ?? origin.consistency ?? "strict-serializable");
-  const conventions = { nilIsUnknown: origin.nil === "unknown", init, consistency };
-  const source = { model: name, conventions };
+  const conventions = {
+    nilIsUnknown: origin.nil === "unknown",
+    init,
+    consistency,
+    isNamed: flags.model !== undefined,
+    isOneObject: flags.keys === "none",
+  };
+  const source = flags.modelFile
+    ? { checker: specification.checker(conventions) }
+    : { model: name, conventions };
   const nils = origin.nil === "empty" ? 0 : nilReads(specification, history);
   const isRecorded = flags.consistency === undefined && origin.consistency !== undefined;
   return {
@@ -260,9 +288,19 @@ function about({ name, notes }: HistoryInput, file: HistoryFile, checkedBy: stri
     ...(failed || unknown
       ? [`Without a result to check: ${failed} that failed, ${unknown} of unknown outcome.`]
       : []),
+    ...nemesisLine(history),
     ...(origin.unordered ? ["Only completions are recorded, so all operations count as concurrent."] : []),
     ...(torn ? [TORN] : []),
   ];
+}
+
+/** Names every function of the nemesis, with how often it was invoked. */
+function nemesisLine({ nemesis }: History): readonly string[] {
+  const invoked = nemesis.filter(({ type, f }) => type === "invoke" && f !== IDLE);
+  const counts = [...groupBy(invoked, ({ f }) => f)].map(([f, { length }]) =>
+    length > 1 ? `${f} ×${length}` : f,
+  );
+  return counts.length === 0 ? [] : [`Operations of the nemesis: ${counts.join(", ")}.`];
 }
 
 function initOf(init: string | undefined): Json {

@@ -22,7 +22,7 @@ interface Work extends Partial<Pick<CheckRequest, "project" | "sources">> {
  * threads.
  */
 export async function withHelp(work: Work, steps: number, jobs: number): Promise<readonly Checker[]> {
-  if (jobs < 2) return work.checkers;
+  if (jobs < 2 || "checker" in work.source) return work.checkers;
   const divisible = checkersOf(work.source, work.project).length;
   const helped: Checker[] = [];
   for (const [i, checker] of work.checkers.entries()) {

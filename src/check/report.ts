@@ -8,7 +8,7 @@ import { seconds } from "../settings/spellings.ts";
 import { requireReplaceable } from "../store/replaceable.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { keepOriginal } from "../store/stored-page.ts";
-import { caseOf, requireFlags } from "./case.ts";
+import { caseOf, prepared } from "./case.ts";
 import { openHistory } from "./input.ts";
 import { historyPage, pageBeside, writePage } from "./page.ts";
 import { type CheckFlags, type CheckRequest, warnOfUnused } from "./request.ts";
@@ -23,10 +23,10 @@ export interface ReportFlags extends CheckFlags {
 const OF_RUN = /^(?:(?:plan|result|build)\.json|(?:history|trace|messages)\.jsonl|report\.html)$/;
 
 /** Gives the path of the page. Rejects with UsageError. */
-export async function writeReport(path: string, flags: ReportFlags & CheckRequest): Promise<string> {
-  const moment = seconds("--around", flags.around);
+export async function writeReport(path: string, asked: ReportFlags & CheckRequest): Promise<string> {
+  const moment = seconds("--around", asked.around);
   const around = moment === undefined ? undefined : moment * 1e9;
-  requireFlags(flags);
+  const flags = await prepared(asked);
   const inRun = OF_RUN.test(basename(path)) && RunDirectory.find(dirname(path)) !== undefined;
   const input = openHistory(inRun ? dirname(path) : path, flags);
   const { run, name } = input;

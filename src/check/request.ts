@@ -3,6 +3,7 @@ import type { ReadOptions } from "../../core/history/formats/recorder.ts";
 import type { Project } from "../project/config.ts";
 import type { Sources } from "../project/load.ts";
 import type { Gate } from "../run/gate/gate.ts";
+import type { ModelFile } from "./model-file.ts";
 
 interface ReadFlags extends ReadOptions {
   readonly nil?: "empty" | "unknown" | undefined;
@@ -24,6 +25,8 @@ export interface CheckRequest extends CheckFlags {
   /** The files from which worker threads load the project. */
   readonly sources: Sources;
   readonly gate: Gate;
+  /** The model in the file that `--model` names. */
+  readonly modelFile?: ModelFile;
   warn(message: string): void;
 }
 

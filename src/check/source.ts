@@ -8,10 +8,13 @@ import { checkersOfPlan } from "../run/assemble.ts";
 
 export type CheckerSource =
   | { readonly plan: Plan }
-  | { readonly model: string; readonly conventions: Conventions };
+  | { readonly model: string; readonly conventions: Conventions }
+  /** The checker of a model from a file, which cannot be sent to a thread. */
+  | { readonly checker: Checker };
 
 /** Those of the plan's workload, or that of the model. */
 export function checkersOf(source: CheckerSource, project = builtins): readonly Checker[] {
+  if ("checker" in source) return [source.checker];
   if ("plan" in source) return checkersOfPlan(source.plan, project).workload;
   return [lookUp("model", source.model, specifications).checker(source.conventions)];
 }

@@ -1,4 +1,4 @@
-/** Imports a project's code: its config file, and a system that a flag names. Nothing else ever names code to import. */
+/** Imports a project's code: its config file, and a system or a model that a flag names. Nothing else ever names code to import. */
 
 import { existsSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -120,6 +120,11 @@ async function loadSystem(given: string, imported: Import): Promise<SystemDefini
     );
   if (/\.ya?ml$/.test(file)) return (await import("./yaml-system.ts")).readSystemFile(file);
   return imported(file, "defineSystem({ name, ... })");
+}
+
+/** The default export of a file that the command line names. `expected` shows what it should be. Rejects with UsageError. */
+export async function importFile<Value>(file: string, expected: string): Promise<Value> {
+  return importDefault(await newImporter(), file, expected);
 }
 
 async function newImporter(): Promise<Importer> {

@@ -184,13 +184,18 @@ export interface ModelDefinition<Operations extends DefinedOperations, State> {
   readonly key?: string;
   /**
    * A function for every write, and for each read that is to be checked. It returns the next `state` if that changes,
-   * and the expected `result` if that is to be compared.
+   * and the expected `result` if that is to be compared. If several outcomes are right, it returns a list of them, and
+   * an empty list means that the operation is impossible. Its third parameter is the operation's real result, which is
+   * undefined if the outcome is unknown, and null if the operation returned nothing.
    */
   readonly step: {
     readonly [Name in keyof Operations]?: (
       state: NoInfer<State>,
       args: ArgsOf<Operations[Name]>,
-    ) => { readonly state?: NoInfer<State>; readonly result?: ResultOf<Operations[Name]> };
+      result?: ResultOf<Operations[Name]>,
+    ) =>
+      | { readonly state?: NoInfer<State>; readonly result?: ResultOf<Operations[Name]> }
+      | readonly { readonly state?: NoInfer<State>; readonly result?: ResultOf<Operations[Name]> }[];
   };
 }
 

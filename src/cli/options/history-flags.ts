@@ -39,7 +39,7 @@ export function withCheckFlags(command: Command): Command {
       )
       .option(
         "-m, --model <name>",
-        "the data type that the history must behave like, such as a register (see faultline list models; default: inferred)",
+        "the data type that the history must behave like, such as a register, or ./FILE with a model of your own (see faultline list models; default: inferred)",
       )
       .option("--init <json>", "initial value of each object (default: empty)")
       .option("--consistency <models>", "consistency models of transactions (default: strict-serializable)")

@@ -3,12 +3,13 @@
 import { stdout } from "node:process";
 import { Command } from "commander";
 import type { Verdict } from "../../../../core/checker.ts";
+import { withFaultNames } from "../../../../core/history/formats/jepsen-faults.ts";
 import { exitCode } from "../../../../core/result.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import { declareSecret } from "../../../../core/secrets/declared.ts";
 import { storyOfHistory } from "../../../../reports/explain/story.ts";
 import { withoutStated } from "../../../../reports/scope/words.ts";
-import { type Case, caseOf, requireFlags } from "../../../check/case.ts";
+import { type Case, caseOf, prepared } from "../../../check/case.ts";
 import { type HistoryInput, openHistory } from "../../../check/input.ts";
 import { historyPage, requireOtherFile, writePage } from "../../../check/page.ts";
 import type { CheckFlags } from "../../../check/request.ts";
@@ -30,6 +31,7 @@ const EXAMPLES = `
 Examples:
   npx faultline check store/latest                       a store of Faultline, Jepsen or Maelstrom
   npx faultline check history.edn --model cas-register   a history that Jepsen recorded
+  npx faultline check history.edn --model ./pool.ts      by a model of your own
   npx faultline check ops.csv --page ops.html            by an inferred model, with a page
   npx faultline check history.jsonl --workload register  a journal, by the checkers of a workload`;
 
@@ -52,8 +54,7 @@ export function checkCommand(): Command {
 }
 
 async function check(path: string, asked: Flags): Promise<void> {
-  const flags = requestOf(asked);
-  requireFlags(flags);
+  const flags = await prepared(requestOf(asked));
   const input = openHistory(path, flags);
   const report = pageFile();
   if (report !== undefined) requireOtherFile(report, "--page", input.name);
@@ -102,5 +103,5 @@ function headlineOf(
       ...stored,
       result: stored.result && { ...stored.result, verdicts },
     }))?.headline;
-  return bestEffort("the headline", () => storyOfHistory(history, verdicts)?.headline);
+  return bestEffort("the headline", () => storyOfHistory(withFaultNames(history), verdicts)?.headline);
 }

@@ -1,0 +1,202 @@
+/**
+ * The checkers of recorded locks. Each named lock is an object of its own. Where the values allow two readings with
+ * different verdicts, or where a part of them is not understood, the verdict says so.
+ */
+import type { Budget, Checker, Verdict } from "../../core/checker.ts";
+import { NONE, TYPES } from "../../core/history/columns.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import type { Json } from "../../core/history/op.ts";
+import { type Called, linearizable } from "../linearizable/checker.ts";
+import type { Model } from "../linearizable/model.ts";
+import { type FencedState, fencedMutex, type MutexCall, mutex } from "../models/mutex.ts";
+import type { Conventions } from "./catalogue.ts";
+import { withColumns } from "./dialects.ts";
+import { type LockCall, type LockValues, lockValuesOf } from "./lock-values.ts";
+
+/** Integers without a label count as tokens if they rise at least this many times for each time that they do not. */
+const RISES_PER_FALL = 5;
+
+/** A store's first token may be any integer, such as 0. */
+const fenced: Model<FencedState, MutexCall, Json> = {
+  ...fencedMutex,
+  init: { owner: null, fence: Number.NEGATIVE_INFINITY },
+};
+
+/** A lock with tokens that anybody can release. It is checked only after `mutex` has held, so the tokens are to blame. */
+const tokens: Model<FencedState, MutexCall, Json> = {
+  ...fenced,
+  step: (state, { f }, output) => fenced.step(state, { f, value: true }, output),
+  show: ({ owner, fence }) =>
+    `${owner === null ? "free" : "held"}${Number.isFinite(fence) ? ` (last token ≥ ${fence})` : ""}`,
+  anomaly: () => "fencing token went back",
+};
+
+/** An acquire that succeeded without a token has a token that nobody knows. */
+function withUnknownTokens(call: Called<MutexCall, Json>): Called<MutexCall, Json> {
+  return call.input.f === "acquire" && call.output === null ? { ...call, output: undefined } : call;
+}
+
+function anonymousCall({ f, output }: Operation): Called<MutexCall, Json> {
+  return { input: { f, value: null } as MutexCall, output };
+}
+
+/** The owner is the process. */
+function ownerCall({ f, output, process }: Operation): Called<MutexCall, Json> {
+  return { input: { f, value: process } as MutexCall, output };
+}
+
+const tokenChecker = linearizable(tokens, (operation: Operation) =>
+  withUnknownTokens(anonymousCall(operation)),
+);
+
+/** The checker of `mutex`, which also checks the tokens unless the user has named the model. */
+export function mutexChecker(conventions: Conventions): Checker {
+  return lockChecker(
+    linearizable(mutex, anonymousCall),
+    conventions.isNamed ? "unread" : "inferred",
+    conventions,
+  );
+}
+
+export function ownedChecker<State>(
+  model: Model<State, MutexCall, Json>,
+): (conventions: Conventions) => Checker {
+  return (conventions) => lockChecker(linearizable(model, ownerCall), "unread", conventions);
+}
+
+export function fencedChecker(conventions: Conventions): Checker {
+  const checker = linearizable(fenced, (operation: Operation) => withUnknownTokens(ownerCall(operation)));
+  return lockChecker(checker, "required", conventions);
+}
+
+/** What a model does with the integers that `acquire` returns. */
+type TokenUse = "unread" | "inferred" | "required";
+
+function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: Conventions): Checker {
+  const check = (history: History, values: LockValues, budget: Budget): Verdict => {
+    const plain = rewritten(history, values.calls);
+    const verdict = checker.check(plain, budget);
+    if (verdict.validity !== "valid") return verdict;
+    const hasTokens = values.calls.some(({ token }) => token !== undefined);
+    if (!hasTokens)
+      return use === "required"
+        ? unknown(
+            verdict,
+            "no acquire returned an integer as its token; without tokens, use --model owned-mutex",
+          )
+        : verdict;
+    if (use === "inferred") return byTokens(tokenChecker.check(plain, budget), values);
+    const omission = { what: "the integers that acquire returns", why: "the model has no fencing tokens" };
+    return use === "required" ? verdict : { ...verdict, notCompared: [omission] };
+  };
+  const decide = (history: History, values: LockValues, budget: Budget): Verdict => {
+    if (values.names < 2) return check(history, values, budget);
+    if (isOneObject) return check(history, asOneLock(history, values), budget);
+    const apart = check(history, values, budget);
+    if (!values.mayNameHolders) return noting(apart, `the values name ${values.names} locks`);
+    const together = check(history, asOneLock(history, values), budget);
+    if (together.validity === apart.validity)
+      return noting(
+        apart,
+        "the verdict is the same whether the values name locks or the holders of one lock",
+      );
+    if (together.validity === "unknown") return together;
+    return unknown(
+      apart,
+      `no two clients use the same value, so the values may name ${values.names} locks that nobody competes for, and then the history is ${apart.validity}. If they name the holders of one lock, it is ${together.validity} (--keys none)`,
+    );
+  };
+  return {
+    name: checker.name,
+    check(history, budget) {
+      if (hasNoValues(history) && use !== "required") return checker.check(history, budget);
+      const values = lockValuesOf(history);
+      return withUnread(decide(history, values, budget), values, isNamed === true);
+    },
+    linearizations(history) {
+      const values = lockValuesOf(history);
+      const { calls } = isOneObject ? asOneLock(history, values) : values;
+      return checker.linearizations?.(rewritten(history, calls)) ?? [];
+    },
+  };
+}
+
+function hasNoValues({ columns: { values, input, output }, rows }: History): boolean {
+  const nothing = values.encode(null);
+  return rows.every((row) => input[row] === nothing && output[row] === nothing);
+}
+
+/** The values without their names. Integers that no two acquires share may then be tokens. */
+function asOneLock({ client }: History, values: LockValues): LockValues {
+  const given = client.flatMap(({ f, type, input }) => (f === "acquire" && type === "ok" ? [input] : []));
+  const areTokens = given.every(Number.isSafeInteger) && new Set(given).size === given.length;
+  const calls = values.calls.map((call, i) => {
+    const { f, type, input } = client[i] as Operation;
+    const token =
+      call.token ?? (areTokens && f === "acquire" && type === "ok" ? (input as number) : undefined);
+    return { ...call, name: undefined, token };
+  });
+  return { ...values, calls };
+}
+
+/** The history with the names as keys, and with a token, false or null as each result. */
+function rewritten(history: History, calls: readonly LockCall[]): History {
+  const { columns, rows } = history;
+  const keys = new Map<string, number>();
+  const [key, output] = [columns.key.slice(), columns.output.slice()];
+  rows.forEach((row, i) => {
+    const { name, token = null, isRefused } = calls[i] as LockCall;
+    const lock = [columns.keys[key[row] as number], name].filter((part) => part !== undefined);
+    const text = lock.join("/");
+    if (lock.length > 0 && !keys.has(text)) keys.set(text, keys.size);
+    key[row] = lock.length > 0 ? (keys.get(text) as number) : NONE;
+    if (TYPES[columns.type[row] as number] === "ok") output[row] = columns.values.encode(!isRefused && token);
+  });
+  return withColumns(history, { keys: [...keys.keys()], key, output });
+}
+
+/** Integers that do not grow prove a violation only if something shows that they are tokens. */
+function byTokens(verdict: Verdict, { calls, areTokensLabelled }: LockValues): Verdict {
+  if (verdict.validity === "valid") return noting(verdict, "the fencing tokens grow");
+  const latest = new Map<string | undefined, number>();
+  const falls: string[] = [];
+  let rises = 0;
+  for (const { name, token } of calls) {
+    if (token === undefined) continue;
+    const before = latest.get(name);
+    if (before !== undefined && token > before) rises++;
+    else if (before !== undefined) falls.push(` (${token} after ${before})`);
+    latest.set(name, token);
+  }
+  if (
+    verdict.validity === "unknown" ||
+    areTokensLabelled ||
+    rises >= RISES_PER_FALL * Math.max(1, falls.length)
+  )
+    return verdict;
+  return unknown(
+    verdict,
+    `the lock has one holder at a time, but the integers that acquire returns do not grow${falls[0] ?? ""}. If they are fencing tokens, the history is invalid (--model fenced-mutex), and otherwise it is valid (--model mutex)`,
+  );
+}
+
+/** A user who names the model accepts what it does not read, so the scope only lists those parts. */
+function withUnread(verdict: Verdict, { unread }: LockValues, isNamed: boolean): Verdict {
+  if (unread.length === 0) return verdict;
+  const why = "the model reads only the names of locks and their tokens";
+  const notCompared = [...(verdict.notCompared ?? []), ...unread.map(({ what }) => ({ what, why }))];
+  const stands = verdict.validity === "invalid" && unread.every(({ isHarmless }) => isHarmless);
+  if (isNamed || stands || verdict.validity === "unknown") return { ...verdict, notCompared };
+  return unknown(
+    { ...verdict, notCompared },
+    `Faultline cannot read ${unread.map(({ what }) => what).join(", ")}. Without that, the history is ${verdict.validity} (--model mutex). To check all of the values, give a model of your own (--model ./FILE)`,
+  );
+}
+
+function noting(verdict: Verdict, note: string): Verdict {
+  return verdict.validity === "unknown" ? verdict : { ...verdict, reason: `${verdict.reason}; ${note}` };
+}
+
+function unknown(verdict: Verdict, reason: string): Verdict {
+  return { ...verdict, validity: "unknown", reason, anomalies: [] };
+}
