@@ -30,6 +30,8 @@ export interface LockValues {
   readonly calls: readonly LockCall[];
   /** How many different names there are. */
   readonly names: number;
+  /** True if there are several names, and an operation that may have taken effect has none. */
+  readonly lacksNames: boolean;
   /** True if the names may as well be those of the holders of one lock, since no two clients use the same name. */
   readonly mayNameHolders: boolean;
   /** True if a field's name says that the integers are tokens. */
@@ -57,6 +59,9 @@ class Reader {
   /** For each process, the locks that it has asked for and not released, with their tokens. */
   readonly #held = new Map<number, Map<string | undefined, number | undefined>>();
   readonly #names = new Set<string>();
+  #anyName: boolean | undefined;
+  /** For each result, the only process that got it; undefined if several did. */
+  #receivers: ReadonlyMap<Json | undefined, number | undefined> | undefined;
   /** True if each acquire only repeats its argument, as Jepsen's clients do by default. */
   readonly #echoes: boolean;
 
@@ -73,11 +78,11 @@ class Reader {
       each.f === "acquire" ? this.#acquire(each) : this.#release(each),
     );
     const isNamed = this.#names.size > 1;
-    if (isNamed && calls.some(({ name }, i) => name === undefined && operations[i]?.type !== "fail"))
-      this.#leave("which lock is meant by the operations without a name", false);
     return {
       calls: isNamed ? calls : calls.map((call) => ({ ...call, name: undefined })),
       names: this.#names.size,
+      lacksNames:
+        isNamed && calls.some(({ name }, i) => name === undefined && operations[i]?.type !== "fail"),
       mayNameHolders: isNamed && !this.#labelled.name && !isContended(operations, calls),
       areTokensLabelled: this.#labelled.token,
       unread: [...this.#unread].map(([what, isHarmless]) => ({ what, isHarmless })),
@@ -160,15 +165,11 @@ class Reader {
     return parts;
   }
 
-  #anyName: boolean | undefined;
-
   /** Whether some acquire says which lock it wants. */
   #isNamed(): boolean {
     this.#anyName ??= this.#operations.some(({ f, input }) => f === "acquire" && input !== null);
     return this.#anyName;
   }
-
-  #receivers: ReadonlyMap<Json | undefined, number | undefined> | undefined;
 
   /** Whether a result is a text that only one process gets, such as the ID of a client, and so is no refusal. */
   #isOfOneProcess(result: number | string): boolean {
@@ -203,9 +204,9 @@ function isContended(operations: readonly Operation[], calls: readonly LockCall[
       .map(({ process, completeIndex }) => [process, completeIndex]),
   );
   const lastUser = new Map<string, number>();
-  return operations.some(({ process, invokeIndex }, i) => {
-    const name = calls[i]?.name;
-    if (name === undefined) return false;
+  return operations.some(({ process, invokeIndex, key }, i) => {
+    if (calls[i]?.name === undefined) return false;
+    const name = JSON.stringify([key, calls[i].name]);
     const last = lastUser.get(name) ?? process;
     lastUser.set(name, process);
     return last !== process && invokeIndex < (crashes.get(last) ?? Number.POSITIVE_INFINITY);

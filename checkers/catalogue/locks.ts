@@ -93,6 +93,11 @@ function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: 
     if (values.names < 2) return check(history, values, budget);
     if (isOneObject) return check(history, asOneLock(history, values), budget);
     const apart = check(history, values, budget);
+    if (values.lacksNames)
+      return unknown(
+        apart,
+        "some operations name their lock and others do not; name it in each, or take all as operations on one lock (--keys none)",
+      );
     if (!values.mayNameHolders) return noting(apart, `the values name ${values.names} locks`);
     const together = check(history, asOneLock(history, values), budget);
     if (together.validity === apart.validity)
@@ -128,14 +133,18 @@ function hasNoValues({ columns: { values, input, output }, rows }: History): boo
 
 /** The values without their names. Integers that no two acquires share may then be tokens. */
 function asOneLock({ client }: History, values: LockValues): LockValues {
-  const given = client.flatMap(({ f, type, input }) => (f === "acquire" && type === "ok" ? [input] : []));
-  const areTokens = given.every(Number.isSafeInteger) && new Set(given).size === given.length;
-  const calls = values.calls.map((call, i) => {
-    const { f, type, input } = client[i] as Operation;
-    const token =
-      call.token ?? (areTokens && f === "acquire" && type === "ok" ? (input as number) : undefined);
-    return { ...call, name: undefined, token };
-  });
+  const isGranted = (i: number): boolean => client[i]?.f === "acquire" && client[i]?.type === "ok";
+  const granted = values.calls.flatMap(({ name }, i) =>
+    isGranted(i) ? [{ name, key: client[i]?.key }] : [],
+  );
+  const areTokens =
+    granted.every(({ name = "" }) => /^\d{1,15}$/.test(name)) &&
+    new Set(granted.map((each) => JSON.stringify(each))).size === granted.length;
+  const calls = values.calls.map((call, i) => ({
+    ...call,
+    name: undefined,
+    token: call.token ?? (areTokens && isGranted(i) ? Number(call.name) : undefined),
+  }));
   return { ...values, calls };
 }
 

@@ -34,7 +34,7 @@ interface Watcher {
 const WENT_BACK = "nonmonotonic-watch";
 
 export const watchLog: Checker = {
-  name: "watch",
+  name: "watch-log",
   check(history) {
     const writes = history.byFunction("write");
     const check = new LogCheck(writes);
@@ -50,7 +50,7 @@ export const watchLog: Checker = {
     check.againstEachOther(watchers);
     const checked = watchers.reduce((sum, { deliveries }) => sum + deliveries.length, 0);
     const doubt = watchers.map((watcher) => check.lagOf(watcher)).find((lag) => lag !== undefined);
-    const verdict = check.findings.verdict("watch", checked, "delivered values", { doubt });
+    const verdict = check.findings.verdict("watch-log", checked, "delivered values", { doubt });
     const unseen = writes.filter(
       (write) => write.type === "ok" && !watchers.some(({ received }) => received.has(write)),
     );

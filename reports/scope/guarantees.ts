@@ -47,6 +47,7 @@ const GUARANTEES = new Map(
     registry: "consistency of the registry",
     config: "atomic configuration updates",
     watch: "delivery of watch events",
+    "watch-log": "delivery of watch events",
     "znode-watch": "delivery of watch events",
     etcd: "etcd's consistency",
     api: "API conformance",

@@ -109,6 +109,10 @@ function modelIn(file: string, exported: Exported): Model<unknown, Call, Json> {
     const after = own[name]?.(state, input, output);
     if (key(state) !== before)
       throw new UsageError(`${file}: ${name} changed the state that it was given; return a copy`);
+    if (name === "step" && isNoState(after, exported.init, output))
+      throw new UsageError(
+        `${file}: step returned ${unexpected(after)}, which is unlike init; return the next state, or undefined if the result is impossible`,
+      );
     if (name === "steps" && !Array.isArray(after))
       throw new UsageError(
         `${file}: steps returned ${unexpected(after)}; return a list of the states that can follow`,
@@ -133,6 +137,15 @@ function modelIn(file: string, exported: Exported): Model<unknown, Call, Json> {
   return powerSet(model as unknown as NondeterministicModel<unknown, Call, Json>);
 }
 
+/** Whether a step seems to answer in another convention. As a state, its refusal would let every history pass. */
+function isNoState(after: unknown, init: unknown, output: Json | undefined): boolean {
+  if (after === null) return init !== null && output !== undefined && output !== null;
+  if (Array.isArray(after))
+    return after.length === 2 && typeof after[0] === "boolean" && !Array.isArray(init);
+  if (typeof after === "boolean") return init !== null && typeof init !== "boolean";
+  return typeof after === "object" && "result" in after && !("result" in Object(init));
+}
+
 /** Throws UsageError. */
 function guarded(file: string, exported: Exported, name: string): (...args: unknown[]) => unknown {
   const method = exported[name];
@@ -145,6 +158,7 @@ function guarded(file: string, exported: Exported, name: string): (...args: unkn
       throw mistake(`${file}: ${name}`, error);
     }
     if (result instanceof Promise) throw new UsageError(`${file}: ${name} returned ${unexpected(result)}`);
-    return result;
+    // `limitedStep` returns a function that calls the user's code too.
+    return typeof result === "function" ? guarded(file, { step: result }, "step") : result;
   };
 }

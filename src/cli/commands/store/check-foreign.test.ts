@@ -29,6 +29,8 @@ it.each([
   [holds(0, 5), "--model fenced-mutex", 0, ""],
   [holds(8, 5), "--model mutex", 0, "integers that acquire returns"],
   [holds(1, 2, 3, 4, 5, 8, 6), "", 1, "fencing token"],
+  ["0 acquire nil -> [8]; 0 release nil; 1 acquire nil -> [5]", "", 2, "5 after 8"],
+  [`0 acquire ${A}; 1 acquire ${B}; 2 release nil`, "--model mutex", 2, "others do not"],
   ["0 acquire nil; 0 release nil", "--model fenced-mutex", 2, "no acquire returned"],
   ["0 acquire 8; 0 release 8; 1 acquire 5; 1 release 5", "", 2, "5 after 8"],
   ["0 acquire nil -> 1; 0 release 1; 1 acquire nil -> 2; 1 release 2", "", 0, "tokens grow"],
@@ -82,6 +84,17 @@ it("names a fault of any name in the terminal and in the steps of the page", asy
   expect(readFileSync(`${file}.html`, "utf8")).toContain("Fault: isolate-primary");
 });
 
+it("explains the loss in a watch log as Jepsen records it", async () => {
+  const events =
+    ":events [{:header {:revision 4}, :events [{:type :put, :kv [w #jepsen.etcd.KV{:value 2}]}]}]";
+  const file = fileWith(
+    edn(`0 write 0; 0 write 1; 0 write 2; 5 final-watch nil -> {:revision 4, ${events}, :log [0 2]}`),
+  );
+  const ended = await faultline("check", file, "--page", `${file}.html`);
+  expect(ended).toEqual({ code: 1, text: expect.stringContaining("Lost watch event") });
+  expect(ended.text).not.toContain("Could not make");
+});
+
 describe("a model from a file", () => {
   const checked = (name: string, code: string, history: string) => {
     const folder = folderWith({ [name]: code, history: edn(history) });
@@ -119,6 +132,7 @@ describe("a model from a file", () => {
     ["a.mjs", "export const model = 1;", "no usable default export"],
     ["a.mjs", "export default { name: 'x' };", "exports no model"],
     ["a.mjs", "export default {", "cannot be loaded"],
+    ["a.mjs", "export default { init: 0, step: (n, _, output) => output === n && n };", "unlike init"],
     ["a.edn", "{:init 0}", "JavaScript or TypeScript"],
     ["a.mjs", "export default { init: 0, step: { put: () => ({ state: 1 }) } };", "has no function get"],
     ["a.mjs", "export default { init: 0, steps: (n) => [n] };", "init: [STATE]"],
