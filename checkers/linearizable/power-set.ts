@@ -66,6 +66,7 @@ export function powerSet<State, In, Out>(
     step: (states, input, output) =>
       orNothing(distinct(states.flatMap((state) => model.steps(state, input, output)))),
     limitedStep: (most, budget, onRefusal) => (states, input, output) => {
+      if (budget.left === 0) return onRefusal();
       const reached: State[] = [];
       for (const [i, state] of states.entries()) {
         const next = model.steps(state, input, output);

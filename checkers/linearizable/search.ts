@@ -91,7 +91,9 @@ function searchByTurns<State, In, Out>(
 ): SearchResult {
   const search = new Search(model, actions);
   const { required, pending } = search.timeline;
-  const strategies = pending.length > 0 ? [FIFO, URGENT, REUSING] : [FIFO, URGENT];
+  // Reusing a pending operation can make a state grow without end, and the outcomes of a step grow with the state.
+  const strategies =
+    pending.length > 0 && model.limitedStep === undefined ? [FIFO, URGENT, REUSING] : [FIFO, URGENT];
   let placed = 0;
   let sweeping: Sweeping | undefined;
   for (let steps = 1000 + 4 * actions.length; ; steps *= 4) {

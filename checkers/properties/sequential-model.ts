@@ -56,7 +56,7 @@ interface Compared {
 /** One way in which a step may end. */
 type Outcome = { readonly state?: unknown; readonly result?: unknown };
 
-/** Ends a check that took the model for deterministic, when a step leads to several states. */
+/** Ends a check that took the model for deterministic, when a write lists several outcomes. */
 class Branching extends Error {}
 
 export function modelChecker(definition: SequentialModel, functions: Functions): Checker {
@@ -102,6 +102,7 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
       ) ?? [],
     check(history, budget) {
       for (const seen of Object.values(compared)) seen.clear();
+      model.hasBranched = false;
       const checked = withoutRetries(history, functions.retried);
       for (const { f, type } of checked.operations()) if (type === "info") compared.indefinite.add(f);
       const verdict = verdictOf(checked, budget);
@@ -137,19 +138,18 @@ function doubtOf(
     : "the model compared no result; an operation must succeed whose step returns { result }";
 }
 
-/** A model that notes whether one of its steps has ever led to several states. */
+/** A model that notes whether a write has listed several outcomes. */
 type OwnModel = NondeterministicModel<string, Input, Json> & { hasBranched: boolean };
 
-/** The model for as long as no step leads to several states. Its search is faster, since reads can be placed at once. */
+/** The model for as long as no write lists several outcomes. Its search is faster, since reads can be placed at once. */
 function asDeterministic(model: OwnModel): Model<string, Input, Json> {
   return {
     ...model,
     init: model.init[0] as string,
     step(state, input, output) {
       const after = model.steps(state, input, output);
-      if (after.every((each) => each === after[0])) return after[0];
-      model.hasBranched = true;
-      throw new Branching();
+      if (model.hasBranched) throw new Branching();
+      return after[0];
     },
   };
 }
@@ -169,9 +169,11 @@ function modelOf(
     const seesResult = (own?.length ?? 0) > 2;
     const outcomes = stepped(
       seesResult && !isShown ? `${place}, given undefined for an unknown result,` : place,
+      copy,
       () => own?.(copy, given, result),
     );
     if (seesResult && isShown) compared.any.add(f);
+    if (outcomes.length > 1 && writes.includes(f)) model.hasBranched = true;
     const states: string[] = [];
     for (const next of outcomes) {
       const fits = output === undefined || !("result" in next) || matches(f, next.result, output);
@@ -200,7 +202,7 @@ function modelOf(
     if (expected !== null) compared.valued.add(f);
     return isEqual(expected, output);
   };
-  return {
+  const model: OwnModel = {
     name: "model",
     summary: "the workload's own sequential model",
     init: [stateText(`${where}.init`, init)],
@@ -219,6 +221,7 @@ function modelOf(
     },
     show: (state) => shown(JSON.parse(state) as Json),
   };
+  return model;
 }
 
 /** A value as canonical JSON. `where` names the value in errors. Throws UsageError. */
@@ -229,7 +232,7 @@ export function stateText(where: string, value: unknown): string {
 }
 
 /** There is no outcome if the step fails an assertion: its operation cannot have taken effect in this state. */
-function stepped(where: string, step: () => unknown): readonly Outcome[] {
+function stepped(where: string, state: unknown, step: () => unknown): readonly Outcome[] {
   let next: unknown;
   try {
     next = step();
@@ -238,7 +241,8 @@ function stepped(where: string, step: () => unknown): readonly Outcome[] {
     throw mistake(where, error);
   }
   const outcomes: readonly unknown[] = Array.isArray(next) ? next : [next];
-  if (outcomes.every(isOutcome)) return outcomes;
+  // A step that returns its state, which happens to be an empty list, does not mean that its operation is impossible.
+  if (next !== state && outcomes.every(isOutcome)) return outcomes;
   throw new UsageError(
     `${where} returned ${unexpected(next)}; return { state }, { result } or { state, result }, or a list of these`,
   );

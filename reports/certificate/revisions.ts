@@ -143,7 +143,8 @@ export function changesOf(operation: WatchRecord): readonly Change[] {
 }
 
 export function isWatch(operation: WatchRecord): operation is WatchOperation {
-  return operation.f === "watch" && operation.type === "ok";
+  // The watches of another tool's history return something else under the same name.
+  return operation.f === "watch" && operation.type === "ok" && Array.isArray(operation.output?.watches);
 }
 
 /** The operations that listened to the same watches, up to `last`. */
