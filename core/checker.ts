@@ -115,7 +115,7 @@ export interface Verdict {
   readonly anomalies: readonly Anomaly[];
   /** What the checker masked, or was told to waive. */
   readonly notCompared?: readonly Omission[];
-  /** What the checker could not hold against the system, by guarantee. */
+  /** The evidence that a fault or an unknown outcome has excused, by guarantee. */
   readonly excused?: readonly Excused[];
   /** Further data for the report: counts, distributions, verdicts by key. */
   readonly evidence?: Json;

@@ -4,6 +4,9 @@ import { z } from "zod";
 import { numberOr } from "./result/schemas.ts";
 import type { Random } from "./runtime/random.ts";
 import { atRank } from "./statistics/rank.ts";
+import { sumOf } from "./statistics/sum.ts";
+
+export { sumOf };
 
 /** A median with its 95 % confidence interval, as far as the sample is large enough for one. */
 export interface Estimate {
@@ -31,10 +34,6 @@ export function quantile(values: readonly number[], share: number): number {
       share,
     ) ?? Number.NaN
   );
-}
-
-export function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
 }
 
 /** Undefined for no values. */

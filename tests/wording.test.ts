@@ -94,10 +94,13 @@ const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
   [/^ties$/, /\/agenda\.ts$/],
   [/^parcels?$/, /^src\/campaign\/executor\/queue\/|queue\.real\.test\.ts$/],
   [/^judging$/, /^core\/runner\/(run|interfaces)\.ts$/],
-  [/^spoil$/, /^core\/(cluster\/abilities|cluster)\.ts$|^nemesis\/network\/partition\.test\.ts$/],
+  [
+    /^spoil$/,
+    /^core\/(cluster\/abilities|cluster|runner\/faults\/ownership)\.ts$|^nemesis\/network\/partition\.test\.ts$/,
+  ],
   [
     /^bites$/,
-    /\.test\.ts$|\/(fault|result|counted|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|run-page)\.ts$/,
+    /\.test\.ts$|\/(fault|result|counted|confirmed|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|run-page)\.ts$/,
   ],
 ];
 

@@ -29,7 +29,9 @@ describe("total queue checker", () => {
   });
 
   it("is not listed as checked if dequeues of unknown outcome excuse most elements", () => {
-    const lost = [3, 4].map((process) => `${process} invoke dequeue\n${process} info dequeue\n`).join("");
+    const lost = [3, 4]
+      .map((process) => `${process} invoke dequeue\n${process} info dequeue ! timeout\n`)
+      .join("");
     const verdict = check(enqueue(1) + enqueue(2) + enqueue(3) + lost + drain(3));
     expect(scopeOfVerdicts([afterExcuses(verdict)])).toMatchObject({
       checked: [],

@@ -12,9 +12,9 @@ import { type Causes, causesIn } from "../../core/history/causes.ts";
 import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
-import { CLIENTS } from "../../core/plan/regions.ts";
+import { CLIENTS } from "../../core/history/op.ts";
 import { SECOND, seconds } from "../../core/runtime/runtime.ts";
-import { sumOf } from "../../core/statistics.ts";
+import { sumOf } from "../../core/statistics/sum.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
 

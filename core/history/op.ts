@@ -26,6 +26,9 @@ export type Process = number;
 /** The name of a node of the cluster under test, such as "n1" or "api-2". */
 export type NodeId = string;
 
+/** Stands for all clients, as one end of a link. */
+export const CLIENTS = "clients";
+
 /**
  * The thread and the process of the nemesis, which is never retired.
  *

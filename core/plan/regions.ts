@@ -5,12 +5,11 @@
 import { z } from "zod";
 import type { Ability } from "../cluster.ts";
 import { isObject } from "../history/json.ts";
-import type { Nanos, NodeId } from "../history/op.ts";
+import { CLIENTS, type Nanos, type NodeId } from "../history/op.ts";
 import { MILLISECOND } from "../runtime/runtime.ts";
 import { spelled } from "./facts.ts";
 
-/** Stands for all clients, as one end of a link. */
-export const CLIENTS = "clients";
+export { CLIENTS };
 
 /** The longest round trip. With a longer one, connections time out before they open. */
 const LONGEST_MS = 2_000;

@@ -1,7 +1,7 @@
 /** A guarantee whose evidence was mostly excused is not checked. This file is the only place that decides so. */
 import type { Excused, Verdict } from "../checker.ts";
 import type { Omission } from "../scope.ts";
-import { sumOf } from "../statistics.ts";
+import { sumOf } from "../statistics/sum.ts";
 
 export const MOSTLY_EXCUSED = "most of the evidence was excused";
 

@@ -130,6 +130,7 @@ function checkClaimed(
   const watched = checkers.map(
     (checker): Checker => ({
       name: checker.name,
+      appliesTo: (all) => checker.appliesTo?.(all) ?? true,
       check(...args) {
         try {
           return checker.check(...args);

@@ -1,8 +1,8 @@
-/** Each law has a quick form, which the gate runs, and a long form, which `long.simulated.test.ts` runs. */
+/** Each law has a quick form, which the gate runs, and a long form, which the files `long*.simulated.test.ts` run. */
 import { expect } from "vitest";
 import "../../../core/testing/seed.ts";
 
-const isLong = expect.getState().testPath?.endsWith("/laws/long.simulated.test.ts") === true;
+const isLong = /\/laws\/long[\w-]*\.simulated\.test\.ts$/.test(expect.getState().testPath ?? "");
 
 /** How many cases a law draws in the form that is running. */
 export function cases({ quick, long }: { readonly quick: number; readonly long: number }): number {
