@@ -11,6 +11,7 @@
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
 
@@ -237,22 +238,23 @@ class ConfigCheck {
 
   /** Every version was made by an update, seen or not. */
   #checkGaps(): void {
-    let unseen = 0;
-    for (const [token, { type }] of this.#updates)
-      if (type === "info" && !this.#versions.has(token)) unseen++;
+    const unanswered = [...this.#updates.values()].filter(
+      ({ type, input }) => type === "info" && !this.#versions.has(input.token),
+    );
     let missing = 0;
     let before = 0;
     for (const version of [...this.#made.keys()].sort((a, b) => a - b)) {
       missing += version - before - 1;
       before = version;
-      if (missing <= unseen) continue;
       const { by } = this.#made.get(version) as { readonly by: Acknowledged | Sight };
+      const unseen = lowerBound(unanswered, ({ invokeIndex }) => invokeIndex < by.completeIndex);
+      if (missing <= unseen) continue;
       this.#findings.add(
         "version without an update",
         "configuration: made by an update",
         [by.completeIndex],
         () => {
-          return `Up to version ${version}, known to ${who(by)}, ${missing} versions were made by no update that succeeded or was seen, but only ${unseen} updates have an unknown outcome.`;
+          return `Up to version ${version}, known to ${who(by)}, ${missing} versions were made by no update that succeeded or was seen, but only ${unseen} updates that had begun have an unknown outcome.`;
         },
         { upTo: version },
       );

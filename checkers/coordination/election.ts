@@ -17,8 +17,18 @@ import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
 import { EXPIRY_SLACK, type Expiry } from "./expiry.ts";
-import { type Act, begin, checkTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import {
+  type Act,
+  begin,
+  checkSuccession,
+  checkTokens,
+  overlaps,
+  renew,
+  seconds,
+  type Tenure,
+} from "./lease-lifetime.ts";
 import { checkOverdueLeaders } from "./overdue-holders.ts";
+import { firstToReach } from "./revision-order.ts";
 
 const PROCLAIMED = "proclaimed a value";
 
@@ -97,6 +107,7 @@ interface Proclaimed {
 }
 
 const ORDER = "election: revisions grow";
+const TERMS = { name: "term went back", guarantee: "election: terms grow", resource: "leadership" };
 
 export function electionChecker(options: ElectionOptions): Checker<ElectionSignature> {
   return {
@@ -117,6 +128,8 @@ class ElectionCheck {
   readonly #writers = new Map<number, OperationOf<ElectionSignature, "campaign"> | Proclaim>();
   /** By value: where it was accepted. */
   readonly #accepted = new Map<number, number>();
+  /** By value: the term in which it was accepted. */
+  readonly #terms = new Map<number, number>();
   readonly #placed: (Interval & {
     readonly by: Act;
     readonly f: string;
@@ -138,6 +151,9 @@ class ElectionCheck {
     this.#checkRealTime();
     this.#checkAgreement();
     this.#outlived = this.#checkLives();
+    if (this.#findings.none) this.#checkProclamations();
+    if (this.#findings.none) this.#checkEnds();
+    if (this.#findings.none) checkSuccession(this.#tenures, this.#findings, TERMS);
     // An observation that is stale or wrong says nothing of a lease.
     if (this.#findings.none) this.#expiry = checkOverdueLeaders(history, expirySlack, this.#findings);
   }
@@ -164,7 +180,7 @@ class ElectionCheck {
         this.#writers.set(operation.input.value, operation);
       const tenure = current.get(process);
       if (operation.f === "resign" && tenure !== undefined) {
-        tenure.endAsked = operation.invokeIndex;
+        if (operation.type !== "fail") tenure.endAsked = operation.invokeIndex;
         current.delete(process);
       }
       if (operation.type !== "ok") continue;
@@ -200,6 +216,15 @@ class ElectionCheck {
       how: `was elected for term ${term}`,
       isSight: false,
     });
+    if (revision < term)
+      this.#findings.add(
+        "revision did not grow",
+        ORDER,
+        [campaign.invokeIndex, campaign.completeIndex],
+        () =>
+          `${who(campaign)} created its key at revision ${term}, and then found itself the leader at revision ${revision}.`,
+        { revision, earlierRevision: term },
+      );
     this.#place(campaign, term - 1, revision);
     this.#accept(term, { revision: term, value: campaign.input.value, by: campaign });
     return tenure;
@@ -228,6 +253,7 @@ class ElectionCheck {
 
   #accept(term: number, proclaimed: Proclaimed): void {
     this.#accepted.set(proclaimed.value, proclaimed.revision);
+    this.#terms.set(proclaimed.value, term);
     const list = this.#proclaimed.get(term);
     if (list === undefined) this.#proclaimed.set(term, [proclaimed]);
     else list.push(proclaimed);
@@ -238,6 +264,18 @@ class ElectionCheck {
     if (first === undefined || last === undefined) return;
     this.#sights.push({ sight, views });
     this.#place(sight, first.revision, last.revision);
+    for (const [i, { revision }] of views.entries()) {
+      const earlierRevision = views[i - 1]?.revision ?? revision;
+      if (revision < earlierRevision)
+        this.#findings.add(
+          "stale observation",
+          ORDER,
+          [sight.completeIndex],
+          () =>
+            `${who(sight)} followed the leader to revision ${earlierRevision}, and then back to revision ${revision}.`,
+          { revision, earlierRevision },
+        );
+    }
     for (const { revision, leader } of views) {
       this.#floors.push({
         floor: leader?.term ?? revision + 1,
@@ -287,9 +325,21 @@ class ElectionCheck {
         [writer.completeIndex],
         `which ${who(writer)} had had acknowledged at revision ${accepted}`,
       );
+    else if (changed > revision || changed < term)
+      found("wrong proclamation", [], "which is outside its term so far");
+    else if ((this.#terms.get(value) ?? term) !== term)
+      found(
+        "wrong proclamation",
+        [writer.completeIndex],
+        `which ${who(writer)} had proclaimed in term ${this.#terms.get(value)}`,
+      );
     const list = this.#proclaimed.get(term) ?? [];
     const newest = list[lowerBound(list, (other) => other.revision <= revision) - 1];
-    if (newest !== undefined && newest.revision > changed)
+    if (
+      newest !== undefined &&
+      newest.revision >= changed &&
+      (newest.revision > changed || newest.value !== value)
+    )
       found(
         "stale proclamation",
         [newest.by.completeIndex],
@@ -298,12 +348,7 @@ class ElectionCheck {
   }
 
   #checkTerms(): void {
-    const name = "term went back";
-    checkTokens(this.#tenures, this.#findings, {
-      name,
-      guarantee: "election: terms grow",
-      resource: "leadership",
-    });
+    checkTokens(this.#tenures, this.#findings, TERMS);
     const leaders = new Map<number, Tenure>();
     for (const tenure of this.#tenures) {
       const other = leaders.get(tenure.token);
@@ -414,6 +459,21 @@ class ElectionCheck {
       const floors = views.map(({ revision, leader }) => leader?.term ?? revision + 1);
       return { begun: sight, floor: floors.reduce((a, b) => Math.max(a, b)) };
     });
+    this.#reportEnds(ends, "had seen that term to be over");
+    return outlived.length;
+  }
+
+  /** A term that is over at a revision was over when the first response named that revision. */
+  #checkEnds(): void {
+    const firstAt = firstToReach(
+      this.#placed.map(({ by, f, proves }) => ({ by: { ...by, f }, revision: proves, isWrite: false })),
+    );
+    const ends = this.#floors.map(({ floor, revision, by }) => ({ begun: firstAt(revision) ?? by, floor }));
+    this.#reportEnds(ends, "had seen the store reach a revision at which that term was over");
+  }
+
+  /** By the completion of `begun`, every term below `floor` was over. */
+  #reportEnds(ends: readonly { readonly begun: Act; readonly floor: number }[], how: string): void {
     const lost = overlaps(this.#tenures, ends, ({ floor }, token) => floor > token);
     for (const { earlier, news } of lost.early) {
       const { completeIndex, completeTime } = news.begun;
@@ -423,12 +483,31 @@ class ElectionCheck {
         "election: a leader stays while its lease lives",
         witness,
         () => {
-          return `${who(earlier.begun)} led (term ${earlier.token}) and had not resigned, with at least ${seconds(earlier.guaranteedUntil - completeTime)} left of its lease, when ${who(news.begun)} had seen that term to be over.`;
+          return `${who(earlier.begun)} led (term ${earlier.token}) and had not resigned, with at least ${seconds(earlier.guaranteedUntil - completeTime)} left of its lease, when ${who(news.begun)} ${how}.`;
         },
         { term: earlier.token, leftNs: earlier.guaranteedUntil - completeTime },
       );
     }
-    return outlived.length;
+  }
+
+  /** All see one value for a revision of the leader's key, and one revision for a value, even if its writer got no response. */
+  #checkProclamations(): void {
+    const seen = new Map<string, { readonly leader: NonNullable<Leader>; readonly sight: Sight }>();
+    for (const { sight, views } of this.#sights)
+      for (const { revision, leader } of views)
+        for (const name of leader === null ? [] : [`value ${leader.value}`, `revision ${leader.changed}`]) {
+          const other = seen.get(name);
+          if (other === undefined) seen.set(name, { leader: leader as NonNullable<Leader>, sight });
+          else if (described(other.leader) !== described(leader))
+            this.#findings.add(
+              "wrong proclamation",
+              "election: leaders proclaim",
+              [other.sight.completeIndex, sight.completeIndex],
+              () =>
+                `${who(other.sight)} saw ${described(other.leader)}, and ${who(sight)} saw ${described(leader)}.`,
+              { term: leader?.term, value: leader?.value, revision },
+            );
+        }
   }
 }
 

@@ -94,30 +94,49 @@ export function overlaps<T extends Tenure, N extends { readonly begun: Act }>(
   return { early, outlived };
 }
 
+/** How a checker names tokens that do not grow, and what they are tokens of. */
+interface TokenNames {
+  readonly name: string;
+  readonly guarantee: string;
+  readonly resource: string;
+}
+
 /** Tokens must grow from a tenure to any tenure that was requested after the first had been granted. */
-export function checkTokens(
-  tenures: readonly Tenure[],
-  findings: Findings,
-  {
-    name,
-    guarantee,
-    resource,
-  }: { readonly name: string; readonly guarantee: string; readonly resource: string },
-): void {
+export function checkTokens(tenures: readonly Tenure[], findings: Findings, names: TokenNames): void {
   visitPrecedents(
-    tenures.map(({ begun, token }) => ({ ...begun, token })),
-    ({ token }) => token,
-    (later, earlier) => {
-      if (later.token > earlier.token) return;
-      findings.add(
-        name,
-        guarantee,
-        [earlier.completeIndex, later.invokeIndex, later.completeIndex],
-        () =>
-          `${who(earlier)} was given the ${resource} with token ${earlier.token}, then ${who(later)} with token ${later.token}, which is not greater.`,
-        { token: later.token, earlierToken: earlier.token },
-      );
+    tenures.map((tenure) => ({ ...tenure.begun, tenure })),
+    ({ tenure }) => tenure.token,
+    ({ tenure: later }, { tenure: earlier }) => {
+      if (later.token <= earlier.token) reportToken(earlier, later, findings, names);
     },
+  );
+}
+
+/**
+ * Tokens must also grow for a client that has waited in line, and no token is given twice. A tenure that is sure to last
+ * until its response arrives follows every tenure whose response arrived before, provided that no two tenures overlap.
+ * So a checker calls this function only if it has found nothing else.
+ */
+export function checkSuccession(tenures: readonly Tenure[], findings: Findings, names: TokenNames): void {
+  const byToken = new Map<number, Tenure>();
+  let highest: Tenure | undefined;
+  for (const tenure of tenures.toSorted(byCompletion)) {
+    const { token, begun, guaranteedUntil } = tenure;
+    const earlier = guaranteedUntil > begun.completeTime ? highest : byToken.get(token);
+    if (earlier !== undefined && token <= earlier.token) reportToken(earlier, tenure, findings, names);
+    if (highest === undefined || token > highest.token) highest = tenure;
+    byToken.set(token, tenure);
+  }
+}
+
+function reportToken(earlier: Tenure, later: Tenure, findings: Findings, names: TokenNames): void {
+  findings.add(
+    names.name,
+    names.guarantee,
+    [earlier.begun.completeIndex, later.begun.invokeIndex, later.begun.completeIndex],
+    () =>
+      `${who(earlier.begun)} was given the ${names.resource} with token ${earlier.token}, then ${who(later.begun)} with token ${later.token}, which is not greater.`,
+    { token: later.token, earlierToken: earlier.token },
   );
 }
 

@@ -157,8 +157,8 @@ describe("lease checker", () => {
     expect(found(check(two + read(2_500, 4, []) + read(2_600, 5, ["k1"])))).toEqual([
       ["keys parted from their lease", [3, 7, 9]],
     ]);
-    // The second key was not yet there at revision 2.
-    expect(check(two + read(400, 2, ["k1"])).validity).toBe("valid");
+    // The second key was not yet there at revision 2, so this read is only stale.
+    expect(check(two + read(400, 2, ["k1"])).anomalies).toMatchObject([{ name: "stale read" }]);
   });
 
   it("names a key that outlives the revocation", () => {
@@ -166,7 +166,7 @@ describe("lease checker", () => {
       400ms 1 invoke revoke {"lease":"7"}
       500ms 1 ok     revoke {"revision":3}`;
     expect(found(check(revoked + read(600, 3, ["k1"])))).toEqual([["key outlived its lease", [5, 7]]]);
-    expect(check(revoked + read(600, 2, ["k1"])).validity).toBe("valid");
+    expect(check(revoked + read(600, 2, ["k1"])).anomalies).toMatchObject([{ name: "stale read" }]);
   });
 
   it("names a put under a revoked lease", () => {

@@ -13,6 +13,7 @@ import type { Nanos } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { Expiry, type LeaseLife } from "./expiry.ts";
 import { type Act, firstHeardOf } from "./lease-lifetime.ts";
+import { checkRevisionOrder, firstToReach, type Stamp } from "./revision-order.ts";
 
 const SECOND = 1_000_000_000;
 
@@ -113,10 +114,72 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
         else if (lease.absent !== undefined) evidence.seenExpired++;
         checkTogether(lease, findings);
       }
+      const stamps = stampsOf(history);
+      if (findings.none) checkRevisionOrder(stamps, findings);
+      if (findings.none) checkEnds(leases, stamps, options, findings);
+      if (findings.none) checkOrigins(history, findings);
       const verdict = findings.verdict("lease", leases.size, "leases", { evidence });
       return expiry.addedTo(verdict, "the minimum lifetime of leases");
     },
   };
+}
+
+function stampsOf({ client }: History<LeaseSignature>): Stamp[] {
+  return client.flatMap((by) =>
+    by.type === "ok" && (by.f === "put" || by.f === "read" || by.f === "revoke")
+      ? { by, revision: by.output.revision, isWrite: by.f === "put" }
+      : [],
+  );
+}
+
+/** A lease whose key is gone at a revision had ended when the first response named that revision. */
+function checkEnds(
+  leases: ReadonlyMap<string, Lease>,
+  stamps: readonly Stamp[],
+  options: LeaseCheckerOptions,
+  findings: Findings,
+): void {
+  const firstAt = firstToReach(stamps);
+  for (const lease of leases.values()) {
+    const { absent } = lease;
+    const by = absent && firstAt(absent.revision);
+    if (absent === undefined || by === undefined) continue;
+    const how = `saw the store reach revision ${absent.revision}, at which ${who(absent.read)} found its key ${absent.key} gone`;
+    checkDead(lease, by, how, options, findings, absent.put);
+  }
+}
+
+/** A key that is read was put by then, by a request that did not fail. */
+function checkOrigins(history: History<LeaseSignature>, findings: Findings): void {
+  const puts = new Map(history.byFunction("put").map((put) => [put.input.key, put]));
+  for (const read of history.byFunction("read")) {
+    if (read.type !== "ok") continue;
+    const { revision, leases } = read.output;
+    for (const key in leases) {
+      const put = puts.get(key);
+      if (put === undefined) continue;
+      const found = (): string =>
+        `${who(read)} found ${key} at revision ${revision}, but its put by ${who(put)}`;
+      const witness = [put.completeIndex, read.completeIndex];
+      if (put.type === "fail")
+        findings.add("aborted read", "lease: keys stay attached", witness, () => `${found()} had failed.`, {
+          key,
+          value: put.input.lease,
+        });
+      else if (put.invokeIndex > read.completeIndex || (put.output?.revision ?? 0) > revision)
+        findings.add(
+          "read from the future",
+          "lease: keys stay attached",
+          witness,
+          () => `${found()} came later.`,
+          {
+            key,
+            revision,
+            seenRevision: put.output?.revision,
+          },
+        );
+    }
+  }
 }
 
 function collectLeases(history: History<LeaseSignature>, findings: Findings): ReadonlyMap<string, Lease> {

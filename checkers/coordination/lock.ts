@@ -12,7 +12,16 @@ import type { Nanos, Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import { Expiry } from "./expiry.ts";
-import { type Act, begin, checkTokens, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import {
+  type Act,
+  begin,
+  checkSuccession,
+  checkTokens,
+  overlaps,
+  renew,
+  seconds,
+  type Tenure,
+} from "./lease-lifetime.ts";
 
 export type HoldsSignature = {
   /** Fails if the lock is taken. Null where the lock has no token, or does not expire. */
@@ -62,6 +71,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
         findings,
         FENCES,
       );
+      if (findings.none) checkSuccession([...fenced, ...tried], findings, FENCES);
       checkFreed(history, findings);
       const expiry = findings.none ? checkExpiry(history, findings) : undefined;
       const verdict = findings.verdict("lock", certain.length, "holds of the lock", {

@@ -118,7 +118,7 @@ describe("mutual exclusion checker", () => {
     expect(found(verdict)).toEqual([["fencing token went back", [1, 4, 5]]]);
   });
 
-  it("accepts tokens out of order if the acquires overlap", () => {
+  it("names a token that falls for a client that has waited in line", () => {
     const verdict = check(`
       0ms    0 invoke acquire {"ttl":2}
       5ms    1 invoke acquire {"ttl":2}
@@ -126,7 +126,7 @@ describe("mutual exclusion checker", () => {
       20ms   0 invoke release
       30ms   0 ok     release
       50ms   1 ok     acquire ${held(5)}`);
-    expect(verdict.validity).toBe("valid");
+    expect(verdict.anomalies).toMatchObject([{ name: "fencing token went back" }]);
   });
 
   const count = (

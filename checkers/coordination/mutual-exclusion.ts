@@ -18,10 +18,20 @@
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
+import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
 import { EXPIRY_SLACK } from "./expiry.ts";
-import { begin, checkTokens, type Overlap, overlaps, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import {
+  begin,
+  checkSuccession,
+  checkTokens,
+  type Overlap,
+  overlaps,
+  renew,
+  seconds,
+  type Tenure,
+} from "./lease-lifetime.ts";
 import { checkOverdueHolders } from "./overdue-holders.ts";
 
 export type LockSignature = {
@@ -86,6 +96,8 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
       checkIncrements(written, findings);
       const unknown = increments.filter((i) => i.type === "info").length;
       checkFinalReads(history, written, unknown, findings);
+      if (findings.none) checkCounter(history, findings);
+      if (findings.none) checkSuccession(holds, findings, FENCES);
       const expiry = checkOverdueHolders(history, options.expirySlack ?? EXPIRY_SLACK, findings);
       const verdict = findings.verdict("mutual-exclusion", holds.length, "holds of the lock", {
         excused: [
@@ -259,4 +271,61 @@ function checkFinalReads(
         { value: read.output, most: written.length + unknown },
       );
   }
+}
+
+/** The counter never falls, and never exceeds the number of increments that may have been written by then. */
+function checkCounter(history: History<LockSignature>, findings: Findings): void {
+  const possible = history
+    .byFunction("increment")
+    .filter(({ type, output }) => type === "info" || output?.written);
+  const values = history.client.flatMap((by) => {
+    if (by.f === "read" && by.type === "ok") return { ...interval(by), by, from: by.output, to: by.output };
+    if (by.f !== "increment" || !by.output?.written) return [];
+    return { ...interval(by), by, from: by.output.before, to: by.output.before + 1 };
+  });
+  for (const { by, to } of values) {
+    const most = lowerBound(possible, ({ invokeIndex }) => invokeIndex < by.completeIndex);
+    if (to > most)
+      findings.add(
+        "counted twice",
+        "guarded writes happen once",
+        [by.completeIndex],
+        () =>
+          `The ${by.f} of ${who(by)} left the counter at ${to}, but at most ${most} increments had been written.`,
+        { value: to, most },
+      );
+  }
+  // An increment of unknown outcome can no longer be written once another client has got the lock.
+  const acquires = history.byFunction("acquire").filter(({ type }) => type === "ok");
+  const endOf = ({ type, invokeIndex, completeIndex }: (typeof possible)[number]): number =>
+    type === "ok"
+      ? completeIndex
+      : (acquires[lowerBound(acquires, (each) => each.invokeIndex < invokeIndex)]?.completeIndex ?? Infinity);
+  const settled = possible.reduce((last, each) => Math.max(last, endOf(each)), -1);
+  const [first, ...others] = values.filter(({ invokeIndex }) => invokeIndex > settled);
+  const other = others.find(({ to }) => to !== first?.to);
+  if (first !== undefined && other !== undefined)
+    findings.add(
+      "lost update under lock",
+      "guarded writes are not lost",
+      [first.completeIndex, other.completeIndex],
+      () =>
+        `After the last increment, ${who(first.by)} read the counter as ${first.to}, and ${who(other.by)} as ${other.to}.`,
+      { value: Math.min(first.to, other.to), newerValue: Math.max(first.to, other.to) },
+    );
+  visitPrecedents(
+    values,
+    ({ to }) => to,
+    ({ by, from }, earlier) => {
+      if (from >= earlier.to) return;
+      findings.add(
+        "lost update under lock",
+        "guarded writes are not lost",
+        [earlier.completeIndex, by.completeIndex],
+        () =>
+          `${who(by)} read the counter as ${from}, after it had been ${earlier.to} for ${who(earlier.by)}.`,
+        { value: from, newerValue: earlier.to },
+      );
+    },
+  );
 }

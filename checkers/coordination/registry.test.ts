@@ -34,7 +34,6 @@ const follow = (at: number, revision: number, ids: readonly number[], ...changes
     { lifetime: 1 },
     { revision, ids, changes, reached: changes.at(-1)?.revision ?? revision },
   );
-const came = (revision: number, id: number): EntryChange => ({ revision, id, present: true });
 const went = (revision: number, id: number): EntryChange => ({ revision, id, present: false });
 
 describe("registry checker", () => {
@@ -43,10 +42,10 @@ describe("registry checker", () => {
       register(0, 1, 2) +
         list(100, 2, [1]) +
         register(200, 2, 3) +
-        follow(300, 2, [1], came(3, 2)) +
+        follow(300, 3, [1, 2]) +
         keepalive(1_500, 1) +
         deregister(1_600, 2, 4) +
-        follow(1_700, 3, [1, 2], went(4, 2)) +
+        follow(1_700, 4, [1]) +
         list(3_600, 5, []) +
         list(9_000, 5, [], true),
     );
@@ -80,7 +79,7 @@ describe("registry checker", () => {
   it("names an entry that lingers after its end was acknowledged, or in peace", () => {
     const ended = register(0, 1, 2) + deregister(100, 1, 3);
     expect(found(check(ended + list(200, 3, [1])))).toEqual([["lingering entry", [3, 5]]]);
-    expect(check(ended + follow(200, 2, [1], went(3, 1))).validity).toBe("valid");
+    expect(found(check(ended + follow(200, 2, [1], went(3, 1))))).toEqual([["stale read", [3, 4, 5]]]);
     expect(found(check(register(0, 1, 2) + list(3_100, 2, [1], true)))).toEqual([
       ["lingering entry", [1, 3]],
     ]);
@@ -100,7 +99,7 @@ describe("registry checker", () => {
 
   it("names views that diverge", () => {
     const base = register(0, 1, 2) + register(100, 2, 3) + list(2_200, 4, [2]);
-    expect(check(base + follow(2_300, 3, [1, 2], went(4, 1))).validity).toBe("valid");
+    expect(check(base + follow(2_300, 4, [2], went(5, 2))).validity).toBe("valid");
     expect(found(check(base + list(2_300, 4, [1, 2])))).toEqual([["diverging views", [5, 7]]]);
     const missed = base + follow(2_300, 3, [1, 2], went(6, 2));
     expect(found(check(missed))).toEqual([["diverging views", [5, 7]]]);
@@ -121,7 +120,7 @@ describe("registry checker", () => {
 
   it("says the same as trying all lives of every entry", () => {
     // Entries are registered at revisions 2, 3 and 4; nothing is known of their ends but what is seen.
-    const look = fc.record({ revision: fc.integer({ min: 4, max: 7 }), ids: fc.subarray([1, 2, 3]) });
+    const look = fc.record({ revision: fc.integer({ min: 5, max: 7 }), ids: fc.subarray([1, 2, 3]) });
     let wrong = 0;
     fc.assert(
       fc.property(fc.array(look, { minLength: 1, maxLength: 5 }), (looks) => {
@@ -132,7 +131,7 @@ describe("registry checker", () => {
         );
         if (!possible) wrong++;
         // By then, each lease may have expired, and none is overdue.
-        const text = looks.map(({ revision, ids }, i) => list(2_500 + i * 20, revision, ids)).join("");
+        const text = looks.toSorted((a, b) => a.revision - b.revision).map(({ revision, ids }, i) => list(2_500 + i * 20, revision, ids)).join("");
         const verdict = check(register(0, 1, 2) + register(20, 2, 3) + register(40, 3, 4) + text);
         expect(verdict.validity).toBe(possible ? "valid" : "invalid");
       }),

@@ -14,6 +14,7 @@ import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { Expiry, type LeaseLife } from "./expiry.ts";
 import { type Act, begin, firstHeardOf, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import { checkRevisionOrder, firstToReach, type Stamp } from "./revision-order.ts";
 
 const SECOND = 1_000_000_000;
 
@@ -94,6 +95,16 @@ export function registryChecker(options: RegistryOptions): Checker<RegistrySigna
   };
 }
 
+function stampsOf({ client }: History<RegistrySignature>): Stamp[] {
+  return client.flatMap((by): Stamp | [] => {
+    if (by.type !== "ok") return [];
+    if (by.f === "follow")
+      return { by, revision: by.output.revision, reached: by.output.reached, isWrite: false };
+    const hasRevision = by.f === "register" || by.f === "deregister" || by.f === "list";
+    return hasRevision ? { by, revision: by.output.revision, isWrite: by.f === "register" } : [];
+  });
+}
+
 class RegistryCheck {
   readonly #options: RegistryOptions;
   readonly #findings = new Findings();
@@ -110,6 +121,18 @@ class RegistryCheck {
     this.#claimAbsences();
     for (const entry of this.#entries.values()) this.#checkEntry(entry);
     this.#expiry = this.#checkExpiry(history);
+    const stamps = stampsOf(history);
+    if (this.#findings.none) checkRevisionOrder(stamps, this.#findings);
+    if (!this.#findings.none) return;
+    // An entry that is gone at a revision was gone when the first response named that revision.
+    const firstAt = firstToReach(stamps);
+    for (const entry of this.#entries.values())
+      if (entry.gone !== undefined)
+        this.#checkLife(
+          entry,
+          firstAt(entry.gone.revision),
+          `saw the store reach revision ${entry.gone.revision}, at which it was gone`,
+        );
   }
 
   verdict() {
@@ -167,17 +190,35 @@ class RegistryCheck {
     const { changes, reached } = by.output;
     if (changes.length === 0) return;
     const held = new Set(ids);
+    let last = revision;
     for (const { id, present, revision: at } of changes) {
+      if (at < last || at === revision) this.#reportDisorder(by, at, last);
+      const isRepeated = at === last;
+      last = at;
       if (present) {
+        // An entry that appears after its registration was missing in between.
+        if (at > (this.#entries.get(id)?.tenure?.token ?? at)) this.#claimGone(id, at - 1, by);
         held.add(id);
         this.#claimThere(id, at, by);
       } else {
-        held.delete(id);
+        if (!isRepeated) this.#claimThere(id, at - 1, by);
+        if (!held.delete(id) && !isRepeated) this.#claimGone(id, at - 1, by);
         this.#claimGone(id, at, by);
       }
     }
     for (const id of held) this.#claimThere(id, reached, by);
     this.#holdings.push({ revision: reached, ids: held, by });
+  }
+
+  #reportDisorder(by: Look, revision: number, earlierRevision: number): void {
+    this.#findings.add(
+      "event out of order",
+      "registry: all see the same",
+      [by.completeIndex],
+      () =>
+        `${who(by)} had followed the registry to revision ${earlierRevision}, and then received a change of revision ${revision}.`,
+      { revision, earlierRevision },
+    );
   }
 
   #claimThere(id: number, revision: number, by: Look): void {
@@ -198,6 +239,16 @@ class RegistryCheck {
       );
       return;
     }
+    const made = entry.tenure?.token ?? 0;
+    if (revision < made)
+      this.#findings.add(
+        "entry from nowhere",
+        "registry: entries are registered",
+        [entry.register.completeIndex, by.completeIndex],
+        () =>
+          `${who(by)} found instance ${id} at revision ${revision}, but it was registered at revision ${made}.`,
+        { instance: id },
+      );
     if (entry.there === undefined || revision > entry.there.revision) entry.there = { revision, by };
   }
 
@@ -233,7 +284,7 @@ class RegistryCheck {
   }
 
   #checkEntry(entry: Entry): void {
-    const { id, there, gone, missed, tenure, deregistered } = entry;
+    const { id, there, gone, missed, deregistered } = entry;
     if (gone !== undefined) this.#vanished++;
     if (there !== undefined && gone !== undefined && there.revision >= gone.revision)
       this.#findings.add(
@@ -257,6 +308,11 @@ class RegistryCheck {
         },
         { instance: id, revision: there.revision },
       );
+    this.#checkLife(entry, missed, "found it gone");
+  }
+
+  /** The entry was gone by the completion of `missed`. */
+  #checkLife({ id, tenure }: Entry, missed: Act | undefined, how: string): void {
     if (missed === undefined || tenure === undefined || tenure.endAsked < missed.completeIndex) return;
     const left = tenure.guaranteedUntil - missed.completeTime;
     if (left <= 0) return;
@@ -265,7 +321,7 @@ class RegistryCheck {
       "registry: entries stay while their lease lives",
       [tenure.begun.completeIndex, ...tenure.renewal, missed.completeIndex],
       () =>
-        `Instance ${id} of ${who(tenure.begun)} had at least ${seconds(left)} left of its lease, and no client had requested its end, but ${who(missed)} found it gone.`,
+        `Instance ${id} of ${who(tenure.begun)} had at least ${seconds(left)} left of its lease, and no client had requested its end, but ${who(missed)} ${how}.`,
       { instance: id, leftNs: left },
     );
   }

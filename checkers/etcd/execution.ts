@@ -191,8 +191,11 @@ export class Execution {
     const limit = (range.limit ?? 0) > 0 ? (range.limit as number) : Number.POSITIVE_INFINITY;
     const before = this.mismatches.length;
     let count: number;
-    if (range.countOnly === true) count = present.count(ranks);
-    else if (range.sortOrder !== undefined) count = this.#compareSorted(range, ranks, limit, entries);
+    if (range.countOnly === true) {
+      count = present.count(ranks);
+      if (entries.length > 0)
+        this.#found("wrong answer", FITTING, () => "shows keys, although it was only to count them");
+    } else if (range.sortOrder !== undefined) count = this.#compareSorted(range, ranks, limit, entries);
     else {
       count = this.#compareAll(ranks, limit, entries, range.keysOnly === true);
       if (entries.length >= limit) count = present.count(ranks);

@@ -4,7 +4,7 @@ import type { Findings } from "../findings.ts";
 import { described, ORDER } from "./mismatch.ts";
 import type { Reply } from "./replies.ts";
 import type { EtcdRecord } from "./signature.ts";
-import type { Timeline } from "./timeline.ts";
+import { deliveredTo, type Timeline } from "./timeline.ts";
 
 /** By revision minus the first: before which event that revision must have been made. */
 export type Deadlines = Float64Array;
@@ -147,7 +147,9 @@ function checkGaps(timeline: Timeline, deadlines: Deadlines, findings: Findings)
     while (available < unknown.length && (unknown[available] as EtcdRecord).invokeIndex < deadline)
       available++;
     if (missing <= available) continue;
-    const proof = timeline.history.client.find((record) => record.completeIndex === deadline) as EtcdRecord;
+    // Without a deadline, only a watch has shown the revision.
+    const proof = (timeline.history.client.find((record) => record.type === "ok" && record.completeIndex === deadline) ??
+      timeline.watches.find((watch) => deliveredTo(watch).some((event) => event.revision >= revision))) as EtcdRecord;
     const before = last === undefined ? [] : [replies.at(last)];
     const since = before.map(
       (reply) =>

@@ -138,11 +138,16 @@ class RevisionCheck {
 
   verdict(isShared: boolean): Verdict {
     this.#checkDistinct();
-    if (!isShared) this.#checkGaps();
+    if (!isShared) this.#checkGaps(new Map());
     this.#checkRealTime();
     this.#collectVersions();
     this.#checkLineages();
     for (const reply of this.#answered) for (const sight of reply.sees) this.#checkSight(reply, sight);
+    if (this.#findings.none && !isShared) this.#checkGaps(this.#outermostReads());
+    if (this.#findings.none) this.#checkUnanswered();
+    if (this.#findings.none) this.#checkDeletions();
+    if (this.#findings.none) this.#checkAbsences();
+    if (this.#findings.none) this.#checkCounts();
     const verdict = this.#findings.verdict("revisions", this.#answered.length, "replies with a revision");
     const notCompared = [
       { what: "gaps among revisions", why: "others may write to the store", isRoutine: true },
@@ -172,30 +177,42 @@ class RevisionCheck {
   }
 
   /** Every revision belongs to a change: to an acknowledged one, or to one of unknown outcome. */
-  #checkGaps(): void {
-    const known = [...this.#writes.keys()].sort((a, b) => a - b);
-    let unknown = 0;
-    for (const reply of this.#replies) if (reply.type === "info" && reply.changes.length > 0) unknown++;
+  #checkGaps(reads: ReadonlyMap<number, Answered>): void {
+    const shown = new Map(reads);
+    for (const [revision, write] of this.#writes) shown.set(revision, write);
+    const known = [...shown.keys()].sort((a, b) => a - b);
+    const unanswered = this.#replies.filter(({ type, changes }) => type === "info" && changes.length > 0);
     let missing = 0;
     for (let i = 1; i < known.length; i++) {
       const [before, after] = [known[i - 1] as number, known[i] as number];
-      missing += after - before - 1;
+      const [earlier, later] = [shown.get(before), shown.get(after)] as [Answered, Answered];
+      missing += after - before - Number(this.#writes.has(after));
+      const unknown = lowerBound(unanswered, ({ invokeIndex }) => invokeIndex < later.completeIndex);
       if (missing <= unknown) continue;
-      const earlier = this.#writes.get(before) as Answered;
-      const later = this.#writes.get(after) as Answered;
+      const verb = ({ changes }: Answered): string => (changes.length > 0 ? "made" : "returned");
       this.#findings.add(
         "revision without a write",
         ORDER,
         eventsOf(earlier, later),
         () => {
           if (unknown === 0)
-            return `${described(earlier)} made revision ${before}, and ${described(later)} revision ${after}, but no response accounts for revision ${before + 1}: no write was acknowledged with it, and none was reported to have an unknown outcome.`;
+            return `${described(earlier)} ${verb(earlier)} revision ${before}, and ${described(later)} revision ${after}, but no response accounts for revision ${before + 1}: no write was acknowledged with it, and none ${unanswered.length > 0 ? "that had begun by then " : ""}was reported to have an unknown outcome.`;
           return `Up to ${described(later)}, at revision ${after}, ${missing} revisions belong to no acknowledged write, but only ${unknown} of unknown outcome could have made them; the last gap begins after revision ${before}.`;
         },
         { ...(unknown === 0 && { revision: before + 1 }), upTo: after },
       );
       return;
     }
+  }
+
+  /** By revision, the oldest and the newest reply. A serializable read may be older than the history, so it is not the oldest. */
+  #outermostReads(): Map<number, Answered> {
+    let [oldest, newest]: (Answered | undefined)[] = [];
+    for (const reply of this.#answered) {
+      if (reply.linearizable && reply.revision < (oldest?.revision ?? Infinity)) oldest = reply;
+      if (reply.revision > (newest?.revision ?? -1)) newest = reply;
+    }
+    return new Map(oldest && newest && [oldest, newest].map((reply) => [reply.revision, reply]));
   }
 
   /** A linearizable request is answered at a revision no smaller than any known when it was made; a write, at a larger one. */
@@ -308,6 +325,122 @@ class RevisionCheck {
         );
       }
     }
+  }
+
+  /** A write of unknown outcome that a read shows has one revision of its own, which is newer than any known when it began. */
+  #checkUnanswered(): void {
+    const owners = new Map<number, Reply>();
+    const revisionsOf = new Map<Reply, number>();
+    const known = new Map<Reply, number>();
+    const unanswered = this.#replies.filter(({ type }) => type === "info");
+    if (unanswered.length === 0) return;
+    visitPrecedents(
+      [...this.#answered, ...unanswered],
+      ({ revision = 0 }) => revision,
+      (reply, { revision = 0 }) => void (reply.type === "info" && known.set(reply, revision)),
+    );
+    for (const [key, versions] of this.#versions)
+      for (const { revision, value = null, by } of versions) {
+        const writer = value === null ? undefined : this.#writers.get(identity(key, value));
+        if (writer?.type !== "info" || this.#repeated.has(identity(key, value))) continue;
+        const owner = this.#writes.get(revision) ?? owners.get(revision) ?? writer;
+        const own = revisionsOf.get(writer) ?? revision;
+        owners.set(revision, writer);
+        revisionsOf.set(writer, revision);
+        if (owner === writer && own === revision && revision > (known.get(writer) ?? 0)) continue;
+        const why =
+          owner !== writer
+            ? `${described(owner)} made that revision`
+            : own !== revision
+              ? `it was also shown with revision ${own}`
+              : "the store had reached that revision before the write began";
+        this.#findings.add(
+          "wrong revision",
+          STATE,
+          eventsOf(writer, by),
+          () =>
+            `${described(by)} shows ${show(value)} in ${key} as written at revision ${revision}, but ${why}.`,
+          { key, value, seenRevision: revision },
+        );
+      }
+  }
+
+  /** A key that an acknowledged write has deleted existed, as far as no write of unknown outcome may have put it. */
+  #checkDeletions(): void {
+    const firstAttempts = new Map<string, number>();
+    for (const { type, changes, invokeIndex } of this.#replies.toReversed())
+      for (const { key, value } of type === "info" ? changes : [])
+        if (value !== null) firstAttempts.set(key, invokeIndex);
+    for (const [key, versions] of this.#versions)
+      for (const [i, { revision, value, by }] of versions.entries()) {
+        if (value !== null || (i > 0 && versions[i - 1]?.value !== null)) continue;
+        if (by.changes.length === 0 || by.completeIndex > (firstAttempts.get(key) ?? Infinity)) continue;
+        this.#findings.add(
+          "revision without a write",
+          ORDER,
+          eventsOf(by),
+          () => `${described(by)} deleted ${key} at revision ${revision}, but that key did not exist.`,
+          { revision, upTo: revision },
+        );
+      }
+  }
+
+  /** A delete of unknown outcome explains a missing key only if a revision is left that no known change has made. */
+  #checkAbsences(): void {
+    if (this.#maybeDeleted.size === 0) return;
+    const all = [...this.#versions.values()].flatMap((versions) => versions.map(({ revision }) => revision));
+    const taken = [...new Set(all)].sort((a, b) => a - b);
+    const takenUpTo = (revision: number): number => lowerBound(taken, (each) => each <= revision);
+    for (const reply of this.#answered)
+      for (const { key, at, modRevision } of reply.sees) {
+        const known = (modRevision === 0 && this.#versions.get(key)) || [];
+        const latest = known[lowerBound(known, ({ revision }) => revision <= at) - 1];
+        if (latest === undefined || latest.value === null) continue;
+        if (takenUpTo(at) - takenUpTo(latest.revision) < at - latest.revision) continue;
+        this.#findings.add(
+          "lost write",
+          STATE,
+          eventsOf(latest.by, reply),
+          () =>
+            `${described(reply)} shows ${key} as not existing at revision ${at}, but ${describeChange(latest)}, and other changes made every revision since.`,
+          { key, revision: at, seenRevision: 0, missedRevision: latest.revision },
+        );
+      }
+  }
+
+  /** A key's create revision and version fit its known changes, and the revisions that no acknowledged write has made. */
+  #checkCounts(): void {
+    const owned = [...this.#writes.keys()].sort((a, b) => a - b);
+    const unowned = (after: number, upTo: number): number =>
+      upTo - after - lowerBound(owned, (each) => each <= upTo) + lowerBound(owned, (each) => each <= after);
+    const deletions = new Map(
+      [...this.#versions].map(([key, all]) => [key, all.filter(({ value }) => value === null)]),
+    );
+    for (const reply of this.#answered)
+      for (const { key, modRevision = 0, createRevision, version } of reply.sees) {
+        if (modRevision === 0 || createRevision === undefined || version === undefined) continue;
+        const [known = [], deleted = []] = [this.#versions.get(key), deletions.get(key)];
+        const first = lowerBound(known, ({ revision }) => revision < createRevision);
+        const count = lowerBound(known, ({ revision }) => revision <= modRevision) - first;
+        const before = known[first - 1];
+        const deletion = deleted[lowerBound(deleted, ({ revision }) => revision < createRevision)];
+        const fits =
+          count <= version &&
+          version <= count + unowned(createRevision - 1, modRevision) &&
+          (known[first]?.revision === createRevision || !this.#writes.has(createRevision)) &&
+          (deletion?.revision ?? Infinity) > modRevision &&
+          (before === undefined || before.value === null || unowned(before.revision, createRevision - 1) > 0);
+        if (fits) continue;
+        const shown = lineage({ key, modRevision, createRevision, version, by: reply });
+        this.#findings.add(
+          "impossible version",
+          VERSIONS,
+          eventsOf(reply),
+          () =>
+            `${described(reply)} shows ${key} with ${shown}, which does not fit the puts and deletes of that key.`,
+          { key, revision: modRevision, version },
+        );
+      }
   }
 
   #checkSight(reply: Answered, sight: Sight): void {

@@ -103,7 +103,7 @@ export class Timeline {
 
   #addWatch(record: Watching): void {
     this.watches.push(record);
-    for (const { revision } of eventsOf(record)) this.last = Math.max(this.last, revision);
+    for (const { revision } of deliveredTo(record)) this.last = Math.max(this.last, revision);
   }
 
   #addUnknown(record: EtcdRecord): void {
@@ -211,7 +211,7 @@ export class Timeline {
       if (createRevision !== modRevision) add(createRevision, key, undefined, true, by);
     };
     for (const record of this.watches)
-      for (const { type, key, value, revision, created, version } of eventsOf(record)) {
+      for (const { type, key, value, revision, created, version } of deliveredTo(record)) {
         const life = version > 0 ? { createRevision: created, version } : {};
         if (type === "put") addEntry({ key, value, modRevision: revision, ...life }, record);
         else if (
@@ -242,7 +242,7 @@ function isAsking({ revision = 0, serializable }: EtcdRange): boolean {
   return revision > 0 && serializable !== true;
 }
 
-function eventsOf({ output }: Watching): readonly ObservedEvent[] {
+export function deliveredTo({ output }: Watching): readonly ObservedEvent[] {
   return output.watches.flatMap(({ responses }) => responses.flatMap(({ events }) => events));
 }
 

@@ -8,6 +8,7 @@
  */
 import type { Checker } from "../../core/checker.ts";
 import type { OperationOf } from "../../core/history/history.ts";
+import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
 
@@ -25,11 +26,13 @@ export type MonotonicSignature = {
 export interface MonotonicOptions {
   /** False if reads may be stale. */
   readonly linearizable: boolean;
+  /** The value before the first increment, if it is known. No value may then exceed what the increments have added. */
+  readonly initial?: number;
 }
 
 type Seen = OperationOf<MonotonicSignature, "inc" | "read" | "read-at"> & { readonly type: "ok" };
 
-export function monotonic({ linearizable }: MonotonicOptions): Checker<MonotonicSignature> {
+export function monotonic({ linearizable, initial }: MonotonicOptions): Checker<MonotonicSignature> {
   return {
     name: "monotonic",
     check(history) {
@@ -41,6 +44,7 @@ export function monotonic({ linearizable }: MonotonicOptions): Checker<Monotonic
         seen.filter(({ f }) => f === "inc" || (linearizable && f === "read")),
         findings,
       );
+      if (initial !== undefined) checkBound(seen, history.byFunction("inc"), initial, findings);
       return findings.verdict("monotonic", seen.length, "operations", {
         doubt: increments.length === 0 ? "no increment succeeded, so nothing could go back" : undefined,
         evidence: { increments: increments.length, reads: seen.length - increments.length },
@@ -89,6 +93,28 @@ function checkGrowth(seen: readonly Seen[], findings: Findings): void {
         () =>
           `${described(before)} ${priorValue} at revision ${priorRevision}, and ${described(later)} the same at the later revision ${revision}, although it added one.`,
         { repeated: value },
+      );
+  }
+}
+
+function checkBound(
+  seen: readonly Seen[],
+  increments: readonly OperationOf<MonotonicSignature, "inc">[],
+  initial: number,
+  findings: Findings,
+): void {
+  const possible = increments.filter(({ type }) => type !== "fail");
+  for (const each of seen) {
+    const [, value] = each.output;
+    const count = lowerBound(possible, ({ invokeIndex }) => invokeIndex < each.completeIndex);
+    if (value > initial + count || value < initial + Number(each.f === "inc"))
+      findings.add(
+        "value never written",
+        "monotonic: every increment counts",
+        [each.completeIndex],
+        () =>
+          `${described(each)} ${value}, but the value began at ${initial}, and ${count} increments had begun and did not fail.`,
+        { value },
       );
   }
 }

@@ -30,6 +30,16 @@ export const sequential: Checker<SequentialSignature> = {
       else if (found === 0) counts.sawAll++;
       else counts.sawSome++;
       const known = writes.get(read.key);
+      const parts = read.output.flatMap((value, i) => (value === null ? [] : read.output.length - i));
+      const unwritten = known && parts.find((part) => !known.has(part));
+      if (unwritten !== undefined)
+        findings.add(
+          "value never written",
+          "sequential consistency",
+          [read.completeIndex],
+          () => `${who(read)} found part ${unwritten} of key ${read.key ?? "?"}, but no write of that part took effect.`,
+          { key: read.key, value: unwritten },
+        );
       const pair = outOfOrder(read.output, known);
       if (pair === undefined) continue;
       const [missing, present] = pair;

@@ -102,6 +102,7 @@ export const sessionGuarantees: Checker<VersionedSignature> = {
       checked++;
     }
     checkVersions(history, findings);
+    if (findings.none) checkOrigins(history, findings);
     return findings.verdict("session-guarantees", checked, "operations", {
       doubt:
         checked === sessions.size
@@ -114,6 +115,41 @@ export const sessionGuarantees: Checker<VersionedSignature> = {
 
 function shown({ output: { value, revision } }: VersionedRead): string {
   return revision === 0 ? "that it does not exist" : `${value}, of revision ${revision}`;
+}
+
+/** A value that is read was written once, by a write that had begun and did not fail, so it has one revision. */
+function checkOrigins(history: History<VersionedSignature>, findings: Findings): void {
+  const writes = new Map(history.byFunction("write").map((write) => [`${write.key} ${write.input}`, write]));
+  const firstReads = new Map<string, VersionedRead>();
+  for (const read of history.byFunction("read")) {
+    if (read.type !== "ok" || read.output.value === null) continue;
+    const { key, output } = read;
+    const name = `${key} ${output.value}`;
+    const write = writes.get(name);
+    const source = write?.type === "ok" ? write : (firstReads.get(name) ?? read);
+    if (source === read) firstReads.set(name, read);
+    const report = (anomaly: string, others: readonly number[], but: string, facts = {}): void =>
+      findings.add(
+        anomaly,
+        "versions are what they were",
+        [...others, read.completeIndex],
+        () => `${who(read)} read ${shown(read)}, in ${key}, but ${but}.`,
+        { key, value: output.value, ...facts },
+      );
+    if (write === undefined || write.invokeIndex > read.completeIndex)
+      report("value never written", [], "no client had written that value");
+    else if (write.type === "fail") report("aborted read", [write.completeIndex], "its write had failed");
+    else if (source.output.revision !== output.revision)
+      report(
+        "wrong revision",
+        [source.completeIndex],
+        `${who(source)} got revision ${source.output.revision} for it`,
+        {
+          seenRevision: output.revision,
+          writtenRevision: source.output.revision,
+        },
+      );
+  }
 }
 
 /** One revision of a key is one value. */

@@ -135,7 +135,7 @@ export class EventLog {
       this.#revisions.set(revision, entries);
     }
     visitPrecedents(
-      effective,
+      writes,
       (write) => write.output.revision,
       (later, earlier) => {
         if (later.output.revision >= earlier.output.revision) return;
@@ -249,6 +249,7 @@ export class EventLog {
       this.#byKey[entry.rank]?.push(entry);
     }
     this.#checkValues();
+    this.#checkDeletes();
   }
 
   #collectOpenWrites(): void {
@@ -367,6 +368,32 @@ export class EventLog {
 
   #mayBeDeleted(key: string): boolean {
     return this.#openDeletes.some((range) => matches(range, key));
+  }
+
+  /** A delete that no response accounts for comes from a write of unknown outcome that began before its revision. */
+  #checkDeletes(): void {
+    const unowned = this.#entries.filter(({ type, write }) => type === "delete" && write === undefined);
+    if (unowned.length === 0) return;
+    const writes = this.#history.client.filter(
+      (each) => each.f === "put" || each.f === "delete" || each.f === "txn",
+    );
+    const known = new Map<unknown, number>();
+    visitPrecedents(
+      writes,
+      ({ output }) => output?.revision ?? 0,
+      (write, { output }) => void known.set(write, output?.revision ?? 0),
+    );
+    const attempts = writes.flatMap((write) => {
+      if (write.type !== "info" || write.f === "put") return [];
+      const after = known.get(write) ?? 0;
+      if (write.f === "delete") return { ...write.input, after };
+      return write.input.changes.flatMap(({ type, key }) =>
+        type === "delete" ? { key, end: "", after } : [],
+      );
+    });
+    for (const { key, revision, claims } of unowned)
+      if (claims[0] && !attempts.some((attempt) => attempt.after < revision && matches(attempt, key)))
+        this.#phantom(claims[0].event, claims[0].by, undefined, "no delete of that key took effect then");
   }
 
   /** Each value was put by somebody, at most once, and not by a write that failed. */

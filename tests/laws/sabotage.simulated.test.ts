@@ -17,38 +17,13 @@ import { type Trial, trialsOf } from "./testing/sabotage/trials.ts";
 const { SABOTAGE_TABLE, SABOTAGE_SEED = 1, SABOTAGE_RUNS = cases({ quick: 2, long: 6 }) } = process.env;
 const CORRUPTIONS_PER_RUN = cases({ quick: 40, long: 100 });
 
-/** These workloads still lack an oracle. Whoever adds an oracle removes its line. */
-const WITHOUT_ORACLE = `
-register/etcd
-kv/etcd
-api/etcd
-mirror/etcd
-lock/etcd
-election/etcd
-lease/etcd
-registry/etcd
-rights/etcd
-replica/etcd
-quiet/etcd
-snapshot/etcd
-config/etcd
-monotonic/etcd
-sequential/etcd
-causal/etcd
-lapse/etcd-server
-lock/lock
-sequential/zookeeper-server
-watch/zookeeper-server
-session/zookeeper-server
-`.split("\n");
-
 it("has an oracle for every built-in workload", () => {
   // The workload `none` has no operations and never passes.
   const lacking = builtins.workloads
     .filter(({ name }) => name !== "none")
     .map((workload) => `${workload.name}/${clientOf(workload)}`)
     .filter((name) => !SUBJECTS.some(({ workload, client }) => `${workload}/${client}` === name));
-  expect(lacking.filter((name) => !WITHOUT_ORACLE.includes(name))).toEqual([]);
+  expect(lacking).toEqual([]);
 });
 
 const trialsBySubject = new Map<string, Trial[]>();

@@ -10,6 +10,7 @@ export const zookeeperWorkloads: readonly WorkloadFactory<Server>[] = [sequentia
 
 export const anomalies: NonNullable<Explainer["anomalies"]> = {
   "one zxid, two values": { what: "one version of a znode had two values", known: "replicas diverged" },
+  "one value, two zxids": { what: "a value that was written once had two zxids", known: "replicas diverged" },
   "write out of order": {
     what: "a write was ordered before a change that had been seen before it began",
     known: "non-linearizable write",

@@ -32,6 +32,7 @@ export const orderedSequential: Checker<SequentialSignature> = {
     checkOrigins(history, versions, findings);
     checkWrites(versions, findings);
     checkSessions(versions, successors(versions, findings), findings);
+    if (findings.none) checkZxids(versions, findings);
     const isMixed = ["read", "write"].every((f) => versions.some(({ by }) => by.f === f));
     return findings.verdict("ordered-sequential", versions.length, "operations", {
       doubt: isMixed ? undefined : "it takes a read and a write that succeeded",
@@ -75,6 +76,23 @@ function checkOrigins(
         "sequential consistency",
         [write.completeIndex, by.completeIndex],
         () => `${read}, whose write had failed.`,
+      );
+  }
+}
+
+/** Each value is written once, so it has one zxid. */
+function checkZxids(versions: readonly Version[], findings: Findings): void {
+  const first = new Map<string, Version>();
+  for (const version of versions) {
+    const name = `${version.key} ${version.value}`;
+    const other = first.get(name) ?? version;
+    first.set(name, other);
+    if (other.zxid !== version.zxid)
+      findings.add(
+        "one value, two zxids",
+        "sequential consistency",
+        [other.by.completeIndex, version.by.completeIndex],
+        () => `${who(other.by)} saw ${shown(other)}, and ${who(version.by)} saw ${shown(version)}.`,
       );
   }
 }

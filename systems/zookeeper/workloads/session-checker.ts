@@ -39,6 +39,7 @@ export const sessionExpiry: Checker<SessionSignature> = {
     const findings = new Findings();
     const opens = history.byFunction("open").filter((open) => open.type === "ok");
     const gone = checkLives(history, opens, findings);
+    checkOrigins(history, findings);
     const timeoutMs = opens.reduce((longest, { output }) => Math.max(longest, output.timeoutMs), 0);
     const doubt = checkFinalLists(history, timeoutMs, findings);
     const expiry = findings.none ? checkExpiry(history, timeoutMs, gone, findings) : undefined;
@@ -49,6 +50,23 @@ export const sessionExpiry: Checker<SessionSignature> = {
     return expiry?.addedTo(verdict, "the minimum lifetime of sessions") ?? verdict;
   },
 };
+
+/** A znode in a list was created by an open that had begun and did not fail. */
+function checkOrigins(history: History<SessionSignature>, findings: Findings): void {
+  const opens = new Map(history.byFunction("open").map((open) => [open.input, open]));
+  for (const list of [...history.byFunction("list"), ...history.byFunction("final-list")])
+    for (const id of list.output ?? []) {
+      const open = opens.get(id);
+      if (open !== undefined && open.type !== "fail" && open.invokeIndex < list.completeIndex) continue;
+      findings.add(
+        "value never written",
+        "sessions live for their timeout",
+        [list.completeIndex],
+        () => `${who(list)} found the znode of session ${id}, which no client had opened.`,
+        { value: id },
+      );
+    }
+}
 
 /** Returns the sessions that were seen to expire, each with the first list without it. */
 function checkLives(

@@ -1,6 +1,8 @@
 /** ZooKeeper's guarantees for a one-shot watch: it fires for a change, once, and before its client can read that change. */
+import { checkRevisionOrder } from "../../../checkers/coordination/revision-order.ts";
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker } from "../../../core/checker.ts";
+import type { History } from "../../../core/history/history.ts";
 
 export type WatchSignature = {
   write: { in: number; out: { readonly version: number } };
@@ -51,9 +53,37 @@ export const znodeWatch: Checker<WatchSignature> = {
       counts.notified++;
       counts.changesWithoutOwnNotification += Math.max(0, current - cached - notifications);
     }
+    checkVersions(history, findings);
     return findings.verdict("znode-watch", compares.length, "comparisons of a cache with its znode", {
       doubt: counts.notified === 0 ? "no watched znode changed" : undefined,
       evidence: counts,
     });
   },
 };
+
+/** Each write makes the next version, so the versions grow, and no faster than writes are sent. */
+function checkVersions(history: History<WatchSignature>, findings: Findings): void {
+  const seen = history.client.flatMap((by) => {
+    if (by.type !== "ok") return [];
+    const { completeIndex } = by;
+    if (by.f === "write") return { completeIndex, from: by.output.version - 1, to: by.output.version };
+    return by.f === "compare" ? { completeIndex, from: by.output.cached, to: by.output.current } : [];
+  });
+  const acknowledged = history.byFunction("write").filter((write) => write.type === "ok");
+  checkRevisionOrder(
+    acknowledged.map((by) => ({ by, revision: by.output.version, isWrite: true })),
+    findings,
+  );
+  const first = seen.reduce((least, { from }) => Math.min(least, from), Infinity);
+  const writes = history.byFunction("write").filter(({ type }) => type !== "fail").length;
+  for (const { completeIndex, to } of seen)
+    if (to > first + writes)
+      findings.add(
+        "value never written",
+        "a notification follows a change",
+        [completeIndex],
+        () =>
+          `The znode went from version ${first} to version ${to}, but only ${writes} writes did not fail.`,
+        { value: to },
+      );
+}

@@ -71,7 +71,8 @@ export function evidenceOfChange(operation: Operation<ChangeSignature>): Evidenc
   const { key } = operation.input;
   const made = { ...NO_EVIDENCE, revision: operation.output?.revision };
   if (operation.f === "put") return { ...made, changes: [{ key, value: operation.input.value }] };
-  return operation.output?.deleted === false ? made : { ...made, changes: [{ key, value: null }] };
+  if (operation.output?.deleted !== false) return { ...made, changes: [{ key, value: null }] };
+  return { ...made, sees: [{ key, at: operation.output.revision, value: null, modRevision: 0 }] };
 }
 
 /** What a copy of the whole pool, as of revision `at`, says of each key. */

@@ -47,7 +47,7 @@ export const monotonic: WorkloadFactory<KvApi> = {
       }),
       serializable ? "eventual" : "fresh",
     );
-    const checkers = [monotonicChecker({ linearizable: !serializable }), durable];
+    const checkers = [monotonicChecker({ linearizable: !serializable, initial: 0 }), durable];
     return untyped<MonotonicSignature, KvApi>({
       name: "monotonic",
       functions: () => ({

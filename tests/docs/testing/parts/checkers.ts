@@ -12,6 +12,7 @@ import { read } from "../pages.ts";
 import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
 
 const EXPIRY = "checkers/coordination/expiry.ts";
+const REVISION_ORDER = "checkers/coordination/revision-order.ts";
 
 /** The files in which each checker names its anomalies. */
 const SOURCES: { readonly [checker: string]: readonly string[] } = {
@@ -24,7 +25,9 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   watch: ["comparison", "log", "silence"].map((file) => `checkers/watch/${file}.ts`),
   api: ["checker", "observation"].map((file) => `workloads/etcd/conformance/${file}.ts`),
   ...inFolder("etcd", "authorization replica snapshot"),
-  ...inFolder("coordination", "lease registry config"),
+  ...inFolder("coordination", "config"),
+  lease: ["checkers/coordination/lease.ts", REVISION_ORDER],
+  registry: ["checkers/coordination/registry.ts", REVISION_ORDER],
   lock: ["checkers/coordination/lock.ts", EXPIRY],
   "mutual-exclusion": ["checkers/coordination/mutual-exclusion.ts", EXPIRY],
   election: ["checkers/coordination/election.ts", EXPIRY],
@@ -41,7 +44,7 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   jobs: ["checkers/effects/delivery.ts"],
   liveness: ["checkers/progress/liveness.ts", "core/runner/checking.ts"],
   "ordered-sequential": ["systems/zookeeper/workloads/sequential-checker.ts"],
-  "znode-watch": ["systems/zookeeper/workloads/watch-checker.ts"],
+  "znode-watch": ["systems/zookeeper/workloads/watch-checker.ts", REVISION_ORDER],
   "session-expiry": ["systems/zookeeper/workloads/session-checker.ts", EXPIRY],
   "raft-invariants": ["systems/raftkv/raft/violation.ts"],
   "progress-invariants": ["systems/raftkv/observers/progress/subject.ts"],

@@ -21,6 +21,11 @@ export interface Oracle {
    * is counted apart.
    */
   isBeyondLimits?(history: History, plan: Plan): boolean;
+  /**
+   * How an illegal history would have gone on, if the workload's clients keep waiting for something that never comes. By
+   * default, the final reads are repeated, and only after an unknown verdict.
+   */
+  continued?(history: History): History;
   /** False if the workload's client could not have recorded the history, whatever the store did. It is then skipped. */
   isPossible?(history: History, plan: Plan): boolean;
 }

@@ -121,7 +121,7 @@ function compared(
     checkAll(checkers, checked, new Budget(plan.budget));
   const validityOf = (all: readonly Verdict[]): string => worst(all.map(({ validity }) => validity));
   const isLegal = oracle.isLegal(history, plan);
-  const first = check(history);
+  const first = check((!isLegal && oracle.continued?.(history)) || history);
   const longer = !isLegal && validityOf(first) === "unknown" ? readAgain(history) : undefined;
   const later = longer && check(longer);
   // Time itself may excuse a result, as when a store forgets the id of a request.
