@@ -156,6 +156,13 @@ const PLAIN = {
 
 export const watches: readonly Subject[] = [
   { workload: "watch", client: "etcd", options: { keys: 2, minLifetimeMs: 100 }, oracle: watch },
+  {
+    workload: "watch",
+    client: "etcd",
+    options: { keys: 1, kept: 1, deletes: 0, compactions: 0, minLifetimeMs: 100 },
+    plan: { faults: [] },
+    oracle: watch,
+  },
   { workload: "kv", client: "etcd", options: { keys: 2, compact: 0 }, oracle: kv },
   { ...PLAIN, options: { keys: 1 } },
   { ...PLAIN, options: { keys: 1, delivery: "latest" } },
