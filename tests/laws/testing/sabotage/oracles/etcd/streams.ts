@@ -31,7 +31,8 @@ export function streamsOf(history: Watching): Stream[] {
     const looks = [...((continues && series.get(look.process)) || []), look];
     series.set(look.process, looks);
     const next = history.client.find(
-      ({ process, invokeIndex }) => process === look.process && invokeIndex > look.invokeIndex,
+      ({ f, type, process, invokeIndex }) =>
+        process === look.process && invokeIndex > look.invokeIndex && (f === "watch" || type === "info"),
     );
     const goesOn = next !== undefined && (next.f !== "watch" || next.input.continues) && keep;
     return watches.map((request, nth) => ({
