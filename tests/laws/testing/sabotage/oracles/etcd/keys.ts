@@ -232,7 +232,7 @@ const config: Oracle = {
     const reads = history.byFunction("read").flatMap(({ output }) => (output ? [output] : []));
     return (
       follows.every((views) => views.length > 0) &&
-      [...follows.flat(), ...reads].every((view) => view.length === PARTS)
+      [...follows.flat(), ...reads].every((view) => view.length === PARTS && view.every(({ version, token }) => version > 0 || token === -1))
     );
   }),
 };
