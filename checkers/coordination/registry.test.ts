@@ -131,7 +131,10 @@ describe("registry checker", () => {
         );
         if (!possible) wrong++;
         // By then, each lease may have expired, and none is overdue.
-        const text = looks.toSorted((a, b) => a.revision - b.revision).map(({ revision, ids }, i) => list(2_500 + i * 20, revision, ids)).join("");
+        const text = looks
+          .toSorted((a, b) => a.revision - b.revision)
+          .map(({ revision, ids }, i) => list(2_500 + i * 20, revision, ids))
+          .join("");
         const verdict = check(register(0, 1, 2) + register(20, 2, 3) + register(40, 3, 4) + text);
         expect(verdict.validity).toBe(possible ? "valid" : "invalid");
       }),

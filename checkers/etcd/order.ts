@@ -148,8 +148,12 @@ function checkGaps(timeline: Timeline, deadlines: Deadlines, findings: Findings)
       available++;
     if (missing <= available) continue;
     // Without a deadline, only a watch has shown the revision.
-    const proof = (timeline.history.client.find((record) => record.type === "ok" && record.completeIndex === deadline) ??
-      timeline.watches.find((watch) => deliveredTo(watch).some((event) => event.revision >= revision))) as EtcdRecord;
+    const proof = (timeline.history.client.find(
+      (record) => record.type === "ok" && record.completeIndex === deadline,
+    ) ??
+      timeline.watches.find((watch) =>
+        deliveredTo(watch).some((event) => event.revision >= revision),
+      )) as EtcdRecord;
     const before = last === undefined ? [] : [replies.at(last)];
     const since = before.map(
       (reply) =>

@@ -37,7 +37,8 @@ export const sequential: Checker<SequentialSignature> = {
           "value never written",
           "sequential consistency",
           [read.completeIndex],
-          () => `${who(read)} found part ${unwritten} of key ${read.key ?? "?"}, but no write of that part took effect.`,
+          () =>
+            `${who(read)} found part ${unwritten} of key ${read.key ?? "?"}, but no write of that part took effect.`,
           { key: read.key, value: unwritten },
         );
       const pair = outOfOrder(read.output, known);

@@ -28,7 +28,10 @@ function usedStoreExplains({ client }: Pick<History, "client">, tasks: readonly 
   const named: number[] = client.flatMap(({ output }) => Object(output).revision ?? []);
   // A corruption may have added 1,000 to a revision, and the store need not start there.
   return [...new Set([1, ...named.flatMap((each) => (each < 1_000 ? [each - 1, each] : []))])].some((first) =>
-    storeExplains([{ after: -1, before: 0, steps: Array.from({ length: first }, (_, i) => skipTo(i + 1)) }, ...tasks], 0),
+    storeExplains(
+      [{ after: -1, before: 0, steps: Array.from({ length: first }, (_, i) => skipTo(i + 1)) }, ...tasks],
+      0,
+    ),
   );
 }
 
@@ -232,7 +235,9 @@ const config: Oracle = {
     const reads = history.byFunction("read").flatMap(({ output }) => (output ? [output] : []));
     return (
       follows.every((views) => views.length > 0) &&
-      [...follows.flat(), ...reads].every((view) => view.length === PARTS && view.every(({ version, token }) => version > 0 || token === -1))
+      [...follows.flat(), ...reads].every(
+        (view) => view.length === PARTS && view.every(({ version, token }) => version > 0 || token === -1),
+      )
     );
   }),
 };

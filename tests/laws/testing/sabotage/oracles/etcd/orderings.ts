@@ -23,9 +23,7 @@ const sequential: Oracle = {
       history
         .byFunction("read")
         .every(({ output = [] }) =>
-          output.every(
-            (found, i) => found === null || !output.includes(null, i),
-          ),
+          output.every((found, i) => found === null || !output.includes(null, i)),
         ) && areKept
     );
   }),
