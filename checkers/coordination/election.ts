@@ -216,7 +216,7 @@ class ElectionCheck {
       how: `was elected for term ${term}`,
       isSight: false,
     });
-    if (revision < term)
+    if (term < 1 || revision < term)
       this.#findings.add(
         "revision did not grow",
         ORDER,
