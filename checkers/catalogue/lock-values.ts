@@ -18,7 +18,7 @@ export interface LockCall {
 }
 
 /** A part of the values that is neither a name nor a token. */
-export interface Unread {
+interface Unread {
   /** Where the part is, such as "the field mode of acquire". */
   readonly what: string;
   /** True if the part cannot explain two holders, because it only says who holds the lock. */

@@ -69,11 +69,11 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
   };
 }
 
-export function writtenBy({ f, input }: Operation): Json {
+function writtenBy({ f, input }: Operation): Json {
   return f === "cas" && Array.isArray(input) ? (input[1] ?? null) : input;
 }
 
-export function mayHaveWorked({ f, type, output }: Operation): boolean {
+function mayHaveWorked({ f, type, output }: Operation): boolean {
   return type !== "fail" && !(f === "cas" && output === false);
 }
 

@@ -14,8 +14,8 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import type { Project } from "../project/config.ts";
 import { MAELSTROM_PREFIX } from "../project/load.ts";
 import { builtins, systemOf } from "../registry.ts";
-import { resolve as resolvePlan } from "./resolve.ts";
 import { isOfSystemPackage } from "./outside/system-packages.ts";
+import { resolve as resolvePlan } from "./resolve.ts";
 
 /** A program or an image outside the repository, which may be the user's own as well as somebody else's. */
 export interface Outsider {

@@ -143,32 +143,40 @@ async function night(team: Team, project: NightlyProject, dice: Dice, day: numbe
   expectVerdict(outcome, possible.find((each) => each === outcome.state) ?? (possible[0] as Verdict));
 }
 
-it("the verdict on bugs depends on the commit and the seeds, and other nights only add scripts that fail", () =>
-  forStories(cases({ quick: 4, long: 36 }), "bugs", (dice) =>
-    NightlyProject.open(async (project) => {
-      const testOf = (name: string): Test => ({
-        name,
-        place: dice.oneIn(4) ? "processes" : "simulated",
-        duration: 1,
-        hasOption: dice.oneIn(3),
-        isRemoved: false,
-        listsAsKnown: false,
-      });
-      // A night that is red for one bug could not show that the other is overlooked, so the other bug seldom appears.
-      const main = dice.oneOf(BUGS);
-      const code = { ...CORRECT, bugs: { ...CORRECT.bugs, [main]: 2 }, isRare: dice.oneIn(3) };
-      const team = new Team(project, code, { counter: testOf("counter"), set: testOf("set") });
-      // The shrinker never reaches this budget, so it takes the same steps on a slow machine.
-      const shrinkBudget = dice.oneIn(4) ? 600 : 0;
-      project.options = { ...project.options, shrinkBudget };
-      project.note(`begin with ${JSON.stringify({ code, shrinkBudget, tests: team.tree.tests })}`);
-      for (let day = 1; day <= cases({ quick: 8, long: 10 }); day++) {
-        for (let steps = dice.oneOf(day === 1 ? [0, 0, 1] : [0, 1, 1, 1, 2, 2, 3]); steps > 0; steps--)
-          await work(team, project, dice, dice.oneIn(6) ? dice.oneOf(BUGS) : main, day);
-        await night(team, project, dice, day);
-      }
-    }),
-  ));
+// CI ends a file in which no test finishes for five minutes, so the stories come in batches.
+const BATCHES = Array.from({ length: cases({ quick: 1, long: 9 }) }, (_, i) =>
+  i === 0 ? "bugs" : `bugs ${i + 1}`,
+);
+
+it.each(BATCHES)(
+  "the verdict on %s depends on the commit and the seeds, and other nights only add scripts that fail",
+  (batch) =>
+    forStories(4, batch, (dice) =>
+      NightlyProject.open(async (project) => {
+        const testOf = (name: string): Test => ({
+          name,
+          place: dice.oneIn(4) ? "processes" : "simulated",
+          duration: 1,
+          hasOption: dice.oneIn(3),
+          isRemoved: false,
+          listsAsKnown: false,
+        });
+        // A night that is red for one bug could not show that the other is overlooked, so the other bug seldom appears.
+        const main = dice.oneOf(BUGS);
+        const code = { ...CORRECT, bugs: { ...CORRECT.bugs, [main]: 2 }, isRare: dice.oneIn(3) };
+        const team = new Team(project, code, { counter: testOf("counter"), set: testOf("set") });
+        // The shrinker never reaches this budget, so it takes the same steps on a slow machine.
+        const shrinkBudget = dice.oneIn(4) ? 600 : 0;
+        project.options = { ...project.options, shrinkBudget };
+        project.note(`begin with ${JSON.stringify({ code, shrinkBudget, tests: team.tree.tests })}`);
+        for (let day = 1; day <= cases({ quick: 8, long: 10 }); day++) {
+          for (let steps = dice.oneOf(day === 1 ? [0, 0, 1] : [0, 1, 1, 1, 2, 2, 3]); steps > 0; steps--)
+            await work(team, project, dice, dice.oneIn(6) ? dice.oneOf(BUGS) : main, day);
+          await night(team, project, dice, day);
+        }
+      }),
+    ),
+);
 
 it.each<Course>(["sharded", "interrupted", "resumed", "killed", "resumed and killed"])(
   "a rare bug of a night that was %s also fails the next night",

@@ -2,9 +2,9 @@
 import { expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
+import { builtins } from "../../src/registry.ts";
 import { checkersOfPlan } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";
-import { builtins } from "../../src/registry.ts";
 
 const FAIL = Symbol("fail");
 const INFO = Symbol("info");

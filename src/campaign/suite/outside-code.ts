@@ -13,8 +13,8 @@ import { optionsOf } from "../../../core/system.ts";
 import type { Project } from "../../project/config.ts";
 import { builtins, isDeterministic, systemOf } from "../../registry.ts";
 import { leavesOf } from "../../run/gate/guarded-values.ts";
-import { identityOf } from "../../run/outside/identity.ts";
 import { isOutsideCode, outsidersOf } from "../../run/origins.ts";
+import { identityOf } from "../../run/outside/identity.ts";
 import { filesFrom, sourcesOf, variablesOf } from "../../store/fingerprint.ts";
 
 export const OutsideCode = z

@@ -5,7 +5,7 @@ import type { Random } from "../../../../core/runtime/random.ts";
 import { isScalar, type Part, replaced, same, scalarsIn } from "./parts.ts";
 
 /** A passing history, and the source of the choices that corrupt it. */
-export interface Target {
+interface Target {
   readonly history: History;
   readonly parts: readonly Part[];
   readonly random: Random;

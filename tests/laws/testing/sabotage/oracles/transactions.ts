@@ -30,7 +30,7 @@ const BOUNDS: { readonly [model: string]: readonly [necessary: string, sufficien
     ),
   ),
 };
-export const MODELS: readonly string[] = [...Object.keys(LEVELS), ...Object.keys(BOUNDS)];
+const MODELS: readonly string[] = [...Object.keys(LEVELS), ...Object.keys(BOUNDS)];
 
 type Steps = Txn["ops"];
 const stepsOf = ({ input, output }: Operation): Steps => (output ?? input) as unknown as Steps;
