@@ -90,8 +90,17 @@ describe("counter checker", () => {
     expect(found(check(back(5)))).toEqual([["counter went back", [4, 5, 6]]]);
   });
 
-  it("does not check the direction of a counter that rises and falls", () => {
-    expect(check(back(-1)).validity).toBe("valid");
+  it("names a subtraction that a read showed and a later read did not", () => {
+    expect(found(check(back(-1)))).toEqual([["counter went back", [4, 5, 6]]]);
+  });
+
+  it("lets a counter fall only by the subtractions that may lie between the reads", () => {
+    const subtracted = "2 invoke add -5\n2 ok add";
+    expect(found(check(`${back(5)}\n${subtracted}`))).toEqual([["counter went back", [4, 5, 6]]]);
+    expect(check(`2 invoke add -5${back(5)}\n2 ok add`).validity).toBe("valid");
+    expect(check(`2 invoke add -4${back(5)}\n2 ok add`).anomalies[0]?.explanation).toContain(
+      "lower the counter by at most 4",
+    );
   });
 
   it.each([
@@ -189,6 +198,21 @@ describe("counter checker where reads may lag behind", () => {
     expect(last(3)).toMatchObject({ validity: "valid", checked: 1 });
     expect(found(last(2))).toEqual([["value below the bounds", [8, 9]]]);
     expect(found(last(6))).toEqual([["value above the bounds", [8, 9]]]);
+  });
+
+  it.each([
+    [0, undefined],
+    [-2, undefined],
+    [3, undefined],
+    [5, undefined],
+    [4, "impossible sum"],
+    [-7, "impossible sum"],
+    [100, "value above the bounds"],
+  ])("finds in an earlier read of %d: %s", (value, name) => {
+    const text = `${adds}\n1 invoke read\n1 ok read ${value}\n2 invoke add 95\n2 ok add\n1 invoke read\n1 ok read 100`;
+    const exact = counterChecker({ linearizable: false, isExact: true });
+    const verdict = exact.check(parseHistory<CounterSignature>(text), new Budget(0));
+    expect(verdict.anomalies.map((each) => each.name)).toEqual(name ? [name] : []);
   });
 
   it("cannot tell which reads are the last where the end is missing", () => {

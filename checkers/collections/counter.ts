@@ -4,8 +4,8 @@
  *
  * An add acknowledged before the read began must be in it; one that failed, or began after the read had ended, must
  * not; every other may be. That gives an interval for each read, in O(n log n) for all. After Jepsen's counter
- * (jepsen/src/jepsen/checker.clj), with amounts of either sign. If all amounts are of one sign, the counter also
- * moves in one direction only, so a read must not fall behind one that ended before it began.
+ * (jepsen/src/jepsen/checker.clj), with amounts of either sign. From one read to a later read, a linearizable
+ * counter also moves no further in either direction than the adds that may lie between the two reads allow.
  */
 
 import type { Checker } from "../../core/checker.ts";
@@ -31,7 +31,10 @@ export interface CounterCheckerOptions {
   readonly regular?: boolean;
   /** If reads may lag, these say by when they must have caught up. Without them, the last reads must. */
   readonly replicas?: Replicas<CounterSignature>;
-  /** If true, a read must also be a sum of adds, which Jepsen's checker does not demand. `replicas` implies this. */
+  /**
+   * If true, every read must also be a sum of adds, even a read that may lag. Jepsen's checker does not demand that.
+   * `replicas` implies it for the last reads.
+   */
   readonly isExact?: boolean;
 }
 
@@ -58,15 +61,21 @@ export function counterChecker({
       };
       checkValues(reads, findings);
       const lag = doubtOfEarly(history, replicas, (found) => checkValues(early, found));
-      if (linearizable && adds.every((add) => add.input > 0)) checkDirection(reads, 1, findings);
-      else if (linearizable && adds.every((add) => add.input < 0)) checkDirection(reads, -1, findings);
-      const acknowledged = adds.filter((add) => add.type === "ok").length;
+      if (isExact && !isFresh) {
+        const due = new Set(reads);
+        const all = history.byFunction("read").filter((read) => read.type === "ok");
+        const lagging = all.filter((read) => !due.has(read));
+        checkLagging(adds, lagging, findings);
+      }
+      for (const direction of linearizable ? ([1, -1] as const) : [])
+        if (adds.some((add) => add.input * direction > 0)) checkDirection(adds, reads, direction, findings);
+      const succeeded = adds.filter((add) => add.type === "ok").length;
       return findings.verdict("counter", reads.length + early.length, isFresh ? "reads" : "last reads", {
-        doubt: acknowledged === 0 ? "no add succeeded, so no read could miss one" : lag.doubt,
+        doubt: succeeded === 0 ? "no add succeeded, so no read could miss one" : lag.doubt,
         reads,
         evidence: {
-          adds: acknowledged,
-          unknown: adds.length - acknowledged,
+          adds: succeeded,
+          unknown: adds.length - succeeded,
           widestInterval: widest,
           ...lag.evidence,
         },
@@ -99,13 +108,17 @@ class Sum {
   }
 }
 
+const acknowledged = (add: Add): number => (add.type === "ok" ? add.completeIndex : Number.POSITIVE_INFINITY);
+const attempted = (add: Add): number => add.invokeIndex;
+
+function byCompletion(reads: readonly Read[]): Read[] {
+  return reads.toSorted((a, b) => a.completeIndex - b.completeIndex);
+}
+
 /** Returns the width of the widest interval, which shows how weak the least certain read was. */
 function checkBounds(adds: readonly Add[], reads: readonly Read[], findings: Findings): number {
   const rising = adds.filter((add) => add.input > 0);
   const falling = adds.filter((add) => add.input < 0);
-  const acknowledged = (add: Add): number =>
-    add.type === "ok" ? add.completeIndex : Number.POSITIVE_INFINITY;
-  const attempted = (add: Add): number => add.invokeIndex;
 
   const certain = new Map<Read, { readonly low: number; readonly high: number }>();
   const risen = new Sum(rising, acknowledged);
@@ -118,7 +131,7 @@ function checkBounds(adds: readonly Add[], reads: readonly Read[], findings: Fin
   const mayRise = new Sum(rising, attempted);
   const mayFall = new Sum(falling, attempted);
   let widest = 0;
-  for (const read of [...reads].sort((a, b) => a.completeIndex - b.completeIndex)) {
+  for (const read of byCompletion(reads)) {
     const { low, high } = certain.get(read) as { low: number; high: number };
     const least = low + mayFall.before(read.completeIndex);
     const most = high + mayRise.before(read.completeIndex);
@@ -155,24 +168,26 @@ function withOptional({ least, width, bits }: Sums, { input }: Add): Sums {
   return { least: least + Math.min(0, input), width: wider, bits: more };
 }
 
+function isAmong({ least, width, bits }: Sums, sum: number): boolean {
+  return width > WIDEST_SUMS || (Number.isInteger(sum) && ((bits >> BigInt(sum - least)) & 1n) === 1n);
+}
+
 /** A read within its bounds is the sum of the adds that were acknowledged before it, and of some of the others. */
 function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findings): void {
   let unknown: Sums = { least: 0, width: 0, bits: 1n };
   let running: Add[] = [];
-  let [acknowledged, next] = [0, 0];
+  let [certain, next] = [0, 0];
   for (const read of reads) {
     for (let add = adds[next]; add && add.invokeIndex < read.invokeIndex; add = adds[++next])
       if (add.type === "ok") running.push(add);
       else unknown = withOptional(unknown, add);
-    for (const add of running) if (add.completeIndex < read.invokeIndex) acknowledged += add.input;
+    for (const add of running) if (add.completeIndex < read.invokeIndex) certain += add.input;
     running = running.filter(({ completeIndex }) => completeIndex > read.invokeIndex);
-    if (read.output === acknowledged) continue;
+    if (read.output === certain) continue;
     let sums = running.reduce(withOptional, unknown);
     for (let i = next; (adds[i]?.invokeIndex ?? Infinity) < read.completeIndex; i++)
       sums = withOptional(sums, adds[i] as Add);
-    const offset = read.output - acknowledged - sums.least;
-    if (sums.width > WIDEST_SUMS || (Number.isInteger(offset) && (sums.bits >> BigInt(offset)) & 1n))
-      continue;
+    if (isAmong(sums, read.output - certain)) continue;
     findings.add(
       "impossible sum",
       "counter: every read within its bounds",
@@ -184,19 +199,61 @@ function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findi
   }
 }
 
-/** A counter that only rises (1) or only falls (-1) is never read behind an earlier read. */
-function checkDirection(reads: readonly Read[], direction: 1 | -1, findings: Findings): void {
+/** A read that lags may lack any add, but is still the sum of some of the adds that began before it ended. */
+function checkLagging(adds: readonly Add[], reads: readonly Read[], findings: Findings): void {
+  let sums: Sums = { least: 0, width: 0, bits: 1n };
+  let [most, next] = [0, 0];
+  for (const read of byCompletion(reads)) {
+    for (let add = adds[next]; add && add.invokeIndex < read.completeIndex; add = adds[++next]) {
+      sums = withOptional(sums, add);
+      most += Math.max(0, add.input);
+    }
+    const { output: value } = read;
+    const isExcess = value > most;
+    if (!isExcess && value >= sums.least && isAmong(sums, value)) continue;
+    findings.add(
+      isExcess ? "value above the bounds" : "impossible sum",
+      "counter: every read within its bounds",
+      [read.invokeIndex, read.completeIndex],
+      () =>
+        isExcess
+          ? `${who(read)} read ${value}, but all adds tried before it ended make at most ${most}.`
+          : `${who(read)} read ${value}, which no choice of the adds tried before it ended makes.`,
+      { value, least: sums.least, most },
+    );
+  }
+}
+
+/**
+ * A read is behind an earlier read, against the `direction` (1 is upwards), by no more than the opposite adds that may lie
+ * between the two: those that began before the later read ended, and were not acknowledged before the earlier read began.
+ */
+function checkDirection(
+  adds: readonly Add[],
+  reads: readonly Read[],
+  direction: 1 | -1,
+  findings: Findings,
+): void {
+  const opposite = adds.filter((add) => add.input * direction < 0);
+  const [done, begun] = [new Sum(opposite, acknowledged), new Sum(opposite, attempted)];
+  const doneBefore = new Map(reads.map((read) => [read, done.before(read.invokeIndex)]));
+  const begunBefore = new Map(byCompletion(reads).map((read) => [read, begun.before(read.completeIndex)]));
   visitPrecedents(
     reads,
-    (read) => read.output * direction,
+    (read) => (read.output - (doneBefore.get(read) as number)) * direction,
     (read, earlier) => {
-      if (read.output * direction >= earlier.output * direction) return;
+      const between = Math.abs((begunBefore.get(read) as number) - (doneBefore.get(earlier) as number));
+      if ((earlier.output - read.output) * direction <= between) return;
+      const limit =
+        opposite.length === 0
+          ? `the counter only ${direction > 0 ? "rises" : "falls"}`
+          : `the adds that may lie between the two reads ${direction > 0 ? "lower" : "raise"} the counter by at most ${between}`;
       findings.add(
         "counter went back",
         "counter: linearizability",
         [earlier.completeIndex, read.invokeIndex, read.completeIndex],
         () =>
-          `${who(earlier)} had read ${earlier.output} before ${who(read)} began a read that gave ${read.output}, yet the counter only ${direction > 0 ? "rises" : "falls"}.`,
+          `${who(earlier)} had read ${earlier.output} before ${who(read)} began a read that gave ${read.output}, yet ${limit}.`,
         { value: read.output, earlierValue: earlier.output },
       );
     },

@@ -45,7 +45,7 @@ export const genericCounter: WorkloadFactory<SystemConnection<CounterClient>> = 
     const regular = counterChecker({ linearizable: false, regular: true, isExact: true });
     const { final, ...load } = counterWorkload(options);
     const replicas = new Replicas<CounterSignature>(wholeLedger("value"), patienceOf(run, options.settleMs));
-    const lagging = counterChecker({ linearizable: false, replicas });
+    const lagging = counterChecker({ linearizable: false, replicas, isExact: true });
     const level = {
       linearizable: {
         final,

@@ -1,6 +1,7 @@
 /** The oracles of sets, counters, identifiers and echoes. */
 import { inRealTime, someOrder } from "../../../../../checkers/testdata/brute-force.ts";
 import type { History, Operation } from "../../../../../core/history/history.ts";
+import { sumOf } from "../../../../../core/statistics/sum.ts";
 import { distantStore, storeWithIds } from "../distant-store.ts";
 import { same } from "../parts.ts";
 import type { Oracle, Subject } from "../subject.ts";
@@ -119,17 +120,29 @@ function counterStep(sum: number, { f, input, output }: Operation): number | und
   return f === "add" ? sum + Number(input) : output === sum ? sum : undefined;
 }
 
-function counter(level: Level): Oracle {
-  const grows = (history: History): boolean => {
-    const reads = history.byFunction("read").filter(isOk);
-    return reads.every((a) => reads.every((b) => !inRealTime(a, b) || Number(a.output) <= Number(b.output)));
+/** Between two reads, the counter moves no further than the adds that may have taken effect between them allow. */
+function movesByAdds(history: History): boolean {
+  const adds = requestsOf(history).filter(({ f }) => f === "add");
+  const reads = history.byFunction("read").filter(isOk);
+  const fits = (a: Operation, b: Operation): boolean => {
+    const amounts = adds
+      .filter((add) => mayPrecede(add, b) && !inRealTime(add, a))
+      .map(({ input }) => Number(input));
+    const change = Number(b.output) - Number(a.output);
+    return Math.abs(change) <= sumOf(amounts.filter((each) => each * change > 0).map(Math.abs));
   };
+  return reads.every((a) => reads.every((b) => !inRealTime(a, b) || fits(a, b)));
+}
+
+/** Maelstrom's counters promise nothing about the reads before the last reads. */
+function counter(level: Level, earlierReads: "sums" | "anything" = "sums"): Oracle {
   const lagsAtMost = (read: Operation, adds: readonly Operation[]): boolean =>
     isSum({ ...read, invokeIndex: -1 }, adds, true);
   return {
     isLegal: (history) =>
       eachRead(history, level, isSum) &&
-      (level !== "linearizable" || grows(history)) &&
+      (earlierReads === "anything" || eachRead(history, level, lagsAtMost)) &&
+      (level !== "linearizable" || movesByAdds(history)) &&
       (level !== "eventual" || converges(history)),
     mustPass: (history) =>
       level === "linearizable"
@@ -166,6 +179,13 @@ export const collections: readonly Subject[] = [
       },
     ]),
   ),
+  ...(["linearizable", "eventual"] as const).map((consistency) => ({
+    workload: "counter",
+    client: "counter",
+    options: { consistency, negative: 0.3, reads: 0.6 },
+    registry: distantStore,
+    oracle: counter(consistency),
+  })),
   { workload: "set", client: "etcd", options: { reads: 0.5 }, oracle: set("linearizable", "forbidden") },
   { workload: "set", client: "etcd", options: { reads: 0.5, serializable: true }, oracle: oldSnapshots },
   { workload: "counter", client: "etcd", oracle: counter("linearizable") },
@@ -175,6 +195,6 @@ export const collections: readonly Subject[] = [
   { ...maelstrom, workload: "echo", plan: { faults: [] }, oracle: echo },
   { ...maelstrom, workload: "broadcast", oracle: set("eventual", "allowed") },
   { ...maelstrom, workload: "g-set", oracle: set("eventual", "forbidden") },
-  { ...maelstrom, workload: "g-counter", oracle: counter("eventual") },
-  { ...maelstrom, workload: "pn-counter", oracle: counter("eventual") },
+  { ...maelstrom, workload: "g-counter", oracle: counter("eventual", "anything") },
+  { ...maelstrom, workload: "pn-counter", oracle: counter("eventual", "anything") },
 ];
