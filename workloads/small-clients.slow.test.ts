@@ -240,6 +240,44 @@ describe("every replica", () => {
   });
 });
 
+describe("bank", () => {
+  /** A bank in the clients' memory. `decide` says whether a transfer is applied, and what it returns. */
+  function deciding(decide: (hasFunds: boolean, serial: number) => [isApplied: boolean, result: boolean]) {
+    const changes: Record<string, number> = {};
+    const of = (name: string) => 100 + (changes[name] ?? 0);
+    let serial = 0;
+    const methods = {
+      transfer(from: string, to: string, amount: number) {
+        const [isApplied, result] = decide(of(from) >= amount, ++serial);
+        if (isApplied)
+          Object.assign(changes, { [from]: of(from) - amount - 100, [to]: of(to) + amount - 100 });
+        return result;
+      },
+      read: (accounts: string[]) => Object.fromEntries(accounts.map((name) => [name, of(name)])),
+    };
+    return play("bank", { change: (client) => ({ ...client, ...methods }) as Client });
+  }
+
+  it.each<[string, Parameters<typeof deciding>[0], string]>([
+    ["applies no transfer", (has) => [false, has], "impossible balances"],
+    ["loses one transfer", (has, serial) => [has && serial !== 20, has], "impossible balances"],
+    ["applies a refused transfer", (has, serial) => [has, has && serial !== 20], "impossible balances"],
+    ["allows overdrafts", () => [true, true], "negative balance"],
+  ])("that %s is found", async (_, decide, anomaly) => {
+    expect(anomalies(await deciding(decide))).toContain(anomaly);
+  });
+
+  it("says whether an overdraft was tried", async () => {
+    const omitted = ({ result }: Run) => result.scope?.notCompared.map(({ what }) => what);
+    expect(omitted(await play("bank"))).toEqual([]);
+    const script = [
+      { at: 1, thread: 0, f: "transfer", value: { from: "a0", to: "a1", amount: 1 } },
+      { at: 2, f: "conclude" },
+    ];
+    expect(omitted(await play("bank", { script }))).toEqual(["bank: no overdraft"]);
+  });
+});
+
 describe("ack-queue", () => {
   systemTest(
     "finds an element that was delivered and never comes again, and a delivery after a confirmed ack",

@@ -3,7 +3,7 @@
  * do a transfer that was applied twice, and a failed transfer that was applied.
  */
 
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Excused } from "../../core/checker.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { DURABILITY } from "../../core/result/failure.ts";
@@ -25,16 +25,14 @@ export interface TransferDurability extends Checker<BankSignature> {
 
 /** Up to this many transfers of unknown outcome, every subset of them is tried. */
 const MOST_UNKNOWN = 10;
+const UNIT = "acknowledged transfers";
 
-/**
- * `balance` is that of each account at the start. A store that `isShared` may have had the accounts before the run, with
- * other balances.
- */
-export function transferDurability(
-  accounts: readonly string[],
-  balance: number,
-  isShared = false,
-): TransferDurability {
+/** `balance` is that of each account at the start. That holds on an attached cluster too, where each run has its own accounts. */
+export function transferDurability(accounts: readonly string[], balance: number): TransferDurability {
+  const total = accounts.length * balance;
+  /** A transfer of more than the total cannot have succeeded without an overdraft, which the checker `bank` reports. */
+  const unknownIn = (history: History<BankSignature>): Transfer[] =>
+    history.byFunction("transfer").filter(({ type, input }) => type === "info" && input.amount <= total);
   const replicas = new Replicas<BankSignature>(wholeLedger("value"));
   /** Whether the read has these transfers, and any of those of unknown outcome. */
   const fitting = (history: History<BankSignature>, read: Read) => {
@@ -44,7 +42,7 @@ export function transferDurability(
     );
     const apply = ({ input: { from, to, amount }, type }: Transfer, sign = 1): void => {
       const [source, target] = [rows.get(from), rows.get(to)];
-      if (source === undefined || target === undefined || type === "fail") return;
+      if (source === undefined || target === undefined) return;
       if (type === "ok") {
         source.excess += sign * amount;
         target.excess -= sign * amount;
@@ -53,8 +51,8 @@ export function transferDurability(
         target.most += amount;
       }
     };
-    for (const transfer of history.byFunction("transfer")) apply(transfer);
-    const unknown = history.byFunction("transfer").filter(({ type }) => type === "info");
+    const unknown = unknownIn(history);
+    for (const transfer of [...acknowledgedIn(history), ...unknown]) apply(transfer);
     const isExplained = (excess: readonly number[], [next, ...rest]: readonly Transfer[]): boolean => {
       if (next === undefined) return excess.every((each) => each === 0);
       const { from, to, amount } = next.input;
@@ -72,13 +70,18 @@ export function transferDurability(
             unknown,
           )),
       leaveOut: (transfer: Transfer) => apply(transfer, -1),
+      /** Whether each account would still be within its bounds if the store had lost this transfer. */
+      mayLack({ input: { from, to, amount } }: Transfer): boolean {
+        const [source, target] = [rows.get(from), rows.get(to)];
+        if (source === undefined || target === undefined) return true;
+        return source.excess + amount <= source.most && target.excess - amount >= target.least;
+      },
     };
   };
 
   /** The last acknowledged transfers before the end of some fault, if the read fits the history without them. */
   const lostIn = (history: History<BankSignature>, read: Read): Transfer[] => {
-    const acknowledged = history.byFunction("transfer").filter(({ type }) => type === "ok");
-    acknowledged.sort((a, b) => b.completeIndex - a.completeIndex);
+    const acknowledged = acknowledgedIn(history).sort((a, b) => b.completeIndex - a.completeIndex);
     for (const { until } of faultSpans(history as unknown as History).toReversed()) {
       const { fits, leaveOut } = fitting(history, read);
       const before = acknowledged.filter(({ completeTime }) => completeTime <= until);
@@ -96,36 +99,31 @@ export function transferDurability(
     const latest = [...new Map(reads.map((read) => [read.node, read])).values()];
     const last = latest.findLast((read) => !fitting(history, read).fits());
     if (last === undefined) return undefined;
-    const total = Object.values(balancesIn(last.output)).reduce<number>((sum, each) => sum + (each ?? 0), 0);
-    return total === accounts.length * balance ? last : undefined;
+    const found = Object.values(balancesIn(last.output)).reduce<number>((sum, each) => sum + (each ?? 0), 0);
+    return found === total ? last : undefined;
   };
 
   return {
     name: DURABILITY,
     replicas,
-    isStale(history) {
-      const read = mismatch(history);
-      return read !== undefined && (!isShared || hasRepeats(history) || lostIn(history, read).length > 0);
-    },
-    appliesTo: (history) =>
-      finalReads(history).length > 0 && history.byFunction("transfer").some(({ type }) => type === "ok"),
+    isStale: (history) => mismatch(history) !== undefined,
+    appliesTo: (history) => finalReads(history).length > 0 && acknowledgedIn(history).length > 0,
     check(history) {
       const findings = new Findings();
-      const transfers = history.byFunction("transfer");
-      const acknowledged = transfers.filter(({ type }) => type === "ok").length;
+      const acknowledged = acknowledgedIn(history);
       const read = mismatch(history);
       const lost = read === undefined ? [] : lostIn(history, read);
       const [newest] = lost;
       const isSettled = read && replicas.isDue(history, read);
-      const isImpossible = read !== undefined && newest === undefined && (!isShared || hasRepeats(history));
+      const isImpossible = read !== undefined && newest === undefined;
       if (isSettled && isImpossible)
         findings.add(
           "impossible balances",
           "bank: each transfer is applied once",
           [read.invokeIndex, read.completeIndex],
           () =>
-            `The balances that ${who(read)} read in the end do not fit the ${acknowledged} acknowledged transfers${hasRepeats(history) ? ", some of which were repeated with the same id" : ", whichever of those of unknown outcome took effect"}.`,
-          { transfers: acknowledged, against: undefined },
+            `The balances that ${who(read)} read in the end do not fit the ${acknowledged.length} acknowledged transfers${hasRepeats(history) ? ", some of which were repeated with the same id" : ", whichever of those of unknown outcome took effect"}.`,
+          { transfers: acknowledged.length, against: undefined },
         );
       else if (isSettled && newest)
         findings.add(
@@ -133,23 +131,36 @@ export function transferDurability(
           DURABILITY,
           [newest.completeIndex, read.invokeIndex, read.completeIndex],
           () =>
-            `The balances that ${who(read)} read in the end do not fit the ${acknowledged} acknowledged transfers. They fit without ${lost.length} of them, the last of which ${who(newest)} made.`,
+            `The balances that ${who(read)} read in the end do not fit the ${acknowledged.length} acknowledged transfers. They fit without ${lost.length} of them, the last of which ${who(newest)} made.`,
           { transfers: lost.length },
         );
       const doubt = isImpossible
         ? "the final balances do not fit the transfers, but may still be stale"
         : newest && "the final balances lack transfers, but may still be stale";
-      const why =
-        read !== undefined && newest === undefined
-          ? "not explained by the transfers, nor by a loss in a fault"
-          : transfers.filter(({ type }) => type === "info").length > MOST_UNKNOWN &&
-            "known only within the transfers of unknown outcome";
+      const last = finalReads(history).at(-1);
+      if (read !== undefined || last === undefined || unknownIn(history).length <= MOST_UNKNOWN)
+        return findings.verdict(DURABILITY, acknowledged.length, UNIT, { doubt });
+      const hidden = acknowledged.filter(fitting(history, last).mayLack).length;
+      const excused: Excused = {
+        guarantee: DURABILITY,
+        unit: UNIT,
+        checked: acknowledged.length - hidden,
+        causes: { "transfers of unknown outcome could hide their loss": hidden },
+        remedy: "Raise --fault-interval or --timeout, or set workloadOptions.accounts higher.",
+        isWhole: true,
+      };
       return {
-        ...findings.verdict(DURABILITY, acknowledged, "acknowledged transfers", { doubt }),
-        ...(why && !isImpossible && { notCompared: [{ what: "the final balances", why }] }),
+        ...findings.verdict(DURABILITY, acknowledged.length, UNIT, { excused: [excused] }),
+        notCompared: [
+          { what: "the final balances", why: "known only within the transfers of unknown outcome" },
+        ],
       };
     },
   };
+}
+
+function acknowledgedIn(history: History<BankSignature>): Transfer[] {
+  return history.byFunction("transfer").filter(({ type }) => type === "ok");
 }
 
 /** Those that follow the last heal and every transfer. */

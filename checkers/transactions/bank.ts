@@ -7,7 +7,8 @@
  * after it, which is what makes it a snapshot.
  */
 
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Excused } from "../../core/checker.ts";
+import { causesIn } from "../../core/history/causes.ts";
 import { listIn } from "../../core/history/group.ts";
 import type { History, Operation, OperationOf } from "../../core/history/history.ts";
 import { isObject } from "../../core/history/json.ts";
@@ -53,7 +54,13 @@ export interface BankCheckerOptions {
   readonly total: number;
   /** The balance of each account at the start, if it is known. It helps to name a transfer that was torn. */
   readonly balance?: number;
+  /** True if the store itself must refuse an overdraft. The verdict then says whether any transfer has tested that. */
+  readonly isGuarded?: boolean;
 }
+
+/** The error of a transfer that was refused because it would have overdrawn its account. */
+export const NOT_ENOUGH_MONEY = "not enough money";
+const NO_OVERDRAFT = "bank: no overdraft";
 
 type AnyRead = OperationOf<BankSignature, "read"> & { readonly type: "ok" };
 /** Those that report revisions. */
@@ -92,6 +99,7 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
       return findings.verdict("bank", reads.length, "reads", {
         doubt,
         reads: reads as readonly Operation[],
+        ...(options.isGuarded && { excused: [overdraftsTried(history, options.total)] }),
         evidence: {
           transfers: transferred.length,
           reads: reads.length,
@@ -99,6 +107,26 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
         },
       });
     },
+  };
+}
+
+/** A transfer has tested the store if the store refused it, or if it asked for more than the total while no fault was in force. */
+function overdraftsTried(history: History<BankSignature>, total: number): Excused {
+  const causes = causesIn(history as unknown as History);
+  const transfers = history.byFunction("transfer");
+  const { length: checked } = transfers.filter(
+    (transfer) =>
+      (transfer.type === "fail" && transfer.error === NOT_ENOUGH_MONEY) ||
+      (transfer.input.amount > total &&
+        causes({ from: transfer.invokeTime, until: transfer.completeTime }).length === 0),
+  );
+  return {
+    guarantee: NO_OVERDRAFT,
+    unit: "transfers",
+    checked,
+    causes:
+      checked > 0 ? {} : { "none is known to have asked for more than its account held": transfers.length },
+    remedy: "Run for longer, or set workloadOptions.balance lower.",
   };
 }
 
@@ -156,7 +184,7 @@ function checkBalances(
     if (balance < 0 && overdrafts !== true)
       findings.add(
         "negative balance",
-        "bank: no overdraft",
+        NO_OVERDRAFT,
         [read.completeIndex],
         () => `${who(read)} read ${balance} on ${name}${at}.`,
         { key: name, value: balance },

@@ -55,7 +55,8 @@ const SERVERS: Record<string, Methods> = {
   },
   bank: {
     setup() {},
-    transfer: (state, from, to, amount) => [add(state, -amount, from), add(state, amount, to)],
+    transfer: (state, from, to, amount) =>
+      100 + (state[from] ?? 0) >= amount && [add(state, -amount, from), add(state, amount, to)],
     read: (state, accounts: string[]) =>
       Object.fromEntries(accounts.map((name) => [name, 100 + (state[name] ?? 0)])),
   },

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { convergence } from "../../checkers/convergence/checker.ts";
 import { transferDurability } from "../../checkers/durability/transfers.ts";
-import { type BankSignature, bankChecker } from "../../checkers/transactions/bank.ts";
+import { type BankSignature, bankChecker, NOT_ENOUGH_MONEY } from "../../checkers/transactions/bank.ts";
 import { DefiniteError } from "../../core/client.ts";
 import { lift } from "../../core/generator/combinators.ts";
 import type { Call } from "../../core/history/op.ts";
@@ -26,6 +26,9 @@ const Options = z.strictObject({
   reads: share.default(0.4).describe("share of the operations that read all accounts"),
 });
 
+/** The share of the transfers that try an overdraft. */
+const OVERDRAFTS = 0.05;
+
 const READ: Call<BankSignature> = { f: "read", value: null };
 
 export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
@@ -40,8 +43,8 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
       Options.extend(repeatOptions),
       run.options,
     );
-    const { accounts, balance, ...load } = loadOf(own);
-    const durable = transferDurability(accounts, balance, run.isShared);
+    const { accounts, balance, ...load } = loadOf(own, true);
+    const durable = transferDurability(accounts, balance);
     const workload: ClientWorkload<BankSignature, BankClient> = {
       ...load,
       readBack: readingBack(
@@ -73,7 +76,7 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
         transfer: ({ from, to, amount }) =>
           connection.write(async (client) => {
             if ((await client.transfer(from, to, amount)) === false)
-              throw new DefiniteError("not enough money");
+              throw new DefiniteError(NOT_ENOUGH_MONEY);
             return null;
           }),
         read: () => connection.read(async (client) => balancesIn(await client.read([...accounts]), accounts)),
@@ -93,12 +96,17 @@ interface BankLoad
   readonly balance: number;
 }
 
-/** The whole workload except its client. Throws UsageError. */
+/** The whole workload except its client, which must itself refuse an overdraft. Throws UsageError. */
 export function bankLoad(options: WorkloadOptions["options"]): BankLoad {
-  return loadOf(parseOptions("bank", Options, options));
+  return loadOf(parseOptions("bank", Options, options), false);
 }
 
-function loadOf({ accounts: count, balance, maxTransfer, reads }: z.infer<typeof Options>): BankLoad {
+/** If the store `isGuarded`, it must refuse an overdraft, so some transfers ask for more than all accounts hold. */
+function loadOf(
+  { accounts: count, balance, maxTransfer, reads }: z.infer<typeof Options>,
+  isGuarded: boolean,
+): BankLoad {
+  const total = count * balance;
   const accounts = Array.from({ length: count }, (_, i) => accountName(i));
   return {
     accounts,
@@ -128,11 +136,12 @@ function loadOf({ accounts: count, balance, maxTransfer, reads }: z.infer<typeof
       if (draw.chance(reads)) return READ;
       const from = draw.below(count);
       const to = (from + draw.between(1, count - 1)) % count;
-      const amount = draw.between(1, maxTransfer);
+      const usual = draw.between(1, maxTransfer);
+      const amount = isGuarded && draw.chance(OVERDRAFTS) ? total + 1 : usual;
       return { f: "transfer", value: { from: accountName(from), to: accountName(to), amount } };
     }),
     final: finalReads(READ),
-    checkers: [bankChecker({ accounts, total: count * balance, balance })],
+    checkers: [bankChecker({ accounts, total, balance, isGuarded })],
   };
 }
 
