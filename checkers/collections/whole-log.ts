@@ -47,13 +47,21 @@ export function wholeLog(settle: Nanos): Checker<ConsumerSignature> {
       const findings = new Findings();
       for (const [send, poll] of losses) {
         const [[, key, [offset, element]]] = send.output;
+        // A poll that has found the end of the log cannot tell a lost message from a late one.
+        const mayBeLate = poll.f === "poll" && Object.values(poll.output?.[0][1] ?? {}).flat().length === 0;
         findings.add(
           "lost message",
           "log: nothing acknowledged is lost",
           [send.completeIndex, poll.invokeIndex, poll.completeIndex],
           () =>
             `${who(send)} had ${element} acknowledged in ${key} at offset ${offset}. Afterwards ${who(poll)} read the log from its beginning, and did not get it.`,
-          { key, element, affected: losses.size, outOf: sends.length },
+          {
+            key,
+            element,
+            affected: losses.size,
+            outOf: sends.length,
+            ...(mayBeLate && { settleNs: settle }),
+          },
         );
       }
       const unread = [...shown].flatMap(([node, counts]) =>

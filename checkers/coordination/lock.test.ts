@@ -30,5 +30,8 @@ it("has not checked mutual exclusion if most leases may have expired before thei
   ]);
   const history = new History(events.map((event, index) => ({ ...event, index, time: index * 1e7 })));
   const { notCompared } = scopeOfVerdicts([lockChecker({ clockDrift: 0.1 }).check(history)]);
-  expect(notCompared).toMatchObject([{ what: "mutual exclusion", detail: expect.stringMatching(/^3 of 5/) }]);
+  expect(notCompared).toMatchObject([
+    { what: "mutual exclusion", detail: expect.stringMatching(/^3 of 5/) },
+    { what: "the full length of the lease" },
+  ]);
 });

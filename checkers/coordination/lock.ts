@@ -6,11 +6,13 @@
  * A renewal that succeeds says that the hold has lasted until then, and extends it by a lease from its own invocation.
  * A renewal that is refused ends the hold, and so does one of unknown outcome, after which the client is closed.
  */
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Verdict } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
+import { comesNear, withBound } from "../tried-bound.ts";
 import { Expiry } from "./expiry.ts";
 import {
   type Act,
@@ -92,7 +94,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
         ],
         evidence: { holds: holds.length, withToken: fenced.length },
       });
-      return expiry?.addedTo(verdict) ?? verdict;
+      return withLeaseTried(expiry?.addedTo(verdict) ?? verdict, certain, history);
     },
   };
 }
@@ -115,6 +117,41 @@ function wasContested({ begun, guaranteedUntil }: Hold, history: History<HoldsSi
       ({ error, invokeTime, completeTime }) =>
         error?.endsWith(TAKEN) && invokeTime > begun.completeTime && completeTime < guaranteedUntil,
     );
+}
+
+/**
+ * Only a rival's request tests a lease. A lease that ends early shows only if a rival asks late in the lease, and a
+ * renewal without effect only if a rival asks after the lease of the acquire has ended.
+ */
+function withLeaseTried(verdict: Verdict, holds: readonly Hold[], history: History<HoldsSignature>): Verdict {
+  const acquires = history.byFunction("acquire");
+  const leaseMs = acquires.find(({ type }) => type === "ok")?.output?.leaseMs ?? null;
+  if (leaseMs === null) return verdict;
+  const refusals = acquires.filter(({ error }) => error?.endsWith(TAKEN));
+  /** The longest times to a refusal during a hold: from the latest acquire or renewal, and from the acquire. */
+  let [sinceGrant, sinceAcquire] = [0, 0];
+  for (const { begun, renewals, endAsked, guaranteedUntil } of holds)
+    for (let i = lowerBound(refusals, ({ invokeIndex }) => invokeIndex < begun.completeIndex); ; i++) {
+      const rival = refusals[i];
+      if (rival === undefined || rival.invokeIndex > endAsked || rival.invokeTime > guaranteedUntil) break;
+      const grant =
+        renewals[lowerBound(renewals, (each) => each.invokeIndex < rival.completeIndex) - 1] ?? begun;
+      sinceGrant = Math.max(sinceGrant, rival.invokeTime - grant.invokeTime);
+      sinceAcquire = Math.max(sinceAcquire, rival.invokeTime - begun.completeTime);
+    }
+  const lease = leaseMs * MILLISECOND;
+  const whole = withBound(verdict, comesNear(sinceGrant, holds[0]?.lease ?? lease), {
+    what: "the full length of the lease",
+    why: "no rival asked for the lock late in a lease",
+    detail: `only ${seconds(sinceGrant)} of ${seconds(lease)} were tried`,
+    remedy: "Use a shorter lease, or raise workloadOptions.holdMs to leaseMs and raise --duration.",
+  });
+  if (holds.every(({ renewals }) => renewals.length === 0)) return whole;
+  return withBound(whole, sinceAcquire > lease, {
+    what: "the effect of renewals",
+    why: "no rival asked for a lock that had outlasted its first lease",
+    remedy: "Use a lease of at most 10 s, and a --duration of many leases.",
+  });
 }
 
 /** Names the request whose lease covers the moment at which the lock was given to the other client. */

@@ -6,8 +6,16 @@ import type { Json, Nanos } from "../../core/history/op.ts";
 import { classOf } from "../classes.ts";
 import { who } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
+import { comesNear, withBound } from "../tried-bound.ts";
 import { type Checked, endOf, excused, type Further, firstOf, furtherIn } from "./excuses.ts";
-import { applicationsOf, asRequests, hasRepeats, type Reading, type Request } from "./requests.ts";
+import {
+  applicationsOf,
+  asRequests,
+  hasRepeats,
+  longestDelayIn,
+  type Reading,
+  type Request,
+} from "./requests.ts";
 
 /** How many of the latest repetitions are tried as the cause of an anomaly, and the steps for each. */
 const SUSPECTS = 12;
@@ -18,7 +26,8 @@ export function atMostOnce(checker: Checker, remembered: Nanos): Checker {
   const { appliesTo, linearizations } = checker;
   const check = (history: History, budget: Budget): Verdict => {
     const strict = checker.check(asRequests(history), budget);
-    if (strict.validity !== "invalid" || !hasRepeats(history)) return strict;
+    if (!hasRepeats(history)) return strict;
+    if (strict.validity !== "invalid") return withMemoryTried(strict, history, remembered);
     const best = excused(history, strict, remembered, (reading) => ({
       reading,
       verdict: checker.check(asRequests(history, reading), budget),
@@ -38,6 +47,19 @@ export function atMostOnce(checker: Checker, remembered: Nanos): Checker {
           : checker.begin(history, patience),
     }),
   };
+}
+
+/** Says how long after their first attempts the requests were repeated, unless that came near `remembered`. */
+function withMemoryTried(verdict: Verdict, history: History, remembered: Nanos): Verdict {
+  const longest = longestDelayIn(history);
+  return withBound(verdict, comesNear(longest, remembered), {
+    what: "request ids for all of repeatWithinMs",
+    why: "no request was repeated that late",
+    detail: `only ${seconds(longest)} of ${seconds(remembered)} were tried`,
+    remedy: "Repeat a request later in a script, with the steps `wait` and `repeat`.",
+    // The load never repeats that late, and a remark of the run already gives the longest delay.
+    isRoutine: true,
+  });
 }
 
 /** Explains the first anomaly of each key by a repetition, where one explains it. Later anomalies may follow from the first. */

@@ -5,7 +5,7 @@
 import { type Columns, gathered, TYPES } from "../../core/history/columns.ts";
 import { listIn } from "../../core/history/group.ts";
 import { History, type Operation } from "../../core/history/history.ts";
-import type { Json, Signature } from "../../core/history/op.ts";
+import type { Json, Nanos, Signature } from "../../core/history/op.ts";
 
 export const REPEAT = "repeat";
 
@@ -50,8 +50,17 @@ export function hasRepeats({ columns }: { readonly columns: Columns }): boolean 
   return columns.functions.includes(REPEAT);
 }
 
+/** Every checker of a workload asks for the requests of the same operations. */
+const known = new WeakMap<readonly Operation[], readonly Request[]>();
+
 /** The requests that were repeated, in the order of their first repetition. */
-export function repeatedIn({ client }: Pick<History, "client">): Request[] {
+export function repeatedIn({ client }: Pick<History, "client">): readonly Request[] {
+  const requests = known.get(client) ?? requestsAmong(client);
+  known.set(client, requests);
+  return requests;
+}
+
+function requestsAmong(client: readonly Operation[]): Request[] {
   const calls = new Map<string, Operation[]>();
   const repeats = new Map<Operation, Operation[]>();
   for (const operation of client) {
@@ -80,6 +89,17 @@ export function applicationsOf({ first, repeats }: Request): Application[] {
     attempt,
     ending: attempt === earliest ? acknowledged : attempt === acknowledged ? earliest : attempt,
   }));
+}
+
+/** The longest time from an attempt that may have been applied to an acknowledged repetition of its request. */
+export function longestDelayIn(history: History): Nanos {
+  let longest = 0;
+  for (const { first, repeats } of repeatedIn(history)) {
+    const attempts = [first, ...repeats].filter(({ type }) => type !== "fail");
+    const [earliest = first, last = earliest] = [attempts[0], attempts.findLast(({ type }) => type === "ok")];
+    longest = Math.max(longest, last.invokeTime - earliest.invokeTime);
+  }
+  return longest;
 }
 
 /** The columns that say how an operation ended. */

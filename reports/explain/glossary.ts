@@ -122,7 +122,11 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "lost message": [
     "Lost write",
     "message {element} at offset {offset} of {key} was never polled",
-    "message {element} of {key} is gone",
+    "message {element} of {key} is gone[, or takes longer than the {settleNs} of settleMs]",
+  ],
+  "lagging poll": [
+    "Lagging poll",
+    "message {element} of {key} could not be polled {elapsedNs} after its send[, but settleMs allows only {settleNs}]",
   ],
   "delivery after its ack": [
     "Redelivery after an ack",
@@ -385,6 +389,10 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "counter went back": ["Non-monotonic read", "{value} was read after {earlierValue}"],
   "duplicated id": ["Duplicate id", "two requests received {value}"],
   "element out of order": ["FIFO violation", "{laterElement} overtook {element}"],
+  "false empty dequeue": [
+    "False empty dequeue",
+    "a dequeue returned nothing while {element} was in the queue",
+  ],
   "element left behind": ["FIFO violation", "{laterElement} left the queue; the earlier {element} never did"],
   "dequeued before it was enqueued": ["Future read", "{element} was dequeued before its enqueue was invoked"],
   "duplicated message": ["Duplicate write", "{element} is at offsets {offsets} of {key}"],

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { kafkaWithoutEnds } from "../../checkers/collections/kafka.ts";
 import type { ConsumerSignature, Messages } from "../../checkers/collections/offsets.ts";
+import { withPollLag } from "../../checkers/collections/poll-lag.ts";
 import { wholeLog } from "../../checkers/collections/whole-log.ts";
 import { withSameOffsets } from "../../checkers/repeats/same-offsets.ts";
 import type { Checker } from "../../core/checker.ts";
@@ -55,6 +56,7 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
   create(run) {
     const options = parseOptions("log", Options, run.options);
     const settleMs = settlingMs(run, options.settleMs);
+    const settle = Math.round(settleMs * MILLISECOND);
     const keys = Array.from({ length: options.keys }, (_, i) => `k${i}`);
     const assign: Call<ConsumerSignature> = { f: "assign", value: { keys, from: "beginning" } };
     const whole = concat<ConsumerSignature>(finalRead(assign), untilDrained(FINAL_ATTEMPTS));
@@ -75,7 +77,7 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
         },
       ],
       checkers: [
-        wholeLog(Math.round(settleMs * MILLISECOND)),
+        withPollLag(wholeLog(settle), settle),
         kafkaWithoutEnds as unknown as Checker<ConsumerSignature>,
       ],
       setup: (client) => client.setup?.(keys),

@@ -215,7 +215,7 @@ describe("a scan that is no snapshot", () => {
       workloadOptions: { consistency: "eventual" },
     });
     expect(result.validity).toBe("valid");
-    expect(result.scope?.notCompared[0]?.what).toContain("what is missing from scans");
+    expect(result.scope?.notCompared.map(({ what }) => what).join()).toContain("what is missing from scans");
   });
 });
 

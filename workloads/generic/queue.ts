@@ -1,5 +1,6 @@
 /** Enqueues unique elements and dequeues them; at the end, what is left is read or taken out. */
 import { z } from "zod";
+import { withEmptyDequeues } from "../../checkers/collections/empty-dequeues.ts";
 import { queue as fifoChecker } from "../../checkers/collections/queue.ts";
 import { type QueueSignature, totalQueue, unorderedQueue } from "../../checkers/collections/total-queue.ts";
 import { isDefinite } from "../../core/client.ts";
@@ -71,7 +72,9 @@ export function queueWorkload(
       { f: "enqueue", isRead: false, isUnconditional: true, draw: (value) => ({ value }) },
       { f: "dequeue", isRead: false },
     ],
-    checkers: fifo ? [totalQueue, fifoChecker] : [unorderedQueue],
+    checkers: fifo
+      ? [totalQueue, withEmptyDequeues(fifoChecker, true)]
+      : [withEmptyDequeues(unorderedQueue, false)],
     setup(client) {
       browses = client.browse !== undefined;
       return client.setup?.();

@@ -1,7 +1,14 @@
 /** Gives the writes of a workload request ids, and repeats some of them, if the system's client takes ids. */
 import { z } from "zod";
+import { seconds } from "../../checkers/properties/settling.ts";
 import { atMostOnce } from "../../checkers/repeats/at-most-once.ts";
-import { asRequests, contentOf, REPEAT, type Repetition } from "../../checkers/repeats/requests.ts";
+import {
+  asRequests,
+  contentOf,
+  longestDelayIn,
+  REPEAT,
+  type Repetition,
+} from "../../checkers/repeats/requests.ts";
 import type { Handlers } from "../../core/client.ts";
 import { listIn } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
@@ -242,5 +249,6 @@ function remarksOn(history: History, methods: readonly string[], isUndeclared: b
   const off = isUndeclared
     ? `since ${methods[0]} seems to take one. If it does not, give the client requestIds: false.`
     : "which --set workloadOptions.repeats=0 turns off.";
-  return [`Requests were repeated with the same id ${times}, ${off}`];
+  const delay = `at most ${seconds(longestDelayIn(history))} after the first attempt`;
+  return [`Requests were repeated with the same id ${times}, ${delay}, ${off}`];
 }

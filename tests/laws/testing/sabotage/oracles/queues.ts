@@ -36,19 +36,46 @@ function queue(fifo: boolean): Oracle {
       missing.length <= all.filter(({ f, type }) => f === "dequeue" && type === "info").length
     );
   };
-  // Dequeues of an empty queue are not checked.
+  // Dequeues that return null have their own rule.
   const checked = (history: History): Operation[] =>
     requestsOf(history).filter(({ f, output }) => f !== "dequeue" || output !== null);
   return {
     isLegal(history) {
       const all = checked(history);
       const load = all.filter(({ f }) => f !== "browse");
+      if (fifo && hasFalseEmpty(requestsOf(history))) return false;
       return lastReads(history, "browse").every((browse) =>
         fifo ? isFifo(load, browse) : isBag(load, browse),
       );
     },
     isPossible: (history) => lastReads(history, "browse").length > 0,
   };
+}
+
+/** Whether a dequeue returned null while more elements waited than other dequeues may have hidden. */
+function hasFalseEmpty(all: readonly Operation[]): boolean {
+  const dequeues = all.filter(({ f }) => f === "dequeue");
+  const waits = (enqueue: Operation, empty: Operation): boolean => {
+    const finders = all.filter(
+      (by) => by.f !== "enqueue" && isOk(by) && [by.output].flat().includes(enqueue.input),
+    );
+    return (
+      inRealTime(enqueue, empty) &&
+      finders.some((by) => inRealTime(empty, by)) &&
+      finders.every((by) => by.f === "browse" || inRealTime(empty, by))
+    );
+  };
+  return dequeues
+    .filter((each) => isOk(each) && each.output === null)
+    .some((empty) => {
+      const waiting = all.filter((each) => each.f === "enqueue" && isOk(each) && waits(each, empty));
+      const hiding = dequeues.filter(
+        ({ type, invokeIndex, completeIndex }) =>
+          invokeIndex < empty.completeIndex &&
+          (type === "info" || (type === "fail" && completeIndex > empty.invokeIndex)),
+      );
+      return waiting.length > hiding.length;
+    });
 }
 
 /** The operation of the same client before this one. */
@@ -159,6 +186,36 @@ const log: Oracle = {
     }),
 };
 
+/** The workload `log` also bounds the lag of polls. A fault may excuse a longer lag. */
+function timelyLog(settleMs: number): Oracle {
+  const lags = (history: History): boolean => {
+    const polls = history.byFunction("poll").filter(isOk);
+    const polled = polls.flatMap(entriesOf);
+    const sent = requestsOf(history)
+      .filter(({ f }) => f === "send")
+      .flatMap(entriesOf);
+    return polls.some((poll) => {
+      const own = history.client.filter(
+        (each) => each.process === poll.process && isOk(each) && each.invokeIndex <= poll.invokeIndex,
+      );
+      const since = own.slice(own.findLastIndex(({ f }) => f === "assign")).filter(({ f }) => f === "poll");
+      return sent.some(
+        ({ key, offset, message, by }) =>
+          poll.invokeTime - by.completeTime > settleMs * 1e6 &&
+          polled.some((each) => each.message === message) &&
+          since
+            .flatMap(entriesOf)
+            .every((each) => each.key !== key || (each.by !== poll && each.offset < offset)),
+      );
+    });
+  };
+  return {
+    ...log,
+    isLegal: (history, plan) => log.isLegal(history, plan) && (plan.faults.length > 0 || !lags(history)),
+    mustPass: (history) => !lags(history),
+  };
+}
+
 export const queues: readonly Subject[] = [
   ...[true, false].flatMap((flag) => [
     {
@@ -177,8 +234,20 @@ export const queues: readonly Subject[] = [
     },
   ]),
   { workload: "queue", client: "etcd", options: { enqueues: 0.7 }, oracle: queue(true) },
-  { workload: "log", client: "log", options: { keys: 2 }, registry: distantStore, oracle: log },
-  { workload: "log", client: "log", options: { repeats: 0.5 }, registry: storeWithIds, oracle: log },
+  {
+    workload: "log",
+    client: "log",
+    options: { keys: 2, settleMs: 100 },
+    registry: distantStore,
+    oracle: timelyLog(100),
+  },
+  {
+    workload: "log",
+    client: "log",
+    options: { repeats: 0.5 },
+    registry: storeWithIds,
+    oracle: timelyLog(2_000),
+  },
   {
     workload: "kafka",
     client: "maelstrom",
