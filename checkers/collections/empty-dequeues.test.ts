@@ -27,7 +27,7 @@ it.each([
     true,
   ],
   ["before the element is taken", enqueue(1) + EMPTY + dequeue(1), true],
-])("judges an empty dequeue %s", (_, text, isWrong) => {
+])("checks an empty dequeue %s", (_, text, isWrong) => {
   expect(check(text).anomalies.map(({ name }) => name)).toEqual(isWrong ? ["false empty dequeue"] : []);
 });
 

@@ -31,7 +31,7 @@ describe("settleMs of a log", () => {
 
   it("is named if the final polls end too early", async () => {
     expect(headline(await play("log", hiding(Infinity)))).toMatch(
-      /is gone, or takes longer than .* settleMs/,
+      /of k0 is gone, or takes longer than the 2.0 s of settleMs \(all \d+ lost\)$/,
     );
   });
 });

@@ -249,6 +249,6 @@ function remarksOn(history: History, methods: readonly string[], isUndeclared: b
   const off = isUndeclared
     ? `since ${methods[0]} seems to take one. If it does not, give the client requestIds: false.`
     : "which --set workloadOptions.repeats=0 turns off.";
-  const delay = `at most ${seconds(longestDelayIn(history))} after the first attempt`;
-  return [`Requests were repeated with the same id ${times}, ${delay}, ${off}`];
+  const delay = `(at most ${seconds(longestDelayIn(history))} after the first attempt)`;
+  return [`Requests were repeated with the same id ${times} ${delay}, ${off}`];
 }
