@@ -13,15 +13,20 @@
  * acknowledged before it began, but not those that only another read has shown. It may return an element twice.
  *
  * Once a `delete` of an element has been invoked, deletes.ts decides which reads must contain the element.
+ *
+ * If each element of a linearizable set is right, set-order.ts searches for one order of all operations.
  */
-import type { Anomaly, Checker, Facts } from "../../core/checker.ts";
-import type { History, OperationOf } from "../../core/history/history.ts";
-import type { Nanos } from "../../core/history/op.ts";
+import type { Anomaly, Budget, Checker, Facts } from "../../core/checker.ts";
+import type { History, Operation, OperationOf } from "../../core/history/history.ts";
+import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Replicas } from "../convergence/replicas.ts";
 import { Delays } from "../delays.ts";
 import { Findings, lastRight, who } from "../findings.ts";
+import { causalReverse } from "../ordering/causal-reverse.ts";
+import { narrowed, type Outcome, unsearched, withinSteps } from "../ordering/single-order.ts";
 import { checkDeleted, firstDeletes } from "./deletes.ts";
 import { doubtOfEarly, lastReads } from "./last-reads.ts";
+import { orderOfSet } from "./set-order.ts";
 
 export type SetSignature = {
   /** Elements are integers. */
@@ -38,6 +43,8 @@ export interface SetCheckerOptions {
   readonly replicas?: Replicas<SetSignature>;
   /** If true, a read may have an element once for each of its adds, as that of a store which keeps a list does. */
   readonly allowsCopies?: boolean;
+  /** True if the checker `causal-reverse` runs too. What that checker finds is then not reported a second time. */
+  readonly leavesCausalReverse?: boolean;
 }
 
 type Add = OperationOf<SetSignature, "add">;
@@ -114,12 +121,13 @@ export function setChecker({
   regular,
   replicas,
   allowsCopies = false,
+  leavesCausalReverse = false,
 }: SetCheckerOptions): Checker<SetSignature> {
   const isRegular = regular === true && !linearizable;
   const isFresh = linearizable || isRegular;
   return {
     name: "set",
-    check(history: History<SetSignature>) {
+    check(history: History<SetSignature>, budget: Budget) {
       const findings = new Findings();
       const elements = new Elements();
       const counts = {
@@ -152,7 +160,7 @@ export function setChecker({
         checkOrigin(element, findings);
         if (element.firstRead !== undefined && element.add?.type === "info") counts.recovered++;
       }
-      noteAbsences(elements.all, reads);
+      noteAbsences(elements, reads);
       const { due: last, early } = isFresh ? { due: reads, early: [] } : lastReads(history, replicas);
       checkDeleted(
         history,
@@ -198,6 +206,13 @@ export function setChecker({
           lossOf(loss, isFresh ? reads : undefined, { affected: losses.length, outOf: checked }),
         );
 
+      const search = (some: readonly Operation[]): Outcome => searchOrder(history, some, elements, budget);
+      const order = linearizable && findings.none ? search(reads).kind : undefined;
+      if (order === "refuted" && !(leavesCausalReverse && causalReverse.check(history, budget).anomalies[0]))
+        findings.addLazily("nonlinearizable history", "set: linearizability", () =>
+          disorderOf(reads, search),
+        );
+
       const lag = doubtOfEarly(history, replicas, (found) => {
         checkDeleted(history, early, "eventual", found);
         for (const [element, gone] of missingIn(early, elements.all))
@@ -220,10 +235,38 @@ export function setChecker({
           ...(replicas !== undefined && { stableLatencies: untilStable.at([0, 0.5, 0.95, 0.99, 1]) }),
         },
       });
+      if (order === "exhausted")
+        return { ...verdict, notCompared: [unsearched("whether every read is a snapshot")] };
       if (!isRegular || reads.every(({ output }) => new Set(output).size === output.length)) return verdict;
       const notCompared = [{ what: "elements that a scan returned twice", why: "consistency is regular" }];
       return { ...verdict, notCompared };
     },
+  };
+}
+
+function searchOrder(
+  history: History<SetSignature>,
+  reads: readonly Operation[],
+  elements: Elements,
+  budget: Budget,
+): Outcome {
+  const all = history.client as readonly Operation[];
+  const writes = all.filter(({ f, type }) => (f === "add" || f === "delete") && type !== "fail");
+  const seenAt = (value: Json): number | undefined => elements.get(value as number).firstRead?.completeIndex;
+  return withinSteps(all.length, budget, (steps) => orderOfSet(writes, reads, seenAt, steps));
+}
+
+function disorderOf(
+  reads: readonly Operation[],
+  search: (reads: readonly Operation[]) => Outcome,
+): Omit<Anomaly, "name" | "guarantee"> {
+  const { culprit, witness } = narrowed(reads, search);
+  const { length } = culprit.output as readonly number[];
+  const operation = `read ${length > 8 ? `a set of ${length} elements` : JSON.stringify(culprit.output)}`;
+  return {
+    witness,
+    explanation: `No order of the operations explains that ${who(culprit)} ${operation}, although the results are possible for each element alone.`,
+    facts: { process: culprit.process, operation, culprit: culprit.completeIndex },
   };
 }
 
@@ -285,17 +328,17 @@ function checkOrigin({ add, firstRead, value }: Element, findings: Findings): vo
  * Notes for each element which of the reads that had to contain it did. Reads are taken by invocation, so the
  * elements known by then are a growing prefix of the elements sorted by when they became known.
  */
-function noteAbsences(elements: readonly Element[], reads: readonly Answered[]): void {
-  const known = elements.filter((e) => e.knownAt !== Number.POSITIVE_INFINITY);
+function noteAbsences(elements: Elements, reads: readonly Answered[]): void {
+  const known = elements.all.filter((e) => e.knownAt !== Number.POSITIVE_INFINITY);
   known.sort((a, b) => a.knownAt - b.knownAt);
   let length = 0;
   for (const read of reads) {
     while (length < known.length && (known[length] as Element).knownAt < read.invokeIndex) length++;
     if (length === 0) continue;
-    const values = new Set(read.output);
+    for (const value of read.output) elements.get(value).countedIn = read;
     for (let i = 0; i < length; i++) {
       const element = known[i] as Element;
-      if (values.has(element.value)) {
+      if (element.countedIn === read) {
         if (element.present === undefined || read.completeIndex > element.present.completeIndex) {
           element.present = read;
           element.firstGone = undefined;

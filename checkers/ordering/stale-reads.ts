@@ -3,6 +3,7 @@
  * Only null has several sources: the empty register of the beginning, and every delete.
  */
 import type { Checker } from "../../core/checker.ts";
+import { listIn } from "../../core/history/group.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
@@ -30,10 +31,8 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
       const { client } = history as unknown as History;
       const findings = new Findings();
       const writes = new Map<string, Operation[]>();
-      for (const each of client) {
-        const id = JSON.stringify([each.key, writtenBy(each)]);
-        if (each.f !== "read") writes.set(id, [...(writes.get(id) ?? []), each]);
-      }
+      for (const each of client)
+        if (each.f !== "read") listIn(writes, versionOf(each.key, writtenBy(each))).push(each);
       const sessions = new Map<string, Seen[]>();
       /** By process, key and value: a compare-and-set that has shown the process that the value was replaced. */
       const refusals = new Map<string, Operation>();
@@ -43,7 +42,7 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
         if (by.type !== "ok" || !mayHaveWorked(by)) continue;
         const isRead = by.f === "read";
         const value = isRead ? by.output : writtenBy(by);
-        const writers = writes.get(JSON.stringify([by.key, value])) ?? [];
+        const writers = writes.get(versionOf(by.key, value)) ?? [];
         if (isRead) reads++;
         if (isRead && value !== null && !isExplained(by, writers, findings)) continue;
         // A script may write a value twice, which then has no place in the order.
@@ -67,6 +66,10 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
       };
     },
   };
+}
+
+function versionOf(key: string | undefined, value: Json): string {
+  return `${typeof value === "number" ? value : JSON.stringify(value)} ${key}`;
 }
 
 function writtenBy({ f, input }: Operation): Json {
@@ -106,7 +109,7 @@ function checkRefusals(
 ): void {
   const { f, key, process, input, output } = by;
   if (f === "cas" && output === false && Array.isArray(input) && input[0] !== null) {
-    const [write, ...others] = writes.get(JSON.stringify([key, input[0]])) ?? [];
+    const [write, ...others] = writes.get(versionOf(key, input[0] ?? null)) ?? [];
     if (write?.type === "ok" && write.completeIndex < by.invokeIndex && others.length === 0)
       refusals.set(`${process} ${key} ${input[0]}`, by);
   }

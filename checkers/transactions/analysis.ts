@@ -57,8 +57,11 @@ export function analyseLists(history: History<TransactionSignature>, budget: Bud
  * const { ruledOut } = analyseRegisters(transactions, new Budget(1_000_000));
  */
 export function analyseRegisters(history: History<TransactionSignature>, budget: Budget): Analysis {
+  return analysisOf(new Registers(history), budget);
+}
+
+export function analysisOf(registers: Registers, budget: Budget): Analysis {
   const discoveries = new Discoveries();
-  const registers = new Registers(history);
   const { table } = registers;
   findRegisterAnomalies(registers, discoveries);
   const order = inferVersions(registers, discoveries);

@@ -1,13 +1,14 @@
 /**
  * Checks transactions by their dependencies on each other, as Elle does (Kingsbury and Alvaro, VLDB 2020): the results
  * show who read and overwrote whose writes, and a cycle of such dependencies violates the guarantees of some
- * consistency models. Nothing is searched for: the time is nearly linear in the size of the history.
+ * consistency models. The time is nearly linear in the size of the history. For registers, a search of limited length then
+ * tries the orders of versions that the results leave open.
  */
 import { type Anomaly, Budget, type Checker, type Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { withRoles } from "../findings.ts";
-import { type Analysis, analyseLists, analyseRegisters } from "./analysis.ts";
+import { type Analysis, analyseLists, analysisOf } from "./analysis.ts";
 import {
   type BoundedModel,
   boundedModels,
@@ -17,6 +18,8 @@ import {
 } from "./bounded-models.ts";
 import { listVisibility } from "./list-visibility.ts";
 import { models, ruledOutBy, strongest, timed, weakest } from "./models.ts";
+import { type Settled, settled } from "./open-orders.ts";
+import { Registers } from "./registers.ts";
 import type { TransactionSignature } from "./transaction.ts";
 import { weakIsolationChecker } from "./weak-isolation.ts";
 
@@ -32,7 +35,7 @@ export interface TransactionCheckerOptions {
  * const checker = listAppendChecker({ model: "serializable" });
  */
 export function listAppendChecker(options: TransactionCheckerOptions = {}): Checker<TransactionSignature> {
-  return checker("list-append", analyseLists, listVisibility, options);
+  return checker("list-append", studyLists, listVisibility, options);
 }
 
 /**
@@ -42,8 +45,22 @@ export function listAppendChecker(options: TransactionCheckerOptions = {}): Chec
  * const checker = rwRegisterChecker({ model: "snapshot-isolation" });
  */
 export function rwRegisterChecker(options: TransactionCheckerOptions = {}): Checker<TransactionSignature> {
-  return checker("rw-register", analyseRegisters, registerVisibility, options);
+  return checker("rw-register", studyRegisters, registerVisibility, options);
 }
+
+/** Analyses a history once, and returns what is known of it with regard to each model. */
+type Study = (history: History<TransactionSignature>, budget: Budget) => (model: string) => Settled;
+
+const studyLists: Study = (history, budget) => {
+  const analysis = analyseLists(history, budget);
+  return () => analysis;
+};
+
+const studyRegisters: Study = (history, budget) => {
+  const registers = new Registers(history);
+  const analysis = analysisOf(registers, budget);
+  return (model) => settled(registers, analysis, model, budget);
+};
 
 function registerVisibility(history: History<TransactionSignature>, visibility: Visibility): Verdict {
   const check = (sessions: boolean): Verdict =>
@@ -55,7 +72,7 @@ function registerVisibility(history: History<TransactionSignature>, visibility: 
 
 function checker(
   name: string,
-  analyse: (history: History<TransactionSignature>, budget: Budget) => Analysis,
+  study: Study,
   visible: (history: History<TransactionSignature>, visibility: Visibility) => Verdict,
   { model: promised = "strict-serializable" }: TransactionCheckerOptions,
 ): Checker<TransactionSignature> {
@@ -68,13 +85,13 @@ function checker(
   return {
     name,
     check(history, budget) {
-      const analysis = analyse(history, budget);
+      const analysisFor = study(history, budget);
       const against = (other: string): Verdict =>
-        verdictFor(name, other, analysis, history.columns.untimed ?? false);
+        verdictFor(name, other, analysisFor(other), history.columns.untimed ?? false);
       const verdict =
         bounded === undefined
           ? against(model)
-          : betweenBounds(bounded, analysis, against, (visibility) => visible(history, visibility));
+          : betweenBounds(bounded, analysisFor(model), against, (visibility) => visible(history, visibility));
       return { ...verdict, guarantee };
     },
   };
@@ -102,9 +119,10 @@ function betweenBounds(
     return { ...lower, validity: "invalid", reason: `not ${model}: found ${found}`, anomalies, evidence };
   }
   if (lower.validity === "unknown") return lower;
-  const upper = against(impliedBy);
-  if (upper.validity === "valid" || (isExact && seen?.validity === "valid"))
-    return { ...lower, reason: proved(lower.checker, lower.checked, model) };
+  const { notCompared: _, ...holds } = { ...lower, reason: proved(lower.checker, lower.checked, model) };
+  if (isExact && seen?.validity === "valid") return holds;
+  const { validity, notCompared } = impliedBy === includes ? lower : against(impliedBy);
+  if (validity === "valid") return { ...holds, ...(notCompared && { notCompared }) };
   const reason = `${model} is undecided: ${isExact ? seen?.reason : `the history is ${includes}, which is weaker, and not shown to be ${impliedBy}, which is stronger`}`;
   return { ...lower, validity: "unknown", reason };
 }
@@ -119,8 +137,8 @@ function anomalyOf({ name, witness, explanation, facts }: Analysis["anomalies"][
   };
 }
 
-function verdictFor(checkerName: string, model: string, analysis: Analysis, untimed: boolean): Verdict {
-  const { ruledOut, counts, committed } = analysis;
+function verdictFor(checkerName: string, model: string, analysis: Settled, untimed: boolean): Verdict {
+  const { ruledOut, counts, committed, notCompared } = analysis;
   const undecided = (name: string): boolean => untimed && timed.has(name);
   const surviving = new Set(
     models.map(({ name }) => name).filter((name) => !ruledOut.has(name) && !undecided(name)),
@@ -140,7 +158,13 @@ function verdictFor(checkerName: string, model: string, analysis: Analysis, unti
     anomalies: Object.fromEntries(counts),
     cycles: analysis.anomalies.flatMap(({ name, cycle }) => (cycle === undefined ? [] : [{ name, cycle }])),
   };
-  const verdict = { checker: checkerName, checked: committed, anomalies, evidence };
+  const verdict = {
+    checker: checkerName,
+    checked: committed,
+    anomalies,
+    evidence,
+    ...(notCompared && { notCompared }),
+  };
   const found = [...counts].map(([name, count]) => `${name} (${count})`).join(", ");
   if (ruledOut.has(model))
     return {

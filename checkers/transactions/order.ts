@@ -42,7 +42,7 @@ export function addRealTimeOrder(table: TransactionTable, dependencies: Dependen
 }
 
 /** The transactions that ended ok, by completion. */
-function completedInOrder({ size, outcome, completed }: TransactionTable): Int32Array {
+export function completedInOrder({ size, outcome, completed }: TransactionTable): Int32Array {
   let events = 0;
   let count = 0;
   for (let t = 0; t < size; t++) {

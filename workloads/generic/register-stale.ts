@@ -1,6 +1,6 @@
 /** The register workload for a store whose reads may be stale. Its writes must still be linearizable and durable. */
 import type { Patience } from "../../checkers/convergence/replicas.ts";
-import { staleReads } from "../../checkers/ordering/stale-reads.ts";
+import { orderedReads } from "../../checkers/ordering/ordered-reads.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Json } from "../../core/history/op.ts";
@@ -25,6 +25,7 @@ export function withStaleReads(
     appliesTo: (history) => history.byFunction("cas").some(({ type }) => type === "ok"),
     check: (history, budget) => ({ ...linearizable.check(history, budget), checker: WRITES }),
   };
-  const checkers = [staleReads<RegisterSignature>(consistency), writes, durability];
-  return { ...converging(durability, readAll, checkers), allowsStaleReads: true };
+  const reads = orderedReads(consistency, durability);
+  const expected = { ...durability, stale: reads.stale };
+  return { ...converging(expected, readAll, [reads, writes, durability]), allowsStaleReads: true };
 }

@@ -72,7 +72,10 @@ export const genericSet: WorkloadFactory<SystemConnection<SetClient>> = {
     const { reads, consistency, settleMs, manyDeletes } = options;
     const deletes = manyDeletes && run.options.deletes === undefined ? 0.3 : options.deletes;
     const regular = setChecker({ linearizable: false, regular: true, allowsCopies: true });
-    const snapshots = [setChecker({ linearizable: true, allowsCopies: true }), causalReverse];
+    const snapshots = [
+      setChecker({ linearizable: true, allowsCopies: true, leavesCausalReverse: true }),
+      causalReverse,
+    ];
     const eventual = laggingSetWorkload(reads, run.nodes.length, patienceOf(run, settleMs));
     const workload = {
       linearizable: setWorkload(

@@ -29,7 +29,7 @@ export const set: WorkloadFactory<KvApi> = {
     const { reads, serializable } = parseOptions("set", Options, options);
     const base = serializable
       ? laggingSetWorkload(reads, nodes.length)
-      : setWorkload(reads, [setChecker({ linearizable: true })]);
+      : setWorkload(reads, [setChecker({ linearizable: true, leavesCausalReverse: true })]);
     const workload = { ...base, checkers: [...base.checkers, causalReverse] };
     return {
       ...overKv(workload, (api) => setClient(api, serializable)),

@@ -1,4 +1,5 @@
 /** Corrupts the passing histories of a subject, and compares the checkers' verdicts with the oracle's. */
+import { OPEN_CYCLES } from "../../../../checkers/transactions/open-orders.ts";
 import { Budget, type Checker, type Verdict } from "../../../../core/checker.ts";
 import { History } from "../../../../core/history/history.ts";
 import { printHistory } from "../../../../core/history/notation.ts";
@@ -129,6 +130,9 @@ function compared(
   const verdicts = later && !isExcused ? later : first;
   if (verdicts.some(({ reason }) => reason.startsWith("the checker failed"))) return ["crashed", verdicts];
   if (validityOf(verdicts) === "unknown") return ["unknown", verdicts];
+  // A pass decides nothing about the cycles that its scope names as not checked.
+  const isOpen = verdicts.some(({ notCompared }) => notCompared?.some(({ what }) => what === OPEN_CYCLES));
+  if (isOpen && !isLegal && validityOf(verdicts) === "valid") return ["unknown", verdicts];
   if (validityOf(verdicts) === "valid")
     return [
       isLegal ? "legal" : oracle.isBeyondLimits?.(history, plan) ? "known limit" : "survived",

@@ -80,24 +80,6 @@ function set(level: Level, copies: "allowed" | "forbidden"): Oracle {
     isLegal: (history) =>
       holds(history, (writes) => (level === "eventual" ? withCertainDeletes(writes) : writes)),
     mustPass: (history) => holds(history, (writes) => writes),
-    // The checkers of a linearizable set check each element and the order of adds, but seek no order of all operations.
-    isBeyondLimits(history) {
-      const all = requestsOf(history);
-      const about = (element: unknown): Operation[] =>
-        all.flatMap((each) => {
-          if (each.f !== "read") return each.input === element ? [each] : [];
-          return isOk(each)
-            ? [{ ...each, output: elementsOf(each).filter((one) => one === element) } as Operation]
-            : [];
-        });
-      return (
-        level === "linearizable" &&
-        isDistinctIn(history) &&
-        hasEarlierAdds(history) &&
-        eachRead(history, level, hasEachElement) &&
-        history.byFunction("add").every(({ input }) => someOrder({ client: about(input) }, [], setStep))
-      );
-    },
   };
 }
 

@@ -1,6 +1,6 @@
 /** The oracles of registers. */
 import { inRealTime, someOrder } from "../../../../../checkers/testdata/brute-force.ts";
-import type { History, Operation } from "../../../../../core/history/history.ts";
+import type { Operation } from "../../../../../core/history/history.ts";
 import type { Json } from "../../../../../core/history/op.ts";
 import { distantStore, storeWithIds } from "../distant-store.ts";
 import type { Oracle, Subject } from "../subject.ts";
@@ -38,38 +38,15 @@ function isOrdered(client: readonly Operation[], last: readonly number[], consis
   return someOrder({ client: withoutEqualReads(client) }, null, step, precedes);
 }
 
-/** A compare-and-set that may have succeeded counts as a plain write. */
-function withoutComparison(operation: Operation): Operation[] {
-  if (operation.f !== "cas") return [operation];
-  return operation.output === false ? [] : [{ ...operation, f: "write", input: Object(operation.input)[1] }];
-}
-
 function register(consistency: string): Oracle {
-  /** `partsOf` divides the requests of a key into the parts that each need an order. */
-  const holds = (history: History, partsOf: (all: Operation[], last: number[]) => Operation[][]): boolean => {
-    const last = lastReads(history).map(({ invokeIndex }) => invokeIndex);
-    const parts = history.keys().flatMap((key) => partsOf(requestsOf(history.forKey(key)), last));
-    return (
-      (consistency === "linearizable" || converges(history)) &&
-      parts.every((part) => isOrdered(part, last, consistency))
-    );
-  };
   return {
-    isLegal: (history) => holds(history, (all) => [all]),
-    // At the weak levels, the checkers seek no single order for the writes, the final reads and each client's reads.
-    isBeyondLimits: (history) =>
-      consistency !== "linearizable" &&
-      holds(history, (all, last) => {
-        const writes = all.filter(({ f }) => f !== "read");
-        const isLast = ({ invokeIndex }: Operation): boolean => last.includes(invokeIndex);
-        const earlier = all.filter((each) => each.f === "read" && !isLast(each));
-        const clients = [...new Set(earlier.map(({ process }) => process))];
-        const reads = [
-          all.filter(isLast),
-          ...clients.map((one) => earlier.filter(({ process }) => process === one)),
-        ];
-        return [writes, ...reads.map((own) => [...writes.flatMap(withoutComparison), ...own])];
-      }),
+    isLegal(history) {
+      const last = lastReads(history).map(({ invokeIndex }) => invokeIndex);
+      return (
+        (consistency === "linearizable" || converges(history)) &&
+        history.keys().every((key) => isOrdered(requestsOf(history.forKey(key)), last, consistency))
+      );
+    },
   };
 }
 

@@ -71,19 +71,6 @@ function transactions(model: string): Oracle {
   return {
     isLegal: (history) => holds(history, necessary, isCovered),
     mustPass: (history) => holds(history, sufficient),
-    // The checker of registers tries no orders of versions. It must still find every violation within one key, and
-    // every fractured read.
-    isBeyondLimits(history) {
-      const steps = history.client.flatMap(stepsOf);
-      const isWhole = level?.overwrites || level?.sees === "everything";
-      return (
-        steps.some(([f]) => f === "w") &&
-        [...new Set(steps.map(([, key]) => key))].every((key) =>
-          holds(history, necessary, (step, i, all) => step[1] === key && isCovered(step, i, all)),
-        ) &&
-        (isWhole ? holds(history, "read-atomic", (step, i, all) => isCovered(step, i, all)) : false)
-      );
-    },
   };
 }
 
