@@ -50,3 +50,11 @@ it.each(["redis-failover-loses-writes", "postgres-async-failover", "sql-dirty-re
     expect(await call("replay")).toMatchObject({ identical: true });
   },
 );
+
+it("a follower of ZooKeeper 3.8.0 loses a znode for good", async () => {
+  fs.copyFileSync(new URL("testdata/zookeeper-diverged.json", import.meta.url), join(home, "diverged.json"));
+  const result = await call("run --plan diverged.json --shrink-budget 0");
+  expect(result.summary).toContain("stale read");
+  // ZooKeeper's own comparison of its replicas confirms the verdict.
+  expect(fs.readFileSync(join(home, "store/latest/members/n1.log"), "utf8")).toContain("digest mismatch");
+});
