@@ -1,5 +1,4 @@
 /** ZooKeeper's guarantees for a one-shot watch: it fires for a change, once, and before its client can read that change. */
-import { checkRevisionOrder } from "../../../checkers/coordination/revision-order.ts";
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker } from "../../../core/checker.ts";
 import type { History } from "../../../core/history/history.ts";
@@ -69,11 +68,7 @@ function checkVersions(history: History<WatchSignature>, findings: Findings): vo
     if (by.f === "write") return { completeIndex, from: by.output.version - 1, to: by.output.version };
     return by.f === "compare" ? { completeIndex, from: by.output.cached, to: by.output.current } : [];
   });
-  const acknowledged = history.byFunction("write").filter((write) => write.type === "ok");
-  checkRevisionOrder(
-    acknowledged.map((by) => ({ by, revision: by.output.version, isWrite: true })),
-    findings,
-  );
+  checkOrderOfWrites(history, findings);
   const first = seen.reduce((least, { from }) => Math.min(least, from), Infinity);
   const writes = history.byFunction("write").filter(({ type }) => type !== "fail").length;
   for (const { completeIndex, to } of seen)
@@ -86,4 +81,30 @@ function checkVersions(history: History<WatchSignature>, findings: Findings): vo
           `The znode went from version ${first} to version ${to}, but only ${writes} writes did not fail.`,
         { value: to },
       );
+}
+
+/** A write with a later version cannot have completed before a write with an earlier version was invoked. */
+function checkOrderOfWrites(history: History<WatchSignature>, findings: Findings): void {
+  const byVersion = history
+    .byFunction("write")
+    .filter((write) => write.type === "ok")
+    .sort((a, b) => a.output.version - b.output.version);
+  let lastInvoked = byVersion[0];
+  for (const [i, write] of byVersion.entries()) {
+    const previous = byVersion[i - 1];
+    if (previous === undefined || lastInvoked === undefined) continue;
+    const { version } = write.output;
+    if (previous.invokeIndex > lastInvoked.invokeIndex) lastInvoked = previous;
+    const isShared = previous.output.version === version;
+    if (!isShared && write.completeIndex > lastInvoked.invokeIndex) continue;
+    const other = isShared ? previous : lastInvoked;
+    findings.add(
+      isShared ? "two writes share a revision" : "revision did not grow",
+      "revision order",
+      [write.completeIndex, other.invokeIndex, other.completeIndex].sort((a, b) => a - b),
+      () =>
+        `The write of ${who(write)} made version ${version}, and ${isShared ? "the" : "then the"} write of ${who(other)} made version ${other.output.version}.`,
+      { revision: version },
+    );
+  }
 }
