@@ -35,9 +35,9 @@ export function wholeLedger<S extends Signature>(kind: "set" | "value"): Ledger<
 }
 
 interface LastReads<Out extends Json> {
-  /** Those that must be complete, in the order of their invocation. */
+  /** The reads that must be complete, in the order of their invocation. */
   readonly due: readonly Read<Out>[];
-  /** Those that came before the deadline. If they are incomplete, the verdict is unknown. */
+  /** The reads that came before the deadline. If they are incomplete, the verdict is unknown. */
   readonly early: readonly Read<Out>[];
 }
 

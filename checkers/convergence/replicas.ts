@@ -58,7 +58,7 @@ export interface FinalReads {
   readonly keys: readonly FinalKey[];
   /** The nodes that clients have asked, apart from those that have left the cluster. */
   readonly nodes: readonly NodeId[];
-  /** Those of the nodes that lack a final read of some key, or whose last attempt has failed. */
+  /** The nodes that lack a final read of some key, or whose last attempt has failed. */
   readonly unread: readonly NodeId[];
 }
 
