@@ -49,7 +49,7 @@ interface Compared {
   readonly valued: Set<string>;
   /** The functions that have operations of unknown outcome. */
   readonly indefinite: Set<string>;
-  /** The functions whose step changes the state only if it is given a result. */
+  /** The functions in `indefinite` whose step changes the state only if it is given a result. */
   readonly needingResult: Set<string>;
 }
 
