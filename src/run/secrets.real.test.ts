@@ -16,6 +16,7 @@ beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), "faultline-secrets-"));
   cpSync(new URL("testdata/leaky", import.meta.url), home, { recursive: true });
   cpSync(join(home, "system.mjs"), join(home, "a system.mjs"));
+  writeFileSync(join(home, ".env"), "DB_PASSWORD=hush6file\n");
 });
 afterEach(() => rmSync(home, { recursive: true }));
 
@@ -54,7 +55,6 @@ it("masks all that a hunt shows, and its run still repeats", async () => {
 });
 
 it("masks all that a night and its pack show, and saves no bug with a secret", async () => {
-  writeFileSync(join(home, ".env"), "DB_PASSWORD=hush6file\n");
   const suite = { name: "s", base: { system: "leaky", workload: "errors" }, matrices: [{ name: "m" }] };
   writeFileSync(join(home, "tests.json"), JSON.stringify(suite));
   mkdirSync(join(home, "a store"));
