@@ -20,18 +20,19 @@ describe("the Raft libraries from npm", () => {
   beforeAll(install);
 
   it.each([
-    ["liferaft", "lost write", "hunt --seed 1 --trials 10"],
+    ["liferaft", "Lost write", "hunt --seed 1 --trials 10"],
     // A hunt may meet its other bug first, whose runs take minutes.
     [
       "skiff",
-      "lost write",
+      "Lost write",
       "sweep --faults kill --nodes 3 --rate 10 --duration 10s --fault-interval 1 --first 1 --seeds 30",
     ],
   ])("%s is valid without faults, and a search finds a %s", async (system, anomaly, search) => {
     expect(await cli(`run --system ${system} --faults none --seed 1 -d 3s`)).toMatchObject({ status: 0 });
-    expect(await cli(`${search} --system ${system} --jobs 1 --shrink-budget 0`)).toMatchObject({ status: 1 });
-    // A write that is lost may first show as a stale read, which then gives the finding its name.
-    expect(latest("result.json")).toContain(`"${anomaly}"`);
+    const { status, stdout, stderr } = await cli(`${search} --system ${system} --jobs 1 --shrink-budget 0`);
+    expect(status).toBe(1);
+    // A lost write may first show as a stale read, which then names the finding. The progress lists both.
+    expect(stdout + stderr).toContain(anomaly);
     // The call sites are added after the search.
     expect(latest("messages.jsonl")).toContain(`"site":{"file":"${system}.cjs"`);
   });
