@@ -131,3 +131,17 @@ it.each([
     ${1 + seconds}s 0@n1 fail   read ! no leader`);
   expect(availability({ recovery: 2 * SECOND }).check(healed, new Budget(1)).validity).toBe(validity);
 });
+
+it.each([
+  [0.5, "invalid"],
+  [15, "unknown"],
+])("finds 30 s of final reads that fail every %s s %s", (gap, validity) => {
+  const reads = Array.from({ length: 30 / gap }, (_, i) => 1_000 * (1 + gap * (i + 1))).map(
+    (ms) => `${ms}ms 0@n1 invoke read\n${ms}ms 0@n1 fail read ! no leader`,
+  );
+  const healed = parseHistory(`
+    1s nemesis invoke heal-all
+    1s nemesis ok     heal-all {"nodes":["n1"],"recovered":0}
+    ${reads.join("\n")}`);
+  expect(availability({ outage: 2 * SECOND }).check(healed, new Budget(1)).validity).toBe(validity);
+});

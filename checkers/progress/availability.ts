@@ -143,7 +143,7 @@ function checkWaits(
       const limit = limits[kind];
       if (length <= limit || (kind === "recovery" && !timelineOf(history).unrecoveredAt(from))) continue;
       const what = `Faultline waited for ${seconds(length, 1)} after the load until ${kind === "outage" ? "any" : "every"} node served`;
-      if (length - slack > limit) {
+      if ((kind === "outage" ? wait.provenOutage : length) - slack > limit) {
         findings.add(
           kind === "outage" ? "long outage" : "slow recovery",
           "availability",

@@ -1,28 +1,32 @@
 /**
  * The lower bound of an outage: the longest stretch throughout which requests show that the system did not serve.
  *
- * A request that times out may have been lost as soon as it was sent. So while all clients wait for such requests, as while
- * they send none, the system may have recovered and then failed again. Such a silence ends the stretch, with two
- * exceptions. Both need the silence to be free of new faults, since a new fault is a cause for a second outage.
+ * A silence, in which no request is outstanding, always ends the stretch: the system may have recovered and then failed
+ * again. Only the ordinary gaps between the requests of a load are no silences.
  *
- * - Requests hung throughout the silence, under one fault that kept nodes stopped or cut off for all that time.
- * - The requests failed after each of several silences in a row. Separate outages would not meet every attempt.
+ * A request that times out may have been lost as soon as it was sent. So a wait for such requests ends the stretch too, with
+ * two exceptions. Both need the wait to be free of new faults, since a new fault is a cause for a second outage.
+ *
+ * - One fault kept nodes stopped or cut off throughout the wait.
+ * - The requests failed after each of several waits in a row. Separate outages would not meet every attempt.
  */
 import { takesNodesOut } from "../fault.ts";
 import type { FaultSpan } from "../history/fault-spans.ts";
 import { groupBy } from "../history/group.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
-import { SECOND } from "../runtime/runtime.ts";
+import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 import { victimsOf } from "./majority.ts";
-import { type Period, union } from "./periods.ts";
+import { type Period, periodAt, union } from "./periods.ts";
 import type { Miss } from "./tracks.ts";
 
 /** A longer time without requests may hide a recovery. */
 export const SILENCE: Nanos = SECOND;
-/** So many silences in a row are no coincidence, if requests hung throughout each, or else. */
-const IN_A_ROW = { hung: 2, idle: 4 };
+/** A shorter time without requests is a silence too, if it exceeds this length and so many mean gaps between requests. */
+const SHORT_SILENCE = { least: 100 * MILLISECOND, gaps: 20 };
+/** So many waits in a row are no coincidence. */
+const IN_A_ROW = 2;
 
-/** A time with no silence in it, and whether a request hung throughout the silence before it. */
+/** A time throughout which requests were seen to fail, and whether requests hung ever since the previous such time. */
 interface Stretch {
   readonly from: Nanos;
   until: Nanos;
@@ -36,23 +40,38 @@ export function provenLength(
   allFaults: readonly FaultSpan[],
   nodes: readonly NodeId[],
 ): Nanos {
-  if (inner.until - inner.from <= SILENCE) return Math.max(0, inner.until - inner.from);
+  if (inner.until <= inner.from) return 0;
   const faults = allFaults.filter(({ from, until }) => from <= inner.until && until >= inner.from);
+  const gap = (inner.until - inner.from) / misses.length;
+  const busy = busyPeriods(
+    misses,
+    Math.min(SILENCE, Math.max(SHORT_SILENCE.least, SHORT_SILENCE.gaps * gap)),
+  );
+  const witnesses = inner.until - inner.from <= SILENCE ? misses : ofWitnesses(misses, faults, nodes);
   let longest = 0;
-  for (const row of rowsOf(stretchesOf(ofWitnesses(misses, faults, nodes), inner), faults)) {
-    const silences = row.slice(1);
-    const isRepeated =
-      silences.filter(({ followsHang }) => followsHang).length >= IN_A_ROW.hung ||
-      silences.length >= IN_A_ROW.idle;
-    let [from, until] = [0, Number.NEGATIVE_INFINITY];
-    for (const stretch of row) {
-      const isHeldUp = (fault: FaultSpan): boolean =>
-        takesNodesOut(fault.effect) && fault.from <= until && fault.until >= stretch.from;
-      if (stretch === row[0] || !(isRepeated || (stretch.followsHang && faults.some(isHeldUp))))
-        from = stretch.from;
-      until = stretch.until;
-      longest = Math.max(longest, until - from);
-    }
+  for (const [period, own] of groupBy(witnesses, ({ sent }) => periodAt(busy, sent))) {
+    const isFirst = period === undefined || period.from <= inner.from;
+    const from = isFirst ? inner.from : own.reduce((first, { seen }) => Math.min(first, seen), inner.until);
+    for (const row of rowsOf(stretchesOf(own, { from, until: inner.until }), faults))
+      longest = Math.max(longest, longestIn(row, faults));
+  }
+  return longest;
+}
+
+/** The periods in which requests were outstanding, joined across gaps of up to `gap`. Each period ends with such a gap. */
+function busyPeriods(misses: readonly Miss[], gap: Nanos): Period[] {
+  return union(misses.map(({ sent, ended }) => ({ from: sent, until: ended + gap })));
+}
+
+/** Requests hung between the stretches of the `row`, and no fault began. */
+function longestIn(row: readonly Stretch[], faults: readonly FaultSpan[]): Nanos {
+  let [longest, from, until] = [0, 0, Number.NEGATIVE_INFINITY];
+  for (const stretch of row) {
+    const isHeldUp = (fault: FaultSpan): boolean =>
+      takesNodesOut(fault.effect) && fault.from <= until && fault.until >= stretch.from;
+    if (stretch === row[0] || !(row.length > IN_A_ROW || faults.some(isHeldUp))) from = stretch.from;
+    until = stretch.until;
+    longest = Math.max(longest, until - from);
   }
   return longest;
 }
@@ -73,7 +92,7 @@ export function ofWitnesses(
 }
 
 function stretchesOf(misses: readonly Miss[], inner: Period): Stretch[] {
-  const waits = union(misses.map(({ sent, ended }) => ({ from: sent, until: ended + SILENCE })));
+  const waits = busyPeriods(misses, SILENCE);
   const stretches: Stretch[] = [{ from: inner.from, until: inner.from, followsHang: false }];
   for (const { seen, proven } of misses.toSorted((a, b) => a.seen - b.seen)) {
     const [from, until] = [Math.min(seen, inner.until), Math.min(proven, inner.until)];
@@ -87,12 +106,16 @@ function stretchesOf(misses: readonly Miss[], inner: Period): Stretch[] {
   return stretches;
 }
 
-/** Splits the stretches at each silence in which a fault began. */
+/** Splits the stretches wherever no request hung between them, or a fault began. */
 function rowsOf(stretches: readonly Stretch[], faults: readonly FaultSpan[]): Stretch[][] {
   const rows: Stretch[][] = [];
   for (const [i, stretch] of stretches.entries()) {
     const since = stretches[i - 1]?.until;
-    if (since === undefined || faults.some(({ from, doneBy }) => doneBy > since && from <= stretch.from))
+    if (
+      since === undefined ||
+      !stretch.followsHang ||
+      faults.some(({ from, doneBy }) => doneBy > since && from <= stretch.from)
+    )
       rows.push([]);
     rows.at(-1)?.push(stretch);
   }
