@@ -1,6 +1,6 @@
 /** Tells a comparison or a bisection which files of the user's working tree the tests of a checkout have used. */
 import { appendFileSync, existsSync } from "node:fs";
-import { delimiter, join, sep } from "node:path";
+import { basename, delimiter, join, sep } from "node:path";
 
 /** The variables that name the working tree, the file that gets a line for each use, and the folder of the `HOOKS`. */
 export const WATCHING = {
@@ -10,6 +10,12 @@ export const WATCHING = {
 } as const;
 /** The modules with which interpreters on this machine report the files that they open. */
 export const HOOKS = { node: "watch.cjs", python: "sitecustomize.py" } as const;
+/**
+ * Two files beside the `HOOKS`. The first is an fstab that covers the changed files of the working tree with those of the
+ * checkout. The second gets the name of each program that has run without that cover, and without a hook.
+ */
+export const COVER = { mounts: "fstab", uncovered: "uncovered" } as const;
+const HOOKED = /^(node|python[\d.]*)$/;
 
 const [folder, log] = [process.env[WATCHING.folder], process.env[WATCHING.log]];
 const noted = new Set<string>();
@@ -42,4 +48,17 @@ export function hookVariables(own: NodeJS.ProcessEnv, mayPreload: boolean): { [n
       PYTHONPATH: [hooks, PYTHONPATH].filter(Boolean).join(delimiter),
     }),
   };
+}
+
+/** The commands that cover the working tree in a node's own namespace of mounts. There are none outside a comparison. */
+export function coverCommands(): readonly (readonly string[])[] {
+  const table = join(process.env[WATCHING.hooks] ?? "", COVER.mounts);
+  return folder && existsSync(table) ? [["mount", "-n", "--all", "--fstab", table]] : [];
+}
+
+/** Notes that the `coverCommands` could not be run for the node that has these commands. */
+export function uncovered(commands: readonly (readonly string[])[]): void {
+  const names = commands.map(([program = ""]) => basename(program)).filter((name) => !HOOKED.test(name));
+  const file = join(process.env[WATCHING.hooks] ?? "", COVER.uncovered);
+  if (coverCommands().length > 0) for (const name of names) appendFileSync(file, `${name}\n`);
 }

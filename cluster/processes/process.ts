@@ -14,10 +14,10 @@ import { noteSharedMemory } from "../real/host/shared-memory.ts";
 import type { Member, MemberOptions } from "../real/machines.ts";
 import type { TookEffect } from "../real/runtime.ts";
 import type { Launch, MemberSpec } from "../services/launch.ts";
-import { hookVariables } from "../used-files.ts";
+import { coverCommands, hookVariables, uncovered } from "../used-files.ts";
 import { createDirectory, handOver, keepPrepared, restorePrepared, syncDirectory } from "./directory.ts";
 import { type Host, runCommand, type Session, type Started, startCommand } from "./host.ts";
-import { ProjectViews } from "./project-view.ts";
+import { mountedView, ProjectViews } from "./project-view.ts";
 import { type User, userOf } from "./user.ts";
 
 /** How long a node may take to end when it is asked to. */
@@ -207,13 +207,14 @@ export class ProcessMember implements Member {
 
   async #showProject(life: Life): Promise<void> {
     const { launch, cwd } = life.session;
-    if (launch.project === undefined) return;
-    this.#views ??= new ProjectViews(launch.project, {
-      ...this.#options,
-      scratch: `${this.#options.output}-view`,
-    });
-    const view = await this.#views.open(launch, cwd, this.#unfinished);
-    life.session = { ...life.session, view, cwd: view.folder };
+    const { host, output } = this.#options;
+    if (launch.project !== undefined)
+      this.#views ??= new ProjectViews(launch.project, { ...this.#options, scratch: `${output}-view` });
+    const view = launch.project
+      ? await this.#views?.open(launch, cwd, this.#unfinished)
+      : coverCommands().length > 0 && (await mountedView(host, cwd, []));
+    if (!view || view.enter.length === 0) uncovered(launch.commands);
+    if (view) life.session = { ...life.session, view, cwd: view.folder };
   }
 
   #run(life: Life, commands: readonly (readonly string[])[]): readonly Started[] {

@@ -7,6 +7,7 @@ import { isCopiedBeside, type ProjectEntry, projectEntries, someOf } from "../re
 import type { Launch } from "../services/launch.ts";
 import type { Project } from "../services/start/project.ts";
 import { quoted } from "../shell.ts";
+import { coverCommands } from "../used-files.ts";
 import { createDirectory, syncDirectory } from "./directory.ts";
 import type { Host } from "./host.ts";
 import { holdNamespaces } from "./ipc.ts";
@@ -119,25 +120,29 @@ export class ProjectViews {
     ]);
   }
 
-  /** Runs the commands in a new namespace of mounts. Undefined if that is not allowed, or one fails. */
-  async #mount(commands: Commands): Promise<View | undefined> {
-    const [{ host }, isAdmin] = [this.#options, this.#isAdmin];
-    // Root may have to become the program's user, whom a namespace of users does not know.
-    if ((!isAdmin && process.getuid?.() === 0) || lacksCommands("unshare", "nsenter", "mount"))
-      return undefined;
-    const script = `(${commands.map(quoted).join(" && ")}) && echo && read _`;
-    const asUser = isAdmin ? [] : ["--map-current-user", "--keep-caps"];
-    const unshare = ["unshare", ...asUser, "--mount", "--propagation", "slave", "/bin/sh", "-c", script];
-    const holder = await holdNamespaces(host.mark, host.inside(unshare));
-    const user = isAdmin ? [] : ["--user", "--preserve-credentials"];
-    return (
-      holder && {
-        folder: this.#project.folder,
-        enter: ["nsenter", "--target", String(holder.pid), ...user, "--mount", "--"],
-        close: () => void holder.stdin?.destroy(),
-      }
-    );
+  #mount(commands: Commands): Promise<View | undefined> {
+    return mountedView(this.#options.host, this.#project.folder, commands);
   }
+}
+
+/** Runs the commands in a new namespace of mounts. Undefined if that is not allowed, or one fails. */
+export async function mountedView(host: Host, folder: string, commands: Commands): Promise<View | undefined> {
+  const isAdmin = hasCapabilities();
+  // Root may have to become the program's user, whom a namespace of users does not know.
+  if ((!isAdmin && process.getuid?.() === 0) || lacksCommands("unshare", "nsenter", "mount"))
+    return undefined;
+  const script = `(${[...coverCommands(), ...commands].map(quoted).join(" && ")}) && echo && read _`;
+  const asUser = isAdmin ? [] : ["--map-current-user", "--keep-caps"];
+  const unshare = ["unshare", ...asUser, "--mount", "--propagation", "slave", "/bin/sh", "-c", script];
+  const holder = await holdNamespaces(host.mark, host.inside(unshare));
+  const user = isAdmin ? [] : ["--user", "--preserve-credentials"];
+  return (
+    holder && {
+      folder,
+      enter: ["nsenter", "--target", String(holder.pid), ...user, "--mount", "--"],
+      close: () => void holder.stdin?.destroy(),
+    }
+  );
 }
 
 function bind(from: string, to: string): string[] {

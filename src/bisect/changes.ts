@@ -1,12 +1,13 @@
 /** The files in which a checkout differs from the working tree, and whether a test would miss that difference. */
-import { readFileSync, realpathSync, rmSync, utimesSync } from "node:fs";
+import { readFileSync, realpathSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { devNull } from "node:os";
 import { join, relative, resolve } from "node:path";
 import { cacheDirectory } from "../../cluster/cache-directory.ts";
 import { hasCode } from "../../cluster/docker/dockerfile/local-files.ts";
 import { isFile, isInside, namesIn, slashed, statsOf, targetOf, textOf } from "../../cluster/files.ts";
 import { program } from "../../cluster/installation.ts";
 import { readProc, treeOf } from "../../cluster/proc.ts";
-import { WATCHING } from "../../cluster/used-files.ts";
+import { COVER, WATCHING } from "../../cluster/used-files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { writeHooks } from "./hooks.ts";
 import type { Repository } from "./repository.ts";
@@ -55,16 +56,22 @@ export class Changes {
   /**
    * Passes the variables for a command of tests to `run`. Rejects with ForeignCode if the tests have used code of the
    * working tree. Faultline notes the files that it hands to nodes, Node and Python note those that they open, and Linux
-   * shows those of running processes.
+   * shows those of running processes. A brief read by another program would go unseen, so real nodes find the checkout's
+   * content in the changed files. `warn` is told about the programs for which the machine does not allow that.
    */
-  async watch(run: (variables: NodeJS.ProcessEnv) => Promise<void>): Promise<void> {
+  async watch(
+    run: (variables: NodeJS.ProcessEnv) => Promise<void>,
+    warn: (message: string) => void,
+  ): Promise<void> {
     const { top } = this.#repository;
     const hooks = `${this.#checkout}-hooks`;
     const opened = writeHooks(hooks, top, this.#repository.filesNamed(["*.py"]).length > 0);
     // The hooks cost a little time, which must not favor one side of a comparison.
     if (this.#names.length === 0) return run({ [WATCHING.hooks]: hooks });
     const log = `${this.#checkout}-used`;
-    rmSync(log, { force: true });
+    const uncovered = join(hooks, COVER.uncovered);
+    for (const file of [log, uncovered]) rmSync(file, { force: true });
+    writeFileSync(join(hooks, COVER.mounts), this.#cover());
     const seen = new Set<string>();
     const timer = setInterval(() => {
       for (const file of treeOf(process.pid).slice(1).flatMap(filesOfProcess)) seen.add(file);
@@ -83,6 +90,21 @@ export class Changes {
         "Make the program or the config that computes this path find the file relative to itself",
       );
     if (outcome.status === "rejected") throw outcome.reason;
+    for (const name of new Set(pathsIn(uncovered)))
+      warn(
+        `not checked: whether ${name} reads files of your working tree by a path that it computes, since Faultline may mount nothing here; run as root, or with --place simulated or docker`,
+      );
+  }
+
+  /** The lines of an fstab. A file that only the working tree has becomes empty. */
+  #cover(): string {
+    const escaped = (path: string): string =>
+      path.replace(/[ \t\n\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
+    return this.#names
+      .map((name) => [join(this.#checkout, name), join(this.#repository.top, name)] as const)
+      .filter(([, changed]) => isFile(changed) && targetOf(changed) === undefined)
+      .map(([own, changed]) => `${isFile(own) ? escaped(own) : devNull} ${escaped(changed)} none bind\n`)
+      .join("");
   }
 
   /** Whether the path leads to a changed file, or to a program that Git ignores and that may be built from one. */

@@ -1,4 +1,7 @@
-/** Modules that Node and Python load before a node's program. They note each file of the working tree that it opens. */
+/**
+ * Modules that Node and Python load before a node's program. They note each file of the working tree that it opens. A file
+ * that cannot be noted cannot be opened.
+ */
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import { HOOKS } from "../../cluster/used-files.ts";
@@ -25,11 +28,11 @@ function nodeHook(constants: string): string {
   return `const fs = require("node:fs"), { resolve } = require("node:path"), { fileURLToPath } = require("node:url");
 const ${constants}, noted = new Set();
 function note(file) {
-  if (typeof file !== "string" && !(file instanceof URL)) return;
-  try {
-    const path = resolve(file instanceof URL ? fileURLToPath(file) : file);
-    if (path.startsWith(top) && !noted.has(path) && noted.add(path)) fs.appendFileSync(log, path + "\\n");
-  } catch {}
+  if (typeof file !== "string" && !(file instanceof URL && file.protocol === "file:")) return;
+  const path = resolve(file instanceof URL ? fileURLToPath(file) : file);
+  if (!path.startsWith(top) || noted.has(path) || path === log) return;
+  fs.appendFileSync(log, path + "\\n");
+  noted.add(path);
 }
 for (const [owner, names] of [[fs, ["open", "openSync", "readFile", "readFileSync"]], [fs.promises, ["open", "readFile"]]])
   for (const name of names)
@@ -43,17 +46,14 @@ function pythonHook(constants: string): string {
   return `import os, sys
 def watch(${constants}, noted = set()):
     def hook(event, words):
-        if event != "open": return
-        try:
-            path = os.path.abspath(os.fsdecode(words[0]))
-            folder, name = os.path.split(path)
-            if folder.endswith("__pycache__"): path = os.path.join(os.path.dirname(folder), name.split(".")[0] + ".py")
-            if path.endswith(".py"): path = os.path.realpath(path)
-            if path.startswith(top) and path not in noted:
-                noted.add(path)
-                with open(log, "ab") as file: file.write(os.fsencode(path + "\\n"))
-        except Exception:
-            pass
+        if event != "open" or not isinstance(words[0], (str, bytes, os.PathLike)): return
+        path = os.path.abspath(os.fsdecode(words[0]))
+        folder, name = os.path.split(path)
+        if folder.endswith("__pycache__"): path = os.path.join(os.path.dirname(folder), name.split(".")[0] + ".py")
+        if path.endswith(".py"): path = os.path.realpath(path)
+        if not path.startswith(top) or path in noted or path == log: return
+        with open(log, "ab") as file: file.write(os.fsencode(path + "\\n"))
+        noted.add(path)
     if hasattr(sys, "addaudithook"): sys.addaudithook(hook)
 watch()
 sys.path[:] = [path for path in sys.path if path != os.path.dirname(__file__)]

@@ -408,3 +408,33 @@ export default defineConfig({ systems: [defineSystem({
     expect([code, err.replace(/\s+/g, " ")]).toEqual([254, expect.stringMatching(reason)]);
   });
 });
+
+describe("another program that briefly reads the working tree by a path that it computes", {
+  timeout: 120_000,
+}, () => {
+  const commandLine = new CommandLine();
+  afterAll(() => commandLine.close());
+
+  it.each(["project", "directory"])("gets the checkout's content, if it works in the %s", async (worksIn) => {
+    const { top, home, history } = project();
+    const serving = `exec node -e 'require("net").createServer().listen(8470)'`;
+    const script = `cd "$OUTSIDE"; cat project/*.txt >>read; ${serving}`;
+    history.commit("Begin", {
+      [CONFIG]: `import { defineConfig, defineSystem } from "faultline";
+export default defineConfig({ systems: [defineSystem({
+  name: "own",
+  defaults: { place: "processes", workload: "none", nodes: 1, duration: 1, faults: [] },
+  ports: [8470],
+  clients: { counter: () => ({ add: async () => {}, read: async () => 0 }) },
+  program: () => ({ command: ["sh", "-c", ${JSON.stringify(script)}], worksIn: "${worksIn}" }),
+})] });`,
+      "suite.yaml": "name: s\nmatrices: [{ name: m, seeds: 1 }]",
+      "a version.txt": "old\n",
+    });
+    history.write({ "a version.txt": "new\n", "added.txt": "added\n" });
+    const words = ["suite", "--jobs=1", "--trials=1", "--against=HEAD"];
+    await commandLine.run(words, { cwd: top, env: { OUTSIDE: home } });
+    const lines = fs.readFileSync(join(home, "read"), "utf8").trim().split("\n");
+    expect(new Set(lines)).toEqual(new Set(["old", "new", "added"]));
+  });
+});

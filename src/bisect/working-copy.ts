@@ -85,7 +85,7 @@ export class WorkingCopy {
    * Rejects with Untestable. `survey` and `requireOwnCode` must follow before any test.
    */
   async prepare(commit: string, amend?: () => void, sibling?: WorkingCopy): Promise<void> {
-    const { folder, build, ownFiles, store, outsiders, warn } = this.#recipe;
+    const { folder, build, ownFiles, store, outsiders } = this.#recipe;
     const { signal } = this.#scratch;
     rmSync(this.#annex, { recursive: true, force: true });
     await checkOut(this.#repository, commit, this.top, this.#scratch);
@@ -95,8 +95,7 @@ export class WorkingCopy {
     this.#changes = changes;
     // The working tree does not differ from itself, but would run what the build of its sibling has left.
     this.#differences = sibling ? sibling.#changes : changes;
-    for (const warning of copyVariables(this.#repository, commit, this.top, folder))
-      if (!this.#warnings.has(warning) && this.#warnings.add(warning)) warn(warning);
+    for (const warning of copyVariables(this.#repository, commit, this.top, folder)) this.#warn(warning);
     const checkout = new Repository(this.top);
     await this.#python.copyEnvironments(folder, this.#config, signal);
     if (build === undefined) this.#python.requireSamePackages(checkout);
@@ -223,7 +222,12 @@ export class WorkingCopy {
         GITHUB_STEP_SUMMARY: "",
       });
     // The built-in systems have no path to compute.
-    return this.#changes && this.#recipe.code !== "faultline" ? this.#changes.watch(run) : run({});
+    if (this.#changes === undefined || this.#recipe.code === "faultline") return run({});
+    return this.#changes.watch(run, (warning) => this.#warn(warning));
+  }
+
+  #warn(warning: string): void {
+    if (!this.#warnings.has(warning) && this.#warnings.add(warning)) this.#recipe.warn(warning);
   }
 
   #run(failure: string, line: Line, cwd: string): Promise<void> {

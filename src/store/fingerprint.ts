@@ -49,6 +49,11 @@ export function variablesOf(project: Project): readonly string[] {
   return Object.keys(process.env).filter((name) => name !== "_" && process.env[name] && words.has(name));
 }
 
+/** Tells the values of a variable apart. The digest is too short to give a password away. */
+export function valueDigest(name: string): string {
+  return digestOf(process.env[name] ?? "", 4);
+}
+
 function entriesOf({ configFile, systemFiles = {} }: Project): readonly string[] {
   return [configFile ?? [], Object.values(systemFiles)].flat().flatMap(entriesIn);
 }

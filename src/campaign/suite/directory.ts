@@ -7,7 +7,7 @@ import type { Session } from "../../run/session.ts";
 import { requireBounded } from "../../settings/limits.ts";
 import { CampaignFiles, type Kept, keptIn } from "../../store/campaign-files.ts";
 import { Commit, commitOf, commonCommit, shortHash } from "../../store/commit.ts";
-import { Fingerprint, fingerprintOf, variablesOf } from "../../store/fingerprint.ts";
+import { Fingerprint, fingerprintOf, valueDigest, variablesOf } from "../../store/fingerprint.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readText } from "../../store/settings-file.ts";
 import { ownStaleness } from "../../store/stale-build.ts";
@@ -26,7 +26,7 @@ const Begun = z.object({
   overrides: z.array(z.string()).readonly().optional(),
   origin: z.string().optional(),
   methods: Methods.optional(),
-  variables: z.array(z.string()).readonly().optional(),
+  variables: z.record(z.string(), z.array(z.string()).readonly()).optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
 export const BEGUN = { file: SUITE, schema: Begun, isSettings: true };
@@ -47,8 +47,11 @@ export class SuiteDirectory extends CampaignFiles {
   readonly origin: string | undefined;
   /** How its trials measure their figures. Missing in the directories of earlier releases. */
   readonly methods: Methods | undefined;
-  /** The names of the variables that were set for its trials, and that the project mentions. Missing before release 0.9. */
-  readonly variables: readonly string[] | undefined;
+  /**
+   * The variables that were set for its trials and that the project mentions, with the `valueDigest` of each shard.
+   * Missing before release 0.9.
+   */
+  readonly variables: Begun["variables"];
 
   private constructor(path: string, begun: Begun) {
     const { started, suite, fingerprint, commit, stale, overrides, origin } = begun;
@@ -73,7 +76,7 @@ export class SuiteDirectory extends CampaignFiles {
     RunDirectory.requireWritable(store);
     const fingerprint = fingerprintOf(project);
     const commit = commitOf(project, fingerprint);
-    const variables = variablesOf(project);
+    const variables = Object.fromEntries(variablesOf(project).map((name) => [name, [valueDigest(name)]]));
     return SuiteDirectory.#write(
       store,
       { ...begun, fingerprint, commit, methods: METHODS, variables },
@@ -103,7 +106,11 @@ export class SuiteDirectory extends CampaignFiles {
       overrides: shards[0]?.overrides,
       origin: shards[0]?.origin,
       methods: shards[0]?.methods,
-      variables: [...new Set(shards.flatMap(({ variables = [] }) => variables))],
+      variables: Object.fromEntries(
+        shards
+          .flatMap(({ variables = {} }) => Object.keys(variables))
+          .map((name) => [name, shards.flatMap(({ variables }) => variables?.[name] ?? [])]),
+      ),
     });
   }
 

@@ -161,10 +161,7 @@ function testPage(page: string, counts?: Counts): void {
       : counts === undefined || isReal
         ? faultline(words.slice(2), cwd)
         : counts.faultline(words.slice(2), cwd, line);
-    expect({ line, status, output: stdout.slice(-2_000), stderr: stderr.slice(-2_000) }).toMatchObject({
-      line,
-      status: exit,
-    });
+    expect(status, `${line}\n${stdout.slice(-2_000)}\n${stderr.slice(-2_000)}`).toBe(exit);
     printed += stdout + stderr;
     expect(unprinted(shown, printed), printed.slice(-4_000)).toEqual([]);
     // A usage error is one line, not a stack.

@@ -25,9 +25,20 @@ export class Evidence {
     const installed = plan.place === "ssh" ? "the software on the hosts" : "installed software";
     this.shared = [...this.code.map(({ name }) => name), ...(system.name === "raftkv" ? [] : [installed])];
     const other = this.otherCodeIn(own);
-    this.conflict =
-      other &&
-      new Unavailable(
+    // Only containers run the image that a Compose file names.
+    const unread = own
+      .filter(hasFigures)
+      .flatMap(({ outside = [] }) => outside)
+      .find(
+        (each) => !each.digest && (each.kind === "program" || plan.place === "docker") && !this.isBuilt(each),
+      );
+    if (unread)
+      this.conflict = new Unavailable(
+        `the ${unread.kind} ${unread.name} could not be read, so it is unknown which code the test has run`,
+        `Let Faultline ${unread.kind === "image" ? "inspect the image" : "read the program"}, and run the suite again.`,
+      );
+    else if (other)
+      this.conflict = new Unavailable(
         `the runs of the test differ in the ${other.kind} ${other.name}`,
         "Run the suite again, with the same programs, images and variables from the first run to the last, and in all shards.",
       );

@@ -111,9 +111,9 @@ export class Measuring {
 
   /**
    * For a night whose trials ran in other processes, as those of shards do. This process makes further runs of a simulated
-   * test only if it repeats one of those trials, and of a real test only if it is not `lacking` any of their variables.
+   * test only if it repeats one of those trials, and of a real test only if no variable is `differing` from theirs.
    */
-  async verifySetup(cells: readonly Cell[], lacking: readonly string[]): Promise<void> {
+  async verifySetup(cells: readonly Cell[], differing: readonly string[]): Promise<void> {
     const samples = cells.filter(isSimulated).flatMap((cell) =>
       this.runsOf(cell)
         .slice(0, 1)
@@ -122,8 +122,8 @@ export class Measuring {
     const due = samples.map(({ cell, run }) => withSeeds(cell, run.seed, 1));
     const again = due.length > 0 ? await this.#runCells(due, this.#secondsLeft) : [];
     const step =
-      lacking.length > 0
-        ? `Run this command again with ${listed(lacking)} set as for the night's own runs.`
+      differing.length > 0
+        ? `Run this command again with ${listed(differing)} set as for the night's own runs.`
         : SAME_SETUP;
     for (const { cell, run } of samples) {
       const trial = again.find((each) => each.cell === cell.id);
@@ -133,10 +133,10 @@ export class Measuring {
           new Unavailable(`seed ${run.seed} gives other figures here than it gave before`, step),
         );
     }
-    for (const { id } of lacking.length > 0 ? cells.filter((cell) => !isSimulated(cell)) : [])
+    for (const { id } of differing.length > 0 ? cells.filter((cell) => !isSimulated(cell)) : [])
       this.#foreign.set(
         id,
-        new Unavailable("further runs would lack a variable that the night's own runs had", step),
+        new Unavailable("further runs would have other variables than the night's own runs", step),
       );
   }
 

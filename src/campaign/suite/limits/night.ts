@@ -18,7 +18,7 @@ import { Evidence } from "./evidence.ts";
 import { outlinesOf } from "./matching.ts";
 import { type Check, Measuring, REFERENCE_FIGURES, type RunCells, SEEDS } from "./measuring.ts";
 import { lineFor, References, type Source } from "./references.ts";
-import { variablesIn, withoutSecretFlags } from "./selection.ts";
+import { otherVariables, withoutSecretFlags } from "./selection.ts";
 import { figuresOfNight, writeFigures } from "./stored-figures.ts";
 import type { Reference, Trend } from "./trend.ts";
 import { slowdownInWords } from "./trend-words.ts";
@@ -79,12 +79,12 @@ export async function checkLimits(
     },
   );
   const limited = tests.filter(({ limits }) => limits.length > 0);
-  const lacking = variablesIn(night).filter((name) => !process.env[name]);
-  if (isMerge || lacking.length > 0)
+  const differing = otherVariables(night, session.project);
+  if (isMerge || differing.length > 0)
     await asTask("checking the limits", () =>
       measuring.verifySetup(
         limited.map(({ cell }) => cell),
-        lacking,
+        differing,
       ),
     );
   if (session.saveReference !== undefined) {

@@ -2,9 +2,10 @@ import { afterEach, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { defineSystem } from "../../../../systems/define.ts";
 import { builtins } from "../../../registry.ts";
+import { valueDigest } from "../../../store/fingerprint.ts";
 import { overrideFlags } from "../overrides.ts";
 import { cellsOf, parseSuite } from "../suite.ts";
-import { selectionOf } from "./selection.ts";
+import { otherVariables, selectionOf } from "./selection.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -31,7 +32,7 @@ function selection({ set = {}, base = {}, env = {}, isCommitted = true, code = [
     suite,
     origin: "suite.yaml",
     overrides: overrideFlags({ settings: set }),
-    variables: Object.keys(env),
+    variables: Object.fromEntries(Object.keys(env).map((name) => [name, [valueDigest(name)]])),
   };
   return selectionOf(
     cellsOf(suite, () => {})[0],
@@ -71,4 +72,15 @@ it("takes nights as alike if their flags differ only in the code", () => {
   expect(isAlike(["--place docker", "--set server=/opt/1", "--set nodes=7"])).toBe(true);
   expect(isAlike(["--set kv.server=/opt/2", "--set nodes=5"])).toBe(false);
   expect(isAlike(["--system other", "--set nodes=7"])).toBe(false);
+});
+
+it("names the variables that a merge has set otherwise than each of its shards", () => {
+  const inShard = (name, value) => vi.stubEnv(name, value) && valueDigest(name);
+  const variables = {
+    PACE: [inShard("PACE", "1"), inShard("PACE", "2")],
+    PATH: [inShard("PATH", "/of/the/shard")],
+  };
+  vi.unstubAllEnvs();
+  const inMerge = (pace) => vi.stubEnv("PACE", pace) && otherVariables({ variables }, project);
+  expect(["1", "2", "3", undefined].map(inMerge)).toEqual([[], [], ["PACE"], ["PACE"]]);
 });
