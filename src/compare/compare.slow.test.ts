@@ -295,7 +295,7 @@ it("names a figure once, however many configurations are worse by it", () => {
   const sections = ["one", "two"].map((title) => ({ title, differences }));
   const compared = comparison("tunings", "a", "b", sections, scopeOfBoth("configuration", [], []));
   expect(summaryOfComparison(compared).headline).toBe(
-    "B is worse: the outage rises from 1.00 s to 3.00 s (one).",
+    "B is worse: the mean outage rises from 1.00 s to 3.00 s (one).",
   );
 });
 

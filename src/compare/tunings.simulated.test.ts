@@ -141,7 +141,7 @@ it("says first by how much the goal has changed, and draws it", async () => {
   const compared = compare(plain, tuning({ outage: 3 }));
   const page = renderPage(await pageOfComparison(compared), String);
   expect(page).toMatch(
-    /<h1>B is worse: the outage rises.*\+200%.*97.5% confidence interval.*<svg.*outage \(s\)/s,
+    /<h1>B is worse: the mean outage rises.*\+200%.*97.5% confidence interval.*<svg.*outage \(s\)/s,
   );
 });
 

@@ -6,9 +6,11 @@ import type { Json, Nanos } from "../../core/history/op.ts";
 import { endOfLoad } from "../../core/result/finished-run.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
-import { type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
+import type { Duration } from "../../core/timeline/outages.ts";
+import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { LIMITS } from "../../nemesis/limits.ts";
 import { type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
+import { AFTERMATH } from "./measurements.ts";
 import type { Sample } from "./metric.ts";
 import { type Request, requestsOf } from "./requests.ts";
 import { findMetric, kindOf } from "./table.ts";
@@ -26,12 +28,19 @@ export interface Options {
   readonly failuresAsTimeout?: Nanos;
   /** Set if an application would turn from a dead node to another, so that a misdirected request is not unserved. */
   readonly excusesMisdirected?: boolean;
+  /**
+   * Set if `outage` is to leave out the faults that interrupted nothing, so that it is the length of an outage. Otherwise it
+   * is the cost of a fault, which also rises when a harmless fault becomes harmful. A comparison of commits needs that.
+   */
+  readonly skipsHarmlessFaults?: boolean;
 }
 
 export class Measured {
   readonly run: MeasuredRun;
   readonly from: Nanos;
   readonly until: Nanos;
+  /** Every start of a fault, also if it was refused or came after the load. */
+  readonly attemptedFaults: readonly FaultSpan[];
   /** The faults injected under load, except those that are network conditions. */
   readonly faults: readonly FaultSpan[];
   /** The operations invoked under load. */
@@ -46,7 +55,8 @@ export class Measured {
     this.from = load;
     this.until = endOfLoad(run) ?? end;
     this.operations = run.history.client.filter(({ invokeTime }) => this.during(invokeTime));
-    this.faults = faultsInForce(run).filter(
+    this.attemptedFaults = faultsInForce(run);
+    this.faults = this.attemptedFaults.filter(
       ({ fault, from, refused }) =>
         this.during(from) && refused === undefined && !options.networkFaults?.includes(fault),
     );
@@ -92,6 +102,15 @@ export class Measured {
       return node !== last.node || (term > 0 && last.term > 0 ? term !== last.term : isElected !== false);
     });
     return changes.map(({ from }) => from).filter((time) => this.during(time));
+  }
+
+  /** The longest outage under the fault or after its heal, as when a node that comes back unseats the leader. */
+  outageOf(fault: FaultSpan): Duration {
+    const { timeline } = this;
+    const next = timeline.faults.find(({ from }) => from > fault.doneBy)?.from ?? Infinity;
+    const end = Math.min(next, fault.until + AFTERMATH);
+    const later = timeline.outages.filter(({ from }) => from >= fault.until && from < end);
+    return longest([timeline.outageOf(fault), ...later]) as Duration;
   }
 
   /** The length of each failover. */

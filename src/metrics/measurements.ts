@@ -13,8 +13,8 @@ import type { Sample } from "./metric.ts";
 import { byLatency, initialLatency, type Request } from "./requests.ts";
 
 const HOUR: Nanos = 3_600 * SECOND;
-/** How long after a fault an election or a suspicion is attributed to it. */
-const AFTERMATH: Nanos = 20 * SECOND;
+/** How long after a fault an outage, an election or a suspicion is attributed to that fault. */
+export const AFTERMATH: Nanos = 20 * SECOND;
 /** A system that serves this share of the offered load in time has kept up. */
 const KEPT_UP = 0.9;
 
@@ -46,6 +46,29 @@ export function meanDuration(durations: readonly Duration[]): Sample | undefined
     ...(!durations.every(isPrecise) && { isRough: true }),
     ...(2 * open > total && { isLowerBound: true }),
   };
+}
+
+/** The mean of the outages that faults have caused. An outage that spans several faults counts once. */
+export function meanOutage(measured: Measured): Sample | undefined {
+  const all = measured.faults.map((fault) => measured.outageOf(fault));
+  const interruptions = new Set(all.filter(({ length }) => length > 0));
+  return meanDuration(interruptions.size > 0 ? [...interruptions] : all);
+}
+
+/** The mean over the faults, in which a harmless fault counts as 0. */
+export function outagePerFault({ timeline, faults, incidents }: Measured): Sample | undefined {
+  return meanDuration(
+    faults.flatMap((fault) => {
+      const outage = timeline.outageOf(fault);
+      // A harmless limit beside a kill would halve the mean.
+      if (outage.length === 0 && incidents.length > 0 && !incidents.includes(fault)) return [];
+      // If a second kill takes the majority away, a short failover after the first must not halve the mean either.
+      const joining = faults.filter(({ from }) => from > fault.from && from < fault.until);
+      return joining
+        .map((each) => timeline.outageOf(each))
+        .reduce((longest, each) => (each.length > longest.length ? each : longest), outage);
+    }),
+  );
 }
 
 export function perHour(count: number, watched: Nanos): Sample | undefined {

@@ -40,7 +40,11 @@ export interface Metric {
   readonly unit: string;
   /** What it measures. */
   readonly summary: string;
+  /** What tables and sentences call the metric, if its name does not say whether it is a mean or a maximum. */
+  readonly heading?: string;
   readonly better: "less" | "more";
+  /** Whether the figure of several runs is the greatest of their values, instead of their mean. */
+  readonly isMaximum?: boolean;
   readonly margin: Margin;
   /** Raise this number whenever a change of Faultline alters the metric of an unchanged system. */
   readonly method: number;

@@ -11,6 +11,8 @@ import {
   latency,
   leasesLost,
   meanDuration,
+  meanOutage,
+  outagePerFault,
   perHour,
   rateWithoutFaults,
   throughput,
@@ -68,6 +70,7 @@ const TABLE = {
   failover: {
     unit: "s",
     summary: "median time without service while a majority was there and elected a new leader",
+    heading: "typical failover",
     better: "less",
     method: 3,
     awaits: "outage",
@@ -84,7 +87,8 @@ const TABLE = {
   },
   outage: {
     unit: "s",
-    summary: "time from a fault until every kind of operation is served again",
+    summary: "mean time from a fault until every kind of operation is served again",
+    heading: "mean outage",
     better: "less",
     method: 3,
     awaits: "outage",
@@ -97,24 +101,22 @@ const TABLE = {
       isOfFaults: true,
     },
     obstacle: withoutFaults,
-    measure: ({ timeline, faults, incidents }) =>
-      meanDuration(
-        faults.flatMap((fault) => {
-          const outage = timeline.outageOf(fault);
-          // A harmless limit beside a kill would halve the mean.
-          if (outage.length === 0 && incidents.length > 0 && !incidents.includes(fault)) return [];
-          // If a second kill takes the majority away, a short failover after the first must not halve the mean either.
-          const joining = faults.filter(({ from }) => from > fault.from && from < fault.until);
-          return joining
-            .map((each) => timeline.outageOf(each))
-            .reduce((longest, each) => (each.length > longest.length ? each : longest), outage);
-        }),
-      ),
+    measure: (measured) => (measured.options.skipsHarmlessFaults ? meanOutage : outagePerFault)(measured),
+  },
+  "mean-outage": {
+    unit: "s",
+    summary: "the same as `outage`, but a limit applies to the mean",
+    better: "less",
+    method: 1,
+    awaits: "outage",
+    obstacle: withoutFaults,
+    measure: meanOutage,
   },
   "longest-outage": {
     unit: "s",
-    summary: "the longest time of a run in which no node served some kind of operation",
+    summary: "the longest time in which no node served some kind of operation",
     better: "less",
+    isMaximum: true,
     method: 1,
     awaits: "outage",
     measure: ({ timeline: { longestOutage } }) =>
@@ -122,7 +124,8 @@ const TABLE = {
   },
   recovery: {
     unit: "s",
-    summary: "time from the end of a fault until every node serves every kind of operation",
+    summary: "mean time from the end of a fault until every node serves every kind of operation",
+    heading: "mean recovery",
     better: "less",
     method: 1,
     awaits: "recovery",
@@ -237,7 +240,9 @@ const TABLE = {
   "lease-overstay": {
     unit: "s",
     summary: "the longest time for which a lease was still alive after its TTL had passed",
+    heading: "longest lease overstay",
     better: "less",
+    isMaximum: true,
     method: 1,
     compared: {
       noun: "longest overstay of a lease",

@@ -9,7 +9,9 @@ const TIMES: { readonly [unit: string]: Nanos } = { s: SECOND, ms: MILLISECOND }
 /** A metric in plain words, such as "p99 read latency". */
 export function headingOf(metric: string): string {
   const [, name = "", percentile, kind] = /^(.*?)(?:-(p\d+))?(?:\.(.*))?$/s.exec(metric) ?? [];
-  return [percentile, kind, name.replaceAll("-", " ")].filter(Boolean).join(" ");
+  return (
+    findMetric(metric)?.heading ?? [percentile, kind, name.replaceAll("-", " ")].filter(Boolean).join(" ")
+  );
 }
 
 /** The name of a metric as it fits after "its". */

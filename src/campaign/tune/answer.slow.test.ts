@@ -136,7 +136,7 @@ describe("a study without a goal or limits", () => {
     );
 
   it.each([
-    [1.25, 0.9, "The outage is worse with c1 than with c0"],
+    [1.25, 0.9, "The mean outage is worse with c1 than with c0"],
     [1, 0.4, "Nothing is worse with c1 than with c0"],
     [1, 0.9, "Cannot tell whether anything is worse with c1 than with c0"],
   ])("adds seeds within its budget, for a factor of %s and a noise of %s", (factor, noise, headline) => {
@@ -165,9 +165,9 @@ it("recommends twins, prints the ratio of the table's figures, and does not prai
     })),
   );
   expect(briefly(conclusion)).toMatch(
-    /Use c1 or c2.*c0 +worse: 20× the outage +30 s.*c1 +best +1.5 s.*c2 +ran like c1/s,
+    /Use c1 or c2.*c0 +worse: 20× the mean outage +30 s.*c1 +best +1.5 s.*c2 +ran like c1/s,
   );
-  expect(conclusion.answer).toContain("c0 has 20× the outage (seed by seed");
+  expect(conclusion.answer).toContain("c0 has 20× the mean outage (seed by seed");
   expect(briefly(conclusion) + conclusion.answer).not.toMatch(/undecided|1 to 1\b|is better/);
 });
 

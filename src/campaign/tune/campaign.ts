@@ -27,6 +27,7 @@ import { type Conclusion, conclude } from "./conclusion.ts";
 import { idleInStudy } from "./idle.ts";
 import { impossibleIn, Skipped, withoutSkipped } from "./impossible.ts";
 import { withStudyLoad } from "./load/settings.ts";
+import { withLimitOnLongestOutage } from "./outages.ts";
 import { TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
 import { pageOfTuning } from "./page/page.ts";
@@ -82,7 +83,7 @@ export function tuneSettings(
   choices: TuneChoices,
   project: Registry,
 ): TuneSettings {
-  const study = studyOf(given, choices.system, project);
+  const study = withLimitOnLongestOutage(studyOf(given, choices.system, project));
   const {
     seeds = study.seeds,
     first = study.first,

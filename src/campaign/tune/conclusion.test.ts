@@ -71,7 +71,7 @@ describe("a conclusion", () => {
     expect([standings.quick, standings["as quick"]].sort()).toEqual(["as good", "best"]);
     expect(standings).toMatchObject({ slow: "worse", unsafe: "bad" });
     expect(conclusion.answer).toMatch(
-      /^1 of 4 configurations broke a guarantee\. In the network lan, (as )?quick is as good as (as )?quick: its outage is 1\.\d+ s, against/,
+      /^1 of 4 configurations broke a guarantee\. In the network lan, (as )?quick is as good as (as )?quick: its mean outage is 1\.\d+ s, against/,
     );
   });
 
@@ -92,7 +92,7 @@ describe("a conclusion", () => {
   it("gives the reason", () => {
     const reasons = Object.fromEntries(conclusion.rated.map(({ setting, reason }) => [setting, reason]));
     expect(reasons.unsafe).toBe("invalid with seed 3: stale read");
-    expect(reasons.slow).toMatch(/^2\.\d+× the outage \(99\.1% confidence interval [\d.]+ to [\d.]+\)$/);
+    expect(reasons.slow).toMatch(/^2\.\d+× the mean outage \(99\.1% confidence interval [\d.]+ to [\d.]+\)$/);
   });
 
   it("calls a setting bad that breaks a limit for sure, and only doubtful if that may be chance", () => {

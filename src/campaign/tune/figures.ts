@@ -32,7 +32,9 @@ export function figuresOf(
     const own = readings.filter(({ samples }) => metric in samples);
     if (own.length === 0) continue;
     const [estimate, isLowerBound] =
-      percentileOf(metric, own, isNeeded(metric)) ?? estimatedMean(metric, own, isNeeded(metric));
+      maximumOf(metric, own) ??
+      percentileOf(metric, own, isNeeded(metric)) ??
+      estimatedMean(metric, own, isNeeded(metric));
     figures[metric] = estimate;
     if (isLowerBound) lowerBounds.push(metric);
   }
@@ -62,6 +64,19 @@ function estimatedMean(metric: string, readings: readonly Reading[], hasBounds: 
     exposure > 0 && mean.value === 0 ? { ...mean, high: rateOfNothing(exposure) } : mean,
     isMostlyBounds(samples.filter(({ isLowerBound }) => isLowerBound).length, samples.length),
   ];
+}
+
+/**
+ * One run beyond a limit breaks that limit, so the interval begins at the maximum. It ends at the 95% confidence bound for
+ * the end of a uniform distribution, such as that of election timeouts. Rarer events may exceed that bound.
+ */
+function maximumOf(metric: string, readings: readonly Reading[]): Estimate | undefined {
+  if (!metricOf(metric).isMaximum) return undefined;
+  const samples = readings.flatMap(({ samples }) => samples[metric] ?? []);
+  const values = samples.map(({ value }) => value);
+  const [least, most] = [Math.min(...values), Math.max(...values)];
+  const high = values.length < 2 ? Infinity : least + (most - least) * 20 ** (1 / (values.length - 1));
+  return [{ value: most, low: most, high }, samples.some(({ isLowerBound }) => isLowerBound)];
 }
 
 function percentileOf(

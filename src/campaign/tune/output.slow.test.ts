@@ -35,9 +35,11 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   const conclusion = conclude(study, [tried("quick", 1), tried(hostile, 5)]);
   const page = renderPage(await pageOfTuning(conclusion, builtins), String);
   const [header = "", rest = ""] = page.split("</header>");
-  expect(header).toMatch(/Which one\?.*<h1>Use quick: the outage is <span>1.35 s<\/span>, against/s);
+  expect(header).toMatch(/Which one\?.*<h1>Use quick: the mean outage is <span>1.35 s<\/span>, against/s);
   expect(header).toMatch(/--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s);
-  expect(rest).toMatch(/worse: 3.96× the outage.*97.5% confidence interval.*>outage \(s\)<\/text>/s);
+  expect(rest).toMatch(
+    /worse: 3.96× the mean outage.*97.5% confidence interval.*>mean outage \(s\)<\/text>/s,
+  );
   expect(page).not.toContain("<script>alert");
 });
 
@@ -117,7 +119,7 @@ it("says what it will do, and explains the figures of an interrupted study", asy
   const summary = await pageOfTuning(conclude(study, measured, true, { place: "docker" }), builtins);
   const [header, rest] = renderPage(summary, String).split("The answer in full");
   for (const text of [
-    "Undecided: the outage",
+    "Undecided: the mean outage",
     "interrupted after 2 of its 8 seeds",
     "Every run had --place docker.",
     "7 seeds would decide, so let the study finish all 8.",

@@ -23,6 +23,7 @@ import { differingPaths, type Runs, seedsAlike } from "./effect.ts";
 import { curvesOfAll, figuresOf, withLeaderChanges } from "./figures.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
+import { FaultOutages, outagesByFault } from "./outages.ts";
 import { Reading } from "./reading.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
 import { isRepeatable, type Study } from "./study.ts";
@@ -53,6 +54,8 @@ const RatedFields = z.object({
     .exactOptional(),
   /** The kinds of fault that took effect in its runs. */
   faults: z.array(z.string()).readonly().exactOptional(),
+  /** The typical and the longest outage of each scheduled fault, and of each kind of random fault. */
+  outages: z.array(FaultOutages).readonly().exactOptional(),
   /** The faults whose limit on CPU time or bandwidth was in force, and throttled no node in any run. */
   unreachedLimits: z.array(z.string()).readonly().exactOptional(),
   /** Whether it keeps all of the study's limits; missing if there are none, or if the runs do not decide that. */
@@ -108,6 +111,7 @@ export function rate(
     const incomplete = violation ? undefined : whyUntested(each);
     const load = meanLoad(readings.flatMap((reading) => reading.load ?? []));
     const [commonestError] = commonest(readings.flatMap(({ errors = [] }) => errors));
+    const outages = outagesByFault(readings.flatMap((reading) => reading.outages ?? []));
     const hits = readings.flatMap(({ faults = [] }) => faults.filter((count) => hitsOf(count) > 0));
     const unreachedLimits = unreachedIn(readings).filter((name) => !hits.some(({ fault }) => fault === name));
     // Which later runs were stored too depends on the number of jobs and shards.
@@ -124,15 +128,24 @@ export function rate(
       ...(unreachedLimits.length > 0 && { unreachedLimits }),
       ...(best && best !== each && { differences: differencesOf(study, each, best, all.length) }),
       ...(readings.every(({ faults }) => faults) && { faults: [...new Set(hits.map(({ fault }) => fault))] }),
+      ...(outages.length > 0 && { outages }),
       ...(commonestError && { commonestError }),
       ...(incomplete !== undefined && { incomplete }),
       ...(violation?.stored && { stored: violation.stored }),
       pareto: axes.length > 0 && front[i] === true && rating.standing !== "bad" && !isVacuous && !incomplete,
       ...(load && { load, curves: curvesOfAll(readings) }),
       readings: readings.map((reading) => {
-        const { seed, samples, validity, summary, stored, capacity } = reading;
+        const { seed, samples, validity, summary, stored, capacity, outages } = reading;
         const report = stored && isShown(reading) && { report: stored.report };
-        return { ...report, seed, samples, validity, summary, ...(capacity && { capacity }) };
+        return {
+          ...report,
+          seed,
+          samples,
+          validity,
+          summary,
+          ...(capacity && { capacity }),
+          ...(outages && { outages }),
+        };
       }),
     };
   });

@@ -7,6 +7,7 @@ import { Ceiling, StepLoad } from "./load/capacity.ts";
 import { ErrorCount } from "./load/errors.ts";
 import { Latencies } from "./load/latencies.ts";
 import { Curves, LoadFigures } from "./load/profile.ts";
+import { InjectionOutage } from "./outages.ts";
 
 /** One run of a candidate. The conclusion has only the scope, the load and the curves of all runs together. */
 export const Reading = z
@@ -30,6 +31,8 @@ export const Reading = z
     /** In a conclusion, the path of its report, if it was stored. */
     report: z.string().exactOptional(),
     samples: z.record(z.string(), Sample).readonly(),
+    /** The outage of each injected fault. Missing before release 0.9, and in a run without faults. */
+    outages: z.array(InjectionOutage).readonly().exactOptional(),
     /** Missing in the runs of earlier releases, which counted latency from sending and left failed requests out. */
     load: LoadFigures.exactOptional(),
     /** Both are missing in the runs of earlier releases. */

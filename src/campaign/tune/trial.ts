@@ -24,6 +24,7 @@ import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
 import { latenciesByKind } from "./load/latencies.ts";
 import { type Curve, curvesOf, loadFiguresOf } from "./load/profile.ts";
+import { outagesOfRun } from "./outages.ts";
 import type { Reading } from "./reading.ts";
 import { isRepeatable } from "./study.ts";
 import { withoutFigures } from "./unfinished.ts";
@@ -141,6 +142,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     networkFaults: weather,
     failuresAsTimeout: plan.timeout * SECOND,
     excusesMisdirected: plan.clientFailover !== false,
+    skipsHarmlessFaults: true,
   });
   // A comparison of two studies checks some metrics whatever the studies have asked for.
   const always = withLeaderChanges(COMPARED.map(({ name }) => name));
@@ -149,6 +151,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   const reading: Reading = {
     seed,
     samples,
+    ...(measured.faults.length > 0 && { outages: outagesOfRun(measured, plan) }),
     validity,
     summary,
     ...(headline && { headline }),

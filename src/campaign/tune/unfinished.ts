@@ -30,6 +30,7 @@ export function withoutFigures({
   fingerprint: ___,
   latencies: _latencies,
   errors: _errors,
+  outages: _outages,
   ...reading
 }: Reading): Reading {
   return { ...reading, samples: {} };

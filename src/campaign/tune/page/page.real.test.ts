@@ -46,10 +46,10 @@ async function onFirstScreen(page: Page, selector: string): Promise<number> {
 }
 
 it.each([
-  [{ "kv.ticks": [3, 10, 20, 30, 40, 50] }, "Use ticks=10: the outage is 2.5 s, against 3.5 s with 20"],
+  [{ "kv.ticks": [3, 10, 20, 30, 40, 50] }, "Use ticks=10: the mean outage is 2.5 s, against 3.5 s with 20"],
   [
     { "kv.beat": [1, 2], "kv.ticks": [3, 10, 20] },
-    "Use beat=1 ticks=10: the outage is 2.5 s, against 3.5 s with ticks=20",
+    "Use beat=1 ticks=10: the mean outage is 2.5 s, against 3.5 s with ticks=20",
   ],
 ])("has the answer, six configurations and two plots on the first screen, for %j", async (vary, answer) => {
   const page = await opened(pageOfTuning(concluded({ vary }), builtins));
@@ -93,7 +93,7 @@ it("gives a comparison the same form", async () => {
     pageOfComparison(comparison("tunings", "a", "b", compareTunings(a, b), scopeOfTunings(a, b))),
   );
   expect(await page.locator("h1").textContent()).toBe(
-    "B is worse: the outage rises from 1.50 s to 3.00 s (ticks=3)",
+    "B is worse: the mean outage rises from 1.50 s to 3.00 s (ticks=3)",
   );
   expect([await onFirstScreen(page, "tbody tr"), await onFirstScreen(page, "figure")]).toEqual([4, 2]);
   expect(await flawsOf(page)).toEqual([]);
