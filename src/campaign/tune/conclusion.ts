@@ -59,6 +59,8 @@ const ConclusionFields = z.object({
       rated: z.array(Rated).readonly(),
       /** Set if the budget was too short to confirm the result of some network. */
       isIncomplete: z.boolean().exactOptional(),
+      /** The networks in which real nodes gave the opposite order. The study's answer is undecided in these networks. */
+      contradicted: z.array(z.string()).readonly().exactOptional(),
     })
     .readonly()
     .exactOptional(),

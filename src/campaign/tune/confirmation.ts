@@ -66,9 +66,10 @@ export async function confirmed(
   const deadline = Date.now() + 1_000 * budget;
   // Networks that differ only in their simulated latency are the same on real nodes.
   const plansIn = (pair: readonly Candidate[]): string => JSON.stringify(pair.map(({ plan }) => plan));
-  const pairs = study.networks
-    .map((network) => bestTwo(conclusion, network, place))
-    .filter((pair, i, all) => pair.length > 0 && all.map(plansIn).indexOf(plansIn(pair)) === i);
+  const ofNetworks = study.networks.map((network) => bestTwo(conclusion, network, place));
+  const pairs = ofNetworks.filter(
+    (pair, i, all) => pair.length > 0 && all.map(plansIn).indexOf(plansIn(pair)) === i,
+  );
   const results: (readonly Rated[])[] = [];
   for (const pair of pairs)
     results.push(await measured(study, pair, (deadline - Date.now()) / 1_000, session));
@@ -81,9 +82,20 @@ export async function confirmed(
     );
   const answer =
     sentences.join(" ") || `Nothing ran on ${place}, because no configuration can be recommended.`;
+  const opposed = pairs.filter((_, i) => orderOf(study, results[i] ?? []) === "opposite").map(plansIn);
+  const contradicted = study.networks.filter((_, i) => opposed.includes(plansIn(ofNetworks[i] ?? [])));
   const whole = {
     ...conclusion,
-    confirmation: { place, answer, rated, ...(isIncomplete && { isIncomplete }) },
+    ...(contradicted.length > 0 && {
+      answer: `The result is undecided, because the order on ${place} contradicts the study's. Without those runs: ${conclusion.answer}`,
+    }),
+    confirmation: {
+      place,
+      answer,
+      rated,
+      ...(isIncomplete && { isIncomplete }),
+      ...(contradicted.length > 0 && { contradicted }),
+    },
   };
   if (markdown !== undefined)
     await bestEffort("the page", async () => {
@@ -138,18 +150,28 @@ function bestTwo({ study, rated }: Conclusion, network: string, place: string): 
     }));
 }
 
-/** `real` is in the order of the study's own ranking. */
-function sentencesOn({ goal = "", margin }: Study, real: readonly Rated[], place: string): string[] {
+/** `real` is in the order of the study's own ranking. Figures within the margin of each other have no order. */
+export function orderOf(
+  { goal = "", margin }: Study,
+  real: readonly Rated[],
+): "same" | "opposite" | undefined {
+  const values = real.flatMap(({ figures }) => figures[goal]?.value ?? []);
+  if (Math.max(...values) <= Math.min(...values) * (1 + margin / 100)) return undefined;
+  return ranked(goal, real)[0] === real[0] ? "same" : "opposite";
+}
+
+function sentencesOn(study: Study, real: readonly Rated[], place: string): string[] {
+  const { goal = "" } = study;
   const known = ranked(goal, real).filter(({ figures }) => goal in figures);
   const figures = known.map((each) => `${each.setting} has ${named(goal, each)}`).join(", and ");
-  const values = known.map(({ figures }) => figures[goal]?.value ?? 0);
-  const isOrdered = Math.max(...values) > Math.min(...values) * (1 + margin / 100);
-  const order = known[0] === real[0] ? "the same as" : "the opposite of";
+  const order = orderOf(study, real);
+  const ofOrder = {
+    same: `That order is the same as the study's, although ${real[0]?.readings.length} seeds cannot prove it.`,
+    opposite: `That order is the opposite of the study's, so the answer is undecided. To decide, repeat the study with --place ${place}.`,
+  };
   return [
     ...(known.length > 0 ? [`On ${place}, ${figures}.`] : []),
-    ...(isOrdered
-      ? [`That order is ${order} the study's, although ${real[0]?.readings.length} seeds cannot prove it.`]
-      : []),
+    ...(order ? [ofOrder[order]] : []),
     ...real
       .filter(({ standing }) => standing === "bad" || standing === "doubtful")
       .map(({ setting, standing, reason }) => `On ${place}, ${setting} is ${standing}: ${reason}.`),

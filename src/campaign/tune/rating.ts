@@ -7,7 +7,9 @@ import { hitsOf, ineffectiveFaults } from "../../../core/result.ts";
 import { whyScriptIsVacuous } from "../../../core/script/step-scope.ts";
 import { StoredFinding } from "../../findings/sightings.ts";
 import { MARGIN } from "../../metrics/metric.ts";
+import { Groups, twoGroups } from "../../metrics/statistics/groups.ts";
 import { paretoFront } from "../../metrics/statistics/paired.ts";
+import { missedShare } from "../../metrics/statistics/rare.ts";
 import {
   Comparison,
   type Criteria,
@@ -16,7 +18,7 @@ import {
   pairsOf,
   testsAmong,
 } from "../../metrics/statistics/ratio.ts";
-import { isThroughput, metricOf } from "../../metrics/table.ts";
+import { findMetric, isThroughput, metricOf } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import { differingPaths, type Runs, seedsAlike } from "./effect.ts";
@@ -52,6 +54,10 @@ const RatedFields = z.object({
     .record(z.string(), z.enum(["better", "worse"]))
     .readonly()
     .exactOptional(),
+  /** By metric, the two groups into which its runs fall. Missing if no metric of the study has such groups. */
+  groups: z.record(z.string(), Groups).readonly().exactOptional(),
+  /** An event that none of its runs has shown may still hit up to this share of all runs. Missing before release 0.9. */
+  missedShare: z.number().exactOptional(),
   /** The kinds of fault that took effect in its runs. */
   faults: z.array(z.string()).readonly().exactOptional(),
   /** The typical and the longest outage of each scheduled fault, and of each kind of random fault. */
@@ -108,6 +114,7 @@ export function rate(
     const { keepsLimits } = byLimits;
     const rating = standings?.[i] ?? byLimits;
     const violation = violationIn(each);
+    const groups = groupsIn(study, readings);
     const incomplete = violation ? undefined : whyUntested(each);
     const load = meanLoad(readings.flatMap((reading) => reading.load ?? []));
     const [commonestError] = commonest(readings.flatMap(({ errors = [] }) => errors));
@@ -125,6 +132,8 @@ export function rate(
       ...(lowerBounds.length > 0 && { lowerBounds }),
       ...rating,
       ...(keepsLimits !== undefined && { keepsLimits }),
+      ...(groups.length > 0 && { groups: Object.fromEntries(groups) }),
+      missedShare: missedShare(readings.length),
       ...(unreachedLimits.length > 0 && { unreachedLimits }),
       ...(best && best !== each && { differences: differencesOf(study, each, best, all.length) }),
       ...(readings.every(({ faults }) => faults) && { faults: [...new Set(hits.map(({ fault }) => fault))] }),
@@ -148,6 +157,19 @@ export function rate(
         };
       }),
     };
+  });
+}
+
+/** Counts of events are left out, since any two counts would form two groups. */
+function groupsIn({ metrics }: Study, readings: readonly Reading[]): (readonly [string, Groups])[] {
+  return metrics.flatMap((metric) => {
+    const { unit, compared } = findMetric(metric) ?? {};
+    if (!["s", "ms", "/s"].includes(unit ?? "") && compared === undefined) return [];
+    const values = readings.flatMap(({ seed, samples: { [metric]: own } }) =>
+      own ? { seed, value: own.value } : [],
+    );
+    const groups = twoGroups(values, compared?.notable);
+    return groups ? [[metric, groups] as const] : [];
   });
 }
 

@@ -55,7 +55,7 @@ export function normalTail(probability: number): number {
   return t - (2.30753 + 0.27061 * t) / (1 + 0.99229 * t + 0.04481 * t * t);
 }
 
-function moments(values: readonly number[]): { readonly mean: number; readonly deviation: number } {
+export function moments(values: readonly number[]): { readonly mean: number; readonly deviation: number } {
   const mean = sumOf(values) / values.length;
   const squares = values.reduce((total, value) => total + (value - mean) * (value - mean), 0);
   return { mean, deviation: Math.sqrt(squares / Math.max(1, values.length - 1)) };
