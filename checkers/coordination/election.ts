@@ -17,18 +17,10 @@ import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
 import { EXPIRY_SLACK, type Expiry } from "./expiry.ts";
-import {
-  type Act,
-  begin,
-  checkSuccession,
-  checkTokens,
-  overlaps,
-  renew,
-  seconds,
-  type Tenure,
-} from "./lease-lifetime.ts";
+import { type Act, begin, overlaps, renew, seconds, simultaneous, type Tenure } from "./lease-lifetime.ts";
 import { checkOverdueLeaders } from "./overdue-holders.ts";
 import { firstToReach } from "./revision-order.ts";
+import { checkSuccession, checkTokens, TERMS } from "./tokens.ts";
 
 const PROCLAIMED = "proclaimed a value";
 
@@ -107,7 +99,6 @@ interface Proclaimed {
 }
 
 const ORDER = "election: revisions grow";
-const TERMS = { name: "term went back", guarantee: "election: terms grow", resource: "leadership" };
 
 export function electionChecker(options: ElectionOptions): Checker<ElectionSignature> {
   return {
@@ -438,10 +429,9 @@ class ElectionCheck {
    * leaders outlived their lease.
    */
   #checkLives(): number {
-    const { early, outlived } = overlaps(this.#tenures, this.#tenures, () => true);
+    const { early, outlived } = simultaneous(this.#tenures);
     for (const { earlier, news: later } of early) {
       const { completeIndex, completeTime } = later.begun;
-      if (later.guaranteedUntil <= completeTime) continue;
       const witness = [earlier.begun.completeIndex, ...earlier.renewal, completeIndex];
       this.#findings.add(
         "two leaders at once",

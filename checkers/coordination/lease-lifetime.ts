@@ -4,8 +4,7 @@
  * be renewed had been alive all along. Times are those of the tester.
  */
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
-import { type Findings, who } from "../findings.ts";
-import { type Interval, visitPrecedents } from "../precedence.ts";
+import type { Interval } from "../precedence.ts";
 
 const SECOND = 1_000_000_000;
 
@@ -94,50 +93,15 @@ export function overlaps<T extends Tenure, N extends { readonly begun: Act }>(
   return { early, outlived };
 }
 
-/** How a checker names tokens that do not grow, and what they are tokens of. */
-interface TokenNames {
-  readonly name: string;
-  readonly guarantee: string;
-  readonly resource: string;
+/** The overlaps of tenures with each other. A tenure whose lease may have expired before its response arrived is not `early`. */
+export function simultaneous<T extends Tenure>(tenures: readonly T[]): ReturnType<typeof overlaps<T, T>> {
+  const { early, outlived } = overlaps(tenures, tenures, () => true);
+  return { early: early.filter(({ news }) => isCertain(news)), outlived };
 }
 
-/** Tokens must grow from a tenure to any tenure that was requested after the first had been granted. */
-export function checkTokens(tenures: readonly Tenure[], findings: Findings, names: TokenNames): void {
-  visitPrecedents(
-    tenures.map((tenure) => ({ ...tenure.begun, tenure })),
-    ({ tenure }) => tenure.token,
-    ({ tenure: later }, { tenure: earlier }) => {
-      if (later.token <= earlier.token) reportToken(earlier, later, findings, names);
-    },
-  );
-}
-
-/**
- * Tokens must also grow for a client that has waited in line, and no token is given twice. A tenure that is sure to last
- * until its response arrives follows every tenure whose response arrived before, provided that no two tenures overlap.
- * So a checker calls this function only if it has found nothing else.
- */
-export function checkSuccession(tenures: readonly Tenure[], findings: Findings, names: TokenNames): void {
-  const byToken = new Map<number, Tenure>();
-  let highest: Tenure | undefined;
-  for (const tenure of tenures.toSorted(byCompletion)) {
-    const { token, begun, guaranteedUntil } = tenure;
-    const earlier = guaranteedUntil > begun.completeTime ? highest : byToken.get(token);
-    if (earlier !== undefined && token <= earlier.token) reportToken(earlier, tenure, findings, names);
-    if (highest === undefined || token > highest.token) highest = tenure;
-    byToken.set(token, tenure);
-  }
-}
-
-function reportToken(earlier: Tenure, later: Tenure, findings: Findings, names: TokenNames): void {
-  findings.add(
-    names.name,
-    names.guarantee,
-    [earlier.begun.completeIndex, later.begun.invokeIndex, later.begun.completeIndex],
-    () =>
-      `${who(earlier.begun)} was given the ${names.resource} with token ${earlier.token}, then ${who(later.begun)} with token ${later.token}, which is not greater.`,
-    { token: later.token, earlierToken: earlier.token },
-  );
+/** Whether the lease was sure to live when the response that began the tenure arrived. */
+export function isCertain({ begun, guaranteedUntil }: Tenure): boolean {
+  return guaranteedUntil > begun.completeTime;
 }
 
 /** When each term was first heard of; it began no later. */
@@ -155,6 +119,6 @@ export function seconds(time: Nanos): string {
   return `${(Math.max(0, time) / SECOND).toFixed(3)} s`;
 }
 
-function byCompletion(a: { readonly begun: Act }, b: { readonly begun: Act }): number {
+export function byCompletion(a: { readonly begun: Act }, b: { readonly begun: Act }): number {
   return a.begun.completeIndex - b.begun.completeIndex;
 }

@@ -17,13 +17,14 @@ import { Expiry } from "./expiry.ts";
 import {
   type Act,
   begin,
-  checkSuccession,
-  checkTokens,
+  isCertain,
   overlaps,
   renew,
   seconds,
+  simultaneous,
   type Tenure,
 } from "./lease-lifetime.ts";
+import { checkSuccession, checkTokens, FENCES } from "./tokens.ts";
 
 export type HoldsSignature = {
   /** Fails if the lock is taken. Null where the lock has no token, or does not expire. */
@@ -43,8 +44,6 @@ export interface LockCheckerOptions {
   readonly clockDrift: number;
 }
 
-const FENCES = { name: "fencing token went back", guarantee: "fencing tokens grow", resource: "lock" };
-
 export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSignature> {
   return {
     name: "lock",
@@ -52,12 +51,12 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
       const findings = new Findings();
       const holds = holdsIn(history, clockDrift);
       // A lease that may have expired before the response arrived gave no hold.
-      const certain = holds.filter(({ begun, guaranteedUntil }) => guaranteedUntil > begun.completeTime);
-      for (const { earlier, news } of overlaps(certain, certain, () => true).early)
+      const certain = holds.filter(isCertain);
+      for (const { earlier, news } of simultaneous(certain).early)
         reportOverlap(earlier, news.begun, findings);
       // Any other grant is too short to be a hold, but still contradicts a hold that began before it was requested.
       const brief = [
-        ...holds.filter(({ begun, guaranteedUntil }) => guaranteedUntil <= begun.completeTime),
+        ...holds.filter((hold) => !isCertain(hold)),
         ...history.byFunction("try").flatMap((begun) => (begun.output?.acquired ? { begun } : [])),
       ];
       for (const { earlier, news } of overlaps(certain, brief, () => true).early)

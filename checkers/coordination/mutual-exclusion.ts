@@ -22,17 +22,9 @@ import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
 import { EXPIRY_SLACK } from "./expiry.ts";
-import {
-  begin,
-  checkSuccession,
-  checkTokens,
-  type Overlap,
-  overlaps,
-  renew,
-  seconds,
-  type Tenure,
-} from "./lease-lifetime.ts";
+import { begin, type Overlap, renew, seconds, simultaneous, type Tenure } from "./lease-lifetime.ts";
 import { checkOverdueHolders } from "./overdue-holders.ts";
+import { checkSuccession, checkTokens, FENCES } from "./tokens.ts";
 
 export type LockSignature = {
   /** Grants a lease of `ttl` seconds and waits for the lock, keeping the lease alive meanwhile. */
@@ -71,8 +63,6 @@ export interface MutualExclusionOptions {
 
 type Acquire = OperationOf<LockSignature, "acquire"> & { readonly type: "ok" };
 type Increment = OperationOf<LockSignature, "increment"> & { readonly type: "ok" };
-
-const FENCES = { name: "fencing token went back", guarantee: "fencing tokens grow", resource: "lock" };
 
 interface Hold extends Tenure {
   readonly acquire: Acquire;
@@ -164,11 +154,9 @@ function collectHolds(history: History<LockSignature>, clockSlack: Nanos): reado
 
 /** Returns the holds that went on when their lease may have expired, and somebody else was given the lock. */
 function checkOverlaps(holds: readonly Hold[], findings: Findings): readonly Overlap<Hold, Hold>[] {
-  const { early, outlived } = overlaps(holds, holds, () => true);
+  const { early, outlived } = simultaneous(holds);
   for (const { earlier, news: later } of early) {
     const { completeIndex, completeTime } = later.acquire;
-    // If the later lease may have expired before its response arrived, the holds did not overlap.
-    if (later.guaranteedUntil <= completeTime) continue;
     findings.add(
       "two holders at once",
       "mutual exclusion",
