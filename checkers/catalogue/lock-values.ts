@@ -15,6 +15,8 @@ export interface LockCall {
   /** The integer that an acquire returned. */
   readonly token: number | undefined;
   readonly isRefused: boolean;
+  /** True for a release that is taken to have no effect, since its process had been refused the lock. */
+  readonly isIdle?: boolean;
 }
 
 /** A part of the values that is neither a name nor a token. */

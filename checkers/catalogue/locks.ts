@@ -11,6 +11,7 @@ import type { Model } from "../linearizable/model.ts";
 import { type FencedState, fencedMutex, type MutexCall, mutex } from "../models/mutex.ts";
 import type { Conventions } from "./catalogue.ts";
 import { withColumns } from "./dialects.ts";
+import { type Reading, readingsOf } from "./lock-statuses.ts";
 import { type LockCall, type LockValues, lockValuesOf } from "./lock-values.ts";
 
 /** Integers without a label count as tokens if they rise at least this many times for each time that they do not. */
@@ -111,19 +112,53 @@ function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: 
       `no two clients use the same value, so the values may name ${values.names} locks that nobody competes for, and then the history is ${apart.validity}. If they name the holders of one lock, it is ${together.validity} (--keys none)`,
     );
   };
+  const readings = (history: History, values: LockValues): Reading[] =>
+    use === "required" ? [{ values, refusal: undefined, oddities: 0 }] : readingsOf(history.client, values);
   return {
     name: checker.name,
     check(history, budget) {
       if (hasNoValues(history) && use !== "required") return checker.check(history, budget);
       const values = lockValuesOf(history);
-      return withUnread(decide(history, values, budget), values, isNamed === true);
+      const plain = decide(history, values, budget);
+      const verdict =
+        plain.validity === "valid"
+          ? plain
+          : byReadings(readings(history, values), (reading) =>
+              reading.refusal === undefined ? plain : decide(history, reading.values, budget),
+            );
+      return withUnread(verdict, values, isNamed === true);
     },
     linearizations(history) {
-      const values = lockValuesOf(history);
+      const [{ values }] = readings(history, lockValuesOf(history)) as [Reading];
       const { calls } = isOneObject ? asOneLock(history, values) : values;
       return checker.linearizations?.(rewritten(history, calls)) ?? [];
     },
   };
+}
+
+/** The verdict of the first reading. A conviction needs every reading to fail, and a pass needs the first to fit best. */
+function byReadings(readings: readonly Reading[], verdictOf: (reading: Reading) => Verdict): Verdict {
+  const [best, second] = readings as [Reading, Reading?];
+  const verdict = verdictOf(best);
+  if (second === undefined) return verdict;
+  const isAhead = best.oddities < second.oddities && !best.values.calls.some(({ isIdle }) => isIdle);
+  const isConvicted = verdict.validity === "invalid";
+  const doubtful = isConvicted
+    ? readings.slice(1).find((reading) => verdictOf(reading).validity !== "invalid")
+    : verdict.validity === "valid" && !isAhead
+      ? best
+      : undefined;
+  if (doubtful === undefined)
+    return best.refusal === undefined
+      ? verdict
+      : noting(
+          verdict,
+          `${best.refusal} from acquire is read as a refusal, which fits what the clients did next`,
+        );
+  return unknown(
+    verdict,
+    `Faultline cannot tell whether ${doubtful.refusal ?? best.refusal} from acquire is a refusal or a grant, and the verdict depends on that. Record a refusal as false, or say that the integers are fencing tokens (--model fenced-mutex)`,
+  );
 }
 
 function hasNoValues({ columns: { values, input, output }, rows }: History): boolean {
@@ -152,16 +187,17 @@ function asOneLock({ client }: History, values: LockValues): LockValues {
 function rewritten(history: History, calls: readonly LockCall[]): History {
   const { columns, rows } = history;
   const keys = new Map<string, number>();
-  const [key, output] = [columns.key.slice(), columns.output.slice()];
+  const [key, output, type] = [columns.key.slice(), columns.output.slice(), columns.type.slice()];
   rows.forEach((row, i) => {
-    const { name, token = null, isRefused } = calls[i] as LockCall;
+    const { name, token = null, isRefused, isIdle } = calls[i] as LockCall;
+    if (isIdle) type[row] = TYPES.indexOf("fail");
     const lock = [columns.keys[key[row] as number], name].filter((part) => part !== undefined);
     const text = lock.join("/");
     if (lock.length > 0 && !keys.has(text)) keys.set(text, keys.size);
     key[row] = lock.length > 0 ? (keys.get(text) as number) : NONE;
-    if (TYPES[columns.type[row] as number] === "ok") output[row] = columns.values.encode(!isRefused && token);
+    if (TYPES[type[row] as number] === "ok") output[row] = columns.values.encode(!isRefused && token);
   });
-  return withColumns(history, { keys: [...keys.keys()], key, output });
+  return withColumns(history, { keys: [...keys.keys()], key, output, type });
 }
 
 /** Integers that do not grow prove a violation only if something shows that they are tokens. */
@@ -169,6 +205,8 @@ function byTokens(verdict: Verdict, { calls, areTokensLabelled }: LockValues): V
   if (verdict.validity === "valid") return noting(verdict, "the fencing tokens grow");
   const latest = new Map<string | undefined, number>();
   const falls: string[] = [];
+  // Two different integers may as well mean yes and no.
+  const distinct = new Set(calls.flatMap(({ token }) => token ?? []));
   let rises = 0;
   for (const { name, token } of calls) {
     if (token === undefined) continue;
@@ -180,7 +218,7 @@ function byTokens(verdict: Verdict, { calls, areTokensLabelled }: LockValues): V
   if (
     verdict.validity === "unknown" ||
     areTokensLabelled ||
-    rises >= RISES_PER_FALL * Math.max(1, falls.length)
+    (rises >= RISES_PER_FALL * Math.max(1, falls.length) && distinct.size > 2)
   )
     return verdict;
   return unknown(

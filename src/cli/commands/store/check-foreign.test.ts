@@ -70,6 +70,29 @@ it.each([
   ["0 acquire {:owner 0}; 1 acquire {:owner 1}", "", 1, ""],
   ["0 acquire nil -> :ok; 1 acquire nil -> :busy", "", 2, "the result of acquire"],
   ["0 acquire nil -> {:acquired true}; 1 acquire nil -> {:acquired false}", "", 0, ""],
+  ...[
+    [1, 0],
+    [0, 1],
+    [0, -1],
+    [200, 409],
+  ].flatMap(([yes, no]): [string, string, number, string][] => {
+    const contended = `0 acquire nil -> ${yes}; 1 acquire nil -> ${no}`;
+    const retried = `${contended}; 0 release nil; 1 acquire nil -> ${yes}`;
+    return [
+      [`${retried}; 1 release nil`, "", 0, "refusal"],
+      [`${retried}; 1 release nil`, "--model owned-mutex", 0, "refusal"],
+      [`${retried}; 0 acquire nil -> ${yes}`, "", 1, "two holders"],
+      [contended, "", 2, "cannot tell"],
+      [`${contended}; 1 release nil; 0 release nil`, "--model mutex", 2, "cannot tell"],
+      [contended, "--model fenced-mutex", 1, ""],
+    ];
+  }),
+  ["0 acquire nil -> 7; 1 acquire nil -> 0; 0 release nil; 1 acquire nil -> 8", "", 0, "tokens grow"],
+  ["0 acquire nil -> 7; 1 acquire nil -> 0; 0 release nil; 1 acquire nil -> 6", "", 2, "6 after 7"],
+  ["0 acquire nil -> 1; 1 acquire nil -> 1", "", 1, "two holders"],
+  ["0 acquire nil -> 1; 1 acquire nil -> 2", "", 1, "two holders"],
+  [`${holds(0, 1)}; 0 acquire nil -> 2; 1 acquire nil -> 3`, "", 1, "two holders"],
+  ["0 acquire nil -> {:token 0}; 1 acquire nil -> {:token 1}", "", 1, "two holders"],
 ])("checks the locks in %s %s", async (history, flags, code, said) => {
   const ended = await faultline("check", fileWith(edn(history)), ...flags.split(" ").filter(Boolean));
   expect(ended).toEqual({ code, text: expect.stringContaining(said) });
