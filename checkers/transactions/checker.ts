@@ -138,12 +138,15 @@ function anomalyOf({ name, witness, explanation, facts }: Analysis["anomalies"][
 }
 
 function verdictFor(checkerName: string, model: string, analysis: Settled, untimed: boolean): Verdict {
-  const { ruledOut, counts, committed, notCompared } = analysis;
+  const { ruledOut, counts, committed, notCompared, unproved } = analysis;
   const undecided = (name: string): boolean => untimed && timed.has(name);
   const surviving = new Set(
     models.map(({ name }) => name).filter((name) => !ruledOut.has(name) && !undecided(name)),
   );
-  const holds = strongest(surviving);
+  // A doubt means that some keys were left out, or that nothing was tested.
+  const isProved = (name: string): boolean => analysis.doubt === undefined && !unproved?.has(name);
+  const holds = strongest(new Set([...surviving].filter(isProved)));
+  const open = strongest(surviving).filter((name) => !isProved(name));
   const best = holds.length === 0 ? "no consistency model at all" : holds.join(" and ");
   const doubt =
     analysis.doubt ??
@@ -154,6 +157,7 @@ function verdictFor(checkerName: string, model: string, analysis: Settled, untim
   const evidence: { [field: string]: Json } = {
     committed,
     strongestModels: holds,
+    ...(open.length > 0 && { undecidedModels: open }),
     weakestRuledOut: weakest(ruledOut),
     anomalies: Object.fromEntries(counts),
     cycles: analysis.anomalies.flatMap(({ name, cycle }) => (cycle === undefined ? [] : [{ name, cycle }])),
@@ -166,11 +170,13 @@ function verdictFor(checkerName: string, model: string, analysis: Settled, untim
     ...(notCompared && { notCompared }),
   };
   const found = [...counts].map(([name, count]) => `${name} (${count})`).join(", ");
+  const left = holds.length === 0 && open.length > 0 ? "" : `; what is left is ${best}`;
+  const unchecked = open.length === 0 ? "" : `; not checked: ${open.join(", ")}`;
   if (ruledOut.has(model))
     return {
       ...verdict,
       validity: "invalid",
-      reason: `not ${model}: found ${found}; what is left is ${best}`,
+      reason: `not ${model}: found ${found}${left}${unchecked}`,
     };
   if (committed === 0)
     return {
@@ -183,7 +189,7 @@ function verdictFor(checkerName: string, model: string, analysis: Settled, untim
   return {
     ...verdict,
     validity: "valid",
-    reason: `${proved(checkerName, committed, best)}${besides}`,
+    reason: `${proved(checkerName, committed, best)}${besides}${isProved(model) ? "" : `; no violation of ${model} was found`}`,
   };
 }
 

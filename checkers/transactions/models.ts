@@ -160,7 +160,7 @@ export function modelNamed(name: string): Model | undefined {
 }
 
 /** `name` and all models that it includes. */
-function withIncluded(name: string): Set<string> {
+export function withIncluded(name: string): Set<string> {
   const found = new Set([name]);
   for (const next of found) for (const weaker of byName.get(next)?.includes ?? []) found.add(weaker);
   return found;

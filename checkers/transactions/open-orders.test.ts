@@ -31,6 +31,30 @@ it("finds a violation that has another cycle in each order of the versions", () 
   expect(check("serializable", TANGLE.replace("y==2 a==1 b==1", "")).validity).toBe("valid");
 });
 
+it.each([
+  ["serializable", TANGLE],
+  ["strict-serializable", `${TANGLE}\n z==- w:=1 \n w==- z:=1`],
+  ["read-committed", TANGLE],
+  ["consistent-view", TANGLE],
+])("names no model that does not hold, under %s", (model, text) => {
+  const { strongestModels } = Object(check(model, text).evidence);
+  expect(strongestModels).not.toEqual([]);
+  for (const named of strongestModels) {
+    const { validity, notCompared } = check(named, text);
+    expect([named, validity, notCompared]).toEqual([named, "valid", undefined]);
+  }
+});
+
+it("says which models are left, and which are undecided", () => {
+  expect(check("serializable").reason).toMatch(/left is .*cursor-stability; not checked: .*consistent-view/);
+  expect(check("serializable", "x==- y:=1 \n y==- x:=1").reason).toMatch(
+    /left is strong-snapshot-isolation$/,
+  );
+  expect(check("serializable", "x==- y:=1 \n y==- x:=1 \n z:=1 \n z:=1").reason).not.toContain(
+    "what is left",
+  );
+});
+
 it("names the cycles that it has not searched for", () => {
   expect(check("consistent-view").notCompared).toMatchObject([{ what: OPEN_CYCLES }]);
   expect(check("consistent-view", "x:=1\nx==1").notCompared).toBeUndefined();
