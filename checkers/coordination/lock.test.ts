@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
+import { Budget } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
+import { parseHistory } from "../../core/history/notation.ts";
 import { scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { lockChecker, TAKEN } from "./lock.ts";
 
@@ -34,4 +36,26 @@ it("has not checked mutual exclusion if most leases may have expired before thei
     { what: "mutual exclusion", detail: expect.stringMatching(/^3 of 5/) },
     { what: "the full length of the lease" },
   ]);
+});
+
+const checkText = (text: string) => lockChecker({ clockDrift: 0 }).check(parseHistory(text), new Budget(0));
+
+it.each([
+  [200, "invalid"],
+  [450, "valid"],
+])("a late grant whose lease lasts until 400 ms, beside a grant at %i ms, is %s", (ms, validity) => {
+  const grant = 'ok acquire {"token":null,"leaseMs":400}';
+  const text = `0 invoke acquire\n${ms - 1}ms 1 invoke acquire\n${ms}ms 1 ${grant}\n500ms 0 ${grant}
+    600ms 1 invoke release\n601ms 1 ok release\n700ms 2 invoke acquire\n701ms 2 ${grant}`;
+  expect(checkText(text).validity).toBe(validity);
+});
+
+it("says that it has not checked the end of a lock without a lease, whose release has an unknown outcome", () => {
+  const held = (process: number, outcome: string) =>
+    `${process} invoke acquire\n${process} ok acquire {"token":null,"leaseMs":null}\n${process} invoke release\n${process} ${outcome}\n`;
+  expect(checkText(held(0, "ok release") + held(1, "ok release")).notCompared).toBeUndefined();
+  expect(checkText(held(0, "ok release") + held(1, "info release ! timeout"))).toMatchObject({
+    validity: "valid",
+    notCompared: [{ what: "whether the lock becomes free in the end" }],
+  });
 });

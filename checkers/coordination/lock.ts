@@ -54,13 +54,18 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
       const certain = holds.filter(isCertain);
       for (const { earlier, news } of simultaneous(certain).early)
         reportOverlap(earlier, news.begun, findings);
-      // Any other grant is too short to be a hold, but still contradicts a hold that began before it was requested.
+      // Any other grant is too short to be a hold. It still contradicts a hold that began before it can have ended.
       const brief = [
         ...holds.filter((hold) => !isCertain(hold)),
-        ...history.byFunction("try").flatMap((begun) => (begun.output?.acquired ? { begun } : [])),
+        ...history
+          .byFunction("try")
+          .flatMap((begun) => (begun.output?.acquired ? { begun, guaranteedUntil: -Infinity } : [])),
       ];
       for (const { earlier, news } of overlaps(certain, brief, () => true).early)
-        if (earlier.begun.completeIndex < news.begun.invokeIndex)
+        if (
+          earlier.begun.completeIndex < news.begun.invokeIndex ||
+          earlier.begun.completeTime < news.guaranteedUntil
+        )
           reportOverlap(earlier, news.begun, findings);
       const fenced = holds.filter(({ token }) => token > 0);
       const tried = history.byFunction("try").flatMap((each) => {
@@ -93,7 +98,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
         ],
         evidence: { holds: holds.length, withToken: fenced.length },
       });
-      return withLeaseTried(expiry?.addedTo(verdict) ?? verdict, certain, history);
+      return withFreedom(withLeaseTried(expiry?.addedTo(verdict) ?? verdict, certain, history), history);
     },
   };
 }
@@ -209,6 +214,24 @@ function checkFreed(history: History<HoldsSignature>, findings: Findings): void 
       return `After every fault was healed, the lock was refused ${refused.length} times in ${seconds(waited)}, last to ${who(last)}, although ${why}.`;
     },
     { elapsedNs: waited },
+  );
+}
+
+/** Says so if nothing has shown that the lock is free in the end, and {@link checkFreed} could not demand it. */
+function withFreedom(verdict: Verdict, history: History<HoldsSignature>): Verdict {
+  const tries = history.byFunction("try");
+  const isExcused =
+    history.byFunction("acquire").some(({ output }) => output?.leaseMs === null) && mayBeHeld(history);
+  if (tries.length === 0 && !isExcused) return verdict;
+  return withBound(
+    verdict,
+    tries.some(({ output }) => output?.acquired),
+    {
+      what: "whether the lock becomes free in the end",
+      why: isExcused
+        ? "the lock has no lease, and a client may have left it held"
+        : "no client tried for long enough",
+    },
   );
 }
 

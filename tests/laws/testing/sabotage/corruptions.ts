@@ -42,8 +42,11 @@ export const CORRUPTIONS: { readonly [name: string]: Corruption } = {
   "freeze one node": ofOnePart(() => true, frozen),
   "drop an acknowledged effect": withoutEffect,
   "deny an effect": ofOneOperation("ok", ({ input }) => ({ type: "fail", value: input, error: "refused" })),
-  "acknowledge a failure": ofOneOperation("fail", ({ f }, { history, random }) => {
-    const result = oneOf(random, history.byFunction(f).filter(hasPlainResult));
+  "acknowledge a failure": ofOneOperation("fail", ({ f, key, input }, { history, random }) => {
+    // A result with parts may repeat its request, so it suits only the same request.
+    const suits = (other: Operation): boolean =>
+      hasPlainResult(other) || (other.type === "ok" && same([other.key, other.input], [key, input]));
+    const result = oneOf(random, history.byFunction(f).filter(suits));
     return result && { type: "ok", value: result.output, error: undefined };
   }),
 };

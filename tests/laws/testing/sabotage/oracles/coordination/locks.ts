@@ -1,8 +1,9 @@
 /** The oracles of locks: one holder at a time, whose fencing token is greater than every earlier holder's. */
 import type { HoldsSignature } from "../../../../../../checkers/coordination/lock.ts";
 import type { LockSignature } from "../../../../../../checkers/coordination/mutual-exclusion.ts";
-import type { Operation } from "../../../../../../core/history/history.ts";
-import { MILLISECOND } from "../../../../../../core/runtime/runtime.ts";
+import { History, type Operation } from "../../../../../../core/history/history.ts";
+import type { Op } from "../../../../../../core/history/op.ts";
+import { MILLISECOND, SECOND } from "../../../../../../core/runtime/runtime.ts";
 import { wait } from "../../../../../../core/runtime/wait.ts";
 import type { ClientContext } from "../../../../../../core/system.ts";
 import type { Registry } from "../../../../../../src/registry.ts";
@@ -60,61 +61,115 @@ const etcdLock: Oracle = {
   isPossible: (history) => actsAsHolder(history, "acquire", ["keepalive", "increment", "release"]),
 };
 
-const LEASE_MS = 400;
+/** What the lock of a user's own client offers. Only a lock with a lease can be renewed. */
+interface Features {
+  readonly leaseMs: number | null;
+  readonly hasTokens: boolean;
+}
 
-const plainLock: Oracle = {
-  isLegal: typed<HoldsSignature>((history) => {
-    const tasks = history.client.flatMap((each): Task<Lock>[] => {
-      if (each.f === "try" && each.output?.acquired)
-        return [
-          during(
-            each,
-            atOnce(take(0, each.output.token ?? null), (lock) => ({ ...lock, holder: -1 })),
-          ),
-        ];
-      if (each.f !== "acquire" || each.type !== "ok") return [];
-      const own = following(history.client, each).filter(({ f, type }) => f !== "renew" || type !== "fail");
-      const end = own.find(({ f, output }) => f !== "renew" || output !== true)?.invokeIndex ?? Infinity;
-      const renewed = own.findLast(({ invokeIndex }) => invokeIndex < end) ?? each;
-      const until = renewed.invokeTime + (each.output.leaseMs ?? Infinity) * MILLISECOND;
-      return hold(each, each.output.token, Math.min(end, indexAt(history, until)));
-    });
-    return canHappen(tasks, FREE);
-  }),
-  // The client itself says how long its lease is, and takes a token of 0 for a refusal.
-  isPossible: (history) =>
-    actsAsHolder(history, "acquire", ["renew", "release"]) &&
-    history.client.every(({ f, output }) => {
-      const { leaseMs, token, acquired = true } = Object(output);
-      const isGrant = output !== undefined && (f === "acquire" || f === "try");
-      return !isGrant || (leaseMs === LEASE_MS && acquired === token > 0);
-    }),
-};
+/** Whether the holds and the tokens fit one lock. The share `clockDrift` of a lease is not relied on. */
+const isExclusive = typed<HoldsSignature>((history, { clockDrift }) => {
+  const client = history.client.filter(({ f, type }) => type !== "fail" || f === "release" || f === "try");
+  const tasks = client.flatMap((each): Task<Lock>[] => {
+    if (each.f === "try" && each.output?.acquired)
+      return [
+        during(
+          each,
+          atOnce(take(0, each.output.token ?? null), (lock) => ({ ...lock, holder: -1 })),
+        ),
+      ];
+    if (each.f !== "acquire" || each.type !== "ok") return [];
+    const own = following(client, each);
+    const end = own.find(({ f, output }) => f !== "renew" || output !== true)?.invokeIndex ?? Infinity;
+    const renewed = own.findLast(({ invokeIndex }) => invokeIndex < end) ?? each;
+    const lease = (each.output.leaseMs ?? Infinity) * (1 - Number(clockDrift)) * MILLISECOND;
+    return hold(each, each.output.token, Math.min(end, indexAt(history, renewed.invokeTime + lease)));
+  });
+  return canHappen(tasks, FREE);
+});
 
-/** A lock with a lease and fencing tokens, for which a client waits a little. */
-function leasedLock(): Registry {
+/** The last try, if the store has refused it. */
+function lastRefusal(history: History): Operation | undefined {
+  const last = history.byFunction("try").at(-1);
+  return Object(last?.output).acquired === false ? last : undefined;
+}
+
+function plainLock({ leaseMs, hasTokens }: Features): Oracle {
+  // A lock without a lease may stay held for good after an unclear outcome, or after a hold that was never released.
+  const mayStayHeld = ({ client }: History): boolean => {
+    const done = client.filter(({ type }) => type === "ok");
+    return (
+      leaseMs === null &&
+      (client.some(({ f, type }) => type === "info" || (f === "try" && type === "fail")) ||
+        done.some((each) => each.f === "acquire" && following(done, each).length === 0))
+    );
+  };
+  return {
+    isLegal: (history, plan) => isExclusive(history, plan) && (!lastRefusal(history) || mayStayHeld(history)),
+    // The clients try once a second, for longer than any limit of the manual.
+    continued(history) {
+      const last = lastRefusal(history);
+      const events: Op[] = [...history.events];
+      for (let second = 1; last && second <= 60; second++)
+        for (const event of [events[last.invokeIndex], events[last.completeIndex]] as Op[])
+          events.push({ ...event, index: events.length, time: history.end + second * SECOND });
+      return new History(events);
+    },
+    // The client itself says how long its lease is, and takes a token of 0 for a refusal.
+    isPossible: (history) =>
+      actsAsHolder(history, "acquire", ["renew", "release"]) &&
+      history.client.every(({ f, output }) => {
+        const { token, acquired = true, ...grant } = Object(output);
+        const isGrant = output !== undefined && (f === "acquire" || f === "try");
+        return !isGrant || (grant.leaseMs === leaseMs && (hasTokens && acquired) === token > 0);
+      }),
+  };
+}
+
+/** A correct lock, for which a client waits a little. */
+function lockStore({ leaseMs, hasTokens }: Features): Registry {
   const current = { token: 0, until: 0 };
   const lock = ({ runtime }: ClientContext): object => {
     const { monotonic } = runtime.clock;
     let own = 0;
-    const prolong = (isOwn: boolean, ms: number): boolean => {
-      if (isOwn) current.until = monotonic() + ms * MILLISECOND;
+    const prolong = (isOwn: boolean, ms: number | null): boolean => {
+      if (isOwn) current.until = monotonic() + (ms ?? Infinity) * MILLISECOND;
       return isOwn;
     };
+    const renew = (): boolean => prolong(own === current.token && current.until > monotonic(), leaseMs);
     return {
-      leaseMs: LEASE_MS,
+      ...(leaseMs !== null && { leaseMs, renew }),
       async acquire() {
         if (current.until > monotonic()) await wait(runtime, 100 * MILLISECOND);
-        if (!prolong(current.until <= monotonic(), LEASE_MS)) return false;
+        if (!prolong(current.until <= monotonic(), leaseMs)) return false;
         own = ++current.token;
-        return own;
+        return hasTokens ? own : true;
       },
-      renew: () => prolong(own === current.token && current.until > monotonic(), LEASE_MS),
       release: () => void prolong(own === current.token, 0),
     };
   };
   return distantStore({ lock });
 }
+
+/** Without tokens, only the overlap of two holds can convict a corruption. */
+const PLAIN_LOCKS: readonly [Features, { readonly [name: string]: number }][] = [
+  [
+    { leaseMs: 400, hasTokens: true },
+    { holdMs: 50, clockDrift: 0 },
+  ],
+  [
+    { leaseMs: 400, hasTokens: false },
+    { holdMs: 200, clockDrift: 0.2, renewals: 0.7 },
+  ],
+  [
+    { leaseMs: null, hasTokens: true },
+    { holdMs: 100, clockDrift: 0 },
+  ],
+  [
+    { leaseMs: null, hasTokens: false },
+    { holdMs: 200, clockDrift: 0 },
+  ],
+];
 
 export const locks: readonly Subject[] = [
   {
@@ -124,12 +179,12 @@ export const locks: readonly Subject[] = [
     plan: { duration: 2 },
     oracle: etcdLock,
   },
-  {
+  ...PLAIN_LOCKS.map(([features, options]) => ({
     workload: "lock",
     client: "lock",
-    options: { holdMs: 50, clockDrift: 0 },
+    options,
     plan: { duration: 2 },
-    registry: leasedLock,
-    oracle: plainLock,
-  },
+    registry: () => lockStore(features),
+    oracle: plainLock(features),
+  })),
 ];
