@@ -2,6 +2,7 @@
 import { Budget, type Checker, type Verdict } from "../core/checker.ts";
 import type { Json, Signature } from "../core/history/op.ts";
 import { worst } from "../core/result/compose.ts";
+import { mergeScopes } from "../core/scope.ts";
 
 /**
  * Makes a checker that checks each key separately. That is sound for linearizability and for properties that are
@@ -38,6 +39,8 @@ function merge(name: string, keys: readonly string[], verdicts: readonly Verdict
     if (verdict.validity === "valid") return;
     evidence[key] = { validity: verdict.validity, reason: verdict.reason };
   });
+  const omissions = verdicts.map(({ notCompared = [] }) => ({ notCompared }));
+  const { notCompared } = mergeScopes(omissions);
   return {
     checker: name,
     validity,
@@ -49,6 +52,7 @@ function merge(name: string, keys: readonly string[], verdicts: readonly Verdict
           : `${decisive.length} of ${keys.length} keys: key ${decisive[0]}: ${first.reason}`,
     checked: verdicts.reduce((sum, verdict) => sum + verdict.checked, 0),
     anomalies: verdicts.flatMap((verdict) => verdict.anomalies),
+    ...(notCompared.length > 0 && { notCompared }),
     ...(Object.keys(evidence).length > 0 ? { evidence } : {}),
   };
 }

@@ -141,6 +141,9 @@ describe("a history of any origin", () => {
     expect(verdictOf("counter", counter(1))?.validity).toBe("invalid");
     expect(verdictOf("pn-counter", counter(1))?.validity).toBe("valid");
     expect(verdictOf("pn-counter", counter(0))?.validity).toBe("invalid");
+    expect(verdictOf("pn-counter", counter(1))?.notCompared).toMatchObject([
+      { what: "reads before the final reads" },
+    ]);
   });
 
   it("is not checked by a model that its values are not of", () => {

@@ -10,7 +10,8 @@ import { isObject } from "../../core/history/json.ts";
 import type { Json } from "../../core/history/op.ts";
 import { checkAll, compose, worst } from "../../core/result/compose.ts";
 import { counterChecker } from "../collections/counter.ts";
-import { kafka } from "../collections/kafka.ts";
+import { withEmptyMoments, withUncheckedEmpties } from "../collections/empty-dequeues.ts";
+import { kafka, POLL_LAG } from "../collections/kafka.ts";
 import { queue } from "../collections/queue.ts";
 import { type SetSignature, setChecker } from "../collections/set.ts";
 import { totalQueue } from "../collections/total-queue.ts";
@@ -34,6 +35,7 @@ import { ownedMutex, reentrantMutex } from "../models/mutex.ts";
 import { fifoQueue, stack, unorderedQueue } from "../models/queue.ts";
 import { set } from "../models/set.ts";
 import { versionedRegister } from "../models/versioned-register.ts";
+import { omitting } from "../omitting.ts";
 import { causalReverse } from "../ordering/causal-reverse.ts";
 import { monotonic } from "../ordering/monotonic.ts";
 import { sequential } from "../ordering/sequential.ts";
@@ -158,6 +160,12 @@ const registerModel: Pick<Specification, "init" | "heeds" | "fits" | "checker"> 
 };
 
 const broadcastModel = setModel(setChecker({ linearizable: false }));
+
+const fifoModel = omitting(withEmptyMoments(queue), {
+  what: "lost, duplicated and unexpected elements",
+  why: "the model queue checks the order and the empty dequeues",
+  remedy: "--model total-queue",
+});
 
 function transactionModel(make: typeof listAppendChecker): (conventions: Conventions) => Checker {
   return ({ consistency = "strict-serializable" }) => {
@@ -293,14 +301,24 @@ const entries: readonly Specification[] = [
     summary: "a queue of which everything enqueued is dequeued or drained, once, in any order",
     calls: calls.drainedQueue,
     init: ELEMENTS,
-    checker: ({ init }) => startingWith("enqueue", listOf(init), perKey(totalQueue)),
+    checker: ({ init }) =>
+      startingWith(
+        "enqueue",
+        listOf(init),
+        perKey(
+          withUncheckedEmpties(totalQueue, {
+            why: "the model total-queue allows them",
+            remedy: "--model queue",
+          }),
+        ),
+      ),
   },
   {
     name: "queue",
     summary: "a first-in, first-out queue",
     calls: calls.drainedQueue,
     init: ELEMENTS,
-    checker: ({ init }) => startingWith("enqueue", listOf(init), perKey(queue)),
+    checker: ({ init }) => startingWith("enqueue", listOf(init), perKey(fifoModel)),
   },
   {
     name: "owned-mutex",
@@ -466,7 +484,7 @@ const entries: readonly Specification[] = [
     summary: "logs like Kafka's: messages are sent to keys, get offsets, and are polled in their order",
     calls: calls.kafka,
     fits: calling("send", "poll"),
-    checker: () => untyped(kafka),
+    checker: () => untyped(omitting(kafka, POLL_LAG)),
   },
   {
     name: "election",

@@ -12,6 +12,7 @@ import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Replicas } from "../convergence/replicas.ts";
 import { Findings, who } from "../findings.ts";
+import { omitting } from "../omitting.ts";
 import { visitPrecedents } from "../precedence.ts";
 import { doubtOfEarly, lastReads } from "./last-reads.ts";
 
@@ -45,7 +46,7 @@ export function counterChecker({
   isExact = false,
 }: CounterCheckerOptions): Checker<CounterSignature> {
   const isFresh = linearizable || regular === true;
-  return {
+  const checker: Checker<CounterSignature> = {
     name: "counter",
     check(history: History<CounterSignature>) {
       const findings = new Findings();
@@ -82,6 +83,11 @@ export function counterChecker({
       });
     },
   };
+  if (isFresh || isExact) return checker;
+  return omitting(checker, {
+    what: "reads before the final reads",
+    why: "this counter guarantees only its final value",
+  });
 }
 
 /** The sum of amounts of one sign, as it grows along the history. */

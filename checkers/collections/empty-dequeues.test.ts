@@ -1,6 +1,8 @@
 import { expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { specifications } from "../catalogue/catalogue.ts";
 import { withEmptyDequeues } from "./empty-dequeues.ts";
 import { queue } from "./queue.ts";
 import { unorderedQueue } from "./total-queue.ts";
@@ -37,4 +39,78 @@ it("names the empty dequeues of an unordered queue, which must deliver something
     notCompared: [{ what: "empty dequeues" }],
   });
   expect(check(enqueue(1) + EMPTY + browse(1), false).validity).toBe("unknown");
+});
+
+const checkModel = (model: string, text: string) =>
+  specifications
+    .find(({ name }) => name === model)
+    ?.checker({ nilIsUnknown: false, init: null })
+    .check(parseHistory(text), new Budget(10_000));
+
+it.each([
+  ["before the element is taken", enqueue(1) + EMPTY + dequeue(1), true],
+  ["although the element never comes out", enqueue(1) + EMPTY, true],
+  ["as a drain", `${enqueue(1)}1 invoke drain\n1 ok drain []\n${dequeue(1)}`, true],
+  [
+    "while one element replaces another",
+    `${enqueue(1) + OTHER + enqueue(2) + dequeue(1)}3 ok dequeue null\n${dequeue(2)}`,
+    true,
+  ],
+  [
+    "between two elements",
+    `${enqueue(1) + OTHER + dequeue(1) + enqueue(2)}3 ok dequeue null\n${dequeue(2)}`,
+    false,
+  ],
+  ["after one of unknown outcome", enqueue(1) + OTHER + UNKNOWN + EMPTY, false],
+  [
+    "after a drain of unknown outcome",
+    `${enqueue(1) + enqueue(2)}3 invoke drain\n3 info drain ! timeout\n${EMPTY}`,
+    false,
+  ],
+])("checks an empty dequeue %s under the model queue", (_, text, isWrong) => {
+  expect(checkModel("queue", text)?.anomalies.map(({ name }) => name)).toEqual(
+    isWrong ? ["false empty dequeue"] : [],
+  );
+});
+
+it.each([
+  ["queue", enqueue(1) + OTHER + EMPTY + FAILED + dequeue(1)],
+  ["total-queue", enqueue(1) + EMPTY + browse(1)],
+])("names the empty dequeues that the model %s lets pass, also with keys", (model, text) => {
+  for (const each of [text, text.replace(/enqueue|dequeue|browse/g, "$&(k)")]) {
+    const verdict = checkModel(model, each);
+    expect(verdict?.validity).toBe("valid");
+    expect(verdict?.notCompared?.map(({ what }) => what)).toContain("empty dequeues");
+  }
+});
+
+it("convicts an empty dequeue exactly if the model fifo-queue does, where every operation succeeds", () => {
+  const random = seededRandom(1);
+  const answers = new Set<boolean>();
+  for (let round = 0; round < 500; round++) {
+    const [elements, lines] = [[] as number[], [] as string[]];
+    const running = new Map<number, { f: string; result?: string }>();
+    for (let step = 1; step < 30 || running.size > 0; step++) {
+      const process = random.below(3);
+      const call = running.get(process);
+      if (call === undefined && step < 30) {
+        const f = random.chance(0.5) ? `enqueue ${step}` : "dequeue";
+        running.set(process, { f });
+        lines.push(`${process} invoke ${f}`);
+      } else if (call?.result !== undefined) {
+        running.delete(process);
+        lines.push(`${process} ok ${call.f} ${call.result}`);
+      } else if (call?.f === "dequeue")
+        call.result = String(random.chance(0.3) ? null : (elements.shift() ?? null));
+      else if (call !== undefined) {
+        elements.push(Number(call.f.split(" ")[1]));
+        call.result = "";
+      }
+    }
+    const text = lines.join("\n");
+    const isWrong = checkModel("fifo-queue", text)?.validity === "invalid";
+    answers.add(isWrong);
+    expect(checkModel("queue", text)?.validity === "invalid", text).toBe(isWrong);
+  }
+  expect(answers.size).toBe(2);
 });

@@ -8,6 +8,7 @@ import type { Checker } from "../../core/checker.ts";
 import { canonical } from "../../core/history/canonical.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
+import type { Omission } from "../../core/scope.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
@@ -60,6 +61,12 @@ export const kafka: Checker<KafkaSignature> = {
 export const kafkaWithoutEnds: Checker<KafkaSignature> = {
   name: "kafka",
   check: (history) => new LogCheck(history).verdict(false),
+};
+
+/** Neither Jepsen's nor Maelstrom's workload bounds the time after which a poll must return a message. */
+export const POLL_LAG: Omission = {
+  what: "the lag of polls before the final polls",
+  why: "this log guarantees no recency",
 };
 
 /** Empty polls in a row that show the end of a log. One may just have timed out. */

@@ -1,6 +1,6 @@
 /** Logs like Kafka's: clients send to keys, poll them from offsets of their own, commit those, and resume from there. */
 
-import { kafkaWithoutEnds } from "../../checkers/collections/kafka.ts";
+import { kafkaWithoutEnds, POLL_LAG } from "../../checkers/collections/kafka.ts";
 import {
   type ConsumerSignature,
   type Messages,
@@ -8,6 +8,7 @@ import {
   offsetsChecker,
 } from "../../checkers/collections/offsets.ts";
 import { wholeLog } from "../../checkers/collections/whole-log.ts";
+import { omitting } from "../../checkers/omitting.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
 import { concat } from "../../core/generator/combinators.ts";
@@ -56,7 +57,7 @@ export const kafka = maelstromWorkload(
       checkers: [
         kafkaWithoutEnds as unknown as Checker,
         offsetsChecker(options.settleMs * MILLISECOND),
-        wholeLog(options.settleMs * MILLISECOND),
+        omitting(wholeLog(options.settleMs * MILLISECOND), POLL_LAG),
       ],
       handlers: (client) => consumer(client, used),
     };
