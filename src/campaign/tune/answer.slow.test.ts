@@ -30,18 +30,18 @@ const goal = "latency";
 describe("limits without a goal", () => {
   it("are the answer, with the threshold between values in any order", () => {
     const text = printed({ limits, vary: { link: ["1Gbit/s", "1Mbit/s", "5Mbit/s"] } }, [4, 900, 40]);
+    expect(text).toContain("With link=1Mbit/s, the median latency is 900 ms.");
     expect(text).toContain(
-      "latency ≤ 100 ms is kept by link=1Gbit/s (4 ms) and link=5Mbit/s (40 ms), and broken by link=1Mbit/s (900 ms).",
+      "Use link=5Mbit/s or more: the median latency stays under 100 ms, but not with 1Mbit/s",
     );
-    expect(text).toContain("Use link=5Mbit/s or more: link=1Mbit/s breaks the limit of 100 ms on latency");
     expect(text).toMatch(/5Mbit\/s +within the limits +40 ms/);
     expect(text).not.toContain("cannot answer");
   });
 
   it("have a threshold for each value of another setting, unless the verdict changes twice", () => {
     const { answer } = concluded({ limits, vary: { a: [3, 5], b: [1, 2, 3] } }, [1, 1, 200, 200, 1, 200]);
-    expect(answer.match(/With a.*?\./g)).toEqual([
-      "With a=3, use b=2 or less: b=3 breaks the limit of 100 ms on latency.",
+    expect(answer.match(/With a=\d, use.*?\./g)).toEqual([
+      "With a=3, use b=2 or less: the median latency stays under 100 ms, but not with 3.",
     ]);
   });
 
@@ -51,7 +51,7 @@ describe("limits without a goal", () => {
     const { rated } = conclude(...race(3, draw, fields));
     expect(rated.map(({ keepsLimits }) => keepsLimits)).toEqual([true, true, false]);
     expect(rated[1].readings.length).toBeGreaterThan(rated[0].readings.length);
-    expect(conclude(...race(3, draw, { ...fields, seeds: 12 })).answer).toContain("undecided for c1");
+    expect(conclude(...race(3, draw, { ...fields, seeds: 12 })).answer).toContain("still open for c1");
   });
 });
 
@@ -88,9 +88,11 @@ describe("a CPU limit that never throttled", () => {
 it.each([{ goal }, { limits }, {}])("calls no size harmless while bytes take no time, with %j", (fields) => {
   const answerWith = (base) =>
     concluded({ ...fields, base, vary: { valueSize: ["1kB", "1MB"] } }, [50, 50]).answer;
-  expect(answerWith({})).toMatch(/^In the network lan, the runs cannot .* set bandwidthLimit/);
+  expect(answerWith({})).toMatch(
+    /^In the network lan, (the simulator cannot|undecided).* set bandwidthLimit/,
+  );
   for (const base of [{ faults: ["bandwidth"] }, { place: "docker" }])
-    expect(answerWith(base)).not.toContain("cannot");
+    expect(answerWith(base)).not.toMatch(/cannot|undecided/);
 });
 
 it.each([
@@ -103,13 +105,13 @@ it.each([
   ],
 ])("names no leader and no interval for %j", (latencies) => {
   const text = printed({ goal, seeds: 3, vary: { a: [1, 2] } }, latencies);
-  expect(text).toContain("the result is undecided");
+  expect(text).toContain("Undecided: ");
   expect(text).not.toMatch(/leads|best|% confidence interval \d/);
 });
 
 it.each([{ goal }, {}])("says which of two settings matters, with %j", (fields) => {
   const { answer } = concluded({ ...fields, vary: { a: [1, 2], b: [1, 2] } }, [50, 51, 90, 91]);
-  expect(answer).toMatch(/a matters for the latency.* b changes the latency by less than 10%/);
+  expect(answer).toMatch(/a matters for the median latency.* b changes the median latency by less than 10%/);
 });
 
 it("says how long a confirmation takes, and starts none that its budget cannot hold", async () => {
@@ -165,7 +167,7 @@ it("recommends twins, prints the ratio of the table's figures, and does not prai
     })),
   );
   expect(briefly(conclusion)).toMatch(
-    /Use c1 or c2.*c0 +worse: 20× the mean outage +30 s.*c1 +best +1.5 s.*c2 +ran like c1/s,
+    /Use c1 or c2.*c0 +worse: 20× the mean outage +30 s.*c1 +best +1.5 s.*c2 +best/s,
   );
   expect(conclusion.answer).toContain("c0 has 20× the mean outage (seed by seed");
   expect(briefly(conclusion) + conclusion.answer).not.toMatch(/undecided|1 to 1\b|is better/);

@@ -71,7 +71,7 @@ describe("a conclusion", () => {
     expect([standings.quick, standings["as quick"]].sort()).toEqual(["as good", "best"]);
     expect(standings).toMatchObject({ slow: "worse", unsafe: "bad" });
     expect(conclusion.answer).toMatch(
-      /^1 of 4 configurations broke a guarantee\. In the network lan, (as )?quick is as good as (as )?quick: its mean outage is 1\.\d+ s, against/,
+      /^1 of 4 configurations broke a guarantee\. In the network lan, use quick or "as quick": the mean outage is 1\.\d+ s, against/,
     );
   });
 
@@ -85,7 +85,7 @@ describe("a conclusion", () => {
       comparison: { seedsNeeded: 7, confidence: 0.75 },
     });
     expect(answer).toMatch(
-      /^In the network lan, the result is undecided.* may still break the limit .* slow has [\d.]+× .* to .* 7 seeds/,
+      /^In the network lan, undecided.* may still break the limit .* slow has [\d.]+× .* to .* 7 runs each/,
     );
   });
 
@@ -119,7 +119,7 @@ describe("a conclusion", () => {
     const { goal: _, ...study } = parseStudy(input, "s");
     const measured = conclusion.rated.slice(2).map((each) => ({ ...each, weather: [] }));
     expect(conclude({ ...study, limits: {}, metrics: ["latency", "outage"] }, measured).answer).toMatch(
-      / In the network lan, outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\.$/,
+      / The mean outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\.$/,
     );
   });
 
@@ -168,6 +168,6 @@ it("warns of a choice that broke a guarantee in another network", () => {
     return { network, setting: "any", plan: {}, readings };
   });
   expect(conclude(study, measured).answer).toMatch(
-    /In the network lan, any .* broke a guarantee in lossy.* In the network lossy/,
+    /In the network lan, use any: .* broke a guarantee in lossy.* In the network lossy/,
   );
 });

@@ -8,7 +8,7 @@ import { METHODS, Methods } from "../../metrics/methods.ts";
 import { MARGIN } from "../../metrics/metric.ts";
 import { findMetric } from "../../metrics/table.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
-import { answerFor, vacuousAnswer, warningOf } from "./answer/answer.ts";
+import { fullAnswerIn, inFull, vacuousAnswer, warningOf } from "./answer/answer.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import { overriddenNetworks } from "./idle.ts";
 import { Skipped } from "./impossible.ts";
@@ -121,9 +121,8 @@ export function conclude(
     ...overriddenNetworks(study).map((each) => `The setting ${each}.`),
     ...remarksOn(study, rated, readings),
   ];
-  const { verdict, notes } = vacuousAnswer(study, ineffective ?? [], rated);
   const answers = ineffective
-    ? [verdict, ...notes]
+    ? inFull(vacuousAnswer(study, ineffective, rated))
     : study.networks.flatMap((each) => answerIn(study, rated, each));
   return {
     study,
@@ -148,17 +147,12 @@ export function conclude(
 }
 
 function answerIn(study: Study, rated: readonly Rated[], network: string): string[] {
-  const { verdict, notes } = answerFor(study, rated, network);
   const broken = rated.filter((each) => each.network === network && violationIn(each));
   const names = few(
     broken.map(({ setting }) => setting),
     "",
   ).join("; ");
-  return [
-    `In the network ${network}, ${verdict}`,
-    ...notes,
-    ...(names === "" ? [] : [`Broke a guarantee: ${names}.`]),
-  ];
+  return [...fullAnswerIn(study, rated, network), ...(names === "" ? [] : [`Broke a guarantee: ${names}.`])];
 }
 
 function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrupted: boolean): Scope {

@@ -1,4 +1,5 @@
 /** The short names of configurations, which show only what differs between them. */
+import { settingAt } from "../../../core/plan/layers.ts";
 import { combinations } from "../../../core/plan.ts";
 import { counted } from "../../../reports/html/format.ts";
 import type { Study } from "./study.ts";
@@ -10,9 +11,18 @@ export function axesOf({ vary }: Study): string[] {
   return Object.keys(vary).filter((path) => (vary[path]?.length ?? 0) > 1);
 }
 
-/** "electionTicks" for raftkv.electionTicks, unless another varied setting would get that name too. */
-export function shortPath({ vary }: Study, path: string): string {
-  const short = (whole: string): string => whole.replace(/^(?!regions\.|faultSchedule\.)[^.]+\./, "");
+/**
+ * "electionTicks" for raftkv.electionTicks, and "pause.duration" for the duration of a scheduled pause, unless another
+ * varied setting would get that name too.
+ */
+export function shortPath({ vary, base }: Study, path: string): string {
+  const short = (whole: string): string =>
+    whole.startsWith("faultSchedule.")
+      ? whole.replace(/^faultSchedule\.(\d+)\.(?:value\.)?/, (all, i) => {
+          const fault = settingAt(base, `faultSchedule.${i}.fault`);
+          return typeof fault === "string" && whole !== `${all}fault` ? `${fault}.` : "";
+        })
+      : whole.replace(/^(?!regions\.)[^.]+\./, "");
   return Object.keys(vary).some((other) => other !== path && short(other) === short(path))
     ? path
     : short(path);
@@ -39,12 +49,18 @@ export function nameOf(study: Study, own: Named, after?: Named): string {
   return differing.map((pair) => pair.join("=")).join(" ") || own.setting;
 }
 
+/** The name within a sentence, where a name that the user has given needs quotes if it has several words. */
+export function mentionOf(study: Study, own: Named, after?: Named): string {
+  const name = nameOf(study, own, after);
+  return /\s/.test(name) && coordinatesOf(study, own).length === 0 ? `"${name}"` : name;
+}
+
 /** "nodes=5 or 7". Of more names than a headline has room for, the others are counted. */
 export function namesOf(study: Study, all: readonly Named[], word: "or" | "and"): string {
   const after = axesOf(study).length === 1 ? all[0] : undefined;
-  const names = all.map((each, i) => nameOf(study, each, i > 0 ? after : undefined));
+  const names = all.map((each, i) => mentionOf(study, each, i > 0 ? after : undefined));
   if (names.length < 2) return names.join();
-  if (names.join().length > 45) return `${names[0]} ${word} ${counted(names.length - 1, "other")}`;
+  if (names.join().length > 60) return `${names[0]} ${word} ${counted(names.length - 1, "other")}`;
   return `${names.slice(0, -1).join(", ")} ${word} ${names.at(-1)}`;
 }
 

@@ -20,7 +20,7 @@ const readings = (outage: number): Reading[] =>
 
 it("answers first, names what is worse, and takes no setting for markup", async () => {
   const hostile = "</script><script>alert(1)</script>";
-  const settings = { quick: { "raftkv.electionTicks": 5, target: "n1 n2" }, [hostile]: {} };
+  const settings = { quick: { "raftkv.electionTicks": 5, client: "n1 n2" }, [hostile]: {} };
   const study = parseStudy(
     { name: "s", question: "Which one?", settings, metrics: ["outage"], goal: "outage" },
     "s",
@@ -36,7 +36,7 @@ it("answers first, names what is worse, and takes no setting for markup", async 
   const page = renderPage(await pageOfTuning(conclusion, builtins), String);
   const [header = "", rest = ""] = page.split("</header>");
   expect(header).toMatch(/Which one\?.*<h1>Use quick: the mean outage is <span>1.35 s<\/span>, against/s);
-  expect(header).toMatch(/--set raftkv.electionTicks=5 --set \S+target=\S+n1 n2/s);
+  expect(header).toMatch(/--set raftkv.electionTicks=5 --set \S+client=\S+n1 n2/s);
   expect(rest).toMatch(
     /worse: 3.96× the mean outage.*97.5% confidence interval.*>mean outage \(s\)<\/text>/s,
   );
@@ -122,7 +122,7 @@ it("says what it will do, and explains the figures of an interrupted study", asy
     "Undecided: the mean outage",
     "interrupted after 2 of its 8 seeds",
     "Every run had --place docker.",
-    "7 seeds would decide, so let the study finish all 8.",
+    "About 7 runs each would decide",
   ])
     expect(header).toContain(text);
   expect(rest).toContain(

@@ -2,10 +2,12 @@
 
 import { z } from "zod";
 import type { Json } from "../../../core/history/op.ts";
-import { Interval } from "../../../core/statistics.ts";
+import { Interval, sumOf } from "../../../core/statistics.ts";
+import { amount, counted } from "../../../reports/html/format.ts";
 import type { Comparison } from "../../metrics/statistics/ratio.ts";
 import { findMetric, metricOf } from "../../metrics/table.ts";
 import { nounOf, withUnit } from "../../metrics/words.ts";
+import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 
 /** What a configuration has measured. */
@@ -44,7 +46,8 @@ export function inUnit(metric: string, value = Number.NaN): string {
 
 /** A limit is shown as the user gave it, without rounding. */
 export function limitText(metric: string, limit: number): string {
-  return withUnit(limit, metricOf(metric).unit);
+  const { unit } = metricOf(metric);
+  return withUnit(limit, { "/run": "per run", "/M": "per million" }[unit] ?? unit);
 }
 
 /** "latency ≤ 50 ms". */
@@ -55,11 +58,22 @@ export function boundsOf(limits: { readonly [metric: string]: number }): string[
   );
 }
 
+/** What a metric counts, such as "leases lost" or "unserved requests". */
+export function eventsOf(metric: string): string {
+  return nounOf(metric).replace(/^(share|number|rate) of /, "");
+}
+
+/** Whether the figure is beyond the metric's limit, whatever its interval says. */
+export function isBeyondLimit({ limits }: Study, metric: string, { figures }: Figures): boolean {
+  const excess = (figures[metric]?.value ?? Number.NaN) - (limits[metric] ?? Number.NaN);
+  return metricOf(metric).better === "less" ? excess > 0 : excess < 0;
+}
+
 /** "the limit of 2 % on unserved requests", or "the limits" if there are several. */
 export function limitsInWords(limits: readonly (readonly [metric: string, limit: number])[]): string {
   const [only] = limits;
   if (only === undefined || limits.length > 1) return "the limits";
-  return `the limit of ${limitText(...only)} on ${nounOf(only[0]).replace(/^(share|number|rate) of /, "")}`;
+  return `the limit of ${limitText(...only)} on ${eventsOf(only[0])}`;
 }
 
 /** How many configurations of a kind an answer names. */
@@ -80,9 +94,33 @@ export function lowerBound(metric: string, value: number | undefined): string {
   return metricOf(metric).percentile ? "over the timeout" : `at least ${inUnit(metric, value)}`;
 }
 
-/** "1.3 s", "at least 500/s", or "over the timeout". */
-export function measure(metric: string, { figures, lowerBounds }: Figures): string {
-  return (lowerBounds?.includes(metric) ? lowerBound : inUnit)(metric, figures[metric]?.value);
+/** The name of a metric as it fits after "the". It says whether a time is a median. */
+export function subjectOf(metric: string): string {
+  if (["/h", "/M"].includes(metricOf(metric).unit)) return `number of ${eventsOf(metric)}`;
+  const median = /^(latency|watch-lag)(\.|$)/.test(metric) ? "median " : "";
+  return `${median}${nounOf(metric)}`;
+}
+
+type Sampled = Figures & { readonly readings?: readonly Pick<Reading, "samples">[] };
+
+/** "1.3 s", "9 in 7 runs", "at least 500/s", or "over the timeout". */
+export function measure(metric: string, known: Sampled): string {
+  const value = known.figures[metric]?.value;
+  if (known.lowerBounds?.includes(metric)) return lowerBound(metric, value);
+  return countOf(metric, known) ?? inUnit(metric, value);
+}
+
+/** For a metric that counts events: their number, and what that number is out of. A rate alone hides how few they were. */
+function countOf(metric: string, { figures, readings = [] }: Sampled): string | undefined {
+  const { unit } = metricOf(metric);
+  const samples = readings.flatMap(({ samples }) => samples[metric] ?? []);
+  const exposures = samples.map(({ exposure }) => (unit === "/run" ? 1 : (exposure ?? Number.NaN)));
+  const count = Math.round(sumOf(samples.map(({ value }, i) => value * (exposures[i] as number))));
+  if (samples.length === 0 || Number.isNaN(count)) return undefined;
+  if (unit === "/M") return `${amount(count)} in ${counted(Math.round(1e6 * sumOf(exposures)), "event")}`;
+  const inRuns = `${amount(count)} in ${counted(samples.length, "run")}`;
+  if (unit === "/h") return count === 0 ? inRuns : `${inRuns} (${inUnit(metric, figures[metric]?.value)})`;
+  return unit === "/run" ? inRuns : undefined;
 }
 
 /** The ratio that a reader gets by dividing the two figures as they are printed. */
@@ -92,21 +130,25 @@ export function shownRatio(metric: string, own: Figures, other: Figures): number
 }
 
 /** "outage 1.3 s". */
-export function named(metric: string, known: Figures): string {
+export function named(metric: string, known: Sampled): string {
   return `${metric} ${measure(metric, known)}`;
 }
 
 /** One or two pairs of runs give less confidence than this. */
 const LEAST_CONFIDENCE = 0.75;
 
-/** "; about 20 seeds would decide (--trials 20)", or nothing if no number of seeds would. */
-export function moreSeeds({ seeds, addsSeeds }: Study, needed = Infinity): string {
-  if (needed === Infinity) return "";
-  const ofFixed = needed <= seeds ? `, so let the study finish all ${seeds}` : ` (--trials ${needed})`;
-  return `; about ${needed} seeds would decide${addsSeeds ? ` (--trials ${needed}, with enough --budget)` : ofFixed}`;
+/** A time such as `45s` or `12m` that is at least this long, and that `--budget` accepts. */
+export function budgetText(seconds: number): string {
+  if (seconds > 3 * 3_600) return `${Math.ceil(seconds / 3_600)}h`;
+  return seconds > 120 ? `${Math.ceil(seconds / 60)}m` : `${5 * Math.ceil(seconds / 5)}s`;
 }
 
-/** "2.1× the outage (97.5% confidence interval 0.9 to 3.4); about 20 seeds would decide (--trials 20)". */
+/** "; about 20 runs each would decide", or nothing if no number of runs would. */
+function moreRuns(needed = Infinity): string {
+  return needed === Infinity ? "" : `; about ${needed} runs each would decide`;
+}
+
+/** "2.1× the outage (97.5% confidence interval 0.9 to 3.4); about 20 runs each would decide". */
 export function compared(study: Study, comparison: Comparison, own: Figures, best: Figures): string {
   const { goal = "" } = study;
   const { ratio, confidence, seedsNeeded } = comparison;
@@ -114,7 +156,7 @@ export function compared(study: Study, comparison: Comparison, own: Figures, bes
     return own.figures[goal]?.value === 0
       ? `${named(goal, own)} in every run`
       : `no seed measured ${goal} above 0, so there is no ratio; use longer runs`;
-  const [shown, more] = [shownRatio(goal, own, best), moreSeeds(study, seedsNeeded)];
+  const [shown, more] = [shownRatio(goal, own, best), moreRuns(seedsNeeded)];
   if (ratio.low === 1 && ratio.high === 1) return `the same ${nounOf(goal)} with every seed${more}`;
   if (!Number.isFinite(shown * ratio.value) || isTimedOut(goal, own)) return `${named(goal, own)}${more}`;
   if (confidence < LEAST_CONFIDENCE)

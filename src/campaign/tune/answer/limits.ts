@@ -1,69 +1,110 @@
-/** The answer to a question such as "How slow may the disk be?": which configurations keep the limits. */
-import { listed } from "../../../../reports/html/format.ts";
-import { isSound } from "../baseline.ts";
-import { namesOf, withShortNames } from "../labels.ts";
-import { type Rated, violationIn } from "../rating.ts";
+/** The answer to a question such as "How slow may the disk be?", in words. */
+import { capital, listed } from "../../../../reports/html/format.ts";
+import { metricOf } from "../../../metrics/table.ts";
+import { SPELLINGS } from "../../../settings/spellings.ts";
+import { mentionOf, namesOf, shortPath, withShortNames } from "../labels.ts";
+import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { boundsOf, few, limitsInWords, measure, valueText } from "../words.ts";
-import { type Threshold, thresholdsOf } from "./axes.ts";
-import type { ShortAnswer } from "./short.ts";
+import { eventsOf, few, isBeyondLimit, limitsInWords, limitText, subjectOf, valueText } from "../words.ts";
+import { fieldsOf, isCondition, variesConditions } from "./conditions.ts";
+import type { ByLimits, LimitDecision } from "./decision.ts";
+import { type Answer, type Context, contrast } from "./phrases.ts";
+import { type Threshold, thresholdsOf, valueIn } from "./thresholds.ts";
 
-export function limitsVerdict({ limits }: Study, all: readonly Rated[]): string {
-  const metrics = Object.keys(limits);
-  const quoted = (each: Rated): string =>
-    `${each.setting} (${metrics.map((metric) => (metric in each.figures ? measure(metric, each) : "no data")).join(", ")})`;
-  const [kept, broken, open] = [true, false, undefined].map((wanted) =>
-    listed(few(all.filter((each) => each.keepsLimits === wanted && !violationIn(each)).map(quoted), "")),
+export function answerByLimits(decision: LimitDecision, { study, all }: Context): Answer {
+  const { kept, broken, open } = decision;
+  const caveats = few(
+    open.map((each) => `It is still open for ${mentionOf(study, each)}: ${each.reason}.`),
+    " configurations are undecided.",
   );
-  const every = (wanted: boolean): string =>
-    all.length > 1 && all.every(({ keepsLimits }) => keepsLimits === wanted) ? "every configuration: " : "";
-  const parts = [
-    kept && `kept by ${every(true)}${kept}`,
-    broken && `broken by ${every(false)}${broken}`,
-    open && `undecided for ${open}`,
-  ].filter(Boolean);
-  if (parts.length === 0) return "no configuration can be recommended.";
-  const bounds = listed(boundsOf(limits));
-  return `${metrics.length > 1 ? `the limits ${bounds} are` : `the limit ${bounds} is`} ${parts.join(", and ")}.`;
-}
-
-/** "Use nodes=5 or more: nodes=4 breaks the limit of 2 % on unserved requests". */
-function needOf(study: Study, { others, path, kept, broken, side }: Threshold): string {
-  const [good, bad] = [kept, broken].map(({ setting }) => valueText(study.settings[setting]?.[path]));
-  const limits = Object.entries(study.limits);
-  return `${others ? `With ${others}, use` : "Use"} ${path}=${good} or ${side}: ${path}=${bad} breaks ${limits.length > 1 ? "a limit" : limitsInWords(limits)}`;
-}
-
-export function needsOf(study: Study, all: readonly Rated[]): string[] {
-  return thresholdsOf(study, all).map((each) => `${needOf(study, each)}.`);
-}
-
-export function answerByLimits(study: Study, all: readonly Rated[]): ShortAnswer {
-  const keepers = all.filter(({ keepsLimits }) => keepsLimits);
-  const open = all.filter((each) => each.keepsLimits === undefined && isSound(each));
-  const limit = limitsInWords(Object.entries(study.limits));
-  const caveats =
-    open.length === 0 ? [] : [`The runs do not decide whether ${namesOf(study, open, "or")} keeps ${limit}.`];
-  const [threshold] = thresholdsOf(study, all);
-  if (threshold?.others === "")
-    return { headline: withShortNames(study, needOf(study, threshold)), chosen: [threshold.kept], caveats };
-  if (keepers.length === 0) {
-    const isSure = all.every(({ keepsLimits }) => keepsLimits === false);
-    return { headline: `No configuration ${isSure ? "keeps" : "was shown to keep"} ${limit}`, caveats };
+  const details = few(
+    [...kept, ...broken].map((each) => figuresIn(study, each, Object.keys(study.limits))),
+    " configurations are in the table.",
+  );
+  const choice = (some: readonly Rated[]): Pick<Answer, "chosen"> =>
+    variesConditions(study) || some.length !== 1 ? {} : { chosen: some };
+  if (decision.kind === "threshold") {
+    const { threshold } = decision;
+    return { headline: thresholdInWords(study, threshold), ...choice([threshold.kept]), caveats, details };
   }
-  if (keepers.length === 1)
-    return {
-      headline: `Use ${namesOf(study, keepers, "or")}, which keeps ${limit}`,
-      chosen: keepers,
-      caveats,
-    };
-  const subject =
-    keepers.length === all.length
-      ? "Every configuration keeps"
-      : `${keepers.length} of ${all.length} configurations keep`;
+  const thresholds = thresholdsOf(study, all).map((each) => `${thresholdInWords(study, each)}.`);
+  const breaches = broken.map((each) => {
+    const beyond = Object.keys(study.limits).filter((metric) => isBeyondLimit(study, metric, each));
+    return figuresIn(study, each, beyond);
+  });
   return {
-    headline: `${subject} ${limit}`,
-    notes: few(needsOf(study, all), " thresholds are in the full answer."),
+    headline: headlineOf(study, decision, all.length),
+    ...choice(kept),
+    notes:
+      thresholds.length > 0
+        ? few(thresholds, " thresholds are in the full answer.")
+        : few(breaches, " configurations break a limit."),
     caveats,
+    details: [...thresholds, ...details],
   };
+}
+
+function headlineOf(study: Study, { kept, broken, open }: ByLimits, count: number): string {
+  const limit = limitsInWords(Object.entries(study.limits));
+  const names = (some: readonly Rated[]): string =>
+    count > 1 && some.length === count ? "every configuration" : namesOf(study, some, "and");
+  if (kept.length === 1 && !variesConditions(study)) return `Use ${names(kept)}: ${claimOf(study)}`;
+  if (kept.length > 0) return `With ${names(kept)}, ${claimOf(study)}`;
+  if (open.length > 0) return `Undecided: the runs do not show with which configuration ${claimOf(study)}`;
+  if (broken.length === 0) return "No configuration can be recommended";
+  const verb = Object.keys(study.limits).length > 1 ? "a limit is" : `${limit} is`;
+  return `With ${names(broken)}, ${verb} broken`;
+}
+
+/** What it means to keep the limits, such as "the median latency stays under 100 ms". */
+function claimOf({ limits }: Study, isBeforeContrast = false): string {
+  const [[metric, limit] = ["", 0], ...others] = Object.entries(limits);
+  if (others.length > 0) return "all limits hold";
+  const { better, unit } = metricOf(metric);
+  const isTime = unit === "s" || unit === "ms";
+  if (limit === 0 && better === "less" && !isTime)
+    return isBeforeContrast
+      ? `the number of ${eventsOf(metric)} stays at 0`
+      : `there were no ${eventsOf(metric)}`;
+  const side = better === "more" ? "at or above" : isTime && limit > 0 ? "under" : "at or below";
+  return `the ${subjectOf(metric)} stays ${side} ${limitText(metric, limit)}`;
+}
+
+/** "With slow, the median latency is 900 ms." */
+function figuresIn(study: Study, own: Rated, metrics: readonly string[]): string {
+  const clauses = metrics.flatMap((metric) => (metric in own.figures ? contrast(study, metric, own) : []));
+  return `With ${mentionOf(study, own)}, ${listed(clauses) || own.reason}.`;
+}
+
+function thresholdInWords(study: Study, { others, path, kept, broken, side }: Threshold): string {
+  const start = others === "" ? "" : `with ${withShortNames(study, others)}, `;
+  if (isCondition(path)) {
+    const [good, bad] = [kept, broken].map((each) => amountInWords(study, path, each));
+    const reach = `${side === "less" ? "up" : "down"} to ${conditionInWords(study, path, kept)} of ${good}`;
+    return capital(`${start}${claimOf(study, true)} ${reach}, but not at ${bad}`);
+  }
+  const [good, bad] = [kept, broken].map(({ setting }) => valueText(fieldsOf(study, setting).get(path)));
+  const advice = `${start}use ${shortPath(study, path)}=${good} or ${side}`;
+  return capital(`${advice}: ${claimOf(study, true)}, but not with ${bad}`);
+}
+
+const SCHEDULED = /^faultSchedule\.(\d+)\.(?:value\.)?/;
+
+/** "a disk latency" for the `latencyMs` of a scheduled `disk-slow`, or "a value size" for `valueSize`. */
+function conditionInWords(study: Study, path: string, { setting }: Rated): string {
+  const words = path
+    .replace(SCHEDULED, (_, i) => `${valueText(fieldsOf(study, setting).get(`faultSchedule.${i}.fault`))}.`)
+    .replace(/-slow(?=\.)|Ms$/g, "")
+    .replace(/\.at$/, ".time")
+    .replace(/\.|(?=[A-Z])/g, " ")
+    .toLowerCase();
+  return `${/^[aeiou]/.test(words) ? "an" : "a"} ${words}`;
+}
+
+/** The value of a condition with its unit. */
+function amountInWords(study: Study, path: string, own: Rated): string {
+  const value = valueIn(study, path, own);
+  if (typeof value !== "number") return valueText(value);
+  if (SPELLINGS.get(path.replace(/\.\d+\./, ".*.")) === "seconds") return `${value} s`;
+  return `${value}${path.endsWith("Ms") ? " ms" : path === "rate" ? " requests a second" : ""}`;
 }

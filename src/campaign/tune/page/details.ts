@@ -3,7 +3,7 @@
 import { fewestSeeds } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { type Section, span, type Text } from "../../output/summary.ts";
-import { answerFor, vacuousAnswer } from "../answer/answer.ts";
+import { fullAnswerIn, inFull, vacuousAnswer } from "../answer/answer.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { decisive, type Rated, violationIn } from "../rating.ts";
 import { conditionsOf } from "../remarks.ts";
@@ -22,14 +22,11 @@ export function detailsOf(conclusion: Conclusion): Section[] {
 }
 
 function fullAnswer({ study, rated, vacuous, beyondSimulator }: Conclusion): Text[] {
-  if (vacuous !== undefined) {
-    const { verdict, notes } = vacuousAnswer(study, vacuous.settings, rated);
-    return [verdict, ...notes];
-  }
+  if (vacuous !== undefined) return inFull(vacuousAnswer(study, vacuous.settings, rated));
   return [
     ...study.networks.flatMap((network) => {
-      const { verdict, notes } = answerFor(study, rated, network);
-      return [span("strong", `In the network ${network}, ${verdict}`), ...notes];
+      const [headline, ...rest] = fullAnswerIn(study, rated, network);
+      return [span("strong", headline), ...rest];
     }),
     ...rated
       .filter(violationIn)

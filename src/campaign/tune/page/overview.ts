@@ -1,11 +1,14 @@
 /** What the first screen of a study says, on its page and in the terminal alike. */
 import { groupBy } from "../../../../core/history/group.ts";
+import { sumOf } from "../../../../core/statistics.ts";
 import { capital, counted, listed } from "../../../../reports/html/format.ts";
 import type { Table } from "../../../../reports/study/table.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { span, type Text } from "../../output/summary.ts";
 import { answerFor, vacuousAnswer, warningOf } from "../answer/answer.ts";
-import { acrossNetworks, type ShortAnswer } from "../answer/short.ts";
+import { variesConditions } from "../answer/conditions.ts";
+import { acrossNetworks } from "../answer/networks.ts";
+import type { Answer } from "../answer/phrases.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { fullNameOf, nameOf, withShortNames } from "../labels.ts";
 import { networksOf } from "../networks.ts";
@@ -31,15 +34,20 @@ interface Overview {
 export function overviewOf(conclusion: Conclusion): Overview {
   const { study, rated, vacuous, overrides, confirmation } = conclusion;
   const { networks } = study;
-  const answers = vacuous ? [] : networks.map((network) => answerFor(study, rated, network).short);
+  const answers = vacuous
+    ? []
+    : networks.map((network) => answerFor(study, rated, network, secondsPerSeed(conclusion)));
   const whole = vacuous
-    ? vacuousAnswer(study, vacuous.settings, rated).short
+    ? vacuousAnswer(study, vacuous.settings, rated)
     : acrossNetworks(study, rated, answers);
   // If every configuration is as good as the others, none is singled out.
-  const choicesOf = ({ chosen = [] }: Partial<ShortAnswer> = {}): readonly Rated[] =>
+  const choicesOf = ({ chosen = [] }: Partial<Answer> = {}): readonly Rated[] =>
     chosen.length > 1 && chosen.length * networks.length === rated.length ? [] : chosen;
   const flagsFor = ([choice]: readonly Rated[]): string | undefined =>
-    (choice && flagsOf({ ...overrides, ...study.settings[choice.setting] }).join(" ")) || undefined;
+    (choice &&
+      !variesConditions(study) &&
+      flagsOf({ ...overrides, ...study.settings[choice.setting] }).join(" ")) ||
+    undefined;
   const groups = networks.map((name, i) => ({
     all: rated.filter(({ network }) => network === name),
     chosen: choicesOf(answers[i]),
@@ -88,6 +96,11 @@ export function overviewOf(conclusion: Conclusion): Overview {
     tables: [...tables, ...confirmationTables(conclusion)],
     groups,
   };
+}
+
+/** How long one more run of every configuration would take. */
+function secondsPerSeed({ rated, times }: Conclusion): number | undefined {
+  return times && sumOf(times.map(({ seconds }, i) => seconds / (rated[i]?.readings.length || 1)));
 }
 
 /** An answer that may not hold on real nodes says so first. */

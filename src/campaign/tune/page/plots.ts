@@ -15,8 +15,8 @@ import { axesOf, coordinatesOf, nameOf, shortPath } from "../labels.ts";
 import type { Curve, Curves } from "../load/profile.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { inUnit, lowerBound, measure } from "../words.ts";
-import { coloursOf, type Group, isBeyondLimit, mainMetric } from "./tables.ts";
+import { inUnit, isBeyondLimit, lowerBound, measure } from "../words.ts";
+import { coloursOf, type Group, mainMetric } from "./tables.ts";
 
 type Plotted = Rated & Series;
 

@@ -6,31 +6,25 @@ import { rateOfNothing } from "../../../metrics/statistics/paired.ts";
 import { kindOf, metricOf } from "../../../metrics/table.ts";
 import { headingOf } from "../../../metrics/words.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
+import { isAboutLimits } from "../answer/decision.ts";
 import { baselineOf, changesOf, isUndecided } from "../baseline.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { differingPaths, valuesOf } from "../effect.ts";
 import { withLeaderChanges } from "../figures.ts";
 import { coordinatesOf, fullNameOf, nameOf, withShortNames } from "../labels.ts";
 import { flagsOf } from "../overrides.ts";
-import {
-  asksForLimits,
-  isTwin,
-  isUnchecked,
-  label,
-  leading,
-  type Rated,
-  ranked,
-  violationIn,
-} from "../rating.ts";
+import { isUnchecked, label, leading, type Rated, ranked, violationIn } from "../rating.ts";
 import type { Study } from "../study.ts";
 import {
   compared,
+  eventsOf,
   figure,
   inUnit,
+  isBeyondLimit,
   isTimedOut,
-  limitsInWords,
   measure,
   shownRatio,
+  subjectOf,
   valueText,
 } from "../words.ts";
 
@@ -92,7 +86,7 @@ export function networkTable({ study, vacuous }: Conclusion, group: Group): Tabl
 }
 
 function columnOf(metric: string): string {
-  return metric === "latency" ? "Median latency" : capital(headingOf(metric));
+  return capital(["s", "ms"].includes(metricOf(metric).unit) ? subjectOf(metric) : headingOf(metric));
 }
 
 /** The metric of the answer comes first. Changes of leader are shown unasked if there were any. */
@@ -111,37 +105,29 @@ export function mainMetric(study: Study, all: readonly Rated[]): string | undefi
   return telling?.metric ?? leading(study, all);
 }
 
-export function isBeyondLimit({ limits }: Study, metric: string, { figures }: Rated): boolean {
-  const excess = (figures[metric]?.value ?? Number.NaN) - (limits[metric] ?? Number.NaN);
-  return metricOf(metric).better === "less" ? excess > 0 : excess < 0;
-}
-
 /** What speaks against a configuration, whatever the others have measured. */
 function flawOf(study: Study, own: Rated): Text {
   const { standing, incomplete, stored } = own;
   if (violationIn(own)) return { ...span("invalid", "broke a guarantee"), path: stored?.report };
-  if (incomplete !== undefined) return span("unknown", "not tested as planned");
-  if (isUnchecked(own)) return span("unknown", "not checked");
-  if (standing !== "bad" && standing !== "doubtful") return undefined;
-  const broken = Object.entries(study.limits).filter(([metric]) => isBeyondLimit(study, metric, own));
-  if (broken[0] === undefined) return span("unknown", standing === "bad" ? "no data" : "doubtful");
-  const limit = limitsInWords(broken);
-  return standing === "bad" ? span("invalid", `breaks ${limit}`) : span("unknown", `may break ${limit}`);
+  if (incomplete === undefined && !isUnchecked(own) && standing !== "bad" && standing !== "doubtful")
+    return undefined;
+  const limited = Object.keys(study.limits);
+  const broken = limited.filter((metric) => isBeyondLimit(study, metric, own));
+  if (standing !== "bad" || broken.length === 0) return span("unknown", "undecided");
+  const isPlain = limited.length === 1 && isAboutLimits(study);
+  const which = isPlain ? "" : ` on ${listed(broken.map(eventsOf))}`;
+  return span("invalid", `breaks the ${broken.length > 1 ? "limits" : "limit"}${which}`);
 }
 
 function resultOf(study: Study, own: Rated, { all, chosen }: Group): Text {
   const { goal } = study;
   const best = all.find(({ standing }) => standing === "best");
-  if (asksForLimits(study) && own.keepsLimits) return span("valid", "within the limits");
-  if (goal === undefined || best === undefined)
-    return own.standing === "undecided" ? span("unknown", "undecided") : againstBaseline(study, own, all);
+  if (isAboutLimits(study) && (goal === undefined || all.some(({ keepsLimits }) => keepsLimits)))
+    return own.keepsLimits ? span("valid", "within the limits") : span("unknown", "undecided");
+  if (goal === undefined || best === undefined) return againstBaseline(study, own, all);
   if (own.standing === "worse") return `worse${byHowMuch(goal, own, best)}`;
-  const tone = chosen.includes(own) ? "valid" : undefined;
-  if (isTwin(own)) return span(tone ?? "unknown", `ran like ${nameOf(study, best, own)}`);
-  if (own === chosen[0]) return span(tone, "best");
-  const word = label(own, all);
-  if (word !== "undecided") return span(tone, word === "best" && chosen.length > 0 ? "equivalent" : word);
-  return tone ? span(tone, "close to the best") : span("unknown", word);
+  if (chosen.includes(own)) return span("valid", "best");
+  return label(own, all) === "undecided" ? span("unknown", "undecided") : "equivalent";
 }
 
 /** The ratio is that of the figures which the table shows. */

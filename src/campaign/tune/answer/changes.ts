@@ -1,0 +1,56 @@
+/** The answer of a study without a goal or limits: what is worse or better than in the first configuration. */
+import { capital, listed } from "../../../../reports/html/format.ts";
+import { metricOf } from "../../../metrics/table.ts";
+import { baselineOf, type Change, changesOf, isSound, isUndecided } from "../baseline.ts";
+import { axesOf, mentionOf, namesOf } from "../labels.ts";
+import { leading, type Rated } from "../rating.ts";
+import { measure, shownRatio, subjectOf } from "../words.ts";
+import { type Answer, type Context, contrast, effortToDecide } from "./phrases.ts";
+
+export function answerByBaseline({ study, all, secondsPerSeed }: Context): Answer {
+  const baseline = baselineOf(study, all);
+  const changes = all.flatMap((each) => changesOf(study, each, all));
+  if (baseline === undefined || changes[0] === undefined) {
+    const only = all.find(isSound);
+    const metric = only && leading(study, [only]);
+    return {
+      headline: metric
+        ? `With ${mentionOf(study, only)}, ${contrast(study, metric, only)}`
+        : "No figures could be compared",
+    };
+  }
+  const owners = (some: readonly Change[]): Rated[] => [...new Set(some.map(({ own }) => own))];
+  const nouns = (some: readonly Change[]): string =>
+    listed([...new Set(some.map(({ metric }) => `the ${subjectOf(metric)}`))]);
+  const having = (wanted: Change["verdict"]): Change[] => changes.filter(({ verdict }) => verdict === wanted);
+  const stated = (verdict: "worse" | "better"): string[] => {
+    const [first] = having(verdict);
+    if (first === undefined) return [];
+    const { metric, own } = first;
+    const same = owners(having(verdict).filter((each) => each.metric === metric));
+    const figures = same.length > 1 ? "" : `: ${measure(metric, own)} against ${measure(metric, baseline)}`;
+    return [
+      `the ${subjectOf(metric)} is ${verdict} with ${namesOf(study, same, "and")} than with ${mentionOf(study, baseline, same.length > 1 && axesOf(study).length > 1 ? undefined : own)}${figures}`,
+    ];
+  };
+  const [open, unmeasured] = [having("undecided"), having("unmeasured")];
+  const needed = Math.max(...open.map(({ seedsNeeded = Infinity }) => seedsNeeded));
+  const caveats = [
+    open.length > 0 &&
+      `The runs cannot rule out that ${namesOf(study, owners(open), "or")} is over ${study.margin}% worse in ${nouns(open)}.${effortToDecide(needed, secondsPerSeed)}`,
+    unmeasured.length > 0 && `The runs have not measured ${nouns(unmeasured)} well enough for a comparison.`,
+  ].filter((each) => each !== false);
+  const [[loss], gains] = [stated("worse"), stated("better")];
+  const notes = gains.map((gain) => `${capital(gain)}.`);
+  if (loss !== undefined) return { headline: capital(loss), notes, caveats };
+  const sides = `with ${namesOf(study, owners(changes), "or")} than with ${mentionOf(study, baseline, axesOf(study).length > 1 ? undefined : changes[0].own)}`;
+  if (!changes.some(isUndecided)) return { headline: `Nothing is worse ${sides}`, notes };
+  const suspect = changes.filter(isUndecided).find(({ metric, own }) => {
+    const ratio = shownRatio(metric, own, baseline);
+    return (metricOf(metric).better === "less" ? ratio : 1 / ratio) > 1 + study.margin / 100;
+  });
+  const headline = suspect
+    ? `Undecided, but ${mentionOf(study, suspect.own)} looks worse: ${contrast(study, suspect.metric, suspect.own, baseline)}`
+    : `Cannot tell whether anything is worse ${sides}`;
+  return { headline, notes, caveats };
+}

@@ -1,0 +1,170 @@
+/** The answer to a question such as "Which timeout fails over fastest?", in words. */
+import type { Interval } from "../../../../core/statistics.ts";
+import { counted, listed } from "../../../../reports/html/format.ts";
+import type { Comparison } from "../../../metrics/statistics/ratio.ts";
+import { metricOf } from "../../../metrics/table.ts";
+import { isDeterministic } from "../../../registry.ts";
+import { isSound } from "../baseline.ts";
+import { mentionOf, namesOf } from "../labels.ts";
+import { isOpen, type Rated, ranked, type Standing, unprovenLimits, violationIn } from "../rating.ts";
+import type { Study } from "../study.ts";
+import { compared, few, figure, limitText, measure, subjectOf } from "../words.ts";
+import { variesConditions } from "./conditions.ts";
+import { type GoalDecision, metricsWhere } from "./decision.ts";
+import { type Answer, type Context, contrast, effortToDecide, versus } from "./phrases.ts";
+
+export function answerByGoal(decision: GoalDecision, context: Context): Answer {
+  const { study, all } = context;
+  const { goal = "" } = study;
+  if (decision.kind === "none") {
+    return { headline: "No configuration can be recommended", notes: objectionsTo(study, all) };
+  }
+  const best = all.find(({ standing }) => standing === "best") as Rated;
+  const doubtful = all.filter(
+    (each) =>
+      (each.standing === "doubtful" || !(goal in each.figures)) &&
+      (decision.kind !== "undecided" || each !== decision.rival),
+  );
+  const caveats = [...caveatsOf(best, context), ...objectionsTo(study, doubtful)];
+  const details = comparisonsWith(best, context);
+  if (decision.kind === "undecided") {
+    const { rival } = decision;
+    return {
+      headline: `Undecided: the ${subjectOf(goal)} is ${measure(goal, best)} with ${mentionOf(study, best)}, and ${measure(goal, rival)} with ${mentionOf(study, rival, best)}`,
+      caveats: [whyUndecided(best, rival, context), ...caveats],
+      details,
+    };
+  }
+  const costs = ranked(goal, all)
+    .filter(({ standing }) => standing === "worse")
+    .flatMap((each) => otherMetrics(each, best));
+  const { chosen } = decision;
+  return { headline: headlineOf(decision, context), chosen, notes: costs.slice(0, 1), caveats, details };
+}
+
+function headlineOf(decision: Extract<GoalDecision, { chosen: unknown }>, { study, all }: Context): string {
+  const { chosen, rival } = decision;
+  const metric = decision.kind === "winner" ? decision.metric : (study.goal as string);
+  if (decision.kind === "tie" && chosen.length === all.length)
+    return `The configurations are equivalent: the ${subjectOf(metric)} differs by less than ${study.margin}%`;
+  const names = namesOf(study, chosen, "or");
+  if (!variesConditions(study)) return `Use ${names}: ${contrast(study, metric, chosen[0], rival)}`;
+  if (rival === undefined) return `With ${names}, ${contrast(study, metric, chosen[0])}`;
+  const extreme = metricOf(metric).better === "less" ? "lowest" : "highest";
+  return `The ${subjectOf(metric)} is ${extreme} with ${names}: ${versus(study, metric, chosen[0], rival)}`;
+}
+
+function whyUndecided(best: Rated, rival: Rated, { study, secondsPerSeed }: Context): string {
+  const { standing, reason, obstacle, comparison } = rival;
+  if (standing === "doubtful")
+    return `${mentionOf(study, rival)} may have a better ${subjectOf(study.goal as string)} than ${mentionOf(study, best)}, but cannot be recommended: ${reason}.`;
+  if (obstacle) return `More runs would not help, since ${obstacle}.`;
+  return `The runs show neither a difference nor equivalence.${effortToDecide(comparison?.seedsNeeded, secondsPerSeed)}`;
+}
+
+/** The first screen has other sentences for a violation, and for runs that did not go as planned. */
+function objectionsTo(study: Study, some: readonly Rated[]): readonly string[] {
+  return few(
+    some.filter(isSound).map((each) => `${mentionOf(study, each)} is not recommended: ${each.reason}.`),
+    " are not recommended.",
+  );
+}
+
+/** What speaks against the best configuration. */
+function caveatsOf(best: Rated, { study, all, rated }: Context): string[] {
+  const elsewhere = rated.find((each) => each.setting === best.setting && violationIn(each));
+  return [
+    ...(elsewhere
+      ? [`${best.setting} broke a guarantee in ${elsewhere.network}, and may do so here too.`]
+      : []),
+    ...doubtsAboutLimits(study, best),
+    ...longTail(study, best, all),
+  ];
+}
+
+/** How each other configuration compares with the best configuration, and how surely. */
+function comparisonsWith(best: Rated, { study, all }: Context): string[] {
+  const { goal = "", margin } = study;
+  const having = (wanted: Standing): readonly Rated[] =>
+    ranked(goal, all).filter(({ standing }) => standing === wanted);
+  const against = (each: Rated): string =>
+    `${each.setting} has ${compared(study, each.comparison as Comparison, each, best)}`;
+  const open = ranked(goal, all.filter(isOpen));
+  const [equals, [next, ...others]] = [having("as good"), having("worse")];
+  const doubts = open.map(
+    (each, i) =>
+      `${against(each)}${each.standing === "doubtful" ? `. It cannot be recommended: ${each.reason}` : ""}.${i > 0 && each.obstacle ? ` More runs would not help, since ${each.obstacle}.` : ""}`,
+  );
+  const rest =
+    others.length === 0
+      ? ""
+      : ` ${counted(others.length, "other configuration")} ${others.length === 1 ? "is" : "are"} worse too.`;
+  return [
+    ...few(
+      having("bad")
+        .filter((each) => !violationIn(each))
+        .map(({ setting, reason }) => `${setting} is ruled out: ${reason}.`),
+      " are ruled out.",
+    ),
+    ...few(doubts, " are undecided."),
+    ...few(
+      equals
+        .filter(({ figures }) => figures[goal]?.value !== 0)
+        .map((each) => `${against(each)}, which is equivalent within ${margin}%.`),
+      " are equivalent.",
+    ),
+    ...(equals.length > 0 && !best.plan.faults?.length
+      ? ["The runs had no faults, so they do not show how the configurations differ when something fails."]
+      : []),
+    ...(!isDeterministic(best.plan) && open.some(({ obstacle }) => obstacle === undefined)
+      ? [
+          "Runs on real nodes always differ a little, even if a setting has no effect. Only the simulator (--place simulated) can detect that the system never used a setting.",
+        ]
+      : []),
+    ...(next === undefined ? [] : [`${against(next)}, which is significantly worse.${rest}`]),
+    ...few(
+      [...open, ...equals, ...having("worse")].flatMap((each) => otherMetrics(each, best)),
+      " differ in other metrics.",
+    ),
+  ];
+}
+
+/** What the choice of the best costs, and what else speaks against a configuration that the goal has not ruled out. */
+function otherMetrics(own: Rated, best: Rated): string[] {
+  // A configuration often loses just because it fails to replace its leader.
+  const isTelling = (metric: string): boolean => own.standing !== "worse" || metric !== "leader-changes";
+  return (["better", "worse"] as const).flatMap((verdict) => {
+    const parts = metricsWhere(verdict, own)
+      .filter(isTelling)
+      .map((metric) => `${metric} (${measure(metric, own)} against ${measure(metric, best)})`);
+    return parts.length === 0 || verdict === own.standing
+      ? []
+      : `${own.setting} is ${verdict} than ${best.setting} in ${listed(parts)}.`;
+  });
+}
+
+/** A tail that is this many times as long as another is worth a warning. */
+const LONGER_TAIL = 3;
+
+/** A goal such as the median does not see a stall of the best configuration. */
+function longTail({ goal = "", limits }: Study, best: Rated, all: readonly Rated[]): readonly string[] {
+  const isTailAsked = [goal, ...Object.keys(limits)].some((name) => name.startsWith("latency-p99"));
+  const tailOf = ({ curves }: Rated): number | undefined =>
+    curves?.percentiles?.find(([percent]) => percent === 95)?.[1];
+  const tail = tailOf(best) ?? 0;
+  const other = all.find(
+    (each) => each.standing !== "bad" && tail > LONGER_TAIL * (tailOf(each) ?? Infinity),
+  );
+  if (isTailAsked || other === undefined || !goal.startsWith("latency")) return [];
+  return [
+    `The goal is the median, but the slowest 5% of the requests take ${figure(tail)} ms or more with ${best.setting}, against ${figure(tailOf(other) ?? 0)} ms with ${other.setting}. If that matters, set a limit on latency-p99.`,
+  ];
+}
+
+/** The limits that the mean keeps, but not its whole interval. */
+function doubtsAboutLimits(study: Study, best: Rated): readonly string[] {
+  return unprovenLimits(study, best).map((metric) => {
+    const { low, high } = best.figures[metric] as Interval;
+    return `${best.setting} may still break the limit of ${limitText(metric, study.limits[metric] as number)} for ${metric} (95% confidence interval ${figure(low)} to ${figure(high)}).`;
+  });
+}
