@@ -332,7 +332,7 @@ export const PlanFields = declaredFields({
   ),
   clientFailover: setting("condition", { isRecorded: false, needs: "ownRule" })(
     inert(z.boolean()).optional(),
-    "whether a request of a steady load is attempted again at another node if its own node is down or hangs. Studies turn this on; `false` pins each client to its node",
+    "whether clients leave a node that is down or hangs: a request of a steady load is attempted again at another node, and holders of leases and watchers of etcd's API move there. Studies turn this on; `false` pins each client to its node",
   ),
   burstSize: setting("size", { isRecorded: false, decides: "pace", needs: "pacing" })(
     int(1, 10_000).optional(),

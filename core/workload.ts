@@ -36,6 +36,13 @@ export interface WorkloadOptions {
    * @hidden
    */
   readonly initialRevisions?: number;
+  /**
+   * Whether the clients behave like those of an application: they leave a node that has failed, and go on with their
+   * leases and watches at another node.
+   *
+   * @hidden
+   */
+  readonly clientsMove?: boolean;
   /** Randomness for draws that are made once per run. A generator takes its own from its context. */
   readonly random: Random;
   /** The plan's `workloadOptions`, for the workload to validate. */
@@ -237,6 +244,12 @@ export interface WorkloadFactory<Api> extends ShrinkHints {
    * Runs an operation without effects and closes `api`. It is the readiness probe of a system that has none of its own.
    */
   probe?(api: Api): Promise<unknown>;
+  /**
+   * Whether its clients of etcd's API hold leases or watches, which they can take to another member.
+   *
+   * @hidden
+   */
+  readonly hasSessions?: boolean;
   readonly swarm?: WorkloadSwarm;
   create(options: WorkloadOptions): Workload<Signature, Api>;
 }

@@ -6,6 +6,7 @@
 import { isDefinite } from "../core/client.ts";
 import type { Json, Nanos, Outcome } from "../core/history/op.ts";
 import { classify, DECLARED, TIMED_OUT } from "../core/result/error-kinds.ts";
+import { CONNECT, type Connectable } from "../core/runtime/connectable.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
 import { type ClientContext, SETUP_TIMEOUT, type ServiceContext, withTimeout } from "../core/system.ts";
 import { UsageError } from "../core/usage-error.ts";
@@ -75,12 +76,14 @@ export function connection<Client>(
 /** The error of a call, and whether the request had been handed to the client by then. */
 type Attempt<Out> = { readonly value: Out } | { readonly error: unknown; readonly sent: boolean };
 
-class Reconnecting<Client> implements SystemConnection<Client> {
+class Reconnecting<Client> implements SystemConnection<Client>, Connectable {
   readonly #source: ClientSource;
   readonly #context: ClientContext;
   readonly #http: HttpSession;
   readonly #taken = new TakenFields();
   #client: Client | undefined;
+  /** Set while a client is being opened ahead of its first request. It never rejects. */
+  #opening: Promise<unknown> | undefined;
   /** Counts how often a client was abandoned. One that opens too late is closed unused. */
   #generation = 0;
   #pause: Nanos = 0;
@@ -97,6 +100,15 @@ class Reconnecting<Client> implements SystemConnection<Client> {
   /** Every backend gives the context of a service. */
   get context(): ServiceContext {
     return this.#context as ServiceContext;
+  }
+
+  async [CONNECT](): Promise<void> {
+    if (this.#client !== undefined) return;
+    // A failure is left to the next request, which opens the client again and records the error.
+    this.#opening ??= this.#open().catch(() => undefined);
+    const opening = this.#opening;
+    await opening;
+    if (this.#opening === opening) this.#opening = undefined;
   }
 
   read<Out extends Json>(request: Request<Client, Out>, limit?: Nanos): Promise<Outcome<Out>> {
@@ -135,6 +147,7 @@ class Reconnecting<Client> implements SystemConnection<Client> {
 
   close(): void {
     this.#generation++;
+    this.#opening = undefined;
     this.#http.close();
     if (this.#client !== undefined) dispose(this.#client, this.#source.observer);
     this.#client = undefined;
@@ -173,6 +186,9 @@ class Reconnecting<Client> implements SystemConnection<Client> {
         resolve({ error: new Error(sent ? TIMED_OUT : "timed out while connecting"), sent });
       });
       const send = async (): Promise<Out> => {
+        const generation = this.#generation;
+        if (this.#opening !== undefined) await this.#opening;
+        if (generation !== this.#generation) throw new Error("closed while connecting");
         const client = this.#client ?? (await this.#open());
         sent = true;
         this.#http.beginOperation();

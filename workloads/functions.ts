@@ -103,6 +103,7 @@ export function watchForm(key: string): FunctionForm<WatchSignature["watch"]["in
       until: z.int().min(0),
       continues: flag,
       keep: flag,
+      resumes: natural.exactOptional(),
     }),
     example: { watches, lifetime: SECOND, ask: [], until: 0, continues: false, keep: false },
   };

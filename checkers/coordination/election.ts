@@ -50,7 +50,8 @@ export type ElectionSignature = {
   keepalive: { in: null; out: { readonly ttl: number } };
   /** Accepted only while the key of the term exists. */
   proclaim: {
-    in: { readonly value: number };
+    /** With `abandons`, the client revokes its lease if the outcome is unknown. */
+    in: { readonly value: number; readonly abandons?: boolean };
     out: { readonly accepted: boolean; readonly revision: number };
   };
   /** Accepted if the key existed: then it is gone at `revision`. */
@@ -174,6 +175,8 @@ class ElectionCheck {
         if (operation.type !== "fail") tenure.endAsked = operation.invokeIndex;
         current.delete(process);
       }
+      if (operation.f === "proclaim" && operation.type === "info" && operation.input.abandons && tenure)
+        tenure.endAsked = operation.invokeIndex;
       if (operation.type !== "ok") continue;
       switch (operation.f) {
         case "campaign":

@@ -46,7 +46,8 @@ export type LockSignature = {
   keepalive: { in: null; out: { readonly ttl: number } };
   /** Reads the counter, thinks, then writes it plus one if the ownership still exists. */
   increment: {
-    in: { readonly think: Nanos };
+    /** With `abandons`, the client revokes its lease if the outcome is unknown. */
+    in: { readonly think: Nanos; readonly abandons?: boolean };
     out: { readonly before: number; readonly written: boolean; readonly revision: number };
   };
   release: { in: null; out: null };
@@ -141,7 +142,7 @@ function collectHolds(history: History<LockSignature>, clockSlack: Nanos): reado
     }
     const hold = current.get(process);
     if (hold === undefined) continue;
-    if (f === "release") {
+    if (f === "release" || (f === "increment" && operation.type === "info" && operation.input.abandons)) {
       hold.endAsked = operation.invokeIndex;
       current.delete(process);
     } else if (f === "keepalive" && operation.type === "ok")

@@ -21,16 +21,19 @@ const SECOND = 1_000_000_000;
 /** An entry came or went. */
 export type EntryChange = { readonly revision: number; readonly id: number; readonly present: boolean };
 
+/** An instance that outlives an unknown outcome goes on as another process, so it names its entry. */
+type Named = { readonly id: number } | null;
+
 export type RegistrySignature = {
   /** Every id is used once; `ttl` in seconds, asked for and granted. `term` is that of the leader. */
   register: {
     in: { readonly id: number; readonly ttl: number };
     out: { readonly revision: number; readonly ttl: number; readonly term: number };
   };
-  /** Of the entry that the process made last. `ttl` 0: its lease is gone. */
-  keepalive: { in: null; out: { readonly ttl: number } };
+  /** Of the named entry, or else of the entry that the process made last. `ttl` 0: its lease is gone. */
+  keepalive: { in: Named; out: { readonly ttl: number } };
   /** The entry is gone at `revision`. */
-  deregister: { in: null; out: { readonly revision: number } };
+  deregister: { in: Named; out: { readonly revision: number } };
   /**
    * All entries, linearizable. `settled`: the cluster had no faults for the longest ttl and the slack, so that every
    * entry that was not renewed must be gone.
@@ -169,7 +172,8 @@ class RegistryCheck {
         current.set(process, entry);
         continue;
       }
-      const entry = current.get(process);
+      const named = f === "keepalive" || f === "deregister" ? operation.input?.id : undefined;
+      const entry = named === undefined ? current.get(process) : this.#entries.get(named);
       if (entry?.tenure === undefined || operation.type === "fail") continue;
       if (f === "keepalive") {
         entry.renewals.push(operation);

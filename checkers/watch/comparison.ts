@@ -88,7 +88,7 @@ export class CheckedWatch {
     const { request, opening } = stream;
     this.#stream = stream;
     this.#operation = opening;
-    this.#opened = opening.invokeIndex;
+    this.#opened = opening.input.resumes ?? opening.invokeIndex;
     this.#request = request;
     this.#reference = reference;
     this.#keys = reference.log.keyspace.ranks(request);

@@ -79,6 +79,8 @@ export type WatchSignature = {
       readonly continues: boolean;
       /** Leaves the watches open for the next operation. */
       readonly keep: boolean;
+      /** If the watches replace others whose connection broke: the index of the invocation that opened the first of those. */
+      readonly resumes?: number;
     };
     out: {
       readonly watches: readonly {

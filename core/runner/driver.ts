@@ -17,6 +17,7 @@ import {
   type Thread,
 } from "../history/op.ts";
 import type { Timer } from "../runtime/runtime.ts";
+import { isPlain, symptomOf } from "../timeline/symptoms.ts";
 import { UsageError } from "../usage-error.ts";
 import { Schedule } from "./schedule.ts";
 import { describeError, Worker, type WorkerOptions } from "./worker.ts";
@@ -53,6 +54,8 @@ export class Driver {
   /** The workers of the pending calls that occupy no thread. */
   readonly #aside = new Set<Worker>();
   readonly #start: Nanos;
+  /** While the clients are kept connected: the nodes at which some may have lost their connections. */
+  #disconnected: Set<NodeId | undefined> | undefined;
   #index = 0;
   #timer: Timer | undefined;
   #finish: (() => void) | undefined;
@@ -110,6 +113,19 @@ export class Driver {
         resolve(event as Op);
       });
     });
+  }
+
+  /**
+   * Connects the clients of all threads. Until `leaveConnections`, idle clients also connect again as soon as a node
+   * serves after a failure, as the connections of an application do. Never rejects for a node that cannot be reached.
+   */
+  async keepConnected(): Promise<void> {
+    this.#disconnected ??= new Set();
+    if (!this.#closed) await Promise.all(this.#schedule.freeClients.map((thread) => this.#connect(thread)));
+  }
+
+  leaveConnections(): void {
+    this.#disconnected = undefined;
   }
 
   /** Asks the generator again, since it has changed by itself. */
@@ -183,12 +199,29 @@ export class Driver {
       );
       return;
     }
+    this.#invoke(this.#workerOf(thread), process, call, this.#record);
+  }
+
+  #connect(thread: Thread): Promise<void> {
+    return this.#workerOf(thread).connect(this.#schedule.process(thread));
+  }
+
+  #reconnectAfter({ type, process, node, error = "" }: Event, disconnected: Set<NodeId | undefined>): void {
+    if (type === "info") void this.#connect(this.#schedule.thread(process));
+    if (type === "info" || (type === "fail" && isPlain(symptomOf(type, error) ?? "refused")))
+      disconnected.add(node);
+    else if (type === "ok" && disconnected.delete(node))
+      for (const thread of this.#schedule.freeClients)
+        if (this.#workerOf(thread).node === node) void this.#connect(thread);
+  }
+
+  #workerOf(thread: Thread): Worker {
     let worker = this.#workers.get(thread);
     if (worker === undefined) {
       worker = new Worker(this.#options);
       this.#workers.set(thread, worker);
     }
-    this.#invoke(worker, process, call, this.#record);
+    return worker;
   }
 
   #invoke(worker: Worker, process: Process, call: Call, record: (event: Event) => void): void {
@@ -237,5 +270,7 @@ export class Driver {
   readonly #record = (event: Event): void => {
     this.#options.record(event as Op);
     this.#schedule.record(event as Op);
+    if (this.#disconnected && event.process !== NEMESIS && !this.#closed)
+      this.#reconnectAfter(event, this.#disconnected);
   };
 }

@@ -16,6 +16,7 @@ import type { Omissions } from "../scope.ts";
 import type { Workload } from "../workload.ts";
 import type { Arrivals } from "./arrivals.ts";
 import type { Ending, EndingScene } from "./ending.ts";
+import type { Mover, MoverFactory } from "./mover.ts";
 import type { OngoingRun } from "./ongoing-run.ts";
 import type { StageFactory } from "./stage.ts";
 
@@ -135,6 +136,12 @@ export interface Test<Api> {
   readonly skipped?: number;
   /** @hidden */
   skip?(api: Api, numbers: number): Promise<void>;
+  /**
+   * Set if the clients take their sessions to another node when their own node fails.
+   *
+   * @hidden
+   */
+  mover?(...given: Parameters<MoverFactory<Api>>): Mover<Api>;
   /**
    * Compares a case with serial runs, once its own cluster has stopped.
    *

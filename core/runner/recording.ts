@@ -16,6 +16,7 @@ import type { Stage } from "../place.ts";
 import { isFaultlessRace } from "../plan/case.ts";
 import type { FaultSummary } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { isOpenLoop } from "./arrivals.ts";
 import { markingContention } from "./contention.ts";
 import { Driver } from "./driver.ts";
 import type { EndingScene } from "./ending.ts";
@@ -24,6 +25,7 @@ import { Injectors } from "./faults/injectors.ts";
 import { Ownership } from "./faults/ownership.ts";
 import type { Test } from "./interfaces.ts";
 import { membersAmong } from "./members.ts";
+import type { Mover } from "./mover.ts";
 import { Worker, type WorkerOptions } from "./worker.ts";
 
 interface Hooks {
@@ -47,6 +49,7 @@ export class Recording<Api> {
   isClosed = false;
   readonly #test: Test<Api>;
   readonly #stage: Stage<Api>;
+  readonly #mover: Mover<Api> | undefined;
   /** The position of the node that thread 0 talks to. */
   #firstNode = 0;
 
@@ -63,9 +66,11 @@ export class Recording<Api> {
     this.ownership = new Ownership(stage.cluster, stage.runtime);
     const open = (fault: Fault): Injector => fault.open(this.ownership.view(), stage.runtime, calls);
     this.injectors = new Injectors(test.faults, open);
+    this.#mover = test.mover?.(nodes, (node) => stage.cluster.api(node), stage.runtime);
     this.driver = new Driver({
       ...this.#clientsOf(
         (process) => nodes[((process % plan.concurrency) + this.#firstNode) % nodes.length] as NodeId,
+        this.#mover,
       ),
       concurrency: plan.concurrency,
       // The player paces its own attempts, and a client's pause would make them miss their moments.
@@ -100,6 +105,28 @@ export class Recording<Api> {
   async nemesisDoes(call: Call): Promise<Op> {
     await this.driver.phase(script([{ at: 0, thread: NEMESIS, call }]));
     return this.events.findLast(({ process }) => process === NEMESIS) as Op;
+  }
+
+  /** Whether the clients of the random load connect before it, or move between nodes during it. */
+  get preparesClients(): boolean {
+    return isOpenLoop(this.#test.plan) || this.#mover !== undefined;
+  }
+
+  /** Lets the clients behave like those of an application, until `releaseClients`. It takes at most the plan's timeout. */
+  prepareClients(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const timer = this.#stage.runtime.timer(Math.round(this.#test.plan.timeout * SECOND), resolve);
+      Promise.all([this.driver.keepConnected(), this.#mover?.start()]).then(() => {
+        timer.cancel();
+        resolve();
+      }, reject);
+    });
+  }
+
+  /** The recovery and the final reads address single nodes, so each client goes back to its own node. */
+  releaseClients(): void {
+    this.driver.leaveConnections();
+    this.#mover?.stop();
   }
 
   moveClientsTo(firstNode: number): void {
@@ -146,17 +173,16 @@ export class Recording<Api> {
     }
   }
 
-  #clientsOf(nodeOf: (process: Process) => NodeId): WorkerOptions {
+  #clientsOf(nodeOf: (process: Process) => NodeId, mover?: Mover<Api>): WorkerOptions {
     const { cluster, runtime } = this.#stage;
     return {
       runtime,
       timeout: (f) => this.timeout(f),
       open: (process, servedBy) => {
         const node = nodeOf(process);
-        return {
-          client: this.#test.workload.open(cluster.api(node, process, servedBy), process, runtime),
-          node,
-        };
+        const routed = mover?.open(node, (each) => cluster.api(each, process), servedBy);
+        const api = routed ? routed.api : cluster.api(node, process, servedBy);
+        return { client: this.#test.workload.open(api, process, runtime), node, api, route: routed?.route };
       },
     };
   }
@@ -171,5 +197,6 @@ export class Recording<Api> {
   close(): void {
     this.isClosed = true;
     this.driver.close();
+    this.#mover?.stop();
   }
 }

@@ -40,6 +40,11 @@ export class Schedule {
     return this.#free.length === this.#threads.length;
   }
 
+  /** The client threads that run no operation. */
+  get freeClients(): readonly Thread[] {
+    return this.#free.filter((thread) => thread !== NEMESIS);
+  }
+
   /** The thread that runs, or ran, a process. */
   thread(process: Process): Thread {
     return process === NEMESIS ? NEMESIS : process % this.#concurrency;

@@ -4,16 +4,23 @@ import type { Client } from "../client.ts";
 import type { Call, Nanos, NodeId, Outcome, Process, Signature } from "../history/op.ts";
 import { suggestion } from "../plan.ts";
 import { describeAssertion } from "../result/assertions/thrown.ts";
+import { connectAhead } from "../runtime/connectable.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { UsageError } from "../usage-error.ts";
+
+export interface OpenClient {
+  readonly client: Client<Signature>;
+  readonly node: NodeId;
+  /** The connection below the client. */
+  readonly api?: unknown;
+  /** For a client that moves between nodes: chooses the node of its next operation. */
+  readonly route?: (() => NodeId) | undefined;
+}
 
 export interface WorkerOptions {
   readonly runtime: Runtime;
   /** Opens the client of a new process, which may call `servedBy` when it turns to another node. */
-  readonly open: (
-    process: Process,
-    servedBy: (node: NodeId) => void,
-  ) => { readonly client: Client<Signature>; readonly node: NodeId };
+  readonly open: (process: Process, servedBy: (node: NodeId) => void) => OpenClient;
   /** How long to wait for a handler before the outcome counts as unknown. */
   readonly timeout: (f: string) => Nanos;
   /** Whether a failure closes the client too. A new one does not pause before its first call. */
@@ -33,7 +40,7 @@ const CLOSED = new DOMException("This operation was aborted", "AbortError");
 export class Worker {
   readonly #options: WorkerOptions;
   #process: Process | undefined;
-  #client: Client<Signature> | undefined;
+  #opened: OpenClient | undefined;
   #abort: AbortController | undefined;
   /** The node that the client was opened for, and the node that it last reported through `servedBy`. */
   node: NodeId | undefined;
@@ -45,20 +52,31 @@ export class Worker {
 
   /** Makes sure a client of `process` is open; a new process never inherits its predecessor's. */
   prepare(process: Process): void {
-    if (this.#process === process) return;
+    if (this.#process !== process) this.#open(process);
+    const routed = this.#opened?.route?.();
+    if (routed !== undefined) [this.node, this.servedBy] = [routed, undefined];
+  }
+
+  /** Makes the connection of `process` now, so that its next operation does not wait for a handshake. Never rejects. */
+  connect(process: Process): Promise<void> {
+    this.prepare(process);
+    return connectAhead(this.#opened?.api);
+  }
+
+  #open(process: Process): void {
     this.close();
     this.#process = process;
     this.servedBy = undefined;
     const opened = this.#options.open(process, (node) => {
       if (this.#process === process) this.servedBy = node;
     });
-    this.#client = opened.client;
+    this.#opened = opened;
     this.node = opened.node;
     this.#abort = new AbortController();
   }
 
   bind(call: Call): Call {
-    return this.#client?.bind?.(call) ?? call;
+    return this.#opened?.client.bind?.(call) ?? call;
   }
 
   /**
@@ -66,7 +84,7 @@ export class Worker {
    * late reply is dropped.
    */
   invoke(call: Call, done: (outcome: Outcome) => void, misused: (error: UsageError) => void): void {
-    const client = this.#client;
+    const client = this.#opened?.client;
     const abort = this.#abort;
     if (client === undefined || abort === undefined)
       throw new Error("a worker must be prepared before it is used");
@@ -96,8 +114,8 @@ export class Worker {
 
   close(): void {
     this.#abort?.abort(CLOSED);
-    this.#client?.close();
-    this.#client = undefined;
+    this.#opened?.client.close();
+    this.#opened = undefined;
     this.#process = undefined;
   }
 }

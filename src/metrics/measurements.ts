@@ -1,5 +1,7 @@
 /** The measurements that are too long for the table of metrics, or that several of its records share. */
 
+import type { WatchSignature } from "../../checkers/watch/signature.ts";
+import { notesIn } from "../../core/cluster/client-notes.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { TIMED_OUT } from "../../core/result/error-kinds.ts";
@@ -128,14 +130,38 @@ export function watchLag(measured: Measured, percentile: "p50" | "p99"): Sample 
   return value === undefined ? undefined : { value };
 }
 
+/** How many watches per hour the store ended, because it had compacted the revisions that they needed. */
+export function watchesCompacted({ operations, run, from, until }: Measured): Sample | undefined {
+  if (!operations.some(({ f }) => f === "watch" || f === "look")) return undefined;
+  const watches = operations.flatMap(({ f, output }) =>
+    f === "watch" ? ((output as Partial<WatchSignature["watch"]["out"]> | undefined)?.watches ?? []) : [],
+  );
+  const recorded = watches.filter(({ responses }) =>
+    responses.some(({ compactRevision }) => compactRevision > 0),
+  );
+  // The watch of a cache outlives its client's operations, so only the client's notes show how it ended.
+  const noted = notesIn(run.trace).filter(
+    (note) => note.did === "unwatch" && note.why === "compacted" && note.time >= from && note.time < until,
+  );
+  return perHour(recorded.length + noted.length, until - from);
+}
+
 /** The functions that grant or renew a lease, and return its TTL in seconds. */
 const LEASING = ["grant", "acquire", "register", "keepalive"];
 
 /** Counts the leases that expired although their owner had always renewed them in time. */
 export function leasesLost(operations: readonly Operation[]): number {
   /** The lease of a client, or one of several, which has a name. */
-  const leaseOf = ({ f, process, input, output }: Operation): Json =>
-    ((f === "grant" ? output : input) as { readonly lease?: string } | null)?.lease ?? process;
+  const leaseOf = ({ f, process, input, output }: Operation): Json => {
+    const { lease, id } = Object(f === "grant" ? output : input);
+    return lease ?? registrars.get(id) ?? process;
+  };
+  // An instance of a registry names its entry if it may go on as another process.
+  const registrars = new Map(
+    operations.flatMap(({ f, process, input }) =>
+      f === "register" ? [[Object(input).id, process] as const] : [],
+    ),
+  );
   const revoked = new Set(operations.filter(({ f }) => f === "revoke").map(leaseOf));
   const kept = new Map<Json, { readonly asked: Nanos; readonly ttl: Nanos }>();
   let lost = 0;

@@ -54,6 +54,8 @@ export interface Metric {
   readonly most?: number;
   /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */
   readonly ofRequests?: boolean;
+  /** Whether it measures what holders of leases or watchers experience. */
+  readonly ofSessions?: boolean;
   /** For a percentile of the latency, the share of the requests that are faster. */
   readonly percentile?: number;
   /** What the load of a study has to go on for, so that a client sees its end. */

@@ -16,6 +16,7 @@ import {
   perHour,
   rateWithoutFaults,
   throughput,
+  watchesCompacted,
   watchLag,
 } from "./measurements.ts";
 import { type Compared, MARGIN, type Metric, type Planned } from "./metric.ts";
@@ -204,6 +205,7 @@ const TABLE = {
     summary: "median time from an acknowledged write to its watch event",
     better: "less",
     method: 1,
+    ofSessions: true,
     measure: (measured) => watchLag(measured, "p50"),
   },
   "watch-lag-p99": {
@@ -211,6 +213,7 @@ const TABLE = {
     summary: "p99 time from an acknowledged write to its watch event",
     better: "less",
     method: 1,
+    ofSessions: true,
     measure: (measured) => watchLag(measured, "p99"),
   },
   "watch-errors": {
@@ -226,11 +229,24 @@ const TABLE = {
       return { value: sumOf(wrong) / exposure, exposure };
     },
   },
+  "watches-compacted": {
+    unit: "/h",
+    summary: "watches that the store ended because it had compacted the revisions that they needed",
+    better: "less",
+    method: 1,
+    ofSessions: true,
+    obstacle: ({ operations }) =>
+      operations?.some((f) => f === "watch" || f === "look") === false
+        ? "needs a workload with watches, such as watch or mirror; choose another workload"
+        : undefined,
+    measure: watchesCompacted,
+  },
   "leases-lost": {
     unit: "/h",
     summary: "leases that expired while their owner was still renewing them",
     better: "less",
     method: 1,
+    ofSessions: true,
     obstacle: withoutOperation("keepalive"),
     measure: ({ operations, from, until }) =>
       operations.some(({ f }) => f === "keepalive")

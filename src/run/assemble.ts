@@ -14,13 +14,14 @@ import { untilRollback } from "../../checkers/properties/rollbacks.ts";
 import { entryOf, type Service, servicesOf } from "../../cluster/services/services.ts";
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import type { Checker, Verdict } from "../../core/checker.ts";
-import type { Signature } from "../../core/history/op.ts";
+import type { NodeId, Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { isFaultlessRace } from "../../core/plan/case.ts";
 import { longestRoundTripMs } from "../../core/plan/regions.ts";
 import { nodeNames } from "../../core/plan/services.ts";
 import { concludes, type Plan } from "../../core/plan.ts";
 import { whyOneRound } from "../../core/runner/load.ts";
+import type { MoverFactory } from "../../core/runner/mover.ts";
 import { unconditionalAmong } from "../../core/runner/probes.ts";
 import { USUAL_BOUND } from "../../core/runner/recovery.ts";
 import type { Test } from "../../core/runner/run.ts";
@@ -29,6 +30,7 @@ import { allowingFollowers } from "../../core/runner/store/readiness.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omissions, remarksIn } from "../../core/scope.ts";
+import { playOf } from "../../core/script/play.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { destructiveAmong } from "../../core/timeline/planned.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -36,6 +38,7 @@ import type { Workload, WorkloadFactory } from "../../core/workload.ts";
 import { withinService } from "../../nemesis/dependency/within.ts";
 import { withPlannedLimit } from "../../nemesis/limits.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
+import { MovingClients } from "../../systems/etcd/moving.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
 import { OWN_CLIENT } from "../../workloads/clients.ts";
 import type { ClientObserver } from "../../workloads/connection.ts";
@@ -169,6 +172,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     ],
     stages: stagesOf({ plan, store }),
     isServingAgain,
+    ...(clientsMove(factory, plan) && { mover }),
     nodeNames: nodeNamesOf(system, plan),
     remarks,
     requireGeneratedCalls(): void {
@@ -373,6 +377,14 @@ function allowingForScript({ script }: Plan, workload: Workload<Signature, unkno
   return workload.checkers.map((checker) => allowingForRepeats(checker, functions));
 }
 
+/** A script names the node of each call, so its clients never move. */
+function clientsMove({ hasSessions }: WorkloadFactory<unknown>, plan: Plan): boolean {
+  return hasSessions === true && plan.clientFailover === true && playOf(plan).kind === "load";
+}
+
+const mover: MoverFactory<unknown> = (nodes, apiOf, runtime) =>
+  new MovingClients(nodes, apiOf as (node: NodeId) => KvApi, runtime);
+
 /** `nodes` counts those that clients connect to. */
 function createWorkload(
   factory: WorkloadFactory<unknown>,
@@ -388,6 +400,7 @@ function createWorkload(
     roundTrip: Math.round(longestRoundTripMs(plan) * MILLISECOND),
     isShared: plan.place === "attached",
     isScripted: plan.scriptSteps?.every(({ load }) => !load) === true,
+    clientsMove: clientsMove(factory, plan),
     random: seededRandom(plan.bootSeed ?? plan.seed).fork("workload"),
     initialRevisions: initialRevisions(plan),
     options: plan.workloadOptions,

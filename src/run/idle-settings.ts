@@ -238,8 +238,9 @@ const RULES: Record<Ruled, Rule> & Partial<Record<`${keyof Fields}.${string}`, R
   upgrade: ({ faults }) => faults?.includes("upgrade") === false && "upgrade is not among the faults",
   bandwidthLimit: unlessLimited("bandwidth"),
   cpuLimit: unlessLimited("cpu-slow"),
-  clientFailover: ({ plan }) =>
+  clientFailover: ({ plan, registry }) =>
     plan.clientFailover === true &&
+    !(workloadOf(plan, registry).hasSessions && plan.script === undefined) &&
     !isOpenLoop(plan) &&
     "the load is not steady, which takes arrivalProcess: steady, a rate above 0 and no script",
   "retry.backoff": ({ plan }) => plan.retry.after === undefined && "retry.after is not set",

@@ -19,15 +19,24 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
       !run.store?.isPremature && failingFunctions(recording.events).some((f) => !workload.isGenerated?.(f)),
     isServing: () => test.isServingAgain?.(plan, recording.history()) ?? true,
   };
+  // A client with a session moves as a whole, since no other client can repeat its request.
+  const paced = test.mover ? { ...plan, clientFailover: false } : plan;
   let load: Load | undefined;
   return {
-    limit: Math.round(plan.duration * SECOND) + overtimeForFaults(plan) + overtimeForOutages(plan),
+    limit:
+      Math.round(plan.duration * SECOND) +
+      overtimeForFaults(plan) +
+      overtimeForOutages(plan) +
+      (recording.preparesClients ? recording.timeout("") : 0),
     async play() {
-      load ??= new Load(plan, workload.generator, faults, run.booted, run.playerFactory(), isStalled);
+      load ??= new Load(paced, workload.generator, faults, run.booted, run.playerFactory(), isStalled);
+      // The setup has prepared the clients of the first load.
+      if (recording.preparesClients && run.loads.length > 0) await recording.prepareClients();
       const from = recording.events.length;
       run.isLoading = true;
       await recording.driver.phase(load.of(run.earlierRounds.length, recording.now(), progress));
       run.isLoading = false;
+      recording.releaseClients();
       run.loads.push({ from, until: recording.events.length });
       run.arrivals = load.arrivals;
       run.player?.stop();

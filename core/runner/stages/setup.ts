@@ -1,4 +1,4 @@
-/** The first stage of every run: it waits for the nodes, and lets the workload prepare its data. */
+/** The first stage of every run: it waits for the nodes, lets the workload prepare its data, and may connect the clients. */
 import type { NodeId } from "../../history/op.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import { UsageError } from "../../usage-error.ts";
@@ -14,13 +14,14 @@ export function setup(run: OngoingRun): RunStage {
   const { cluster, recording, runtime } = run;
   const { workload, skipped, skip, preload } = run.test;
   return {
-    limit: preload?.limit ?? 0,
+    limit: (preload?.limit ?? 0) + (recording.preparesClients ? recording.timeout("") : 0),
     async play() {
       await cluster.ready(cluster.nodes);
       if (workload.setup !== undefined) await retry(workload.setup.bind(workload), run);
       if (skipped) await skip?.(cluster.api(recording.nodes[0] as NodeId), skipped);
       if (preload)
         await preload.write({ cluster, runtime, nodes: recording.nodes, isOver: () => recording.isClosed });
+      if (recording.preparesClients) await recording.prepareClients();
       run.enter("load");
       run.announce("load");
       return "continue";

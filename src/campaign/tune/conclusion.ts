@@ -9,6 +9,7 @@ import { MARGIN } from "../../metrics/metric.ts";
 import { findMetric } from "../../metrics/table.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { fullAnswerIn, inFull, vacuousAnswer, warningOf } from "./answer/answer.ts";
+import { compactedWatchesIn } from "./compacted-watches.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import { overriddenNetworks } from "./idle.ts";
 import { Skipped } from "./impossible.ts";
@@ -18,6 +19,7 @@ import { conditionsOf, remarksOn } from "./remarks.ts";
 import { whyBeyondSimulator } from "./simulator-limits.ts";
 import { freeSizes } from "./sizes.ts";
 import type { Study } from "./study.ts";
+import { untestedAmong, untestedIn, untestedSentences } from "./untested.ts";
 import { few } from "./words.ts";
 
 /** The rules for a study's file differ between releases, so only what a comparison and a list use is validated. */
@@ -113,12 +115,15 @@ export function conclude(
       ineffective !== undefined,
     ),
   );
+  const isUnexplained = ineffective?.length && untestedAmong(ineffective, rated).length === 0;
   const reason =
-    ineffective?.length && freeSizes(rated).length === 0 ? ONLY_COMPUTING : whyBeyondSimulator(study, rated);
+    isUnexplained && freeSizes(rated).length === 0 ? ONLY_COMPUTING : whyBeyondSimulator(study, rated);
   const command = reason && realCommand(rated);
   const readings = measured.flatMap((each) => each.readings);
+  const warnings = ineffective ? [] : [...untestedSentences(untestedIn(rated)), ...compactedWatchesIn(rated)];
   const remarks = [
     ...overriddenNetworks(study).map((each) => `The setting ${each}.`),
+    ...warnings,
     ...remarksOn(study, rated, readings),
   ];
   const answers = ineffective
@@ -132,6 +137,7 @@ export function conclude(
       ...warningOf(rated),
       ...overridesNote(overrides),
       ...answers,
+      ...warnings,
       ...conditionsOf(rated, skipped),
       reason ?? [],
     ]

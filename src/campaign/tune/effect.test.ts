@@ -68,3 +68,17 @@ it("says that real runs cannot show whether a setting was exercised, unless it c
   expect(concluded({ vary }, "", [1, 2]).rated[1].standing).toBe("as good");
   expect(concluded({ vary: { nodes: [3, 5] } }).rated[1].standing).toBe("as good");
 });
+
+it.each([
+  ["never ran", [false, false], ["etcd.snapshotCount"], "measured"],
+  ["ran in one configuration", [true, false], undefined, "undecided"],
+  ["ran in both configurations", [true, true], undefined, "as good"],
+])("rates real runs by a mechanism that %s", (_, hasRun, settings, standing) => {
+  const { study, rated } = concluded({ vary: { "etcd.snapshotCount": [10, 20] } });
+  const measured = rated.map((each, i) => {
+    const mechanisms = [{ setting: "etcd.snapshotCount", mechanism: "snapshots", hasRun: hasRun[i] }];
+    return { ...each, readings: each.readings.map((reading) => ({ ...reading, mechanisms })) };
+  });
+  const conclusion = conclude(study, measured);
+  expect([conclusion.vacuous?.settings, conclusion.rated[1].standing]).toEqual([settings, standing]);
+});

@@ -1,11 +1,13 @@
 /**
  * Whether the settings that a study varies had any effect. The simulator is deterministic, so a setting that no run ever
- * exercises gives the very same run for the same seed. Real runs always differ, and so prove neither.
+ * exercises gives the very same run for the same seed. Real runs always differ, so only the mechanism that a setting
+ * declares can show there that the setting was never exercised.
  */
 import { createHash } from "node:crypto";
 import type { Json } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { byPath } from "../../settings/spellings.ts";
+import { type Exercise, MECHANISMS, mergeExercises } from "./mechanisms.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 
@@ -64,22 +66,58 @@ export function differingPaths(study: Study, settings = Object.keys(study.settin
   return [...paths].filter((path) => new Set(all.map((values) => JSON.stringify(values.get(path)))).size > 1);
 }
 
+/** Whether the mechanisms of the varied settings ran in these runs. If the study only counts a mechanism, it is left out. */
+export function exercisesOf(study: Study, readings: readonly Reading[]): Exercise[] {
+  const varied = differingPaths(study);
+  return mergeExercises(readings.flatMap(({ mechanisms = [] }) => mechanisms)).filter(
+    (each) => varied.includes(each.setting) && !isCounted(study, each),
+  );
+}
+
+/** "How short may the election timeout be?" is answered by runs without any election. */
+function isCounted({ goal, limits, metrics }: Study, { mechanism }: Exercise): boolean {
+  const asked = goal === undefined ? [...Object.keys(limits), ...metrics] : [goal];
+  return asked.some((metric) => MECHANISMS[mechanism].countedBy?.includes(metric));
+}
+
+/** Whether these runs show that the setting's mechanism ran. */
+export function isExercised(setting: string, readings: readonly Reading[]): boolean {
+  const own = readings.flatMap(({ mechanisms = [] }) =>
+    mechanisms.filter((each) => each.setting === setting),
+  );
+  return (
+    own.length > 0 && mergeExercises(own).every(({ mechanism, hasRun }) => hasRun && mechanism !== "unknown")
+  );
+}
+
 /**
  * The varied settings that had no effect on any run; undefined if the study is not vacuous. The list is empty if all
  * configurations have the same settings.
  *
  * A setting is suspected if two configurations that differ in it ran alike. It is cleared if two others ran differently,
- * and no setting that is known to have an effect explains that.
+ * and no setting that is known to have an effect explains that. Two configurations also count as alike if they differ only
+ * in settings whose mechanisms never ran, whatever noise or random draws have made of their runs.
  */
 export function ineffectiveSettings(study: Study, all: readonly Runs[]): readonly string[] | undefined {
+  const readings = all.flatMap((each) => each.readings);
+  const exercises = exercisesOf(study, readings);
+  const isIdle = (path: string): boolean => {
+    const own = exercises.filter(({ setting }) => setting === path);
+    return own.length > 0 && own.every(({ hasRun }) => !hasRun);
+  };
+  const counted = readings[0]?.mechanisms
+    ?.filter((each) => isCounted(study, each))
+    .map(({ setting }) => setting);
   const pairs = all.flatMap((a, i) =>
     all
       .slice(i + 1)
       .filter(({ network }) => network === a.network)
-      .map((b) => ({
-        paths: differingPaths(study, [a.setting, b.setting]),
-        isAlike: seedsAlike(a, b) === Math.min(a.readings.length, b.readings.length),
-      })),
+      .map((b) => {
+        const paths = differingPaths(study, [a.setting, b.setting]);
+        const isSame = seedsAlike(a, b) === Math.min(a.readings.length, b.readings.length);
+        const isAnswer = paths.some((path) => counted?.includes(path));
+        return { paths, isAlike: (isSame && !isAnswer) || (paths.length > 0 && paths.every(isIdle)) };
+      }),
   );
   const alike = pairs.filter(({ isAlike }) => isAlike);
   const suspects = new Set(alike.flatMap(({ paths }) => paths));

@@ -21,10 +21,11 @@ import {
 import { findMetric, isThroughput, metricOf } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
-import { differingPaths, type Runs, seedsAlike } from "./effect.ts";
+import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
 import { curvesOfAll, figuresOf, withLeaderChanges } from "./figures.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
+import { Exercise } from "./mechanisms.ts";
 import { FaultOutages, outagesByFault } from "./outages.ts";
 import { Reading } from "./reading.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
@@ -76,6 +77,8 @@ const RatedFields = z.object({
   stored: StoredFinding.exactOptional(),
   /** No other setting in this network is better by the goal or a limit without being worse by another. */
   pareto: z.boolean(),
+  /** Whether the mechanisms of the varied settings ran in any of its runs. Missing before release 0.9. */
+  mechanisms: z.array(Exercise).readonly().exactOptional(),
   /** How the load went, and what the page draws. Both are means over the runs. */
   load: LoadFigures.exactOptional(),
   curves: Curves.exactOptional(),
@@ -121,6 +124,7 @@ export function rate(
     const outages = outagesByFault(readings.flatMap((reading) => reading.outages ?? []));
     const hits = readings.flatMap(({ faults = [] }) => faults.filter((count) => hitsOf(count) > 0));
     const unreachedLimits = unreachedIn(readings).filter((name) => !hits.some(({ fault }) => fault === name));
+    const mechanisms = exercisesOf(study, readings);
     // Which later runs were stored too depends on the number of jobs and shards.
     const isShown = (reading: Reading): boolean =>
       reading === readings[0] || reading === violation || !isRepeatable(plan);
@@ -138,6 +142,7 @@ export function rate(
       ...(best && best !== each && { differences: differencesOf(study, each, best, all.length) }),
       ...(readings.every(({ faults }) => faults) && { faults: [...new Set(hits.map(({ fault }) => fault))] }),
       ...(outages.length > 0 && { outages }),
+      ...(mechanisms.length > 0 && { mechanisms }),
       ...(commonestError && { commonestError }),
       ...(incomplete !== undefined && { incomplete }),
       ...(violation?.stored && { stored: violation.stored }),
@@ -338,7 +343,8 @@ function obstacleTo(
     return `${own.setting} is faster in most runs, but slower over all requests`;
   if (verdict !== "equivalent" || isDeterministic(own.plan)) return undefined;
   const unproven = differingPaths(study, [own.setting, best.setting]).filter(
-    (path) => !ALWAYS_EXERCISED.test(path),
+    (path) =>
+      !ALWAYS_EXERCISED.test(path) && ![own, best].every(({ readings }) => isExercised(path, readings)),
   );
   const criteria = {
     margin: study.margin,

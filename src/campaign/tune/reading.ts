@@ -7,6 +7,7 @@ import { Ceiling, StepLoad } from "./load/capacity.ts";
 import { ErrorCount } from "./load/errors.ts";
 import { Latencies } from "./load/latencies.ts";
 import { Curves, LoadFigures } from "./load/profile.ts";
+import { Exercise } from "./mechanisms.ts";
 import { InjectionOutage } from "./outages.ts";
 
 /** One run of a candidate. The conclusion has only the scope, the load and the curves of all runs together. */
@@ -41,6 +42,8 @@ export const Reading = z
     curves: Curves.exactOptional(),
     /** If the load was raised in steps: the step that gave the capacity or a violation, and what ended the search early. */
     capacity: z.object({ load: StepLoad, ceiling: Ceiling.optional() }).readonly().exactOptional(),
+    /** Whether the mechanisms of the system's options ran. Missing before release 0.9. */
+    mechanisms: z.array(Exercise).readonly().exactOptional(),
     /** In the simulator, it is equal for two runs exactly if they went alike. */
     fingerprint: z.string().exactOptional(),
   })

@@ -13,7 +13,7 @@ import { parsePlan } from "../../../systems/plan.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { Measured } from "../../metrics/measured.ts";
 import { COMPARED, isThroughput, metricOf, withKinds } from "../../metrics/table.ts";
-import { explainerOf, isDeterministic, type Registry } from "../../registry.ts";
+import { explainerOf, isDeterministic, type Registry, systemOf } from "../../registry.ts";
 import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import { watchEventLoop } from "../executor/event-loop.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
@@ -24,6 +24,7 @@ import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
 import { latenciesByKind } from "./load/latencies.ts";
 import { type Curve, curvesOf, loadFiguresOf } from "./load/profile.ts";
+import { exercisesIn, mergeExercises } from "./mechanisms.ts";
 import { outagesOfRun } from "./outages.ts";
 import type { Reading } from "./reading.ts";
 import { isRepeatable } from "./study.ts";
@@ -111,6 +112,7 @@ async function withCapacity(
       servedByLoad: byLoad(({ throughput }) => throughput),
       latencyByLoad: byLoad(({ p99 }) => p99),
     },
+    mechanisms: mergeExercises(steps.flatMap(({ reading }) => reading.mechanisms ?? [])),
     capacity: { load: (broken ?? best).load, ceiling },
     ...(fingerprints.length > 0 && { fingerprint: joinFingerprints(fingerprints) }),
   };
@@ -146,7 +148,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   });
   // A comparison of two studies checks some metrics whatever the studies have asked for.
   const always = withLeaderChanges(COMPARED.map(({ name }) => name));
-  const samples = measured.samples([...withKinds(wanted, measured.kinds), ...always]);
+  const samples = measured.samples([...withKinds(wanted, measured.kinds), ...always, "watches-compacted"]);
   const headline = stored && headlineOf(stored, context.project);
   const reading: Reading = {
     seed,
@@ -163,6 +165,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     latencies: latenciesByKind(measured.requests),
     errors: errorsOf(measured.unserved()),
     curves: curvesOf(measured, plan),
+    mechanisms: exercisesIn(measured, plan, systemOf(plan, context.project)),
     ...(!isReal && { fingerprint: fingerprintOf(run) }),
   };
   const { throughput, "latency-p99": p99 } = measured.samples(["throughput", "latency-p99"]);

@@ -41,6 +41,8 @@ export interface Channel {
     metadata: grpc.Metadata,
     options: CallOptions,
   ): CallStream<Q>;
+  /** Connects, and calls `done` once calls can be sent, or the attempt is given up. */
+  waitForReady(deadline: number, done: () => void): void;
   close(): void;
 }
 

@@ -7,6 +7,7 @@
 import * as grpc from "@grpc/grpc-js";
 import type { EndpointTls } from "../../../core/cluster/endpoint.ts";
 import type { Nanos } from "../../../core/history/op.ts";
+import { CONNECT } from "../../../core/runtime/connectable.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import {
   type Answer,
@@ -129,6 +130,15 @@ export class EtcdClient implements ServerApi {
     this.#password = password;
     this.#user = user;
     this.#openChannel = () => (isSimulated && !tls ? new PlainChannel(address) : openChannel(address, tls));
+  }
+
+  /** A client with a user also logs in. */
+  async [CONNECT](): Promise<void> {
+    const connection = this.#connect();
+    await new Promise<unknown>((done) =>
+      connection.waitForReady(Date.now() + LONGEST_HANDSHAKE_MS, done as () => void),
+    );
+    await this.#as(undefined, async () => undefined);
   }
 
   /** `timeout` replaces the client's own, for a request that is one message each way. */

@@ -3,6 +3,7 @@
  * request, and again with the next after it broke. This is the tester's side, hence promises.
  */
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { CONNECT, type Connectable } from "../../../core/runtime/connectable.ts";
 import type { Connection, Network, Runtime, Timer } from "../../../core/runtime/runtime.ts";
 import {
   ApiError,
@@ -58,7 +59,7 @@ interface Call {
   readonly session: Session;
 }
 
-class Client implements Connected {
+class Client implements Connected, Connectable {
   readonly #network: Pick<Network, "dial">;
   readonly #timers: Runtime;
   readonly #node: NodeId;
@@ -73,6 +74,10 @@ class Client implements Connected {
     this.#timers = timers;
     this.#node = node;
     this.#options = options;
+  }
+
+  async [CONNECT](): Promise<void> {
+    if (!this.#closed) await this.#open().settled();
   }
 
   request<R extends KvRequest>(request: R, caller = this.#options.caller): Promise<KvResponse<R["kind"]>> {
@@ -192,6 +197,7 @@ class Client implements Connected {
   }
 
   #ended(session: Session, code: StatusCode, message: string): void {
+    session.settle();
     for (const call of [...this.#calls.values()]) {
       if (call.session !== session) continue;
       this.#take(call.sent.id);
@@ -255,6 +261,7 @@ class Session {
   readonly watches = new Map<number, WatchHandlers>();
   /** The numbers of watches, by the id that their caller chose. */
   readonly #chosen = new Map<number, number>();
+  readonly #waiting: (() => void)[] = [];
 
   constructor(message: (message: Wire) => void, closed: () => void) {
     this.message = message;
@@ -263,6 +270,16 @@ class Session {
 
   opened(): void {
     this.everOpen = true;
+    this.settle();
+  }
+
+  /** Resolves when the connection has opened or failed. */
+  async settled(): Promise<void> {
+    if (!this.everOpen) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  }
+
+  settle(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
   /** False if a watch of this connection has that id. With gRPC, the server's end of the stream checks this. */

@@ -8,9 +8,11 @@
  *
  * Where members hold different data after the same entry, there is no one truth to compare with.
  */
+
 import type { Anomaly, Facts, Verdict } from "../../../core/checker.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId, Process } from "../../../core/history/op.ts";
+import { CONNECT, type Connectable, connectAhead } from "../../../core/runtime/connectable.ts";
 import { ApiError, type KvApi, type KvRequest, type KvResponse } from "../../../workloads/etcd/client/api.ts";
 import type { RequestOp, Revision } from "../../../workloads/etcd/client/request.ts";
 import type { Applied, Command, CommandResponse } from "../kv/command.ts";
@@ -93,8 +95,9 @@ export class GroundTruth {
   }
 
   /** The same door to a node, with an ear at it. */
-  overhear(api: KvApi, node: NodeId, process?: Process): KvApi {
+  overhear(api: KvApi, node: NodeId, process?: Process): KvApi & Connectable {
     return {
+      [CONNECT]: () => connectAhead(api),
       request: (request, caller) =>
         isWrite(request) && caller === undefined
           ? this.#follow(api, { node, process }, request)

@@ -1,4 +1,5 @@
 /** etcd's API within a prefix, in a store that holds other data. What is not known to stay within it is refused. */
+import { CONNECT, type Connectable, connectAhead } from "../../../core/runtime/connectable.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { KvApi, KvRequest, KvResponse } from "./api.ts";
 import type { Bytes, LeaseId } from "./request.ts";
@@ -12,7 +13,7 @@ export function rangeOf(namespace: string): { readonly key: Bytes; readonly rang
 }
 
 /** `leases` are those that the run was granted; its clients share the set. */
-export function withinNamespace(api: KvApi, namespace: string, leases: Set<LeaseId>): KvApi {
+export function withinNamespace(api: KvApi, namespace: string, leases: Set<LeaseId>): KvApi & Connectable {
   const { key: prefix, rangeEnd: end } = rangeOf(namespace);
   const inward = <T>(request: T): T =>
     withKeys(request, (key, field) => {
@@ -21,6 +22,7 @@ export function withinNamespace(api: KvApi, namespace: string, leases: Set<Lease
     });
   const outward = <T>(response: T): T => withKeys(response, (key) => key.slice(prefix.length));
   return {
+    [CONNECT]: () => connectAhead(api),
     async request<R extends KvRequest>(request: R): Promise<KvResponse<R["kind"]>> {
       if (!staysWithin(request, leases))
         throw new UsageError(`the request ${request.kind} could affect other data of an attached cluster`);

@@ -7,7 +7,7 @@ import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { KeyValue, RequestOp, WatchEvent } from "../client/request.ts";
 import { createdAt, KvClient, keysUnder, sendRead, txn } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
-import { grantKept } from "./kept-lease.ts";
+import { abandon, abandoningIfUnknown, grantKept } from "./kept-lease.ts";
 
 const PREFIX = "election/";
 const ALL = keysUnder(PREFIX);
@@ -23,7 +23,7 @@ interface Leadership {
 const NOT_LEADING = { type: "fail", error: "not leading" } as const;
 
 export class ElectionClient
-  extends KvClient<{ readonly patience: Nanos }>
+  extends KvClient<{ readonly patience: Nanos; readonly clientsMove?: boolean }>
   implements Client<ElectionSignature>
 {
   #leadership: Leadership | undefined;
@@ -35,7 +35,7 @@ export class ElectionClient
       if (leadership === undefined) return NOT_LEADING;
       return sendRead(this.api, { kind: "lease-keep-alive", id: leadership.lease }, ({ ttl }) => ({ ttl }));
     },
-    proclaim: async ({ value }) => {
+    proclaim: async ({ value, abandons }) => {
       const leadership = this.#leadership;
       if (leadership === undefined) return NOT_LEADING;
       const put = {
@@ -44,17 +44,19 @@ export class ElectionClient
         value: String(value),
         lease: leadership.lease,
       } as const;
-      return attemptWrite(async () => ok(await this.#guarded(leadership, put)));
+      const outcome = attemptWrite(async () => ok(await this.#guarded(leadership, put)));
+      return abandons ? abandoningIfUnknown(this.api, leadership.lease, outcome) : outcome;
     },
     resign: async () => {
       const leadership = this.#leadership;
       this.#leadership = undefined;
       if (leadership === undefined) return NOT_LEADING;
-      return attemptWrite(async () => {
+      const outcome = attemptWrite(async () => {
         const gone = await this.#guarded(leadership, { kind: "delete-range", key: leadership.key });
         await this.api.request({ kind: "lease-revoke", id: leadership.lease }).catch(() => undefined);
         return ok(gone);
       });
+      return this.options.clientsMove ? abandoningIfUnknown(this.api, leadership.lease, outcome) : outcome;
     },
     observe: () =>
       sendRead(this.api, { ...BY_AGE, sortOrder: "ascend" }, ({ kvs, header }) => ({
@@ -87,6 +89,9 @@ export class ElectionClient
       }
       this.#leadership = { lease: lease.id, key, term };
       return ok({ term, revision, ttl: lease.ttl, renewed: lease.renewed });
+    } catch (error) {
+      if (this.options.clientsMove) await abandon(api, lease.id);
+      throw error;
     } finally {
       lease.stop();
     }

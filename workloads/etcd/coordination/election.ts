@@ -50,9 +50,10 @@ export const election: WorkloadFactory<KvApi> = {
   name: "election",
   summary:
     "clients elect a leader among themselves: there is at most one leader at a time, and one in each term",
+  hasSessions: true,
   swarm: { options: { ttl: [1, 2, 2, 5], patienceMs: [200, 3_000, 3_000], steps: [1, 4, 10] } },
   create(run) {
-    const { options, concurrency, timeout } = run;
+    const { options, concurrency, timeout, clientsMove = false } = run;
     const parsed = parseOptions("election", Options, options);
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
@@ -60,12 +61,15 @@ export const election: WorkloadFactory<KvApi> = {
       name: "election",
       functions: electionFunctions,
       generator: eachThread(
-        stateful<ElectionSignature, Turn>({ values: 0, left: undefined, due: 0 }, turns(parsed, concurrency)),
+        stateful<ElectionSignature, Turn>(
+          { values: 0, left: undefined, due: 0 },
+          turns(parsed, concurrency, clientsMove),
+        ),
       ),
       final: finalReads(OBSERVE),
       checkers: [electionChecker({ clockSlack, expirySlack })],
       open: (api, _process, runtime) =>
-        new ElectionClient(api, runtime, { patience: patience(parsed.patienceMs, timeout) }),
+        new ElectionClient(api, runtime, { patience: patience(parsed.patienceMs, timeout), clientsMove }),
     });
   },
 };
@@ -73,6 +77,7 @@ export const election: WorkloadFactory<KvApi> = {
 function turns(
   { ttl, steps, maxLifetimeMs }: Options,
   concurrency: number,
+  clientsMove: boolean,
 ): Behaviour<ElectionSignature, Turn> {
   return {
     draw(turn, thread, random, { time }) {
@@ -90,7 +95,8 @@ function turns(
         return { call: { f: "resign", value: null }, memory: { ...turn, left: undefined } };
       const left = turn.left - 1;
       if (random.chance(0.4)) return { call: { f: "keepalive", value: null }, memory: { ...turn, left } };
-      return { call: { f: "proclaim", value: { value } }, memory: { ...memory, left } };
+      const proclaimed = { value, ...(clientsMove && { abandons: true }) };
+      return { call: { f: "proclaim", value: proclaimed }, memory: { ...memory, left } };
     },
     learn(turn, event, { time, random }) {
       if (event.type === "invoke") return turn;

@@ -9,6 +9,7 @@ import type { FunctionForm, Functions } from "../../../core/script/functions.ts"
 import { keyUnder, natural, PLAIN_READ, whole } from "../../functions.ts";
 
 export const leaseId = z.string().regex(/^-?[1-9]\d{0,18}$/, 'expected the id of a lease, such as "7"');
+const abandons = z.boolean().exactOptional();
 const ttl = z.int().min(1).max(1_000_000);
 
 export function followForm(): FunctionForm<{ readonly lifetime: number }> {
@@ -54,7 +55,7 @@ export function lockFunctions(): Functions<LockSignature> {
       example: { ttl: 5 },
     },
     keepalive: {},
-    increment: { argument: z.strictObject({ think: natural }), draw: () => ({ think: 0 }) },
+    increment: { argument: z.strictObject({ think: natural, abandons }), draw: () => ({ think: 0 }) },
     release: {},
     read: { isRead: true, result: natural },
   };
@@ -69,7 +70,7 @@ export function electionFunctions(): Functions<ElectionSignature> {
       unique,
     },
     keepalive: {},
-    proclaim: { argument: z.strictObject({ value: whole }), draw: (value) => ({ value }), unique },
+    proclaim: { argument: z.strictObject({ value: whole, abandons }), draw: (value) => ({ value }), unique },
     observe: PLAIN_READ,
     follow: followForm(),
     resign: {},
@@ -77,15 +78,16 @@ export function electionFunctions(): Functions<ElectionSignature> {
 }
 
 export function registryFunctions(): Functions<RegistrySignature> {
+  const ofEntry = { argument: z.strictObject({ id: natural }).nullable(), draw: () => null };
   return {
     register: {
       argument: z.strictObject({ id: natural, ttl }),
       draw: (id) => ({ id, ttl: 5 }),
       unique: ({ id }) => [id],
     },
-    keepalive: {},
+    keepalive: ofEntry,
     list: listForm(),
     follow: followForm(),
-    deregister: {},
+    deregister: ofEntry,
   };
 }

@@ -1,6 +1,6 @@
 /** A lease that is renewed while its owner waits for something that hangs on it. */
 
-import type { Nanos } from "../../../core/history/op.ts";
+import type { Json, Nanos, Outcome } from "../../../core/history/op.ts";
 import { type Runtime, SECOND, type Timer } from "../../../core/runtime/runtime.ts";
 import type { KvApi } from "../client/api.ts";
 
@@ -14,6 +14,22 @@ export interface KeptLease {
    */
   readonly renewed: Nanos;
   stop(): void;
+}
+
+/** Ends a session that its client cannot go on with, so that nobody has to wait for the lease to expire. Never rejects. */
+export async function abandon(api: KvApi, lease: string): Promise<void> {
+  await api.request({ kind: "lease-revoke", id: lease }).catch(() => undefined);
+}
+
+/** The outcome of an operation. If it is unknown, which ends the client's process, the lease is abandoned first. */
+export async function abandoningIfUnknown<Out extends Json>(
+  api: KvApi,
+  lease: string | undefined,
+  operation: Promise<Outcome<Out>>,
+): Promise<Outcome<Out>> {
+  const outcome = await operation;
+  if (outcome.type === "info" && lease !== undefined) await abandon(api, lease);
+  return outcome;
 }
 
 /** Grants a lease of `ttl` seconds and renews it three times per ttl, until stopped. Rejects if the grant does. */

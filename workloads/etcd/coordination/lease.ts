@@ -39,12 +39,15 @@ type Memory = {
   readonly leases: readonly string[];
   /** The one granted last. */
   readonly newest: string;
+  /** The leases whose last renewal has failed, and is to be repeated. */
+  readonly unrenewed: readonly string[];
 };
 
 export const lease: WorkloadFactory<KvApi> = {
   name: "lease",
   summary: "leases last for their TTL, expire soon after, and delete their keys",
   portable: withChosenIds,
+  hasSessions: true,
   swarm: { weight: 5, options: { maxTtl: [2, 5, 12], pool: [2, 12] } },
   create(run) {
     const parsed = parseOptions("lease", Options, run.options);
@@ -55,8 +58,8 @@ export const lease: WorkloadFactory<KvApi> = {
       name: "lease",
       functions: () => leaseFunctions(PREFIX),
       generator: stateful<LeaseSignature, Memory>(
-        { next: 0, leases: [], newest: "" },
-        traffic(minTtl, maxTtl, pool),
+        { next: 0, leases: [], newest: "", unrenewed: [] },
+        traffic(minTtl, maxTtl, pool, run.clientsMove === true),
       ),
       final: phases<LeaseSignature>(
         // Once the leases have expired, a loss no longer shows.
@@ -96,10 +99,18 @@ export const lease: WorkloadFactory<KvApi> = {
   },
 };
 
-function traffic(minTtl: number, maxTtl: number, pool: number): Behaviour<LeaseSignature, Memory> {
+function traffic(
+  minTtl: number,
+  maxTtl: number,
+  pool: number,
+  clientsMove: boolean,
+): Behaviour<LeaseSignature, Memory> {
   return {
     draw(memory, _thread, random) {
       const { leases, next } = memory;
+      const [due, ...unrenewed] = memory.unrenewed;
+      if (due !== undefined)
+        return { call: { f: "keepalive", value: { lease: due } }, memory: { ...memory, unrenewed } };
       const draw = random.below(100);
       if (leases.length === 0 || draw < 8)
         return { call: { f: "grant", value: { ttl: random.between(minTtl, maxTtl) } }, memory };
@@ -118,6 +129,8 @@ function traffic(minTtl: number, maxTtl: number, pool: number): Behaviour<LeaseS
     },
     // A new lease pushes out any other: some stay in use for long. So do dead ones, which must stay dead.
     learn(memory, event, { random }) {
+      if (clientsMove && event.f === "keepalive" && (event.type === "fail" || event.type === "info"))
+        return { ...memory, unrenewed: [...new Set([...memory.unrenewed, event.value.lease])] };
       if (event.f !== "grant" || event.type !== "ok") return memory;
       const { leases } = memory;
       const { lease: newest } = event.value;

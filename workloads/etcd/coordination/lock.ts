@@ -30,7 +30,7 @@ import { patience } from "../client/wait-limit.ts";
 import * as shared from "../options.ts";
 import { createdAt, KvClient, sendRead, txn } from "../requests.ts";
 import { lockFunctions } from "./functions.ts";
-import { grantKept } from "./kept-lease.ts";
+import { abandon, abandoningIfUnknown, grantKept } from "./kept-lease.ts";
 
 const Options = z.strictObject({
   ...shared.waitingOptions,
@@ -76,6 +76,7 @@ export const lock: WorkloadFactory<KvApi> = {
   name: "lock",
   summary:
     "takes a lock that has a lease: one client holds it at a time, fencing tokens increase, and no update is lost",
+  hasSessions: true,
   swarm: {
     weight: 3,
     options: {
@@ -86,7 +87,7 @@ export const lock: WorkloadFactory<KvApi> = {
     },
   },
   create(run) {
-    const { options, timeout } = run;
+    const { options, timeout, clientsMove = false } = run;
     const parsed = parseOptions("lock", Options, options);
     const { ttl } = parsed;
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
@@ -97,7 +98,7 @@ export const lock: WorkloadFactory<KvApi> = {
     return untyped<LockSignature, KvApi>({
       name: "lock",
       functions: lockFunctions,
-      generator: eachThread(stateful<LockSignature, Turn>({ holding: false }, turns(parsed))),
+      generator: eachThread(stateful<LockSignature, Turn>({ holding: false }, turns(parsed, clientsMove))),
       // Whatever became of its owners, somebody can have the lock again, and let go of it.
       final: phases<LockSignature>(
         eachThread(once(RELEASE)),
@@ -110,13 +111,17 @@ export const lock: WorkloadFactory<KvApi> = {
       open: (api, _process, runtime) =>
         new LockClient(api, runtime, {
           ...parsed,
+          clientsMove,
           patience: (ms = parsed.patienceMs) => patience(ms, timeout),
         }),
     });
   },
 };
 
-function turns({ ttl, steps, pauses, leased }: Options): Behaviour<LockSignature, Turn> {
+function turns(
+  { ttl, steps, pauses, leased }: Options,
+  clientsMove: boolean,
+): Behaviour<LockSignature, Turn> {
   return {
     draw(turn, _thread, random, { time }) {
       if (!turn.holding) return { call: { f: "acquire", value: { ttl } }, memory: turn };
@@ -125,7 +130,7 @@ function turns({ ttl, steps, pauses, leased }: Options): Behaviour<LockSignature
       const memory = { ...turn, left: turn.left - 1 };
       if (leased && random.chance(0.5)) return { call: { f: "keepalive", value: null }, memory };
       const think = random.chance(pauses) ? random.below(ttl * SECOND) : random.below(50 * MILLISECOND);
-      return { call: { f: "increment", value: { think } }, memory };
+      return { call: { f: "increment", value: { think, ...(clientsMove && { abandons: true }) } }, memory };
     },
     learn(turn, event, { time, random }) {
       if (event.type === "invoke") return turn;
@@ -149,7 +154,7 @@ interface Held {
 }
 
 class LockClient
-  extends KvClient<Options & { patience(ms?: number): Nanos }>
+  extends KvClient<Options & { readonly clientsMove: boolean; patience(ms?: number): Nanos }>
   implements Client<LockSignature>
 {
   #held: Held | undefined;
@@ -165,15 +170,22 @@ class LockClient
       if (lease === undefined) return NOT_HOLDING;
       return sendRead(this.api, { kind: "lease-keep-alive", id: lease }, ({ ttl }) => ({ ttl }));
     },
-    increment: ({ think }) => attemptWrite(() => this.#increment(think)),
+    increment: ({ think, abandons }) => {
+      const outcome = attemptWrite(() => this.#increment(think));
+      return abandons ? abandoningIfUnknown(this.api, this.#held?.lease, outcome) : outcome;
+    },
     release: async () => {
       const held = this.#held;
       this.#held = undefined;
       if (held === undefined) return NOT_HOLDING;
-      return attemptWrite(async () => {
+      const outcome = attemptWrite(async () => {
         await this.#release(held);
         return ok(null);
       });
+      const { lease } = held;
+      if (this.options.clientsMove && lease !== undefined && (await outcome).type !== "ok")
+        await abandon(this.api, lease);
+      return outcome;
     },
     read: () => attemptRead(async () => ok(await this.#count())),
   };
@@ -197,6 +209,9 @@ class LockClient
         return await this.#giveUp(lease.id, "the ownership was gone at once");
       if (fence > 0) this.#held = { lease: lease.id, ownership, fence };
       return ok({ lease: lease.id, ownership, fence, ttl: lease.ttl, renewed: lease.renewed });
+    } catch (error) {
+      if (this.options.clientsMove) await abandon(api, lease.id);
+      throw error;
     } finally {
       lease.stop();
     }

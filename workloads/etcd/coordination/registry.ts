@@ -67,17 +67,21 @@ export const registry: WorkloadFactory<KvApi> = {
   name: "registry",
   summary:
     "registers instances of a service under leases and discovers them: live instances stay listed, and expired ones do not",
+  hasSessions: true,
   swarm: { options: { maxTtl: [2, 5], renewals: [1, 6] } },
   create(run) {
-    const { options, concurrency } = run;
+    const { options, concurrency, clientsMove = false } = run;
     const parsed = parseOptions("registry", Options, options);
     const clockSlack = Math.round(parsed.clockSlackMs * MILLISECOND);
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
     const idle: Instance = { made: 0, left: undefined, due: 0 };
+    const entries = new Map<number, Entry>();
     return withWatchProbe(FOLLOWS, {
       name: "registry",
       functions: registryFunctions,
-      generator: eachThread(stateful<RegistrySignature, Instance>(idle, traffic(parsed, concurrency))),
+      generator: eachThread(
+        stateful<RegistrySignature, Instance>(idle, traffic(parsed, concurrency, clientsMove)),
+      ),
       final: phases<RegistrySignature>(
         // Once the leases have expired, a loss no longer shows.
         inTurn([{ f: "list", value: { settled: false } }]),
@@ -85,12 +89,20 @@ export const registry: WorkloadFactory<KvApi> = {
         finalReads({ f: "list", value: { settled: true } }),
       ),
       checkers: [registryChecker({ clockSlack, expirySlack }), revisionDurability("register", "list")],
-      open: (api, _process, runtime) => new RegistryClient(api, runtime, parsed),
+      open: (api, _process, runtime) => new RegistryClient(api, runtime, { ...parsed, entries }),
     });
   },
 };
 
-function traffic(options: Options, concurrency: number): Behaviour<RegistrySignature, Instance> {
+/** How long an instance waits before it repeats a renewal that has failed. */
+const RETRY: Nanos = 50 * MILLISECOND;
+
+/** If `clientsMove`, an instance renews as etcd's client does: three times per TTL, and again after every failure. */
+function traffic(
+  options: Options,
+  concurrency: number,
+  clientsMove: boolean,
+): Behaviour<RegistrySignature, Instance> {
   const { minTtl, maxTtl, crashes, leased, maxLifetimeMs } = options;
   const renewals = leased ? options.renewals : 0;
   return {
@@ -109,17 +121,20 @@ function traffic(options: Options, concurrency: number): Behaviour<RegistrySigna
         const memory = { ...instance, made: made + 1, left: random.between(0, renewals) };
         return { call: { f: "register", value }, memory };
       }
-      if (left === 0)
-        return { call: { f: "deregister", value: null }, memory: { ...instance, left: undefined } };
-      return { call: { f: "keepalive", value: null }, memory: { ...instance, left: left - 1 } };
+      const value = clientsMove ? { id: thread + (made - 1) * concurrency } : null;
+      if (left === 0) return { call: { f: "deregister", value }, memory: { ...instance, left: undefined } };
+      return { call: { f: "keepalive", value }, memory: { ...instance, left: left - 1 } };
     },
     learn(instance, event, { time, random }) {
       if (event.type === "invoke") return instance;
+      if (clientsMove && event.f === "keepalive" && event.type !== "ok")
+        return { ...instance, left: (instance.left ?? 0) + 1, due: time + RETRY };
       const failed = event.type === "info" || (event.f === "register" && event.type === "fail");
       // Who learns that its entry has expired comes back as another instance, too.
       const expired = event.f === "keepalive" && event.type === "ok" && event.value.ttl <= 0;
       if (failed || expired) return { ...instance, left: undefined };
       if (instance.left === undefined) return instance;
+      if (clientsMove) return { ...instance, due: time + Math.round((minTtl * SECOND) / 3) };
       return { ...instance, due: time + random.fork("pause").below(minTtl * 0.6 * SECOND) };
     },
   };
@@ -130,7 +145,10 @@ interface Entry {
   readonly lease: string | undefined;
 }
 
-class RegistryClient extends KvClient<Options> implements Client<RegistrySignature> {
+/** `entries` are those of all clients of the run, by their ids. */
+type ClientOptions = Options & { readonly entries: Map<number, Entry> };
+
+class RegistryClient extends KvClient<ClientOptions> implements Client<RegistrySignature> {
   #entry: Entry | undefined;
 
   readonly invoke: Client<RegistrySignature>["invoke"] = {
@@ -144,17 +162,18 @@ class RegistryClient extends KvClient<Options> implements Client<RegistrySignatu
         const hung = lease === undefined ? {} : { lease };
         const { header } = await this.api.request({ kind: "put", key, value: "", ...hung });
         this.#entry = { key, lease };
+        this.options.entries.set(id, this.#entry);
         return ok({ revision: header.revision, ttl, term: header.raftTerm });
       });
     },
     // Renewing is no read: an answer that got lost may have prolonged the lease.
-    keepalive: async () => {
-      const lease = this.#entry?.lease;
+    keepalive: async (named) => {
+      const lease = (named ? this.options.entries.get(named.id) : this.#entry)?.lease;
       if (lease === undefined) return NOT_REGISTERED;
       return sendWrite(this.api, { kind: "lease-keep-alive", id: lease }, ({ ttl }) => ({ ttl }));
     },
-    deregister: async () => {
-      const entry = this.#entry;
+    deregister: async (named) => {
+      const entry = named ? this.options.entries.get(named.id) : this.#entry;
       this.#entry = undefined;
       if (entry === undefined) return NOT_REGISTERED;
       const { key, lease: id } = entry;

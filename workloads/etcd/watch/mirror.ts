@@ -58,6 +58,7 @@ export const mirror: WorkloadFactory<KvApi> = {
   name: "mirror",
   summary:
     "clients cache keys by listing and then watching them: each cache equals the store at the same revision",
+  hasSessions: true,
   swarm: {
     options: {
       keys: [2, 10],

@@ -19,7 +19,13 @@ import { KvClient, revisionOf, sendRead, sendWrite, txn } from "../requests.ts";
 type WatchIn = WatchSignature["watch"]["in"];
 type WatchOut = WatchSignature["watch"]["out"];
 
-export class WatchClient extends KvClient implements Client<WatchSignature> {
+/** Why a watch has ended, if the store cancelled it without giving a reason. */
+export const COMPACTED = "compacted";
+
+export class WatchClient
+  extends KvClient<{ readonly clientsMove: boolean } | null>
+  implements Client<WatchSignature>
+{
   /** Watches of the operation under way, or kept open by the last one. */
   #open: readonly RecordedWatch[] = [];
   /** What they were asked for, as JSON. */
@@ -72,8 +78,8 @@ export class WatchClient extends KvClient implements Client<WatchSignature> {
         resolve(outcome);
       });
       signal.addEventListener("abort", abort);
-      // They may have got there since the last operation.
-      if (request.continues && request.until > 0) recording.check();
+      // They may have got there since the last operation, or have broken, so that their client wants to resume them.
+      if (request.continues && (request.until > 0 || this.options?.clientsMove)) recording.check();
       if (request.continues) return;
       for (const [i, watch] of this.#open.entries()) watch.open(this.api, request.watches[i] as WatchRequest);
     });
@@ -203,7 +209,7 @@ class RecordedWatch {
     const last = response.events.at(-1)?.kv.modRevision ?? 0;
     if (response.kind === "progress") this.reached = Math.max(this.reached, response.header.revision);
     if (response.kind === "events" && !response.fragment) this.reached = Math.max(this.reached, last);
-    if (response.kind === "canceled") this.#end(response.cancelReason || "compacted");
+    if (response.kind === "canceled") this.#end(response.cancelReason || COMPACTED);
     else this.changed();
   }
 

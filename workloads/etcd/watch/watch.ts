@@ -29,7 +29,7 @@ import type { KvApi } from "../client/api.ts";
 import { withScan } from "../scan.ts";
 import { simplerWatches } from "../simpler.ts";
 import { awaitOpen, awaitUnfinished, followAll, resumption } from "./following.ts";
-import { WatchClient } from "./watch-client.ts";
+import { COMPACTED, WatchClient } from "./watch-client.ts";
 
 const Options = z
   .strictObject({
@@ -71,7 +71,7 @@ type Knowledge = {
   /** Of the last delete. */
   readonly deleted: number;
   /** Operations that watch now. */
-  readonly watching: ReadonlyMap<Process, Watching>;
+  readonly watching: ReadonlyMap<Process, { readonly input: Watching; readonly index: number }>;
   /** What each thread can go on with next. */
   readonly next: ReadonlyMap<Thread, Following>;
 };
@@ -83,6 +83,10 @@ type Following = {
   readonly watches: readonly WatchRequest[];
   readonly starts: readonly number[];
   readonly open: boolean;
+  /** Whether a broken connection has ended them. */
+  readonly isBroken: boolean;
+  /** The index of the invocation since which the thread has been following these keys. */
+  readonly since: number;
 };
 
 export const watch: WorkloadFactory<KvApi> = {
@@ -90,6 +94,7 @@ export const watch: WorkloadFactory<KvApi> = {
   summary: "watches from past, present and future revisions, across compactions, keep etcd's guarantees",
   simpler: simplerWatches,
   revisions: ["revision", "start", "until"],
+  hasSessions: true,
   swarm: {
     weight: 4,
     options: {
@@ -101,7 +106,7 @@ export const watch: WorkloadFactory<KvApi> = {
       kept: [0.2, 0.6, 0.9],
     },
   },
-  create({ options, concurrency, timeout, isShared = false }) {
+  create({ options, concurrency, timeout, isShared = false, clientsMove = false }) {
     const asked = parseOptions("watch", Options, { ...(isShared && { compactions: 0 }), ...options });
     if (isShared && asked.compactions > 0)
       throw new UsageError(
@@ -143,7 +148,7 @@ export const watch: WorkloadFactory<KvApi> = {
         draw(knowledge, thread, random) {
           const watches = concurrency === 1 ? random.chance(parsed.watchers) : thread >= writers;
           return watches
-            ? drawWatch(knowledge, thread, random, { ...parsed, oldest })
+            ? drawWatch(knowledge, thread, random, { ...parsed, oldest, clientsMove })
             : drawWrite(knowledge, random, parsed);
         },
         learn: (knowledge, event, context) => learn(knowledge, event, context.thread(event.process)),
@@ -159,7 +164,7 @@ export const watch: WorkloadFactory<KvApi> = {
       ),
       settlesWithin: 2 * LONGEST_SILENCE,
       checkers: [isShared || asked.shared ? sharedWatchChecker : watchChecker],
-      open: (api, _process, runtime) => new WatchClient(api, runtime, null),
+      open: (api, _process, runtime) => new WatchClient(api, runtime, { clientsMove }),
     };
     return withScan(workload, PREFIX, (operation) => writesOf(operation, parsed.keys));
   },
@@ -223,8 +228,11 @@ function compactionRevision({ head, compacted, deleted }: Knowledge, random: Ran
   return head + random.between(1, 5);
 }
 
-/** No watch starts before the revision `oldest`. */
-type WatchOptions = Options & { readonly oldest: number };
+/**
+ * No watch starts before the revision `oldest`. If `clientsMove`, watchers behave like those of an application: they always
+ * resume after a broken connection, and never ask for a revision that they know to be compacted.
+ */
+type WatchOptions = Options & { readonly oldest: number; readonly clientsMove: boolean };
 
 function drawWatch(knowledge: Knowledge, thread: Thread, random: Random, options: WatchOptions): Next {
   const span = random.chance(0.5) ? options.maxLifetimeMs : options.minLifetimeMs * 4;
@@ -234,9 +242,10 @@ function drawWatch(knowledge: Knowledge, thread: Thread, random: Random, options
   );
   const following = knowledge.next.get(thread);
   const continues = following?.open === true;
+  const resumes = options.clientsMove && !continues && following?.isBroken === true;
   const watches = continues
     ? following.watches
-    : following !== undefined && random.chance(0.5)
+    : following !== undefined && (resumes || random.chance(0.5))
       ? following.watches.map((request, i) => ({ ...request, start: following.starts[i] ?? request.start }))
       : Array.from({ length: random.pick([1, 1, 2, 3]) }, () => drawRequest(knowledge, random, options));
   const ask: Nanos[] = [];
@@ -245,10 +254,17 @@ function drawWatch(knowledge: Knowledge, thread: Thread, random: Random, options
   if (random.chance(0.8)) ask.push(Math.floor(lifetime * 0.85));
   ask.sort((a, b) => a - b);
   const value: Watching = { watches, lifetime, ask, until: 0, continues, keep: random.chance(options.kept) };
-  return { call: { f: "watch", value }, memory: knowledge };
+  return {
+    call: { f: "watch", value: resumes ? { ...value, resumes: following.since } : value },
+    memory: knowledge,
+  };
 }
 
-function drawRequest(knowledge: Knowledge, random: Random, { keys, oldest }: WatchOptions): WatchRequest {
+function drawRequest(
+  knowledge: Knowledge,
+  random: Random,
+  { keys, oldest, clientsMove }: WatchOptions,
+): WatchRequest {
   const first = random.below(keys);
   const [key, end] = random.pick([
     [PREFIX, PREFIX_END],
@@ -256,10 +272,11 @@ function drawRequest(knowledge: Knowledge, random: Random, { keys, oldest }: Wat
     [keyName(first), ""],
     [keyName(first), keyName(first + random.between(2, 5))],
   ]) as [string, string];
+  const start = startRevision(knowledge, random, oldest);
   return {
     key,
     end,
-    start: startRevision(knowledge, random, oldest),
+    start: clientsMove && start > 0 ? Math.max(start, knowledge.compacted) : start,
     previous: random.chance(0.6),
     progress: random.chance(0.5),
     fragment: random.chance(0.3),
@@ -282,7 +299,10 @@ function startRevision(knowledge: Knowledge, random: Random, oldest: number): nu
 function learn(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thread): Knowledge {
   if (event.type === "invoke") {
     if (event.f !== "watch") return knowledge;
-    return { ...knowledge, watching: new Map(knowledge.watching).set(event.process, event.value) };
+    return {
+      ...knowledge,
+      watching: new Map(knowledge.watching).set(event.process, { input: event.value, index: event.index }),
+    };
   }
   if (event.f === "watch") return learnWatch(knowledge, event, thread);
   if (event.type !== "ok") return knowledge;
@@ -296,21 +316,24 @@ function learn(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thread):
 
 /** Remembers what the thread can go on with: its open watches, or where they ended. */
 function learnWatch(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thread): Knowledge {
-  const input = knowledge.watching.get(event.process);
-  if (input === undefined || event.f !== "watch") return knowledge;
+  const invoked = knowledge.watching.get(event.process);
+  if (invoked === undefined || event.f !== "watch") return knowledge;
+  const { input, index } = invoked;
   const watching = new Map(knowledge.watching);
   watching.delete(event.process);
   const outcomes = event.type === "ok" ? event.value.watches : [];
   let { compacted } = knowledge;
   for (const { responses } of outcomes)
     for (const { compactRevision } of responses) compacted = Math.max(compacted, compactRevision);
-  const before = input.continues ? knowledge.next.get(thread)?.starts : undefined;
+  const before = input.continues ? knowledge.next.get(thread) : undefined;
   const starts = input.watches.map(({ start }, i) =>
-    resumption(before?.[i] ?? start, outcomes[i]?.responses ?? []),
+    resumption(before?.starts[i] ?? start, outcomes[i]?.responses ?? []),
   );
   // An operation that did not succeed takes the watches with it.
   const open = input.keep && outcomes.some(({ ended }) => ended === "");
-  const next = new Map(knowledge.next).set(thread, { watches: input.watches, starts, open });
+  const isBroken = event.type !== "ok" || outcomes.some(({ ended }) => ended !== "" && ended !== COMPACTED);
+  const since = before?.since ?? input.resumes ?? index;
+  const next = new Map(knowledge.next).set(thread, { watches: input.watches, starts, open, isBroken, since });
   return { ...knowledge, watching, compacted, next };
 }
 

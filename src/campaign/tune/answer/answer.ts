@@ -1,9 +1,11 @@
 /** The answer to a study's question in words. `decision.ts` says what the answer is. */
+
 import { counted, listed } from "../../../../reports/html/format.ts";
 import { axesOf, shortPath } from "../labels.ts";
 import { isUnchecked, leading, type Rated, ranked, violationIn } from "../rating.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
+import { untestedAmong } from "../untested.ts";
 import { figure, measure, subjectOf } from "../words.ts";
 import { effectsOn } from "./axes.ts";
 import { answerByBaseline } from "./changes.ts";
@@ -66,17 +68,24 @@ export function inFull({ headline, notes = [], caveats = [], details = [] }: Ans
 }
 
 /** The answer of a study in which these settings had no effect. */
-export function vacuousAnswer(study: Study, paths: readonly string[], [first]: readonly Rated[]): Answer {
+export function vacuousAnswer(study: Study, paths: readonly string[], rated: readonly Rated[]): Answer {
   if (paths.length === 0)
     return {
       headline: "No answer: all configurations have the same settings",
       notes: ["Give the configurations different values under settings or vary."],
     };
+  const [first] = rated;
+  const untested = untestedAmong(paths, rated);
   const [names, it] = [listed(paths), paths.length === 1 ? "the setting" : "the settings"];
   const faults = first?.plan.faults?.length ? `faults of the kind ${listed(first.plan.faults)}` : "no faults";
   const requests = first?.readings[0]?.capacity
     ? "thousands of requests"
     : `about ${figure(first?.load?.requests ?? 0)} requests`;
+  if (untested.length > 0)
+    return {
+      headline: `No answer: ${listed(untested.map(({ absence }) => absence))}, so ${listed(paths.map((path) => shortPath(study, path)))} ${paths.length === 1 ? "was" : "were"} never tested`,
+      notes: [`A run had ${requests}, and ${faults}.`, ...untested.map(({ remedy }) => `${remedy}.`)],
+    };
   const notes = [
     `With each seed, the runs were the same down to the nanosecond, whatever the value of ${names}. A run had ${requests}, and ${faults}.`,
     `To exercise ${it}, compare values that a run of this size reaches, raise the duration or the rate, or add the workload or the fault that ${it} ${paths.length === 1 ? "is" : "are"} meant for.`,

@@ -2,14 +2,14 @@
 import type { PlanInput } from "../../../../core/plan.ts";
 import { parsePlan } from "../../../../systems/plan.ts";
 import { metricOf } from "../../../metrics/table.ts";
-import { type Registry, systemOf } from "../../../registry.ts";
+import { type Registry, systemOf, workloadOf } from "../../../registry.ts";
 
 /** Each thread has a connection, and a stock SQL database takes only about 100. */
 const MAX_THREADS = { withDatabase: 50, other: 300 };
 
 /**
  * In these workloads each thread is a contender, an owner or a watcher. More threads would ask another question, and no
- * thread can retry the request of another.
+ * thread can retry the request of another. Only clients of etcd's API can take their sessions to another node.
  */
 const WORKLOADS_OF_SESSIONS = ["lock", "election", "lease", "registry", "session", "watch", "mirror"];
 
@@ -18,7 +18,8 @@ const WORKLOADS_OF_SESSIONS = ["lock", "election", "lease", "registry", "session
  * an outage shows only if some client is asking at that moment, so the load also goes on until the last outage is over.
  */
 export function withStudyLoad(plan: PlanInput, metrics: readonly string[], registry: Registry): PlanInput {
-  const { rate, timeout, concurrency, workload, script } = parsePlan(plan);
+  const parsed = parsePlan(plan);
+  const { rate, timeout, concurrency, workload, script } = parsed;
   const awaits = (["recovery", "outage"] as const).find((end) =>
     metrics.some((name) => metricOf(name).awaits === end),
   );
@@ -31,7 +32,13 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
     services !== undefined || "transaction" in clients ? MAX_THREADS.withDatabase : MAX_THREADS.other;
   const threads = Math.max(concurrency, Math.min(most, concurrency + Math.ceil(rate * timeout)));
   const isSteady = rate > 0 && script === undefined && plan.arrivalProcess !== "random";
+  // Clients that have left a node cannot see when that node has recovered.
+  const movesSessions =
+    workloadOf(parsed, registry).hasSessions === true &&
+    script === undefined &&
+    (awaits !== "recovery" || metrics.some((name) => metricOf(name).ofSessions));
   return {
+    ...(movesSessions && { clientFailover: true }),
     ...(isSteady && !WORKLOADS_OF_SESSIONS.includes(workload) && { clientFailover: true }),
     ...(isSteady && { arrivalProcess: "steady" }),
     ...(needsThreads && { concurrency: threads }),

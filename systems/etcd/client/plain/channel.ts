@@ -24,6 +24,8 @@ export class PlainChannel implements Channel {
   readonly #heads = new Map<string, Buffer>();
   /** Calls that wait for a connection. */
   readonly #waiting: Call[] = [];
+  /** Those who wait for the connection without a call. */
+  readonly #awaiting: (() => void)[] = [];
   #connection: Connection | undefined;
   #resolving: NodeJS.Immediate | undefined;
   #isResolved = false;
@@ -73,6 +75,13 @@ export class PlainChannel implements Channel {
     return new Messages((listener) => this.#begin(path, metadata, options, listener), serialize, deserialize);
   }
 
+  /** The first failure ends the wait, so it needs no deadline. */
+  waitForReady(_deadline: number, done: () => void): void {
+    if (this.#connection?.isReady) done();
+    else this.#awaiting.push(done);
+    this.#connect();
+  }
+
   /** Calls that were sent go on. */
   close(): void {
     for (const call of this.#waiting.splice(0))
@@ -116,10 +125,12 @@ export class PlainChannel implements Channel {
     const connection = new Connection(this.#address.slice(0, colon), Number(this.#address.slice(colon + 1)), {
       ready: () => {
         for (const call of this.#waiting.splice(0)) call.start(connection);
+        for (const done of this.#awaiting.splice(0)) done();
       },
       spent: () => {
         if (this.#connection !== connection) return;
         this.#connection = undefined;
+        for (const done of this.#awaiting.splice(0)) done();
         for (const call of this.#waiting.splice(0))
           setImmediate(() => call.cancel(STATUS_NUMBERS.UNAVAILABLE, NOBODY));
       },

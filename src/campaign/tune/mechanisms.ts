@@ -1,0 +1,150 @@
+/** Whether the mechanisms behind a system's options ran in a run, and what to change in a study if they did not. */
+import { z } from "zod";
+import { TRACE_DROPPED } from "../../../cluster/simulator/trace-limit.ts";
+import { MECHANISM_NAMES, type MechanismName, mechanismsOf } from "../../../core/plan/mechanisms.ts";
+import type { Plan } from "../../../core/plan.ts";
+import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import { optionsOf } from "../../../core/system.ts";
+import { lacksSpace } from "../../../core/timeline/symptoms.ts";
+import type { SystemDefinition } from "../../../systems/define.ts";
+import type { Measured } from "../../metrics/measured.ts";
+import { isDeterministic } from "../../registry.ts";
+
+/** Whether the mechanism of one setting ran. */
+export const Exercise = z
+  .object({ setting: z.string(), mechanism: z.enum(MECHANISM_NAMES), hasRun: z.boolean() })
+  .readonly();
+export type Exercise = z.infer<typeof Exercise>;
+
+interface Mechanism {
+  /** The clause that says that it did not run. */
+  readonly absence: string;
+  /** How to make it run, as an imperative sentence. */
+  readonly remedy: string;
+  /** The events of nodes under load, of which any shows that it ran. */
+  readonly events?: readonly string[];
+  /** What else must hold. `value` is that of the setting. */
+  shows?(run: Measured, value: unknown): boolean;
+  /** Set if it runs sooner or later with every value, so that a value which a short run does not reach looks too good. */
+  readonly isPeriodic?: boolean;
+  /** The metrics that count it. To a study that asks only for those, its absence is an answer. */
+  readonly countedBy?: readonly string[];
+}
+
+const NEVER_MISSED = { absence: "", remedy: "" };
+const ELECTION = {
+  absence: "no election happened",
+  events: ["become-leader", "become-candidate", "quorum-lost"],
+  countedBy: ["false-elections", "leader-changes"],
+};
+const KILL_LEADERS = "Kill the leader, with faults: [kill] and target: leaders";
+const MORE_WRITES = "Compare values that the writes of one run exceed, or raise the duration or the rate";
+
+export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
+  timers: NEVER_MISSED,
+  // It may have run, so the study is not vacuous. Nothing shows that it has, so it proves no equivalence.
+  unknown: NEVER_MISSED,
+  elections: { ...ELECTION, remedy: KILL_LEADERS },
+  campaigns: {
+    ...ELECTION,
+    events: [...ELECTION.events, "become-pre-candidate"],
+    remedy: "Cut a node off for longer than the election timeout, with faults: [partition]",
+  },
+  snapshots: {
+    absence: "no snapshot was taken",
+    remedy: MORE_WRITES,
+    events: ["snapshot-begun", "snapshot-saved"],
+    isPeriodic: true,
+  },
+  "snapshot transfers": {
+    absence: "no follower needed a snapshot",
+    remedy:
+      "Keep a follower down while the others take a snapshot: add the fault kill, and take snapshots more often",
+    events: ["snapshot-sent"],
+  },
+  "log segments": {
+    absence: "no segment of the log was filled",
+    remedy: MORE_WRITES,
+    events: ["segment-cut"],
+    isPeriodic: true,
+  },
+  compactions: {
+    absence: "no compaction ran",
+    remedy:
+      "Use a workload that compacts, such as kv or watch, or run for longer than the period of automatic compactions",
+    events: ["compaction-begun", "compaction-finished"],
+    isPeriodic: true,
+  },
+  quota: {
+    absence: "the store never reached its quota",
+    remedy: "Compare smaller quotas, or raise valueSize, the duration or the rate",
+    shows: ({ operations }) => operations.some(({ error = "" }) => lacksSpace(error)),
+  },
+  "refused proposals": {
+    absence: "no node refused a proposal",
+    remedy: "Compare smaller values, or raise the rate",
+    events: ["proposal-dropped"],
+  },
+  watches: {
+    absence: "no client watched",
+    remedy: "Use the workload watch",
+    shows: ({ kinds }) => ["watch", "follow", "look"].some((f) => kinds.includes(f)),
+  },
+  "slow watchers": {
+    absence: "no watcher fell behind",
+    remedy: "Use the workload watch with a higher rate, or compare smaller values",
+    events: ["watch-paused"],
+  },
+  "inherited leases": {
+    absence: "no new leader took over a lease",
+    remedy: `${KILL_LEADERS}, under the workload lease or registry`,
+    events: ["become-leader"],
+    shows: ({ kinds }) => ["grant", "register", "acquire", "campaign"].some((f) => kinds.includes(f)),
+  },
+  "periodic work": {
+    absence: "the load ended before the first interval had passed",
+    remedy: "Compare shorter intervals, or raise the duration",
+    shows: ({ until }, ms) => typeof ms === "number" && ms * MILLISECOND <= until,
+    isPeriodic: true,
+  },
+};
+
+/** Leaves out each mechanism of which the run's backend shows no event, since its absence would prove nothing. */
+export function exercisesIn(measured: Measured, plan: Plan, system: SystemDefinition): Exercise[] {
+  const declared = mechanismsOf(system.options, optionsOf(system, plan));
+  const { trace } = measured.run;
+  const simulated = (isDeterministic(plan) && system.simulation?.events) || [];
+  const isBlind = plan.place === "attached" || trace[0]?.kind === TRACE_DROPPED;
+  const visible = new Set([
+    ...Object.keys(system.logs?.events ?? {}),
+    ...simulated.flatMap(({ name, frequent }) => (frequent ? [] : name)),
+  ]);
+  // The first election belongs to the boot, but a snapshot of the initial data still shortens a restart.
+  const seen = (isPeriodic: boolean): Set<string> =>
+    new Set(
+      trace.flatMap(({ time, kind }) =>
+        time < measured.until && (isPeriodic || time >= measured.from) ? kind : [],
+      ),
+    );
+  const [underLoad, sinceBoot] = declared.length > 0 ? [seen(false), seen(true)] : [];
+  return declared.flatMap(({ option, value, mechanism }) => {
+    const { events, shows, isPeriodic } = MECHANISMS[mechanism];
+    if (events && (isBlind || !events.some((kind) => visible.has(kind)))) return [];
+    const hasEvent = events?.some((kind) => (isPeriodic ? sinceBoot : underLoad)?.has(kind)) ?? true;
+    return {
+      setting: `${system.name}.${option}`,
+      mechanism,
+      hasRun: hasEvent && (shows?.(measured, value) ?? true),
+    };
+  });
+}
+
+/** One entry for each setting and mechanism, which has run if it ran in any of the runs. */
+export function mergeExercises(all: readonly Exercise[]): Exercise[] {
+  const merged = new Map<string, Exercise>();
+  for (const each of all) {
+    const key = `${each.setting} ${each.mechanism}`;
+    if (!merged.get(key)?.hasRun) merged.set(key, each);
+  }
+  return [...merged.values()];
+}
