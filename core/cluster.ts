@@ -157,12 +157,16 @@ export interface Commands {
  * @hidden
  */
 export interface NodeObserver {
-  /** What has shown an effect so far, such as "n1 stopped responding". */
-  readonly sign: string | undefined;
-  /** Ignores all other nodes, also in what has been seen so far. */
-  keepTo(nodes: readonly NodeId[]): void;
-  /** Takes a last look before the heal. With `mayProbe`, a node that fails its readiness probe is a sign too. */
-  conclude(mayProbe: boolean): Promise<void>;
+  /** An effect that no stall of a node can have, such as "n1 broke or refused a connection". */
+  readonly proof: string | undefined;
+  /** True if the user's command that confirms the fault has failed. */
+  readonly isDenied: boolean;
+  /** The commands have ended. With `nodes`, it ignores all other nodes, also in what has been seen so far. */
+  begin(nodes: readonly NodeId[] | undefined): void;
+  /** The nodes that have stood still since the onset of the fault, each with a sign such as "n1 stopped responding". */
+  stalls(): ReadonlyMap<NodeId, string>;
+  /** Takes a last look before the heal. It sends readiness probes only to the nodes that are `probed`. */
+  conclude(probed: readonly NodeId[]): Promise<void>;
   close(): void;
 }
 

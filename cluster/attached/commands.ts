@@ -34,7 +34,9 @@ export function confirmationOf(fault: string): string {
 
 /** The faults that commands of these names inject. A command that has a heal of its own is a fault, whatever its name. */
 export function faultsOf(names: readonly string[]): string[] {
-  const confirmations = [...HEALS.keys()].map(confirmationOf).filter((name) => !names.includes(healOf(name)));
+  const confirmations = names.filter(
+    (name) => confirmedBy(name) !== undefined && !names.includes(healOf(name)),
+  );
   const others = [...HEALS.values(), CLEANUP, ...confirmations];
   return names.filter((name) => !others.includes(name) && !name.startsWith("heal-"));
 }
@@ -68,7 +70,7 @@ export function checkCommands(commands: CommandsByName): void {
     const single = known.find((each) => new RegExp(`(?<![{$])\\{${each}\\}`).test(lineOf(command)));
     if (single !== undefined) refuse(`has {${single}}; write {{ ${single} }}`);
     if (!faults.includes(name)) {
-      const confirmed = [...HEALS.keys()].find((fault) => confirmationOf(fault) === name);
+      const confirmed = confirmedBy(name);
       if (confirmed !== undefined && !faults.includes(confirmed))
         refuse(`confirms a fault that has no command; add ${confirmed}`);
       if (name !== CLEANUP && confirmed === undefined && !faults.some((fault) => healOf(fault) === name))
@@ -106,6 +108,10 @@ export function lineOf({ text }: Command): string {
 
 function variablesIn(command: Command): string[] {
   return [...lineOf(command).matchAll(VARIABLE)].map(([, name]) => name as string);
+}
+
+function confirmedBy(name: string): string | undefined {
+  return /^confirm-(.+)/.exec(name)?.[1];
 }
 
 function faultHealedBy(heal: string): string {

@@ -42,8 +42,8 @@ export interface Attachment {
   readonly insecureSkipTlsVerify?: boolean | undefined;
   /**
    * The commands that inject and heal faults, by name: `kill`, `stop`, `start`, `pause`, `resume`, `partition`, `heal`,
-   * `cleanup`, and pairs of `NAME` and `heal-NAME`. The commands `confirm-kill`, `confirm-stop`, `confirm-pause` and
-   * `confirm-partition` exit with 0 if that fault has taken effect.
+   * `cleanup`, and pairs of `NAME` and `heal-NAME`. A command `confirm-NAME`, such as `confirm-partition`, exits with 0
+   * if that fault has taken effect.
    */
   readonly commands?: { readonly [name: string]: FaultCommand } | undefined;
   /** The prefix of the run's namespace; `faultline_` by default. */

@@ -11,8 +11,6 @@ import { type Observed, Observer } from "./observer.ts";
 import type { Labelled, Order, Reply } from "./reap.ts";
 import type { ReaperHandle } from "./reaper-handle.ts";
 
-const HALTING: readonly string[] = ["kill", "stop", "pause"];
-
 interface Injected {
   readonly name: string;
   readonly node: NodeId | undefined;
@@ -69,11 +67,12 @@ export class CommandFaults implements Commands {
   }
 
   async observe(commands: readonly string[]): Promise<Observer> {
-    // A node that is cut off from its peers may still respond, and then shows whether it is halted.
+    // A node that is cut off from its peers may still respond, and then shows whether it is halted. Any other
+    // command may halt the node.
     const isExplained = (node: NodeId, since: number): boolean =>
       [...this.#injected].some(([label, other]) => {
         if (commands.includes(other.name) || (other.node ?? node) !== node) return false;
-        return other.changedAt >= since || (HALTING.includes(other.name) && this.#inForce.has(label));
+        return other.changedAt >= since || (other.name !== "partition" && this.#inForce.has(label));
       });
     const observer = new Observer(this.#observed, commands, isExplained);
     this.#observers = [...this.#observers.filter(({ isClosed }) => !isClosed), observer];
@@ -180,11 +179,11 @@ export class CommandFaults implements Commands {
     return reply;
   }
 
-  /** Runs the user's check of a fault that is about to be healed, unless its effect has been seen. */
+  /** Runs the user's check of a fault that is about to be healed, unless its effect is proven. */
   async #confirm(label: string): Promise<void> {
     const { name = "", node, peer } = this.#injected.get(label) ?? {};
     const waiting = this.#observers.filter(
-      (each) => !each.isClosed && !each.sign && each.commands.includes(name),
+      (each) => !each.isClosed && !each.proof && each.commands.includes(name),
     );
     const check = this.#labelled(confirmationOf(name), node, peer);
     if (
@@ -194,8 +193,7 @@ export class CommandFaults implements Commands {
     )
       return;
     const [failure] = await this.#reaper.send({ kind: "confirm", check });
-    if (failure === undefined)
-      for (const observer of waiting) observer.note(`the command ${check.label} succeeded`);
+    for (const observer of waiting) observer.noteCheck(check.label, failure === undefined);
   }
 
   #labelled(name: string, node?: NodeId, peer?: NodeId): Labelled | undefined {

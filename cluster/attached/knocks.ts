@@ -18,15 +18,13 @@ const LAST_SILENCE_MS = 300;
 /** An endpoint that is far away gets so many times as long as its first knock took. */
 const SLOWNESS = 4;
 
-/** From the best to the worst. */
-const OUTCOMES = ["answered", "silent", "broken"] as const;
-type Outcome = (typeof OUTCOMES)[number];
-
-const SIGNS = { silent: "stopped responding", broken: "broke or refused a connection" } as const;
+type Outcome = "answered" | "silent" | "broken";
 
 export class Knocks {
-  /** Completes a sentence about the node, once a knock has fared worse than the knock before it. */
-  sign: string | undefined;
+  /** True once a connection has broken, although the one before it had not. */
+  hasBroken = false;
+  /** When the process last answered, by `performance.now`. It is undefined unless the process has been silent since. */
+  silentSince: number | undefined;
   /** Resolves when a connection is being held, or cannot be. */
   readonly armed: Promise<void>;
   readonly #target: Pick<Target, "host" | "port">;
@@ -65,28 +63,25 @@ export class Knocks {
 
   async #watch(arm: () => void): Promise<void> {
     let before: Outcome | undefined;
+    let answeredAt = 0;
     for (let isLast = false; !isLast && !this.#isClosed; ) {
       isLast = this.#isEnding;
       const began = performance.now();
       const wasExplained = this.#isExplained(began);
-      const outcome = wasExplained ? undefined : await this.#knock(before === undefined ? undefined : arm);
+      const knocked = wasExplained ? undefined : await this.#knock(before === undefined ? undefined : arm);
       if (this.#isClosed) return;
-      const isExplained = outcome === undefined || this.#isExplained(began);
-      if (
-        !isExplained &&
-        before &&
-        outcome !== "answered" &&
-        OUTCOMES.indexOf(outcome) > OUTCOMES.indexOf(before)
-      ) {
-        this.sign = SIGNS[outcome];
-        return;
-      }
+      const outcome = this.#isExplained(began) ? undefined : knocked;
+      this.hasBroken = outcome === "broken" && before !== undefined && before !== "broken";
+      if (this.hasBroken) return;
+      if (outcome === "answered") [answeredAt, this.silentSince] = [performance.now(), undefined];
+      if (outcome === "silent" && before === "answered") this.silentSince = answeredAt;
+      if (outcome === "silent" && this.#isEnding) return;
       if (before === undefined && outcome === "answered") this.#usualMs = performance.now() - began;
-      before = isExplained ? undefined : outcome;
-      if (isExplained || outcome === "broken") {
-        arm();
-        await this.#wait(HOLD_MS);
-      }
+      before = outcome;
+      if (outcome === "answered") continue;
+      arm();
+      // The knocks on a paused process stay in its queue of connections, so they become rarer.
+      await this.#wait(Math.max(HOLD_MS, (began - (this.silentSince ?? began)) / 2));
     }
   }
 

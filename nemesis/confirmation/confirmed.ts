@@ -1,12 +1,14 @@
 /**
  * A command may exit with 0 and do nothing. So an injection by commands counts only if something has shown its effect: the
  * backend's own look at the nodes, or the requests of the clients. The heal records that sign, or that there was none.
+ * `core/timeline/confirmation.ts` says when a stall is a sign.
  */
 import type { Cluster, NodeObserver } from "../../core/cluster.ts";
 import type { Calls, Fault, Injector } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId, Op } from "../../core/history/op.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { type Signs, signsIn } from "./signs.ts";
 
 interface Subject {
@@ -35,7 +37,7 @@ interface Injection {
   readonly nodes: readonly NodeId[] | undefined;
   /** The effects that the fault had claimed before. */
   readonly before: number;
-  /** What the requests showed when the heal was first tried. */
+  /** What the requests and the backend showed when the heal was first tried. */
   signs?: Signs;
 }
 
@@ -67,7 +69,7 @@ class Confirming implements Injector {
       const evidence = await this.#inner.invoke(f, value);
       const named = fields(evidence).nodes;
       const nodes = this.#subject.halts && named !== undefined ? strings(named) : undefined;
-      if (nodes !== undefined) observer?.keepTo(nodes);
+      observer?.begin(nodes);
       this.#active = { observer, start, nodes, before };
       return evidence;
     } catch (error) {
@@ -109,15 +111,19 @@ class Confirming implements Injector {
     const active = this.#active;
     if (active === undefined) return heal();
     if (active.signs === undefined) {
-      active.signs = this.#signsOf(active);
-      if (active.signs.sign === undefined) await active.observer?.conclude(active.signs.isAlone);
+      const signs = this.#ofRequests(active);
+      const probed = this.#cluster.nodes.filter((node) => signs.isAlone && !signs.serving.includes(node));
+      if (signs.sign === undefined) await active.observer?.conclude(probed);
+      active.signs = withStalls(signs, active.observer);
     }
     const evidence = await heal();
     const [sign, claimed] = [this.#signOf(active), this.#inner.bites() - active.before];
     active.observer?.close();
     this.#active = undefined;
     if (claimed === 0) return evidence;
-    if (sign !== undefined) return { ...fields(evidence), sign };
+    const stalledMs = Math.round(active.signs.length / MILLISECOND);
+    if (sign !== undefined)
+      return { ...fields(evidence), sign, ...(!active.observer?.proof && { stalledMs }) };
     this.#unproven += claimed;
     const { bites: _, ...rest } = fields(evidence);
     return { ...rest, ...this.#withoutSign(active.nodes, active.signs.answering) };
@@ -136,11 +142,19 @@ class Confirming implements Injector {
   }
 
   #signOf(injection: Injection): string | undefined {
-    return injection.observer?.sign ?? (injection.signs ?? this.#signsOf(injection)).sign;
+    const { observer, signs } = injection;
+    if (observer?.proof !== undefined || observer?.isDenied) return observer.proof;
+    return (signs ?? withStalls(this.#ofRequests(injection), observer)).sign;
   }
 
-  #signsOf({ start, nodes }: Injection): Signs {
-    if (start === undefined) return { sign: undefined, answering: [], isAlone: true };
+  #ofRequests({ start, nodes }: Injection): Signs {
+    if (start === undefined) return { sign: undefined, answering: [], serving: [], length: 0, isAlone: true };
     return signsIn(this.#events, faultCall(start.f).fault, start, nodes);
   }
+}
+
+/** A stall that the backend has seen is no sign if the node has served requests meanwhile. */
+function withStalls(signs: Signs, observer: NodeObserver | undefined): Signs {
+  const stall = [...(observer?.stalls() ?? [])].find(([node]) => !signs.serving.includes(node));
+  return { ...signs, sign: signs.sign ?? stall?.[1] };
 }

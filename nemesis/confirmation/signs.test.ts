@@ -9,6 +9,7 @@ const request = (from: number, until?: number, error?: string, type = "info") =>
   const completion = { ...common, at: until, ...(error ? { type, error } : { type: "ok" }) };
   return [{ ...common, at: from, type: "invoke", node: "n1" }, ...(until === undefined ? [] : [completion])];
 };
+const read = (at: number) => request(at, at + 0.1).map((event) => ({ ...event, f: "read" }));
 const call = (at: number, f: string, value = {}) =>
   ["invoke", "ok"].map((type) => ({ at, process: NEMESIS, type, f, value }));
 const failures = (error: string, type?: string) =>
@@ -34,7 +35,7 @@ function signOf(parts: readonly (readonly { at: number }[])[]): string | undefin
 
 it.each([
   ["a request that hangs", [request(11)]],
-  ["a request that succeeds late", [request(11, 14)]],
+  ["writes that go on hanging while reads succeed", [request(11), read(14), request(15)]],
   ["failures in a row", failures("GET /a: 503")],
   [
     "a request that hangs, although its node has served under a kill",
@@ -45,7 +46,13 @@ it.each([
 it.each([
   ["no requests", []],
   ["requests that succeed", [request(11, 11.2), request(19.5)]],
-  ["a latency that the requests have without faults", [request(2, 4), request(11, 14)]],
+  ["a latency that the requests have without faults", [request(2, 4), request(13)]],
+  ["a stall that ends before the heal", [request(11, 14)]],
+  ["failures that end before the heal", [...failures("GET /a: 503"), request(15, 15.1)]],
+  ["a stall that begins long after the fault", [request(15, 15.1), request(16)]],
+  ["a stall that is older than the fault", [request(8), request(11)]],
+  ["failures that are older than the fault", [request(9, 9.1, "GET /a: 503"), ...failures("GET /a: 503")]],
+  ["a lost write, after which reads succeed", [request(11), read(14)]],
   ["single failures", [...failures("GET /a: 503"), request(12.5, 12.6)]],
   ["refusals", failures("the value differs", "fail")],
   ["what follows a kill", [call(10.5, "start-kill", { nodes: ["n3"] }), request(11)]],

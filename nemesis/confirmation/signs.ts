@@ -1,22 +1,28 @@
 /** What the clients' requests show of one injection that is still in force. */
 import { takesNodesOut } from "../../core/fault.ts";
 import { type Causes, causesIn } from "../../core/history/causes.ts";
+import { groupBy } from "../../core/history/group.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op, type Process } from "../../core/history/op.ts";
 import { classify } from "../../core/result/error-kinds.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { AFTERMATH, onsetOf } from "../../core/timeline/confirmation.ts";
 
 /** A request hangs if it takes a second, and four times as long as any request of its kind has taken without faults. */
 const HANGING = { least: SECOND, factor: 4 };
 /** A healthy node may fail now and then, but not so often in a row. */
 const FAILURES = 3;
-/** A cluster may take so long to get over a fault that has been healed. */
-const AFTERMATH: Nanos = 5 * SECOND;
+/** A request that has waited so long when a fault starts, and unusually long, shows a stall that is older than the fault. */
+const UNDER_WAY: Nanos = 250 * MILLISECOND;
 
 export interface Signs {
-  /** How a node has stopped serving, unless another fault explains that. */
+  /** How a node has stopped serving from the onset of the fault until now, unless another fault explains that. */
   readonly sign: string | undefined;
-  /** The nodes that have served a request which was sent after the start had completed. */
+  /** The nodes that have served a request which was sent after the start had completed, and have failed none. */
   readonly answering: readonly NodeId[];
+  /** The nodes that have served a request which was sent after the onset. */
+  readonly serving: readonly NodeId[];
+  /** The time since the start completed. */
+  readonly length: Nanos;
   /** True if no other fault could be the reason why a node does not serve now. */
   readonly isAlone: boolean;
 }
@@ -27,7 +33,7 @@ interface Request {
   completion?: Op;
 }
 
-/** `start` is the invocation of the injection's start. Without `nodes`, the effect may show at any node. */
+/** `start` is the invocation of the injection's start. `nodes` are those that it should halt. Without them, the effect may show at any node. */
 export function signsIn(events: readonly Op[], fault: string, start: Op, nodes?: readonly NodeId[]): Signs {
   const now = events.at(-1)?.time ?? 0;
   const nemesis = events.filter(({ process }) => process === NEMESIS);
@@ -35,52 +41,94 @@ export function signsIn(events: readonly Op[], fault: string, start: Op, nodes?:
   const doneAt = nemesis.find(({ index }) => index > start.index)?.time ?? now;
   const requests = requestsIn(events);
   const own = requests.filter(({ node }) => nodes?.includes(node) !== false);
-  const answering = own.flatMap(({ invocation, node, completion }) =>
-    invocation.time >= doneAt && completion?.type === "ok" && (completion.node ?? node) === node ? node : [],
+  const onset = onsetOf(doneAt, now);
+  const servingSince = (time: Nanos): NodeId[] => [
+    ...new Set(own.flatMap((each) => (each.invocation.time >= time && isServed(each) ? each.node : []))),
+  ];
+  const failing = new Set(
+    own.flatMap((each) => (each.invocation.time >= start.time && hasFailed(each) ? each.node : [])),
   );
   const others: Causes = (question) => causes(question).filter((span) => span.fault !== fault);
+  const servedAt = new Map<NodeId, Nanos>();
+  for (const request of own.toReversed())
+    if (request.invocation.time >= onset && isServed(request))
+      servedAt.set(request.node, nodes === undefined ? (request.completion as Op).time : Infinity);
+  const setting = {
+    servedAt,
+    began: start.time,
+    onset,
+    now,
+    longest: longestLatencies(requests, causes),
+    others,
+  };
+  const rows = [
+    ...groupBy(own, ({ node, invocation }) => `${node} ${invocation.f}`).values(),
+    ...groupBy(own, ({ node }) => node).values(),
+  ];
   return {
-    sign: firstSign(own, start.time, now, longestLatencies(requests, causes), others),
-    answering: [...new Set(answering)],
+    sign: rows.map((row) => signIn(row, setting)).find((sign) => sign !== undefined),
+    answering: servingSince(doneAt).filter((node) => !failing.has(node)),
+    serving: servingSince(onset),
+    length: now - doneAt,
     isAlone: others({ from: now - AFTERMATH, until: now }).length === 0,
   };
 }
 
-function firstSign(
-  requests: readonly Request[],
-  began: Nanos,
-  now: Nanos,
-  longest: ReadonlyMap<string, Nanos>,
-  others: Causes,
+interface Setting {
+  /** When each node first served after the onset. Only later requests are a sign, and none are if the node should be halted. */
+  readonly servedAt: ReadonlyMap<NodeId, Nanos>;
+  readonly began: Nanos;
+  readonly onset: Nanos;
+  readonly now: Nanos;
+  readonly longest: ReadonlyMap<string, Nanos>;
+  readonly others: Causes;
+}
+
+/** The `row` has the requests of one node, or those of one function at a node. Only its unserved end can be a sign. */
+function signIn(
+  row: readonly Request[],
+  { servedAt, began, onset, now, longest, others }: Setting,
 ): string | undefined {
-  /** For each node, and for each function at a node: when the last request was sent that has succeeded. */
-  const servedAt = new Map<string, Nanos>();
-  const failures = new Map<NodeId, number>();
-  /** A steady fault under which the node has served explains nothing. */
-  const isUnexplained = (key: string, until: Nanos): boolean => {
-    const from = servedAt.get(key);
-    return (
-      from !== undefined &&
-      others({ from, until }).every(
-        (span) => takesNodesOut(span.effect) && span.doneBy <= from && span.until >= until,
-      )
-    );
+  const position = row.findLastIndex(({ completion }) => completion?.type === "ok");
+  const served = row[position];
+  if (served === undefined) return undefined;
+  const { node, invocation: last } = served;
+  if (row.some(({ completion }) => completion?.type === "ok" && completion.time > onset)) return undefined;
+  const unserved = row.slice(position + 1);
+  const patienceOf = ({ invocation }: Request): Nanos => HANGING.factor * (longest.get(invocation.f) ?? 0);
+  const isOlder = (request: Request): boolean => {
+    const end = request.completion?.time ?? now;
+    const waited = Math.min(end, began) - request.invocation.time;
+    return (end < began && hasFailed(request)) || waited > Math.max(UNDER_WAY, patienceOf(request));
   };
-  for (const { invocation, node, completion } of requests) {
-    const { f, time } = invocation;
-    const end = completion?.time ?? now;
-    const hungAt = Math.max(time, began) + Math.max(HANGING.least, HANGING.factor * (longest.get(f) ?? 0));
-    if (end >= hungAt && isUnexplained(`${node} ${f}`, hungAt)) return `a request to ${node} hung`;
-    if (completion?.type === "ok") {
-      servedAt.set(node, time).set(`${node} ${f}`, time);
-      failures.delete(node);
-    } else if (completion !== undefined && time >= began && classify(completion, false).kind !== "refusal") {
-      const count = (failures.get(node) ?? 0) + 1;
-      failures.set(node, count);
-      if (count >= FAILURES && isUnexplained(node, end)) return `the requests to ${node} failed`;
-    }
+  if (unserved.some(isOlder)) return undefined;
+  /** A steady fault under which the node has served explains nothing. */
+  const isUnexplained = (until: Nanos): boolean =>
+    others({ from: last.time, until }).every(
+      (span) => takesNodesOut(span.effect) && span.doneBy <= last.time && span.until >= until,
+    );
+  let failures = 0;
+  for (const request of unserved) {
+    const { f, time } = request.invocation;
+    if (time < (servedAt.get(node) ?? 0)) continue;
+    const end = request.completion?.time ?? now;
+    const hungAt = Math.max(time, began) + Math.max(HANGING.least, patienceOf(request));
+    if (f === last.f && end >= hungAt && isUnexplained(hungAt)) return `a request to ${node} hung`;
+    if (hasFailed(request) && ++failures >= FAILURES && isUnexplained(end))
+      return `the requests to ${node} failed`;
   }
   return undefined;
+}
+
+/** A client may turn to another node, whose response says nothing of the node that was asked. */
+function isServed({ node, completion }: Request): boolean {
+  return completion?.type === "ok" && (completion.node ?? node) === node;
+}
+
+function hasFailed({ completion }: Request): boolean {
+  return (
+    completion !== undefined && completion.type !== "ok" && classify(completion, false).kind !== "refusal"
+  );
 }
 
 /** By function, among the requests that have succeeded while no fault was in force. */

@@ -1,8 +1,9 @@
 /** The panel "Faults": what was injected, the evidence that it took effect, and how long service was interrupted. */
 
-import { type FaultSpan, isUnconfirmed } from "../../core/history/fault-spans.ts";
+import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd } from "../../core/result.ts";
+import { unconfirmedIn } from "../../core/timeline/confirmation.ts";
 import { type Duration, isPrecise } from "../../core/timeline/outages.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import { describeSpan, faultName } from "../explain/fault-effects.ts";
@@ -69,6 +70,7 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
   if (spans.length === 0) return undefined;
   const timeline = timelineOf(history);
   const injected = spans.filter(({ refused }) => refused === undefined);
+  const unconfirmed = unconfirmedIn(history, spans);
   const costsOf = (span: FaultSpan): Html[] =>
     (span.refused === undefined
       ? [timeline.outageOf(span), timeline.recoveryOf(span, injected)]
@@ -78,7 +80,7 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
     .slice(0, MOST_ROWS)
     .map(
       (span) =>
-        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${isUnconfirmed(span) ? "unconfirmed" : (span.hits ?? "")}</td>${costsOf(span)}</tr>`,
+        html`<tr${span.refused === undefined ? html` data-select="event=${span.index}"` : undefined}><td class="num">${at(span.from)}</td><td class="num">${span.isOpen ? "never healed" : at(span.until)}</td><td>${faultName(span.fault, [span])}</td><td class="text">${shortened(describeSpan(span, nodes), 400)}</td><td class="num">${unconfirmed.has(span.index) ? "unconfirmed" : (span.hits ?? "")}</td>${costsOf(span)}</tr>`,
     );
   const numbers = ["Effects", "Outage", "Recovery"].map((name) => ({ numbers: name }));
   return html`<details><summary>Every injection (${spans.length})</summary><p class="muted">Outage: the longest time during the fault in which no node served some kind of operation. Recovery: the time from the end of the fault until every node served every kind, unless another fault was in force. Bounds follow in brackets where too few requests were sent to know the length well.</p>${table([{ numbers: "From" }, { numbers: "To" }, "Fault", "What it did", ...numbers], rows)}</details>`;

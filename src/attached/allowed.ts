@@ -116,10 +116,11 @@ export function adapted(
   return fault;
 }
 
-/** A fault that halts nodes or cuts links counts only if something shows that effect. */
+/** A fault that runs commands, halts nodes or cuts links counts only if something shows its effect. */
 export function onEvidence(fault: Fault, commands: CommandsByName, isOwn: boolean): Fault {
   const { name, effect } = fault;
-  if (isOwn ? !haltsNodes(effect) && !takesShape(effect) : !COMMANDS.has(name)) return fault;
+  const runsCommands = !isOwn && (fault.needs.includes("commands") || COMMANDS.has(name));
+  if (!runsCommands && !(isOwn && (haltsNodes(effect) || takesShape(effect)))) return fault;
   const halts = haltsNodes(effect) || (!isOwn && name !== "partition" && COMMANDED.includes(name));
   const given = commandsOf(name, commands, isOwn);
   // A project's own fault may run any command, but its effect tells which of the usual commands are not its own.

@@ -102,6 +102,7 @@ describe("what may run", () => {
     [{ partition: "p {{ host }}", heal: "h" }, ["partition"]],
     [{ partition: "p {{ host }} {{ peer.host }}", heal: "h" }, ["partition", "one-way", "flapping"]],
     [{ mine: "m", "heal-mine": "h" }, ["mine"]],
+    [{ mine: "m", "heal-mine": "h", "confirm-mine": "c" }, ["mine"]],
   ])("with the commands %j, the link faults and %j", (commands, expected) => {
     const { plan, project } = onEtcd({}, commands);
     expect(resolveNames(plan, project).faultTable().can.toSorted()).toEqual(
@@ -113,6 +114,7 @@ describe("what may run", () => {
   it.each([
     [{ pause: "p" }, /needs the command resume/],
     [{ start: "s" }, /add kill/],
+    [{ "confirm-mine": "c" }, /add mine/],
     [{ kil: "k" }, /did you mean kill/],
     [{ kill: "k {{ hots }}" }, /did you mean host/],
     [{ kill: "k {host}" }, /write \{\{ host \}\}/],

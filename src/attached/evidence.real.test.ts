@@ -2,6 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { healOf } from "../../cluster/attached/commands.ts";
 import type { RunResult } from "../../core/result.ts";
 import { freePort } from "../../systems/raftkv/live/testing/ports.ts";
 import { background } from "../cli/testing/background-command.ts";
@@ -44,8 +45,8 @@ beforeAll(async () => {
 afterAll(() => servers.end());
 
 /** Injects each fault into n1 at 1 s, and leaves the heals to Faultline. In an `idle` run, no request overlaps the faults. */
-async function run(faults: readonly string[], commands: Record<string, string>, isIdle = false) {
-  const times = isIdle ? [0, 0.2] : [0, 0.2, 0.4, 1.2, 1.4, 1.6, 1.8, 2, 2.2];
+async function run(faults: readonly string[], commands: Record<string, string>, isIdle = false, last = 2.2) {
+  const times = isIdle ? [0, 0.2] : [0, 0.2, 0.4, 1.2, 1.4, 1.6, 1.8, 2, last];
   const writes = times.flatMap((at, value) =>
     [0, 1].map((thread) => ({ at, thread, f: "write", key: "r0", value })),
   );
@@ -77,6 +78,7 @@ async function run(faults: readonly string[], commands: Record<string, string>, 
 const NOTHING = "true {{ name }}";
 const PAUSE = { pause: "./server pause {{ name }}", resume: "./server resume {{ name }}" };
 const IDLE_PARTITION = { partition: NOTHING, heal: NOTHING };
+const IDLE_COMMAND = { "fill-disk": NOTHING, "heal-fill-disk": NOTHING };
 const PARTITION = { partition: "touch cut-{{ name }}", heal: "rm cut-{{ name }}" };
 
 it.each([
@@ -93,6 +95,8 @@ it.each([
   ["pause", PAUSE],
   ["partition", PARTITION],
   ["partition", { ...IDLE_PARTITION, "confirm-partition": NOTHING }],
+  ["fill-disk", { "fill-disk": PARTITION.partition, "heal-fill-disk": PARTITION.heal }],
+  ["fill-disk", { ...IDLE_COMMAND, "confirm-fill-disk": NOTHING }],
 ])("counts a %s by %j, although no request overlaps it", async (fault, commands) => {
   expect(await run([fault], commands, true)).toMatchObject({ status: 0, counted: [fault] });
 });
@@ -108,6 +112,26 @@ it("calls a partition unconfirmed if nothing shows it", async () => {
   );
   expect(page).toContain("unconfirmed: its command succeeded");
 });
+
+it.each([
+  ["does nothing", IDLE_COMMAND],
+  [
+    "fails its confirmation",
+    { "fill-disk": PAUSE.pause, "heal-fill-disk": PAUSE.resume, "confirm-fill-disk": "false" },
+  ],
+])("calls a command of any name unconfirmed if it %s", async (_, commands) => {
+  const { status, counted, result } = await run(["fill-disk"], commands, true);
+  expect([status, counted, result.faults[0].unconfirmed]).toEqual([2, [], 1]);
+});
+
+it.each(["kill", "pause", "partition"])(
+  "does not take a stall that ends by itself for a %s",
+  async (fault) => {
+    const stall = `${PAUSE.pause}; (sleep 1.8; ${PAUSE.resume}) >/dev/null 2>&1 &`;
+    const commands = { [fault]: stall, [healOf(fault)]: NOTHING };
+    expect(await run([fault], commands, false, 4.5)).toMatchObject({ status: 2, counted: [] });
+  },
+);
 
 it("does not take the effect of one fault for that of another", async () => {
   const { status, counted } = await run(["kill", "partition", "pause"], {

@@ -6,13 +6,13 @@ import {
   type FaultSpan,
   faultSpans,
   fields,
-  isUnconfirmed,
   strings,
   tookEffect,
 } from "../../history/fault-spans.ts";
 import { groupBy } from "../../history/group.ts";
 import type { History } from "../../history/history.ts";
 import { type FaultSummary, hitsOf } from "../../result.ts";
+import { unconfirmedIn } from "../../timeline/confirmation.ts";
 import { unseenInjections } from "../../timeline/unseen.ts";
 import type { Test } from "../interfaces.ts";
 import type { Recording } from "../recording.ts";
@@ -30,13 +30,16 @@ export function unseenIn(
   return mayIdle ? new Set() : unseenInjections({ history, trace }, faults);
 }
 
-/** Takes the effects of the `unseen` injections out of each summary, and adds how many of the other starts took effect. */
+/** Takes the effects of the `unseen` and the unconfirmed injections out of each summary, and adds how many of the other starts took effect. */
 export function countedFaults(
   faults: readonly FaultSummary[],
   history: History,
   unseen: ReadonlySet<number>,
 ): FaultSummary[] {
-  const spans = groupBy(faultSpans(history), ({ fault }) => fault);
+  const all = faultSpans(history);
+  const spans = groupBy(all, ({ fault }) => fault);
+  const unproven = unconfirmedIn(history, all);
+  const isUnconfirmed = ({ index }: FaultSpan): boolean => unproven.has(index);
   return faults.map((summary) => {
     const own = spans.get(summary.fault) ?? [];
     const unconfirmed = own.filter(isUnconfirmed).length;
@@ -44,7 +47,9 @@ export function countedFaults(
     const missed = own.filter((span) => unseen.has(span.index) && !isUnconfirmed(span));
     // The recovery heals without a count for each span, so the remaining effects may belong to any span that it has healed.
     const ownsRest = missed.length === 0 || seen.some((span) => span.hits === undefined && tookEffect(span));
-    const hits = ownsRest ? hitsOf(summary) - sumOfHits(missed) : sumOfHits(seen);
+    const hits = ownsRest
+      ? hitsOf(summary) - sumOfHits([...missed, ...own.filter(isUnconfirmed)])
+      : sumOfHits(seen);
     const [obstacle] = hits > 0 ? [] : strings(own.map(({ healed }) => fields(healed).obstacle ?? null));
     return {
       ...summary,
