@@ -363,8 +363,11 @@ export interface Admin {
 export interface Quotas {
   /** Restarts a node with a quota that leaves it about `room` bytes for more data. */
   limit(node: NodeId, room: number): Promise<Json>;
-  /** Restarts the limited nodes with their usual quota, and clears alarms. Resolves to whether a quota was exceeded. */
-  lift(): Promise<boolean>;
+  /**
+   * Restarts the limited nodes with their usual quota, except those that are `kept`, and clears alarms once no node is
+   * limited. Resolves to whether a quota was exceeded.
+   */
+  lift(kept?: readonly NodeId[]): Promise<boolean>;
 }
 
 export interface Upgrades {

@@ -4,12 +4,14 @@
  * a subset of the unsynced changes of names. After the models in FoundationDB (AsyncFileNonDurable) and Pillai et al.,
  * "All File Systems Are Not Created Equal", OSDI 2014.
  */
+
+import { isLasting } from "../../core/cluster/lasting-faults.ts";
 import type { DiskFault } from "../../core/cluster.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { codeCacheOf } from "./code-caches.ts";
 import { type Damage, damageOne } from "./damage.ts";
-import { DiskFaults, isLasting } from "./faults.ts";
+import { DiskFaults } from "./faults.ts";
 import type { Inode } from "./inode.ts";
 import { Journal, type Metadata } from "./journal.ts";
 import { Names } from "./names.ts";

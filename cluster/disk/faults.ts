@@ -1,4 +1,6 @@
 /** What is wrong with one disk, simulated or mounted, and how often that was felt. */
+
+import type { LastingFault } from "../../core/cluster/lasting-faults.ts";
 import type { DiskFault } from "../../core/cluster.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
@@ -15,15 +17,6 @@ type Effect =
   | "lostPages"
   | "tornPages"
   | "lostNames";
-
-/** Faults that last. The others, rot, hit what is stored once. */
-export type LastingFault = Exclude<DiskFault, { readonly kind: (typeof ROT)[number] }>;
-
-const ROT = ["bit-flip", "truncate", "damage", "repair", "loss"] as const;
-
-export function isLasting(fault: DiskFault): fault is LastingFault {
-  return !(ROT as readonly string[]).includes(fault.kind);
-}
 
 /** The effects that count for each kind of fault. A lying sync shows in what the next power loss takes. */
 const EFFECTS: { readonly [kind in DiskFault["kind"]]: readonly Effect[] } = {

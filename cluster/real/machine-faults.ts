@@ -2,6 +2,7 @@
 
 import { normalize } from "node:path";
 import { type DiskControl, type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
+import { isLasting } from "../../core/cluster/lasting-faults.ts";
 import type {
   Abilities,
   Ability,
@@ -15,7 +16,7 @@ import type {
 import { LINKS_BROKEN, LINKS_HEALED } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { percentOf } from "../../core/plan/quantities.ts";
-import { isLasting, without } from "../disk/faults.ts";
+import { without } from "../disk/faults.ts";
 import { SPARED } from "../services/admin/nodes.ts";
 import { tracedClocks } from "./clock/traced.ts";
 import type { NodeDisks, Outage, RealLinks } from "./machines.ts";

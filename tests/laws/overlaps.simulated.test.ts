@@ -15,43 +15,19 @@ import type { PlanInput } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { skews } from "../../nemesis/clock/skew.ts";
-import { faults } from "../../nemesis/index.ts";
-import { projectOf } from "../../src/project/config.ts";
+import { formForServices } from "../../nemesis/dependency/store.ts";
 import { assemble } from "../../src/run/assemble.ts";
 import { resolve } from "../../src/run/resolve.ts";
-import { defineSystem } from "../../systems/define.ts";
+import { withOwnRequests } from "../../systems/requests.ts";
 import { cases } from "./testing/cases.ts";
 import { drawn, haltedBy, type Injection, stepsOf } from "./testing/overlaps.ts";
-
-const RELAY = `require("node:http").createServer(async (request, response) => {
-  request.resume();
-  if (process.argv[2]) await fetch(process.argv[2], { method: "POST", body: "b" }).then((reply) => reply.text(), () => {});
-  response.writeHead(request.method === "GET" ? 404 : 200).end();
-}).listen(8080);`;
-const relay = (...args: string[]) => ({
-  files: { "relay.cjs": RELAY },
-  command: ["node", "relay.cjs", ...args],
-});
-const service = defineSystem({
-  name: "relay",
-  services: {
-    back: { ports: [8080], program: () => relay() },
-    api: { ports: [8080], program: ({ services }) => relay(services.back.url) },
-  },
-  clients: {
-    register: ({ http }) => ({
-      read: (key) => http.get(`/${key}`, { results: { 404: null } }),
-      write: (key, value) => http.put(`/${key}`, value),
-    }),
-  },
-});
-const project = projectOf({ systems: [service] }, "config");
+import { DEPENDENT, IDLE_STORE, launched, project, RELAYS } from "./testing/toy-systems.ts";
 
 const needsGuests = ({ needs }: Fault): boolean => needs.includes("traffic") || needs.includes("stalls");
-/** Only a store of Linux programs has these abilities. `core/runner/faults/ownership.test.ts` has its faults overlap. */
-const OF_PROGRAMS = ["quotas", "backups", "upgrades", "maintenance", "keys"];
-const simulated = faults.filter(({ needs }) => !needs.some((each) => OF_PROGRAMS.includes(each)));
+const OF_PROGRAMS = ["quotas", "backups", "upgrades", "maintenance", "requests"];
+const needsPrograms = ({ needs }: Fault): boolean => needs.some((each) => OF_PROGRAMS.includes(each));
 
+/** Each subject has the pairs in which at least one fault `isOwn`. */
 const SUBJECTS = [
   {
     name: "a store",
@@ -62,15 +38,29 @@ const SUBJECTS = [
       regions: { nodes: ["us", "eu", "ap"], roundTripMs: 2 },
     },
     node: "n1",
-    isOwn: (fault: Fault) => !needsGuests(fault),
+    isOwn: (fault: Fault) => !needsGuests(fault) && !needsPrograms(fault),
     count: cases({ quick: 40, long: Infinity }),
   },
   {
     name: "a service",
-    plan: { system: "relay", place: "simulated", workload: "register" },
+    plan: RELAYS,
     node: "api-1",
     isOwn: needsGuests,
     count: cases({ quick: 4, long: Infinity }),
+  },
+  {
+    name: "a store of programs",
+    plan: IDLE_STORE,
+    node: "n1",
+    isOwn: needsPrograms,
+    count: cases({ quick: 4, long: Infinity }),
+  },
+  {
+    name: "a store among services",
+    plan: DEPENDENT,
+    node: "store-1",
+    isOwn: (fault: Fault) => formForServices(fault) !== fault,
+    count: cases({ quick: 2, long: Infinity }),
   },
 ] satisfies { plan: PlanInput; [field: string]: unknown }[];
 
@@ -85,6 +75,7 @@ const ALWAYS = [
     "pause bit-flip",
   ],
   ...["disk-slow disk-full", "clock clock", "partition flapping", "long-pause pause", "pause at-call"],
+  ...["kill restore", "pause quota", "pause upgrade", "quota quota", "quota kill", "disk-error restore"],
 ];
 
 type State = { readonly [facet: string]: unknown };
@@ -101,6 +92,7 @@ function stateOf(machines: Machines): State {
       drifts: clock.rate !== 1,
       disk: disk.faulty,
       cpu: throttle.isLimited,
+      quota: launched.get(node)?.isLimited,
     };
     return Object.entries(facets).map(([facet, value]) => [`${facet} ${node}`, value]);
   });
@@ -118,6 +110,8 @@ function stateOf(machines: Machines): State {
 
 const starts = vi.spyOn(Machines.prototype, "start");
 afterAll(() => starts.mockRestore());
+
+const paired = new Set<string>();
 
 describe.each(SUBJECTS)("on $name", ({ plan, node, isOwn, count }) => {
   const writes = Array.from({ length: 24 }, (_, i) => ({
@@ -141,6 +135,7 @@ describe.each(SUBJECTS)("on $name", ({ plan, node, isOwn, count }) => {
     );
     const samples: { event: Op; state: State }[] = [];
     starts.mockClear();
+    launched.clear();
     const record = (event: Op) =>
       void samples.push({ event, state: stateOf(starts.mock.contexts.at(-1) as Machines) });
     const { history, result } = await run(test, { record, messages: false });
@@ -167,20 +162,23 @@ describe.each(SUBJECTS)("on $name", ({ plan, node, isOwn, count }) => {
       return false;
     }
   };
-  const injections = simulated.filter(canRun).flatMap((fault) => {
-    if (fault.name === "clock")
-      return skews.map((kind) => drawn(fault, node, { kind, byMs: 5_000, rate: 1.05 }));
-    if (fault.needs.includes("regions")) return drawn(fault, "us", {}, ["us", "eu", "ap"]);
-    // These values make a fault act early and often.
-    return drawn(fault, node, {
-      chance: 1,
-      probability: 1,
-      everyMs: 200,
-      holdMs: 200,
-      forMs: 200,
-      ...(fault.name === "long-pause" && { nth: 1 }),
+  const system = project.systems.find(({ name }) => name === plan.system);
+  const injections = withOwnRequests(project.faults, system)
+    .filter(canRun)
+    .flatMap((fault) => {
+      if (fault.name === "clock")
+        return skews.map((kind) => drawn(fault, node, { kind, byMs: 5_000, rate: 1.05 }));
+      if (fault.needs.includes("regions")) return drawn(fault, "us", {}, ["us", "eu", "ap"]);
+      // These values make a fault act early and often.
+      return drawn(fault, node, {
+        chance: 1,
+        probability: 1,
+        everyMs: 200,
+        holdMs: 200,
+        forMs: 200,
+        ...(fault.name === "long-pause" && { nth: 1 }),
+      });
     });
-  });
   const all = injections
     .flatMap((a) => injections.map((b) => [a, b] as const))
     .filter(([a, b]) => isOwn(a.fault) || isOwn(b.fault));
@@ -192,6 +190,7 @@ describe.each(SUBJECTS)("on $name", ({ plan, node, isOwn, count }) => {
       .shuffle(all.filter((pair) => !isAlways(pair)))
       .slice(0, count),
   ];
+  for (const [{ fault }] of all) if (isOwn(fault)) paired.add(fault.name);
 
   const alone = new Map<Injection, { changes: State; span: FaultSpan }>();
   /** The facets that a fault changes by itself, and keeps changed until its heal. */
@@ -207,10 +206,6 @@ describe.each(SUBJECTS)("on $name", ({ plan, node, isOwn, count }) => {
   }
 
   it("the law sees the changes that faults make", async () => {
-    const untried = simulated.filter(
-      (fault) => isOwn(fault) && !injections.some((each) => each.fault === fault),
-    );
-    expect(untried.map(({ name }) => name)).toEqual([]);
     const changesOf = async (name: string) =>
       (await lastingChanges(injections.find(({ fault }) => fault.name === name))).changes;
     expect(await changesOf("pause")).toEqual({ [`halted ${node}`]: true });
@@ -239,7 +234,7 @@ describe.each(SUBJECTS)("on $name", ({ plan, node, isOwn, count }) => {
         }
 
         const victimsOf = ({ nodes, cut, refused, did }: FaultSpan) =>
-          JSON.stringify([nodes, cut, refused, fields(did).victim]);
+          JSON.stringify([nodes, cut, refused, fields(did).victim, fields(did).limited]);
         if (victimsOf(spans[0]) === victimsOf(span) && !hasFailed(3))
           for (const [facet, value] of Object.entries(changes))
             if (between(3, 1).some((state) => state[facet] !== value))
@@ -256,4 +251,11 @@ describe.each(SUBJECTS)("on $name", ({ plan, node, isOwn, count }) => {
     }
     expect(broken).toEqual([]);
   });
+});
+
+it("every fault is in a pair", () => {
+  const names = project.systems.flatMap((system) =>
+    withOwnRequests(project.faults, system).map(({ name }) => name),
+  );
+  expect([...new Set(names)].filter((name) => !paired.has(name))).toEqual([]);
 });

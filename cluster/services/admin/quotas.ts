@@ -26,8 +26,8 @@ export class NodeQuotas implements Quotas {
     return null;
   }
 
-  async lift(): Promise<boolean> {
-    await this.restore();
+  async lift(kept: readonly NodeId[] = []): Promise<boolean> {
+    await this.restore(kept);
     const [leader] = await this.#requests.leaders();
     if (leader === undefined) throw new Error("there is no leader");
     await this.clear(leader);
@@ -36,9 +36,11 @@ export class NodeQuotas implements Quotas {
     return exceeded;
   }
 
-  /** Gives every node its usual options. */
-  async restore(): Promise<void> {
-    await Promise.all(this.#limited().map((node) => this.#restart(node, undefined)));
+  /** Gives every node its usual options, except the nodes that are `kept`. */
+  async restore(kept: readonly NodeId[] = []): Promise<void> {
+    await Promise.all(
+      this.#limited().flatMap((node) => (kept.includes(node) ? [] : this.#restart(node, undefined))),
+    );
   }
 
   /** Clears the alarms through `node`, unless a quota is active or none ever was. An alarm may be committed late. */

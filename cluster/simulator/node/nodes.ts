@@ -1,11 +1,11 @@
 /** The nodes of a cluster of programs: starts and stops them, and says what their ends mean, as on real machines. */
 import { dirname, normalize } from "node:path/posix";
+import { isLasting } from "../../../core/cluster/lasting-faults.ts";
 import type { DiskFault } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { StallWatcher } from "../../../core/runtime/stalls.ts";
 import type { UsageError } from "../../../core/usage-error.ts";
-import { isLasting } from "../../disk/faults.ts";
 import { bootFailure, directoryAdvice } from "../../services/boot.ts";
 import type { Launch } from "../../services/launch.ts";
 import { JOIN_PAUSE } from "../../services/layout.ts";
