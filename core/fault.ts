@@ -131,6 +131,17 @@ export interface Fault {
    */
   readonly effect?: FaultEffect | undefined;
   /**
+   * True if the fault lets its victims shut down. It then counts as in force from its start, because a node may turn
+   * clients away long before its process ends.
+   */
+  readonly isGraceful?: boolean | undefined;
+  /**
+   * True if the fault may compact the store although it does not need the ability `admin`.
+   *
+   * @hidden
+   */
+  readonly compacts?: boolean;
+  /**
    * The name of another fault that causes the event which this fault waits for. For example, `transfer` causes an
    * election, which a healthy cluster would not hold. A hunt that chooses this fault adds the other fault too, if that
    * fault is available.

@@ -49,7 +49,9 @@ export interface Healed {
 const PATIENCE: Nanos = 60 * SECOND;
 
 /** The argument of {@link spanFault}. */
-export interface SpanFault extends Spans, Pick<Fault, "destructive" | "effect" | "provokedBy" | "awaits"> {
+export interface SpanFault
+  extends Spans,
+    Pick<Fault, "destructive" | "effect" | "isGraceful" | "provokedBy" | "awaits"> {
   readonly summary: string;
   readonly needs: readonly Ability[];
   readonly colour: string;
@@ -114,6 +116,7 @@ export function spanFault(spec: SpanFault | SpanFaultWithBites): Fault {
     leastNodes: spec.leastNodes ?? 1,
     destructive: spec.destructive ?? false,
     effect: spec.effect,
+    isGraceful: spec.isGraceful,
     provokedBy: spec.provokedBy,
     awaits: spec.awaits,
     schedule: (options) => spanSchedule(spec, options),

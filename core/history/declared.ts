@@ -25,19 +25,24 @@ export type FaultEffect = "down" | "paused" | "cut" | "flapping" | "degraded" | 
 /** The fields of a fault that its declaration is made from. */
 interface Declaring {
   readonly effect?: FaultEffect | undefined;
+  readonly isGraceful?: boolean | undefined;
+  readonly compacts?: boolean;
   readonly needs: readonly string[];
 }
 
 /** The abilities that say what a fault changes, beyond its effect on nodes and links. */
-const RECORDED = ["backups", "clocks", "memberChanges", "power", "quotas"] as const;
+const RECORDED = ["admin", "backups", "clocks", "memberChanges", "power", "quotas"] as const;
 
 export type Declaration = {
   /** It is missing if the fault declares none. Such a fault may do anything, and may stop the whole system. */
   readonly effect?: FaultEffect;
-  /** Which of the abilities `backups`, `clocks`, `memberChanges`, `power` and `quotas` the fault needs. */
+  /** True if the fault lets its victims shut down. */
+  readonly isGraceful?: true;
+  /** Which of the abilities `admin`, `backups`, `clocks`, `memberChanges`, `power` and `quotas` the fault needs. */
   readonly needs?: readonly (typeof RECORDED)[number][];
 };
 
+const COMPACTING = ["compact", "compact-kill", "compaction-hunt"];
 const DEGRADING = [
   ...["delay", "loss", "duplicate", "reorder", "rate", "corrupt", "reset", "slowdown", "idle-drop"],
   ...["lost-request", "lost-reply", "late-reply", "error-reply", "split-reply", "cut-reply"],
@@ -46,7 +51,8 @@ const DEGRADING = [
 /** Stored histories rely on these entries, so an entry never changes, even if the built-in fault of its name does. */
 const STOCK: ReadonlyMap<string, Declaration> = new Map<string, Declaration>([
   ["kill", { effect: "down" }],
-  ["stop", { effect: "down" }],
+  ["stop", { effect: "down", isGraceful: true }],
+  ["upgrade", { isGraceful: true }],
   ["power", { effect: "down", needs: ["power"] }],
   ["pause", { effect: "paused" }],
   ["partition", { effect: "cut" }],
@@ -57,6 +63,7 @@ const STOCK: ReadonlyMap<string, Declaration> = new Map<string, Declaration>([
   ["membership", { needs: ["memberChanges"] }],
   ["quota", { needs: ["quotas"] }],
   ["restore", { needs: ["backups"] }],
+  ...COMPACTING.map((name): [string, Declaration] => [name, { needs: ["admin"] }]),
   ...DEGRADING.map((name): [string, Declaration] => [name, { effect: "degraded" }]),
 ]);
 
@@ -77,17 +84,21 @@ export function changesMembers({ needs = [] }: Declaration): boolean {
   return needs.includes("memberChanges");
 }
 
-function declarationOf({ effect, needs }: Declaring): Declaration {
-  const recorded = RECORDED.filter((ability) => needs.includes(ability));
-  return { ...(effect && { effect }), ...(recorded.length > 0 && { needs: recorded }) };
+function declarationOf({ effect, isGraceful, compacts, needs }: Declaring): Declaration {
+  const recorded = RECORDED.filter((ability) => needs.includes(ability) || (compacts && ability === "admin"));
+  return {
+    ...(effect && { effect }),
+    ...(isGraceful === true && { isGraceful }),
+    ...(recorded.length > 0 && { needs: recorded }),
+  };
 }
 
 /** The declaration of the fault `name`, whose start has completed with `value`. */
 export function declaredIn(name: string, value: Json): Declaration {
   const { declared, wholeNodes, cut }: { readonly [field: string]: Json } = isMap(value) ? value : {};
   if (isMap(declared)) {
-    const { effect, needs } = declared as Declaration;
-    return declarationOf({ effect, needs: Array.isArray(needs) ? needs : [] });
+    const { effect, isGraceful, needs } = declared as Declaration;
+    return declarationOf({ effect, isGraceful, needs: Array.isArray(needs) ? needs : [] });
   }
   const stock = STOCK.get(name) ?? {};
   // Earlier releases recorded only whether the effect was one of "down", "paused" and "cut".

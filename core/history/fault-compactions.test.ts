@@ -27,3 +27,10 @@ it.each(["start-compact", "start-compact-kill", "start-compaction-hunt"])(
     ]);
   },
 );
+
+it("goes by what a fault that announces nothing has declared", () => {
+  expect(of("invoke start-compact-kill {}", 'ok start-compact-kill {"declared":{}}')).toEqual([]);
+  expect(of("invoke start-trim 3", 'ok start-trim {"declared":{"needs":["admin"]}}')).toEqual([
+    { invokeIndex: -1, upTo: ANY },
+  ]);
+});

@@ -2,9 +2,11 @@
  * Compactions that the nemesis made, which no client asked for. Its invocation announces them (`compacts: true`), since
  * clients may notice one before it is complete; its completion may report how far they went (`compactedTo`).
  */
+import { declaredIn } from "./declared.ts";
+import { faultCall } from "./fault-call.ts";
 import { fields } from "./fault-spans.ts";
 import type { History } from "./history.ts";
-import type { Json } from "./op.ts";
+import type { Json, Op } from "./op.ts";
 
 export interface FaultCompaction {
   /** It did not happen before this event. */
@@ -13,26 +15,28 @@ export interface FaultCompaction {
   readonly upTo: number;
 }
 
-/** Functions that compact without announcing it: in runs stored by a8c6e02, and in histories of Jepsen's etcd test. */
-const UNANNOUNCED: ReadonlySet<string> = new Set([
-  "start-compact",
-  "start-compact-kill",
-  "start-compaction-hunt",
-  "compact",
-]);
+/** The function by which the nemesis of Jepsen's etcd test compacts. */
+const OF_JEPSEN = "compact";
 
+/** A fault may have compacted without announcing it, as in a run of an early release. Any revision may then be gone. */
 export function faultCompactions({ nemesis }: Pick<History, "nemesis">): readonly FaultCompaction[] {
   const compactions: FaultCompaction[] = [];
   for (const [position, { index, f, type, value }] of nemesis.entries()) {
+    const completion = type === "invoke" ? nemesis[position + 1] : nemesis[position];
     if (type === "invoke" && fields(value).compacts === true) {
-      const completion = nemesis[position + 1];
       const { compactedTo } = fields(completion?.type === "ok" ? completion.value : null);
       const upTo = typeof compactedTo === "number" ? compactedTo : Number.POSITIVE_INFINITY;
       compactions.push({ invokeIndex: index, upTo });
-    } else if (UNANNOUNCED.has(f) && fields(nemesis[position - 1]?.value ?? null).compacts !== true)
+    } else if (mayCompact(f, completion) && fields(nemesis[position - 1]?.value ?? null).compacts !== true)
       return [{ invokeIndex: -1, upTo: Number.POSITIVE_INFINITY }];
   }
   return compactions;
+}
+
+function mayCompact(f: string, completion: Op | undefined): boolean {
+  const { verb, fault } = faultCall(f);
+  const { needs = [] } = verb === "start" ? declaredIn(fault, (completion?.value ?? null) as Json) : {};
+  return f === OF_JEPSEN || needs.includes("admin");
 }
 
 /** Whether one of them may have been at `revision` or later, before the event `index`. */

@@ -9,7 +9,7 @@
 
 import type { ClusterEvent } from "../cluster.ts";
 import { haltsNodes } from "../fault.ts";
-import { skewsClocks } from "../history/declared.ts";
+import { declaredIn, skewsClocks } from "../history/declared.ts";
 import {
   type CoreIsolation,
   coreIsolationOf,
@@ -21,19 +21,15 @@ import {
 } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Json, Nanos } from "../history/op.ts";
-import { AT_CALL } from "../plan/case.ts";
 import { MILLISECOND } from "../runtime/runtime.ts";
 import { type ClockChange, clockChanges, isReset } from "./clocks.ts";
 import { isCausedBy, narrowed } from "./fault-outages.ts";
 import { whileHeld } from "./holds.ts";
 import { type Outage, outagesOf, type Traced } from "./node-outages.ts";
 
-/** These take effect with their signal: a node may turn clients away long before it has shut down. */
-const GRACEFUL: ReadonlySet<string> = new Set(["stop", "upgrade"]);
-
 /** While a run goes on: how much of the time that a start `took` is no part of the fault's length, in whole milliseconds. */
 export function timeToTakeEffect(fault: string, did: Json, took: Nanos): Nanos {
-  return fields(did).instant === true || GRACEFUL.has(fault) ? 0 : took - (took % MILLISECOND);
+  return fields(did).instant === true || declaredIn(fault, did).isGraceful ? 0 : took - (took % MILLISECOND);
 }
 
 /** The faults of a run, each `from` the moment at which it took effect `until` that at which it ended. */
@@ -45,10 +41,11 @@ export function faultsInForce(
   const isolation = coreIsolationOf(history);
   const links = trace.filter(({ kind }) => kind === LINKS_BROKEN || kind === LINKS_HEALED);
   const clocks = clockChanges(trace);
-  const calls = trace.filter(({ kind, detail }) => kind === "fault-call" && detail.fault === AT_CALL);
+  const calls = trace.filter(({ kind }) => kind === "fault-call");
   const timed = (span: FaultSpan): FaultSpan => {
     if (skewsClocks(span)) return byClocks(span, clocks);
-    if (span.fault === AT_CALL) return byCalls(span, calls);
+    const hit = span.effect === undefined ? firstHit(span, calls) : undefined;
+    if (hit !== undefined) return { ...span, from: hit, doneBy: hit };
     if (span.effect === "stalled") return whileHeld(span, trace);
     const own = outages.filter(({ node, from }) => span.nodes.includes(node) && isCausedBy(span, node, from));
     return own.length > 0 ? byOutages(span, own) : byLinks(span, links, history);
@@ -78,15 +75,14 @@ function byClocks(span: FaultSpan, changes: readonly ClockChange[]): FaultSpan {
   };
 }
 
-/** It only waits until the first call that it hits. */
-function byCalls(span: FaultSpan, calls: readonly ClusterEvent[]): FaultSpan {
-  const from = calls.find(({ time }) => time >= span.from && time <= span.until)?.time;
-  return from === undefined ? span : { ...span, from, doneBy: from };
+/** A fault that aims at calls only waits until the first call that it hits. */
+function firstHit({ fault, from, until }: FaultSpan, calls: readonly ClusterEvent[]): Nanos | undefined {
+  return calls.find(({ time, detail }) => detail.fault === fault && time >= from && time <= until)?.time;
 }
 
 /** From its first victim's outage until the last victim is back, which another fault may bring about. */
 function byOutages(span: FaultSpan, own: readonly Outage[]): FaultSpan {
-  const from = GRACEFUL.has(span.fault) ? span.from : Math.min(...own.map((outage) => outage.from));
+  const from = span.isGraceful ? span.from : Math.min(...own.map((outage) => outage.from));
   const back = takesDown(span) ? Math.max(...own.map(({ until }) => until)) : span.until;
   return { ...span, from, until: Math.max(from, Math.min(span.until, back)) };
 }

@@ -76,6 +76,7 @@ export function ownRequest(request: OwnRequest): Fault {
     });
   return {
     ...faultWith(new Sent()),
+    compacts: request.method === "compact",
     open(cluster, runtime, calls): Injector {
       const sent = new Sent();
       const spans = faultWith(sent).open(cluster, runtime, calls);

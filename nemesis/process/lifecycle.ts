@@ -150,6 +150,7 @@ export const compactKill: Fault = spanFault({
 export const stop: Fault = spanFault({
   name: "stop",
   effect: "down",
+  isGraceful: true,
   summary: "stops processes gracefully and restarts them later",
   needs: ["processes"],
   colour: "#d98880",

@@ -28,6 +28,7 @@ export const upgrade: Fault = {
   needs: ["upgrades", "processes"],
   colour: "#1a8f7a",
   leastNodes: 1,
+  isGraceful: true,
   schedule: (options) => UpgradeSchedule.start(options, 0, options.load?.from ?? 0, options.nodes.length),
   open: (cluster, runtime, calls) => new UpgradeInjector(cluster, runtime, calls),
 };

@@ -5,7 +5,7 @@ import type { Conditions } from "./finding.ts";
 import { faultInWords, needsInWords } from "./pattern.ts";
 import type { FindingRecord } from "./records.ts";
 import type { Sighting } from "./sightings.ts";
-import { NO_TRAITS, traitOf } from "./traits.ts";
+import { faultsIn, NO_TRAITS, traitOf } from "./traits.ts";
 
 /** `cases` are its trials, and `usual` the settings that go without saying. */
 export function conditionsOf(
@@ -21,7 +21,7 @@ export function conditionsOf(
   // A trial that failed without a thing outweighs the runs of one script.
   const isInAll = (fault: string): boolean => {
     const effect = traitOf(fault);
-    return !effect || cases.every(({ traits }) => traits === NO_TRAITS || traits.faults.includes(effect));
+    return !effect || cases.every(({ traits }) => traits === NO_TRAITS || faultsIn(traits).includes(effect));
   };
   const tested: (Comparison & { readonly words: string })[] = [
     ...faults.map((each) => ({

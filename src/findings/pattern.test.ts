@@ -47,3 +47,11 @@ it("a pattern explains no violation that breaks more, or that needs less", () =>
     }),
   );
 });
+
+it("matches a pattern that names a project's own fault, although that fault counts by its effect", () => {
+  const [parts] = fc.sample(PARTS, { seed: 1, numRuns: 1 });
+  const earlier = patternOf([sightingOf({ ...parts, faults: ["freeze", "kill"] })], false);
+  const renamed = { ...parts, faults: ["kill"], aliases: ["freeze"] };
+  expect(explains(earlier, sightingOf(renamed))).toBe(true);
+  expect(explains(earlier, sightingOf({ ...parts, faults: ["kill"] }))).toBe(false);
+});

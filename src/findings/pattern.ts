@@ -12,7 +12,7 @@ import { playOf } from "../../core/script/play.ts";
 import { listed } from "../../reports/html/format.ts";
 import { crashMessage, isInstance, logMessage, quoteIn } from "./last-words.ts";
 import type { Sighting } from "./sightings.ts";
-import { sorted } from "./traits.ts";
+import { faultsIn, sorted } from "./traits.ts";
 import { isInvariant, kindOf, namesSite, type Violation } from "./violation.ts";
 
 export const FindingId = z.string().regex(/^F-[0-9a-f]{6}$/, "is not the id of a finding, such as F-3fa9c1");
@@ -51,7 +51,7 @@ export function explains(pattern: Pattern, { violation, traits, settings, plans 
   const probed = pattern.functions.filter(
     (f) => Number(plans[0].workloadOptions?.[f]) > 0 && playOf(plans[0]).kind === "load",
   );
-  const has = { ...traits, functions: [...traits.functions, ...probed], settings };
+  const has = { ...traits, faults: faultsIn(traits), functions: [...traits.functions, ...probed], settings };
   return (
     isOfKind(pattern, violation) &&
     NEEDS.every((kind) => isSubset(pattern[kind], has[kind])) &&

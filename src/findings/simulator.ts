@@ -147,8 +147,11 @@ export class Simulator {
 
   /** What its plan shows with only those of its faults that have these effects. */
   async withOnly({ plans: [whole], given }: Sighting, effects: readonly string[]): Promise<Sighting[]> {
-    const isKept = (name: string): boolean =>
-      effects.includes(name === "power" ? "kill" : (effectOf(name) ?? name));
+    const isKept = (name: string): boolean => {
+      const fault = this.#session.project.faults.find((each) => each.name === name);
+      const halt = fault?.effect === "down" ? "kill" : fault?.effect === "paused" ? "pause" : undefined;
+      return [name, halt ?? (fault && effectOf(fault))].some((each) => each && effects.includes(each));
+    };
     const change = { faults: whole.faults?.filter(isKept) };
     return this.#budget === 0 ? [] : this.#experiment(whole, change, given, effects.includes("power"));
   }

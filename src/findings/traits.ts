@@ -1,8 +1,11 @@
 /** The traits of a run: what happened in it, as far as that distinguishes bugs with the same signature. */
 
 import { z } from "zod";
-import { faultSpans } from "../../core/history/fault-spans.ts";
+import type { Ability } from "../../core/cluster.ts";
+import { type Fault, haltsNodes, takesShape } from "../../core/fault.ts";
+import { faultSpans, tookEffect } from "../../core/history/fault-spans.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { takesDown } from "../../core/timeline/in-force.ts";
 import { type Outage, outagesOf } from "../../core/timeline/node-outages.ts";
 import { faults as builtinFaults } from "../../nemesis/index.ts";
 import { lastStageFault } from "../search/shrink/ending.ts";
@@ -15,6 +18,8 @@ export const Traits = z
      * disk, clock, …
      */
     faults: z.array(z.string()).readonly(),
+    /** The names of the project's own faults that count by their effect. The patterns of earlier releases have these names. */
+    aliases: z.array(z.string()).readonly().exactOptional(),
     /** The services whose nodes were killed or paused. */
     services: z.array(z.string()).readonly(),
     functions: z.array(z.string()).readonly(),
@@ -37,9 +42,23 @@ const EFFECTS: { readonly [cause in Outage["cause"]]: readonly string[] } = {
 export function traitsOf(run: Pick<Run, "history" | "trace" | "result">): Traits {
   const spans = faultSpans(run.history).filter(({ refused }) => refused === undefined);
   const outages = spans.length === 0 ? [] : outagesOf(run);
+  const traits = spans.map((span) => {
+    const { fault: name, effect, nodes } = span;
+    const trait = effectOf({
+      name,
+      effect,
+      needs: builtin(name)?.needs ?? (takesDown(span) ? ["processes"] : (span.needs ?? [])),
+    });
+    const hasHalted = haltsNodes(effect) && nodes.length > 0 && tookEffect(span);
+    return hasHalted ? (effect === "down" ? "kill" : "pause") : trait;
+  });
+  const aliases = sorted(
+    spans.flatMap(({ fault }, i) => (builtin(fault) || traits[i] === fault ? [] : fault)),
+  );
   return {
+    ...(aliases.length > 0 && { aliases }),
     faults: sorted([
-      ...spans.flatMap(({ fault }) => effectOf(fault) ?? []),
+      ...traits.flatMap((trait) => trait ?? []),
       ...outages.flatMap(({ cause }) => EFFECTS[cause]),
       ...(run.trace.some(({ kind }) => kind === "fault-cut") || lastStageFault(run) === "partition"
         ? ["network"]
@@ -50,19 +69,47 @@ export function traitsOf(run: Pick<Run, "history" | "trace" | "result">): Traits
   };
 }
 
-/** Undefined for a fault that may kill, pause or isolate a node: the trace says what it did. */
-export function effectOf(name: string): string | undefined {
-  const { needs = [] } = builtinFaults.find((fault) => fault.name === name) ?? {};
+/** The traits of the faults that need only one of the abilities which a history records. */
+const OF_ABILITIES: { readonly [ability in Ability]?: string } = {
+  backups: "restore",
+  clocks: "clock",
+  memberChanges: "membership",
+  quotas: "quota",
+  admin: "compact",
+};
+
+/**
+ * Undefined for a fault that may kill, pause or isolate a node: the trace says what it did. A fault whose declaration says
+ * nothing of its kind is a kind of its own.
+ */
+export function effectOf({
+  name,
+  effect,
+  needs,
+}: Pick<Fault, "name" | "effect" | "needs">): string | undefined {
   if (needs.includes("disks")) return "disk";
-  if (needs.includes("processes")) return undefined;
-  return needs.includes("links") ? "network" : name;
+  if (haltsNodes(effect) || needs.includes("processes")) return undefined;
+  if (takesShape(effect) || needs.includes("links")) return "network";
+  if (effect === "stalled") return "stall";
+  const [only, ...others] = needs;
+  return (only && others.length === 0 && OF_ABILITIES[only]) || name;
 }
 
-/** The trait that a run has if this fault has taken effect in it. Undefined if the fault has several ways to do so. */
+/** The trait or alias that a run has if this fault has taken effect in it. Undefined if the fault has several ways to do so. */
 export function traitOf(name: string): string | undefined {
-  const { effect, needs = [] } = builtinFaults.find((fault) => fault.name === name) ?? {};
-  if (effect === "down") return needs.includes("power") ? "power" : "kill";
-  return effect === "paused" ? "pause" : effectOf(name);
+  const fault = builtin(name);
+  if (fault === undefined) return name;
+  if (fault.effect === "down") return fault.needs.includes("power") ? "power" : "kill";
+  return fault.effect === "paused" ? "pause" : effectOf(fault);
+}
+
+/** Every word by which a pattern may refer to the faults of a run. */
+export function faultsIn({ faults, aliases = [] }: Traits): string[] {
+  return [...faults, ...aliases];
+}
+
+function builtin(name: string): Fault | undefined {
+  return builtinFaults.find((fault) => fault.name === name);
 }
 
 export function serviceOf(node: string): string | undefined {

@@ -18,11 +18,11 @@ export const NO_REGIONS = "only in plans with regions";
 
 const NOT_DURABLE = "the system says durable: false";
 const OF_STORAGE: readonly Ability[] = ["processes", "power", "disks", "quotas", "upgrades", "backups"];
-/** The faults that control processes only to pause them. */
-const PAUSING: readonly string[] = ["pause", "depose"];
+/** This fault pauses or isolates a leader, so it can declare no single effect. */
+const DEPOSE = "depose";
 
-function needsDurability(name: string, needs: readonly Ability[]): boolean {
-  return !PAUSING.includes(name) && needs.some((ability) => OF_STORAGE.includes(ability));
+function needsDurability({ name, effect, needs }: Fault): boolean {
+  return effect !== "paused" && name !== DEPOSE && needs.some((ability) => OF_STORAGE.includes(ability));
 }
 
 export interface FaultRow {
@@ -123,7 +123,8 @@ export class FaultTable {
       : [form, this.#obstacleTo(form)];
   }
 
-  #obstacleTo({ name, needs, awaits }: Fault): Obstacle | undefined {
+  #obstacleTo(fault: Fault): Obstacle | undefined {
+    const { name, needs, awaits } = fault;
     const { name: backend, events } = this.#place;
     const { system, regions } = this.#plan;
     const missing = needs.filter((ability) => !this.#abilities.has(ability));
@@ -139,7 +140,7 @@ export class FaultTable {
       return because(
         `waits for ${awaits.join(" or ")}, which system ${system} does not report on backend ${backend}; give a pattern for it in logs.events, or use call-hunt or ack-hunt, which need none`,
       );
-    if (missing.length === 0 && !this.#isDurable && needsDurability(name, needs))
+    if (missing.length === 0 && !this.#isDurable && needsDurability(fault))
       return {
         lack: NOT_DURABLE,
         refusal: `fault ${name} restarts nodes or hits their disks, and ${NOT_DURABLE}; leave the fault out, or remove that line`,

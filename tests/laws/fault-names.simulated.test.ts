@@ -1,18 +1,20 @@
 /** A verdict goes by what a fault declares and records. So renaming every fault of a run changes no verdict and no scope. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
+import { viewOf } from "../../core/cluster/views.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { causesIn } from "../../core/history/causes.ts";
+import { faultCompactions } from "../../core/history/fault-compactions.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
-import { projectOf } from "../../src/project/config.ts";
+import { traitsOf } from "../../src/findings/traits.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { cases } from "./testing/cases.ts";
+import { IDLE_STORE, project, RELAYS } from "./testing/toy-systems.ts";
 
-const project = projectOf({}, "config");
 const FAULTS = [
   ...["kill", "stop", "power", "pause", "partition", "flapping", "one-way", "restart", "leader-hunt"],
   ...["clock", "delay", "reset", "disk-error", "membership", "transfer", "compact", "snapshot", "loss"],
@@ -40,8 +42,10 @@ function renamed(fault: Fault, name: string, seed: number): Fault {
     name,
     schedule: (options) =>
       translated(fault.schedule({ ...options, random: seededRandom(seed).fork(fault.name) })),
-    open(...parts) {
-      const injector = fault.open(...parts);
+    open(cluster, runtime, calls) {
+      const trace = (kind: string, detail = {}) =>
+        runtime.trace(kind, { ...detail, ...("fault" in detail && { fault: name }) });
+      const injector = fault.open(cluster, viewOf(runtime, { trace }), calls);
       const invoke = injector.invoke.bind(injector);
       return Object.assign(injector, { invoke: (f, value) => invoke(inner(f), value) });
     },
@@ -53,17 +57,24 @@ function conclusionOf({ result, history, trace }: Run): unknown {
   const { validity, vacuous, verdicts, scope, faults, longestOutage } = result;
   // A correct store needs few excuses, so the law also compares what any checker would be told about the faults.
   const spans = [...faultsInForce({ history, trace }), ...causesIn(history)({ from: 0, until: history.end })];
-  const causes = spans.map(({ from, until, effect, needs }) => ({ from, until, effect, needs }));
-  const conclusion = { validity, vacuous, verdicts, scope, faults, longestOutage, causes };
+  const causes = spans.map(({ from, until, effect, needs, isGraceful }) => ({
+    from,
+    until,
+    effect,
+    needs,
+    isGraceful,
+  }));
+  const compactions = faultCompactions(history);
+  const conclusion = { validity, vacuous, verdicts, scope, faults, longestOutage, causes, compactions };
   return JSON.parse(JSON.stringify(conclusion).replaceAll("my-own-", ""));
 }
 
-async function conclusionWith(prefix: string, plan: PlanInput & { faults: string[]; seed: number }) {
+async function runWith(prefix: string, plan: PlanInput & { faults: string[]; seed: number }) {
   const faults = project.faults.map((fault) =>
     plan.faults.includes(fault.name) ? renamed(fault, prefix + fault.name, plan.seed) : fault,
   );
   const names = plan.faults.map((name) => prefix + name);
-  return conclusionOf(await runInMemory({ ...plan, faults: names }, { ...project, faults }));
+  return runInMemory({ system: "raftkv", ...plan, faults: names }, { ...project, faults });
 }
 
 it("renaming every fault of a run changes no verdict and no scope", async () => {
@@ -75,11 +86,32 @@ it("renaming every fault of a run changes no verdict and no scope", async () => 
         const availability = { outage: 2, recovery: 3 };
         const load = { nodes: 3, concurrency: 6, rate: 15, duration: 8, faultInterval: 2 };
         const plan = { ...load, workload, availability, seed, faults: all.splice(0, 3) };
-        expect(await conclusionWith("my-own-", plan), JSON.stringify(plan)).toEqual(
-          await conclusionWith("", plan),
+        expect(conclusionOf(await runWith("my-own-", plan)), JSON.stringify(plan)).toEqual(
+          conclusionOf(await runWith("", plan)),
         );
       }
     }),
     { numRuns: cases({ quick: 1, long: 10 }) },
+  );
+});
+
+it.each<[string[], PlanInput]>([
+  [["stop", "compact", "clock"], { workload: "watch", nodes: 3 }],
+  [["power", "flapping", "membership"], { workload: "register", nodes: 3 }],
+  [["pause", "partition", "compact-kill"], { workload: "watch", nodes: 3 }],
+  [["at-call", "stop"], RELAYS],
+  [["upgrade", "stop", "quota", "restore"], IDLE_STORE],
+])("renaming %j changes neither their times nor the traits of a finding", async (faults, subject) => {
+  const plan = { ...subject, faults, seed: 1, concurrency: 3, rate: 15, duration: 8, faultInterval: 2 };
+  const [own, builtin] = [await runWith("my-own-", plan), await runWith("", plan)];
+  expect(builtin.result.faults.filter(({ hits }) => hits === 0)).toEqual([]);
+  expect(conclusionOf(own)).toEqual(conclusionOf(builtin));
+  const { aliases, ...traits } = traitsOf(own);
+  // These faults declare no kind, so each is a kind of its own, beside what the trace shows.
+  const ofNoKind = ["at-call", "upgrade"].flatMap((name) => [`my-own-${name}`, name]);
+  const known = (all: readonly string[]) => all.filter((trait) => !ofNoKind.includes(trait));
+  expect(known(traits.faults)).toEqual(known(traitsOf(builtin).faults));
+  expect([...aliases, ...traits.faults]).toEqual(
+    expect.arrayContaining(faults.map((name) => `my-own-${name}`)),
   );
 });
