@@ -109,6 +109,14 @@ export interface SystemBase<Options = unknown> {
    */
   remarks?(options: Options): readonly string[];
   /**
+   * Returns the server's version, and these options as its operator would write them, such as `--election-timeout=1500`.
+   * The answer of a study names the version, and the settings in which its choice differs from the other configurations.
+   */
+  serverTerms?(
+    options: Options,
+    plan: Plan,
+  ): { readonly version?: string | undefined; readonly settings?: readonly string[] };
+  /**
    * Tests whether a node is ready: resolve if the node serves clients, and reject otherwise. Faultline repeats the call
    * while it waits for the node. Without this function, Faultline tries a read through the workload's client. In a
    * replicated store where only the leader serves reads, a follower that responds with a refusal also counts as ready.

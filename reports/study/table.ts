@@ -19,6 +19,8 @@ export interface Table {
   readonly columns: readonly Column[];
   readonly rows: readonly Row[];
   readonly bars?: Bars | undefined;
+  /** How many of the first columns name a row; 1 by default. */
+  readonly keyColumns?: number;
 }
 
 interface Bars {
@@ -45,13 +47,14 @@ export function sectionOfTable({
   columns,
   rows,
   command: flags,
+  keyColumns = 1,
 }: Table): Section {
   const notes = flags === undefined ? [] : [toApply(flags)];
-  return { title, from: "terminal", columns, rows: rows.map(({ cells }) => cells), notes };
+  return { title, from: "terminal", columns, rows: rows.map(({ cells }) => cells), notes, keyColumns };
 }
 
 export function toApply(flags: string): Text {
-  return ["To apply the choice: ", span("code", flags)];
+  return ["To test the choice with run, hunt or suite, add ", span("code", flags)];
 }
 
 export function swatch(colour: string): Html {

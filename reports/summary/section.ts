@@ -21,6 +21,8 @@ export interface Section {
   readonly states?: readonly string[];
   /** Whether a terminal has the first column as headings above the rows, which makes the table narrower. */
   readonly isGrouped?: boolean;
+  /** If set, a terminal splits a table that is too wide, and each part repeats so many of the first columns. */
+  readonly keyColumns?: number | undefined;
   readonly figure?: Html | undefined;
   readonly isFolded?: boolean;
   /** Whether a terminal shows all its notes, however many there are. */

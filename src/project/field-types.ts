@@ -116,6 +116,7 @@ const OF_SYSTEM: Rules<SystemDefinition> = {
   clientEvents: [Names, '["elected"]'],
   places: [byName(Callback), "{ simulated: (connect) => place }"],
   workloadDefaults: [Callback, "(workload) => ({ … })"],
+  serverTerms: [Callback, '(options) => ({ version: "1.2", settings: ["--size=" + options.size] })'],
   nodeNames: [Callback, '(plan) => ["a", "b"]'],
   swarm: [
     some({

@@ -10,6 +10,7 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
 import { isNative, systemOf } from "../registry.ts";
+import { isInSchedule } from "../settings/scheduled-faults.ts";
 import { groupOf, NUMBER, type Settings, SPELLINGS, seconds, withOverrides } from "../settings/spellings.ts";
 import { type Masks, textsOf, type Variables, variablesOf } from "../store/masks.ts";
 import { Gate } from "./gate/gate.ts";
@@ -155,7 +156,9 @@ export function planFlags(input: PlanInput): string {
 
 /** The flags that give these settings, which are named by their path. */
 export function setFlags(settings: Settings = {}): readonly string[] {
-  const variables = variablesOf(withOverrides({}, settings));
+  // A path into the schedule makes no plan by itself.
+  const whole = Object.entries(settings).filter(([path]) => !isInSchedule(path));
+  const variables = variablesOf(withOverrides({}, Object.fromEntries(whole)));
   return Object.entries(settings).map(
     ([path, value]) => `--set ${shellWord(`${path}=${textOf(path, value)}`, variables)}`,
   );

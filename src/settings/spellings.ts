@@ -9,6 +9,7 @@ import { PlanFields, type PlanInput, withSetting } from "../../core/plan.ts";
 import { sumOf } from "../../core/statistics.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, tooDeep } from "./limits.ts";
+import { requireSchedule, withChangedSchedule, withScheduleLast } from "./scheduled-faults.ts";
 import { withoutForeignOptions } from "./workload-options.ts";
 
 export type { Settings };
@@ -79,17 +80,20 @@ export function planOf(
   source: string,
   complete: Complete = (plan) => plan,
 ): Record<string, unknown> {
-  return normalized(layered(layers, source), source, complete);
+  const settings = layered(layers, source);
+  requireSchedule(settings, source);
+  return normalized(settings, source, complete);
 }
 
 /** Merges layers, the last on top, and leaves their values as they were written. Throws UsageError. */
 export function layered(layers: readonly Settings[], source = "plan"): Settings {
-  return withoutForeignOptions(layers.map((layer) => grouped(layer, source))).reduce((below, above) => {
+  const all = layers.flatMap(withScheduleLast).map((layer) => grouped(layer, source));
+  return withoutForeignOptions(all).reduce((below, above) => {
     // A higher layer could turn the value into a group again, and the lower group would be lost without an error.
     for (const [field, value] of Object.entries(above))
       if (Object.hasOwn(below, field) && isObject(below[field]) && !isObject(value))
         throw new UsageError(`${source}: ${field}: ${JSON.stringify(value)} is not a map of settings`);
-    return merged(below, above);
+    return merged(below, withChangedSchedule(below, above, source));
   }, {});
 }
 

@@ -2,12 +2,14 @@
 
 import { defineSystem } from "../define.ts";
 import { clientTls, withTls } from "./access.ts";
+import { flagsOf } from "./flags.ts";
 import { clientOf, ETCDCTL_PORT, PORTS } from "./members.ts";
 import { EtcdOptions } from "./options.ts";
 import { descriptors } from "./protocol/generated/descriptors.ts";
 import { check, program, real } from "./real.ts";
 import { swarm } from "./search.ts";
 import { etcdTenancy } from "./tenancy.ts";
+import { expectedVersion } from "./versions.ts";
 
 export const etcd = defineSystem({
   name: "etcd",
@@ -22,4 +24,10 @@ export const etcd = defineSystem({
   clients: { etcd: clientOf, "etcd-server": clientOf },
   tenancy: etcdTenancy,
   swarm,
+  serverTerms(options: EtcdOptions, { place }) {
+    // Other machines have their own binary.
+    const version = place === "ssh" || place === "attached" ? undefined : expectedVersion(options);
+    const extra = options.flags.length > 0 ? [options.flags.join(" ")] : [];
+    return { version: version ?? options.image, settings: [...flagsOf(options, version), ...extra] };
+  },
 });

@@ -163,6 +163,7 @@ export const OF_SYSTEM: Group = {
     connect: "elsewhere",
   } satisfies Fields<SqlTenancy>,
   workloadDefaults: "setting",
+  serverTerms: "setting",
   nodeNames: "setting",
   protocol: {
     name: "data",

@@ -1,5 +1,6 @@
 /** The definition of the built-in Raft key-value store as a system under test. */
 
+import { version } from "../../core/version.ts";
 import { defineSystem } from "../define.ts";
 import { clientOf } from "../etcd/members.ts";
 import { etcdTenancy } from "../etcd/tenancy.ts";
@@ -24,4 +25,11 @@ export const raftkv = defineSystem({
   shrinking,
   clients: { etcd: (context) => simulatedClient(context) ?? clientOf(context), "etcd-server": clientOf },
   explain: explainer,
+  serverTerms: ({ tickMs, electionTicks, heartbeatTicks }) => ({
+    version,
+    settings: [
+      `an election timeout of ${(tickMs * electionTicks) / 1_000} s (electionTicks=${electionTicks})`,
+      `a heartbeat every ${tickMs * heartbeatTicks} ms (heartbeatTicks=${heartbeatTicks})`,
+    ],
+  }),
 });

@@ -14,7 +14,6 @@ import { checkedJournal } from "../../core/runner/checking.ts";
 import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { type CampaignOptions, hunt, suite, sweep, tune } from "../../src/campaign/from-code.ts";
 import { Interrupted } from "../../src/campaign/progress.ts";
-import { UnfinishedStudy } from "../../src/campaign/tune/unfinished.ts";
 import { FindingRecords } from "../../src/findings/records.ts";
 import { builtins } from "../../src/registry.ts";
 import { checkersOfPlan } from "../../src/run/assemble.ts";
@@ -85,7 +84,7 @@ const COMMANDS = {
     const reports = await outcomeOf(tune(study, { ...options, onEvent })).then(
       ({ rated }) => rated.flatMap(({ standing, stored }) => (standing === "bad" ? [stored?.report] : [])),
       (error: unknown) => {
-        if (!(error instanceof UnfinishedStudy || error instanceof Interrupted)) throw error;
+        if (!(error instanceof Interrupted)) throw error;
         return [...warnings, error.message].flatMap(
           (text) => /broke a guarantee.*report: (\S+)/s.exec(text)?.[1] ?? [],
         );

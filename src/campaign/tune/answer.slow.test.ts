@@ -75,7 +75,7 @@ describe("a CPU limit that never throttled", () => {
   it("is enough", () => {
     const text = printedAfter("its cpu-slow had no effect", 0);
     expect(text).toMatch(
-      /Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*To apply the choice.*never throttled.*--place docker/s,
+      /Cannot tell for real nodes. In the simulator, use cpuLimit=500m.*To test the choice.*never throttled.*--place docker/s,
     );
     expect(text).not.toMatch(/processes|takes no time|Not tested/);
   });
@@ -177,7 +177,7 @@ it("withdraws a choice that real nodes rule out", () => {
   const [simulated, real] = [50, 500].map((ms) => concluded({ goal, limits, vary: { a: [1] } }, [ms]));
   const text = briefly({ ...simulated, confirmation: { place: "docker", answer: "", rated: real.rated } });
   expect(text).toContain("a=1 is best in the study, but is ruled out on docker");
-  expect(text).not.toContain("To apply");
+  expect(text).not.toContain("To test the choice");
 });
 
 it.each([{ goal }, {}])("exits with 2 if every configuration is ruled out, with %j", (fields) => {

@@ -5,7 +5,9 @@ import { afterAll, expect, it } from "vitest";
 import { systemTest } from "../../../core/testing/thorough.ts";
 import { type CampaignEvent, merge, tune } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
+import { plain } from "../output/terminal.ts";
 import type { Conclusion } from "./conclusion.ts";
+import { summaryOfTuning } from "./output.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-tune-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));
@@ -61,6 +63,29 @@ it.each([
 ])("refuses %j, for which it has no data", async (change, message) => {
   const sound = { ...study, vary: { rate: [5, 10] }, seeds: 10_000, ...change };
   await expect(tune(sound, options("no-data"))).rejects.toThrow(message);
+});
+
+it("varies a field of a scheduled fault, and names the system", async () => {
+  const base = { ...study.base, faultSchedule: [{ at: 1, fault: "pause", duration: 1 }] };
+  const vary = { "faultSchedule.0.duration": ["100ms", "1500ms"] };
+  const { rated, answer } = await tune({ ...study, base, vary, seeds: 2 }, options("fault"));
+  expect(rated.map(({ plan }) => plan.faultSchedule)).toEqual(
+    [0.1, 1.5].map((duration) => [{ at: 1, fault: "pause", duration }]),
+  );
+  expect(answer).toContain("The study measured tiny.");
+});
+
+it("has its runs, a page and a sufficient budget if the time runs out, and does not pass", async () => {
+  const conclusion = await tune(
+    { ...study, vary: { rate: [5, 10] }, seeds: 10_000 },
+    { ...options("late"), budget: 1e-9 },
+  );
+  expect(existsSync(conclusion.page ?? "")).toBe(true);
+  expect(conclusion.outOfTime?.needed).toBe(20_000);
+  expect(conclusion.rated.flatMap(({ readings }) => readings)).toHaveLength(conclusion.outOfTime?.done);
+  const { exitCode, facts } = summaryOfTuning(conclusion);
+  expect(exitCode).toBe(2);
+  expect(plain(facts)).toMatch(/tiny.*The time ran out after \d+ of 20000 runs.* --budget \d+[smh]/);
 });
 
 it("does not let a goal without data hide a violation", async () => {

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
 import { requiredIn } from "../../../core/scope.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { fewestSeeds } from "../../metrics/statistics/ratio.ts";
@@ -15,13 +16,14 @@ import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Shard } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readNamed } from "../../store/settings-file.ts";
-import type { Campaign, Engine } from "../engine.ts";
+import type { Campaign, Engine, Spent } from "../engine.ts";
 import type { RunNames } from "../executor/moved-run.ts";
 import type { CampaignKind } from "../lifecycle.ts";
 import { type Listed, ListedTrials, listedEntry } from "../listed.ts";
 import { withMeasuredLoad } from "../measured-load.ts";
 import { publish } from "../output/files.ts";
 import type { Tally } from "../progress.ts";
+import type { OutOfTime } from "./answer/out-of-time.ts";
 import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
 import { idleInStudy } from "./idle.ts";
@@ -32,9 +34,9 @@ import { TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
 import { pageOfTuning } from "./page/page.ts";
 import { firstRound, nextRound } from "./race.ts";
-import { decisive, type Measurement, violationIn } from "./rating.ts";
+import { decisive, hasLost, type Measurement, violationIn } from "./rating.ts";
 import { Reading } from "./reading.ts";
-import { DEFAULT_BUDGET_SECONDS, realCommand } from "./simulator-limits.ts";
+import { DEFAULT_BUDGET_SECONDS, realCommand, realSeconds } from "./simulator-limits.ts";
 import {
   type Candidate,
   candidatesOf,
@@ -356,7 +358,7 @@ export class Tuning
   }
 
   /** Where the budget ended the study early, the seeds that not all candidates of the round had count only with their violations and required omissions. */
-  async conclude(): Promise<Conclusion | undefined> {
+  async conclude(spent: Spent): Promise<Conclusion | undefined> {
     if (this.shard.count > 1) return undefined;
     const metric = this.#unmeasured();
     // A later seed that was running meanwhile may have found a violation, which no error may hide.
@@ -373,9 +375,13 @@ export class Tuning
     const seeds = Math.min(
       ...finished.map(({ readings, planned }) => (readings.length < planned ? readings.length : Infinity)),
     );
+    const isUnrated = seeds < 2;
     const inOrder = [...this.results].sort(([a], [b]) => a - b);
     const measured = finished.map((candidate, i) => {
-      const readings = candidate.readings.slice(0, Math.max(seeds, this.#earlierSeeds[i] ?? 0));
+      const readings = candidate.readings.slice(
+        0,
+        isUnrated ? undefined : Math.max(seeds, this.#earlierSeeds[i] ?? 0),
+      );
       const own = inOrder.flatMap(([trial, reading]) => (trial % length === i ? reading : []));
       const firsts = new Set([
         own.findIndex((reading) => this.isInvalid(reading)),
@@ -384,14 +390,13 @@ export class Tuning
       const late = own.filter((_, at) => at >= readings.length && firsts.has(at)).map(withoutFigures);
       return { ...candidate, readings: [...readings, ...late] };
     });
-    if (seeds < 2) {
+    if (isUnrated && (this.#session === undefined || isInterrupted(this.#session))) {
       const violations = measured.flatMap((each) => {
         const broken = violationIn(each);
         return broken ? violationSentence(each.setting, broken) : [];
       });
       // An interrupted campaign rejects with another error.
-      for (const message of this.#session && isInterrupted(this.#session) ? violations : [])
-        this.#session?.notify({ kind: "warning", message });
+      for (const message of violations) this.#session?.notify({ kind: "warning", message });
       throw new UnfinishedStudy(this.results.size, this.count, violations);
     }
     if (this.#session === undefined) return conclude(this.#study, measured);
@@ -403,12 +408,38 @@ export class Tuning
       this.#settings.overrides,
       (rated) => realCommand(this.#study, rated, this.#settings, project),
       this.#settings.skipped,
+      isUnrated,
     );
     const times = measured.map(({ setting, network }, i) => ({
       setting,
       network,
       seconds: this.#seconds[i] ?? 0,
     }));
-    return publish(TUNINGS, { ...conclusion, times }, this.#session, (each) => pageOfTuning(each, project));
+    const isOutOfTime = seeds < Infinity && !isInterrupted(this.#session);
+    const outOfTime = isOutOfTime && {
+      ...this.#shortage(conclusion, spent),
+      ...(isUnrated && { isUnrated }),
+    };
+    const rated = conclusion.rated.map((each) => ({
+      ...each,
+      server: each.server ?? { system: systemOf(each.plan, project).name, settings: [] },
+    }));
+    const whole = { ...conclusion, rated, times, ...(outOfTime && { outOfTime }) };
+    return publish(TUNINGS, whole, this.#session, (each) => pageOfTuning(each, project));
+  }
+
+  /** How many runs the study would need, and how long one takes. */
+  #shortage({ rated }: Conclusion, { seconds }: Spent): OutOfTime {
+    const study = this.#study;
+    const least = study.seeds;
+    const toDecide = rated.map(({ comparison }) => (study.addsSeeds && comparison?.seedsNeeded) || 0);
+    const needed = rated.map((each, i) => {
+      const own = each.standing === "best" ? Math.max(...toDecide) : (toDecide[i] as number);
+      return Math.max(this.#seeds[i] as number, hasLost(each) ? 0 : Math.max(least, own));
+    });
+    const done = this.results.size;
+    const inRealTime = this.#candidates.map(({ plan, ramp }) => realSeconds(plan, ramp !== undefined));
+    const secondsPerRun = done > 0 ? seconds / done : Math.max(seconds, ...inRealTime);
+    return { done, needed: sumOf(needed), secondsPerRun };
   }
 }

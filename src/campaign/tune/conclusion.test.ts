@@ -119,7 +119,7 @@ describe("a conclusion", () => {
     const { goal: _, ...study } = parseStudy(input, "s");
     const measured = conclusion.rated.slice(2).map((each) => ({ ...each, weather: [] }));
     expect(conclude({ ...study, limits: {}, metrics: ["latency", "outage"] }, measured).answer).toMatch(
-      / The mean outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\.$/,
+      / The mean outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\./,
     );
   });
 

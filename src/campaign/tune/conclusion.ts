@@ -4,11 +4,14 @@ import { z } from "zod";
 import { groupBy } from "../../../core/history/group.ts";
 import { ScopeOrEmpty, unchecked } from "../../../core/result/schemas.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import { METHODS, Methods } from "../../metrics/methods.ts";
 import { MARGIN } from "../../metrics/metric.ts";
 import { findMetric } from "../../metrics/table.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { fullAnswerIn, inFull, vacuousAnswer, warningOf } from "./answer/answer.ts";
+import { groupsIn, missedEvents, systemsOf } from "./answer/observations.ts";
+import { OutOfTime, UNRATED } from "./answer/out-of-time.ts";
 import { compactedWatchesIn } from "./compacted-watches.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import { overriddenNetworks } from "./idle.ts";
@@ -48,6 +51,8 @@ const ConclusionFields = z.object({
     .object({ reason: z.string(), command: z.string().exactOptional() })
     .readonly()
     .exactOptional(),
+  /** Set if the budget ran out before the study had made all of its runs. Missing before release 0.9. */
+  outOfTime: OutOfTime.exactOptional(),
   /** Sentences on how the load went, such as how many requests failed. */
   remarks: z.array(z.string()).readonly().exactOptional(),
   rated: z.array(Rated).readonly(),
@@ -87,7 +92,8 @@ export function upgraded(stored: Conclusion): Conclusion {
   const study = { ...stored.study, margin: stored.study.margin ?? MARGIN.simulated };
   const rated = [...groupBy(stored.rated, ({ network }) => network).values()].flatMap((all) => {
     if (stored.study.margin === undefined) return rate(study, all, false);
-    return stored.vacuous || all.some((each) => "keepsLimits" in each) ? all : withLimitsChecked(study, all);
+    const isUnrated = stored.vacuous || stored.outOfTime?.isUnrated;
+    return isUnrated || all.some((each) => "keepsLimits" in each) ? all : withLimitsChecked(study, all);
   });
   return { ...stored, study, rated };
 }
@@ -96,8 +102,8 @@ const ONLY_COMPUTING =
   "The simulator does not measure computing, so it also sees no effect of a setting that only changes how much a node computes.";
 
 /**
- * Concludes from candidates that were run with the same seeds, at least two of them each. `realCommand` gives the
- * command that runs the study on real nodes.
+ * Concludes from candidates that were run with the same seeds. A rating needs at least two seeds of each. `realCommand`
+ * gives the command that runs the study on real nodes.
  */
 export function conclude(
   study: Study,
@@ -106,21 +112,20 @@ export function conclude(
   overrides?: Overrides,
   realCommand: (rated: readonly Rated[]) => string | undefined = () => undefined,
   skipped: Skipped = [],
+  isUnrated = false,
 ): Conclusion {
-  const ineffective = ineffectiveSettings(study, measured);
-  const rated = study.networks.flatMap((network) =>
-    rate(
-      study,
-      measured.filter((each) => each.network === network),
-      ineffective !== undefined,
-    ),
-  );
+  const ineffective = isUnrated ? undefined : ineffectiveSettings(study, measured);
+  const rated = study.networks.flatMap((network) => {
+    const all = measured.filter((each) => each.network === network);
+    return isUnrated ? all.map((each) => unrated(study, each)) : rate(study, all, ineffective !== undefined);
+  });
   const isUnexplained = ineffective?.length && untestedAmong(ineffective, rated).length === 0;
   const reason =
     isUnexplained && freeSizes(rated).length === 0 ? ONLY_COMPUTING : whyBeyondSimulator(study, rated);
   const command = reason && realCommand(rated);
   const readings = measured.flatMap((each) => each.readings);
-  const warnings = ineffective ? [] : [...untestedSentences(untestedIn(rated)), ...compactedWatchesIn(rated)];
+  const warnings =
+    ineffective || isUnrated ? [] : [...untestedSentences(untestedIn(rated)), ...compactedWatchesIn(rated)];
   const remarks = [
     ...overriddenNetworks(study).map((each) => `The setting ${each}.`),
     ...warnings,
@@ -128,7 +133,14 @@ export function conclude(
   ];
   const answers = ineffective
     ? inFull(vacuousAnswer(study, ineffective, rated))
-    : study.networks.flatMap((each) => answerIn(study, rated, each));
+    : isUnrated
+      ? inFull(UNRATED)
+      : [
+          ...study.networks.flatMap((each) => answerIn(study, rated, each)),
+          ...groupsIn(study, rated),
+          ...missedEvents(rated),
+        ];
+  const systems = systemsOf(rated);
   return {
     study,
     ...(overrides && { overrides }),
@@ -138,6 +150,7 @@ export function conclude(
       ...overridesNote(overrides),
       ...answers,
       ...warnings,
+      systems === "" ? [] : `The study measured ${systems}.`,
       ...conditionsOf(rated, skipped),
       reason ?? [],
     ]
@@ -152,13 +165,25 @@ export function conclude(
   };
 }
 
+/** Only the figures and a violation count, since one run says nothing about a limit or a rival. */
+function unrated(study: Study, own: Measurement): Rated {
+  const { network, setting, plan, readings } = own;
+  const none = { network, setting, plan, readings, figures: {}, pareto: false };
+  if (readings.length === 0) return { ...none, standing: "measured", reason: "no run has finished" };
+  const [rated] = rate({ ...study, limits: {}, goal: undefined }, [own], true);
+  return rated as Rated;
+}
+
 function answerIn(study: Study, rated: readonly Rated[], network: string): string[] {
   const broken = rated.filter((each) => each.network === network && violationIn(each));
   const names = few(
     broken.map(({ setting }) => setting),
     "",
   ).join("; ");
-  return [...fullAnswerIn(study, rated, network), ...(names === "" ? [] : [`Broke a guarantee: ${names}.`])];
+  return [
+    ...fullAnswerIn({ study, rated }, network),
+    ...(names === "" ? [] : [`Broke a guarantee: ${names}.`]),
+  ];
 }
 
 function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrupted: boolean): Scope {
@@ -185,8 +210,10 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
       ],
       notTried: cutShort(
         amount(
-          Math.max(...measured.map(({ readings, planned = study.seeds }) => planned - readings.length)),
-          "seed",
+          sumOf(
+            measured.map(({ readings, planned = study.seeds }) => Math.max(0, planned - readings.length)),
+          ),
+          "run",
         ),
         isInterrupted ? "interruption" : "budget",
       ),

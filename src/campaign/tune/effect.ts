@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import type { Json } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { isInSchedule } from "../../settings/scheduled-faults.ts";
 import { byPath } from "../../settings/spellings.ts";
 import { type Exercise, MECHANISMS, mergeExercises } from "./mechanisms.ts";
 import type { Reading } from "./reading.ts";
@@ -56,7 +57,10 @@ export function seedsAlike(a: Runs, b: Runs): number {
 
 /** The values that a configuration or the study's base gives, by their whole paths. */
 export function valuesOf({ base, settings }: Study, setting: string): ReadonlyMap<string, Json> {
-  return new Map(Object.entries(byPath([base, settings[setting] ?? {}]) as Study["base"]));
+  const own = Object.entries(settings[setting] ?? {});
+  // A varied field of a scheduled fault stays a setting of its own, and does not become part of the whole list.
+  const whole = byPath([base, Object.fromEntries(own.filter(([path]) => !isInSchedule(path)))]);
+  return new Map([...Object.entries(whole as Study["base"]), ...own.filter(([path]) => isInSchedule(path))]);
 }
 
 /** The paths of the settings that do not have one value in all of these configurations. */

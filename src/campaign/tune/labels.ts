@@ -2,6 +2,7 @@
 import { settingAt } from "../../../core/plan/layers.ts";
 import { combinations } from "../../../core/plan.ts";
 import { counted } from "../../../reports/html/format.ts";
+import { isInSchedule, scheduledField } from "../../settings/scheduled-faults.ts";
 import type { Study } from "./study.ts";
 
 type Named = { readonly setting: string };
@@ -16,13 +17,15 @@ export function axesOf({ vary }: Study): string[] {
  * varied setting would get that name too.
  */
 export function shortPath({ vary, base }: Study, path: string): string {
-  const short = (whole: string): string =>
-    whole.startsWith("faultSchedule.")
-      ? whole.replace(/^faultSchedule\.(\d+)\.(?:value\.)?/, (all, i) => {
-          const fault = settingAt(base, `faultSchedule.${i}.fault`);
-          return typeof fault === "string" && whole !== `${all}fault` ? `${fault}.` : "";
-        })
-      : whole.replace(/^(?!regions\.)[^.]+\./, "");
+  const short = (whole: string): string => {
+    const scheduled = scheduledField(whole);
+    if (scheduled === undefined)
+      return isInSchedule(whole) ? whole : whole.replace(/^(?!regions\.)[^.]+\./, "");
+    const fault = settingAt(base, scheduled.nameAt);
+    return typeof fault === "string" && whole !== scheduled.nameAt
+      ? `${fault}.${scheduled.field}`
+      : scheduled.field;
+  };
   return Object.keys(vary).some((other) => other !== path && short(other) === short(path))
     ? path
     : short(path);

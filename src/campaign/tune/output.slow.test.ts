@@ -95,7 +95,7 @@ it("names the overrides in every output, and in the flags that apply the choice"
   const others = [renderPage(summary, String), renderMarkdown(summary), renderJUnit(summary)];
   for (const output of [terminal, ...others, JSON.stringify(conclusion)])
     expect(output.replaceAll("\\", "")).toContain("Every run had --set raftkv.electionTicks=50.");
-  expect(terminal).toMatch(/To apply the choice: --set raftkv.electionTicks=50/);
+  expect(terminal).toMatch(/To test the choice .* --set raftkv.electionTicks=50/);
 });
 
 it("says what it will do, and explains the figures of an interrupted study", async () => {
@@ -120,7 +120,7 @@ it("says what it will do, and explains the figures of an interrupted study", asy
   const [header, rest] = renderPage(summary, String).split("The answer in full");
   for (const text of [
     "Undecided: the mean outage",
-    "interrupted after 2 of its 8 seeds",
+    "interrupted after 2 of 8 runs each",
     "Every run had --place docker.",
     "About 7 runs each would decide",
   ])

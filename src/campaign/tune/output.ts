@@ -4,6 +4,7 @@ import { sectionOfTable, toApply } from "../../../reports/study/table.ts";
 import type { Listing } from "../output/files.ts";
 import { verdictTest } from "../output/junit.ts";
 import { type Summary, span, type TestCase } from "../output/summary.ts";
+import { MORE_TIME } from "../scope.ts";
 import { Conclusion, upgraded } from "./conclusion.ts";
 import { detailsOf } from "./page/details.ts";
 import { overviewOf, repeatWord, wasInterrupted } from "./page/overview.ts";
@@ -33,11 +34,11 @@ function headlineOf(stored: Conclusion): string {
 }
 
 /**
- * A study fails if it was interrupted or is vacuous, or if a configuration is incomplete. With a goal, some configuration
+ * A study fails if it was interrupted, ran out of time or is vacuous, or if a configuration is incomplete. With a goal, some configuration
  * must be within the limits. Without a goal, each configuration needs a run that was checked, and not all may be ruled out.
  */
 export function summaryOfTuning(conclusion: Conclusion): Summary {
-  const { study, rated, answer, scope, vacuous, confirmation, times } = conclusion;
+  const { study, rated, answer, scope, vacuous, confirmation, times, outOfTime } = conclusion;
   const secondsOf = ({ setting, network }: Rated): number =>
     times?.find((each) => each.setting === setting && each.network === network)?.seconds ?? 0;
   const isAnswered =
@@ -46,9 +47,11 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
     (study.goal === undefined
       ? !rated.some(isUnchecked) && rated.some(({ standing }) => standing !== "bad")
       : rated.some(({ standing }) => standing === "best"));
-  const isWhole = !wasInterrupted(conclusion);
+  const isWhole = !wasInterrupted(conclusion) && outOfTime === undefined;
   const hasFailed =
-    rated.some((each) => each.readings.some(isLateViolation)) || confirmation?.rated.some(violationIn);
+    rated.some(
+      (each) => each.readings.some(isLateViolation) || (outOfTime?.isUnrated && violationIn(each)),
+    ) || confirmation?.rated.some(violationIn);
   const exitCode = hasFailed ? 1 : isAnswered && isWhole && vacuous === undefined ? 0 : 2;
   const isLimitOpen = asksForLimits(study) && rated.some(({ keepsLimits }) => keepsLimits === undefined);
   const verdict = exitCode === 0 && !rated.some(isOpen) && !isLimitOpen ? "valid" : "unknown";
@@ -62,14 +65,17 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
     headline,
     exitCode,
     facts: [
+      ...notes,
       ...(command ? [toApply(command)] : []),
       span("muted", origin.join(" · ")),
-      ...notes,
       ...caveats,
       ...footnotes,
     ],
     sections: [...tables.map(sectionOfTable), ...detailsOf(conclusion)],
-    scope,
+    // A caveat has said that the time ran out.
+    scope: outOfTime
+      ? { ...scope, notTried: scope.notTried.filter(({ remedy }) => remedy !== MORE_TIME) }
+      : scope,
     tests: [
       ["campaign", [verdictTest("verdict", { verdict, exitCode, headline: answer })]],
       ["configurations", rated.map((each) => ({ ...testOf(each), seconds: secondsOf(each) }))],
@@ -87,7 +93,7 @@ export function openingOf({ settings, networks, seeds, addsSeeds }: Study, budge
   const where = networks.length > 1 ? ` in each of ${networks.length} networks` : "";
   const time = budget % 60 === 0 ? counted(budget / 60, "minute") : counted(budget, "second");
   if (addsSeeds)
-    return `Comparing ${counted(length, "configuration")}${where}. The study adds seeds until it has an answer, for at most ${time} (--budget).`;
+    return `Comparing ${counted(length, "configuration")}${where}. The study adds runs until it has an answer, for at most ${time} (--budget).`;
   return `${what}${where} (${length * networks.length * seeds} in all). The study stops early if it takes more than ${time} (--budget).`;
 }
 
@@ -104,6 +110,6 @@ function testOf(rated: Rated): TestCase {
   return {
     name,
     element: "error",
-    results: [{ message: `no run could be checked: ${readings[0]?.summary}` }],
+    results: [{ message: readings[0] ? `no run could be checked: ${readings[0].summary}` : reason }],
   };
 }

@@ -28,6 +28,7 @@ import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { FaultOutages, outagesByFault } from "./outages.ts";
 import { Reading } from "./reading.ts";
+import { Server } from "./server.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
 import { isRepeatable, type Study } from "./study.ts";
 import { compared, Figures, figure, limitText, named } from "./words.ts";
@@ -45,6 +46,8 @@ const RatedFields = z.object({
   network: z.string(),
   setting: z.string(),
   plan: UncheckedPlan,
+  /** The system with its version, and its settings in the server's own terms. Missing before release 0.9. */
+  server: Server.exactOptional(),
   standing: Standing,
   /** The reason for its standing. */
   reason: z.string(),
@@ -132,6 +135,7 @@ export function rate(
       network,
       setting,
       plan,
+      ...(readings[0]?.server && { server: readings[0].server }),
       figures,
       ...(lowerBounds.length > 0 && { lowerBounds }),
       ...rating,

@@ -9,6 +9,7 @@ import { Latencies } from "./load/latencies.ts";
 import { Curves, LoadFigures } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { InjectionOutage } from "./outages.ts";
+import { Server } from "./server.ts";
 
 /** One run of a candidate. The conclusion has only the scope, the load and the curves of all runs together. */
 export const Reading = z
@@ -25,6 +26,8 @@ export const Reading = z
     /** The faults whose limit was in force under load, and never throttled a node. */
     unreachedLimits: z.array(z.string()).readonly().exactOptional(),
     seed: z.number(),
+    /** Only the first run of a configuration has it, and none before release 0.9. */
+    server: Server.exactOptional(),
     /** If it is the first invalid run of its candidate, the line that names its violation. */
     headline: z.string().exactOptional(),
     /** Where the run is stored, if it is. */

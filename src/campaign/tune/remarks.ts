@@ -1,4 +1,5 @@
 /** What a reader must know about the load of a study in order to read its figures rightly. */
+import { groupBy } from "../../../core/history/group.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Skipped } from "./impossible.ts";
@@ -20,24 +21,33 @@ const CEILINGS: { readonly [ceiling in Ceiling]: string } = {
 /** A workload that leaves out a smaller share of the offered load changes no figure much. */
 const NOTABLE_SHARE = 0.05;
 
-/** "kill (n1) and pause"; undefined if an earlier release has not recorded the faults. */
+const ROLES: ReadonlyMap<string, string> = new Map([
+  ["leader", "the leader"],
+  ["follower", "a follower"],
+  ["all", "all nodes"],
+]);
+
+/** What follows the name of a fault: " of the leader", " (isolate-leader)", or nothing. */
+export function ofTargets(targets: readonly string[]): string {
+  if (targets.length === 0) return "";
+  const isNode = (target: string): boolean => ROLES.has(target) || /^n\d+$/.test(target);
+  return targets.every(isNode)
+    ? ` of ${listed(targets.map((each) => ROLES.get(each) ?? each))}`
+    : ` (${targets.join(", ")})`;
+}
+
+/** "kill or stop of the leader", where "or" joins faults that not all configurations had. Undefined for an earlier release. */
 export function faultsOf(rated: readonly Rated[]): string | undefined {
-  const injectedIn = ({ faults = [], unreachedLimits = [] }: Rated): string[] => [
-    ...faults,
-    ...unreachedLimits,
-  ];
-  const lists = [...new Set(rated.flatMap(injectedIn))].map((fault) => {
-    const hit = rated.filter((each) => injectedIn(each).includes(fault));
-    const targets = hit.flatMap(({ plan }) =>
-      (plan.faultSchedule ?? []).flatMap((each) => (each.fault === fault && each.target) || []),
-    );
-    const details = [
-      ...new Set(targets),
-      ...(hit.length < rated.length ? [`in ${hit.length} of ${rated.length} configurations`] : []),
-    ];
-    return details.length > 0 ? `${fault} (${details.join(", ")})` : fault;
-  });
-  return rated.every(({ faults }) => faults) ? listed(lists) : undefined;
+  if (!rated.every(({ faults }) => faults)) return undefined;
+  const injected = rated.map(({ faults = [], unreachedLimits = [] }) => [...faults, ...unreachedLimits]);
+  const schedule = rated.flatMap(({ plan }) => plan.faultSchedule ?? []);
+  const byTargets = groupBy([...new Set(injected.flat())], (fault) =>
+    ofTargets([...new Set(schedule.flatMap((each) => (each.fault === fault && each.target) || []))]),
+  );
+  const isCommon = (fault: string): boolean => injected.every((faults) => faults.includes(fault));
+  return [...byTargets]
+    .map(([targets, faults]) => `${faults.some(isCommon) ? listed(faults) : faults.join(" or ")}${targets}`)
+    .join(", ");
 }
 
 /** What belongs to every answer: the faults, pinned clients, the skipped configurations, and the commonest error. */

@@ -50,7 +50,7 @@ export const Study = z.strictObject({
     .record(z.string(), z.array(z.json()).min(1))
     .default({})
     .describe(
-      "for each setting, by its path, the values that it takes; every combination is a configuration",
+      "for each setting, by a path such as `disk.syncMs` or `faultSchedule.0.duration`, the values that it takes; every combination is a configuration",
     ),
   metrics: z
     .array(metric)

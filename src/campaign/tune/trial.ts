@@ -27,6 +27,7 @@ import { type Curve, curvesOf, loadFiguresOf } from "./load/profile.ts";
 import { exercisesIn, mergeExercises } from "./mechanisms.ts";
 import { outagesOfRun } from "./outages.ts";
 import type { Reading } from "./reading.ts";
+import { serverOf } from "./server.ts";
 import { isRepeatable } from "./study.ts";
 import { withoutFigures } from "./unfinished.ts";
 import { omissionsOf } from "./unreached-limits.ts";
@@ -152,6 +153,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   const headline = stored && headlineOf(stored, context.project);
   const reading: Reading = {
     seed,
+    ...(isExample && { server: serverOf(plan, context.project) }),
     samples,
     ...(measured.faults.length > 0 && { outages: outagesOfRun(measured, plan) }),
     validity,

@@ -117,7 +117,7 @@ function countOf(metric: string, { figures, readings = [] }: Sampled): string | 
   const exposures = samples.map(({ exposure }) => (unit === "/run" ? 1 : (exposure ?? Number.NaN)));
   const count = Math.round(sumOf(samples.map(({ value }, i) => value * (exposures[i] as number))));
   if (samples.length === 0 || Number.isNaN(count)) return undefined;
-  if (unit === "/M") return `${amount(count)} in ${counted(Math.round(1e6 * sumOf(exposures)), "event")}`;
+  if (unit === "/M") return `${amount(count)} in ${amount(Math.round(1e6 * sumOf(exposures)))} events`;
   const inRuns = `${amount(count)} in ${counted(samples.length, "run")}`;
   if (unit === "/h") return count === 0 ? inRuns : `${inRuns} (${inUnit(metric, figures[metric]?.value)})`;
   return unit === "/run" ? inRuns : undefined;

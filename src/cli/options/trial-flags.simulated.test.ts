@@ -157,7 +157,7 @@ describe("--budget", () => {
     "ends %s",
     async (line) => {
       const { seeds, stderr } = await observe(`${line} --jobs 1 --trials ${MANY} --budget 0.1s ${COMMON}`);
-      expect(stderr).not.toMatch(/^faultline: (?!--budget: ran out)/m);
+      expect(stderr).not.toMatch(/^faultline: /m);
       expect(seeds.length).toBeLessThan(MANY);
     },
   );

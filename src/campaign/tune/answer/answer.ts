@@ -1,7 +1,9 @@
 /** The answer to a study's question in words. `decision.ts` says what the answer is. */
 
+import { sumOf } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
-import { axesOf, shortPath } from "../labels.ts";
+import type { Conclusion } from "../conclusion.ts";
+import { axesOf, mentionOf, shortPath } from "../labels.ts";
 import { isUnchecked, leading, type Rated, ranked, violationIn } from "../rating.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
@@ -14,15 +16,15 @@ import { answerByGoal } from "./goal.ts";
 import { answerByLimits } from "./limits.ts";
 import type { Answer, Context } from "./phrases.ts";
 
-/** `secondsPerSeed` is the time that one more run of every configuration takes, if that is known. */
-export function answerFor(
-  study: Study,
-  rated: readonly Rated[],
-  network: string,
-  secondsPerSeed?: number,
-): Answer {
+/** The parts of a conclusion on which an answer rests. */
+type Results = Pick<Conclusion, "study" | "rated" | "times" | "confirmation">;
+
+export function answerFor({ study, rated, times, confirmation }: Results, network: string): Answer {
   const all = rated.filter((each) => each.network === network);
-  const answer = worded(decide(study, all), { study, all, rated, secondsPerSeed });
+  const secondsPerSeed =
+    times && sumOf(times.map(({ seconds }, i) => seconds / (rated[i]?.readings.length || 1)));
+  const decision = decide(study, all, confirmation?.contradicted?.includes(network));
+  const answer = worded(decision, { study, all, rated, secondsPerSeed });
   const { goal } = study;
   if (goal !== undefined) {
     const effects = axesOf(study).length > 1 ? effectsOn(goal, study, all) : [];
@@ -51,14 +53,18 @@ function worded(decision: Decision, context: Context): Answer {
       const [byGoal, ...rest] = inFull(answerByGoal(decideByGoal(study.goal, study, all), context));
       return { ...answer, details: [...(answer.details ?? []), `By the goal alone: ${byGoal}`, ...rest] };
     }
+    case "contradicted":
+      return {
+        headline: `Undecided: the study favours ${mentionOf(study, decision.best)}, but real nodes show the opposite order`,
+      };
     default:
       return answerByGoal(decision, context);
   }
 }
 
 /** All sentences of the answer in one network. */
-export function fullAnswerIn(study: Study, rated: readonly Rated[], network: string): [string, ...string[]] {
-  const [headline, ...rest] = inFull(answerFor(study, rated, network));
+export function fullAnswerIn(results: Results, network: string): [string, ...string[]] {
+  const [headline, ...rest] = inFull(answerFor(results, network));
   return [`In the network ${network}, ${headline.charAt(0).toLowerCase()}${headline.slice(1)}`, ...rest];
 }
 
@@ -100,7 +106,9 @@ export function warningOf(rated: readonly Rated[]): string[] {
   const invalid = count(rated.filter(violationIn));
   const all = counted(count(rated), "configuration");
   const incomplete = count(rated.filter((each) => each.incomplete !== undefined));
-  const unchecked = count(rated.filter((each) => each.incomplete === undefined && isUnchecked(each)));
+  const unchecked = count(
+    rated.filter((each) => each.incomplete === undefined && each.readings.length > 0 && isUnchecked(each)),
+  );
   return [
     ...(invalid === 0 ? [] : [`${invalid} of ${all} broke a guarantee.`]),
     ...(incomplete === 0 ? [] : [`${incomplete} of ${all} could not be tested as planned.`]),

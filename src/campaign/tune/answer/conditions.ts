@@ -1,20 +1,20 @@
 /** Tells the settings that an operator chooses from the faults and other conditions, which nobody chooses. */
 import { isDeepStrictEqual } from "node:util";
-import { isObject } from "../../../../core/history/json.ts";
 import type { Json } from "../../../../core/history/op.ts";
-import { flattened } from "../../../../core/plan/layers.ts";
+import { isInSchedule, withScheduleByPath } from "../../../settings/scheduled-faults.ts";
 import { byPath } from "../../../settings/spellings.ts";
 import type { Study } from "../study.ts";
 
-/** The fields of a plan that say what happens to the system. */
+/** The fields of a plan that say what happens to the system, besides the schedule of faults. */
 const CONDITIONS: readonly string[] = [
-  ...["faults", "faultSchedule", "faultInterval", "faultDuration", "maxFaultDuration", "target"],
-  ...["script", "scriptSteps", "bug", "bandwidthLimit", "network", "disk", "processor"],
+  ...["faults", "faultInterval", "faultDuration", "maxFaultDuration", "target"],
+  ...["script", "bug", "bandwidthLimit", "network", "disk", "processor"],
   ...["workload", "rate", "burstSize", "valueSize", "initialData", "initialKeys"],
 ];
 
 export function isCondition(path: string): boolean {
-  return CONDITIONS.includes(path.replace(/\..*/s, ""));
+  const field = path.replace(/\..*/s, "");
+  return CONDITIONS.includes(field) || isInSchedule(`${field}.`);
 }
 
 /** Whether the configurations differ in a condition, so that the answer must not advise the reader to use one of them. */
@@ -24,10 +24,7 @@ export function variesConditions(study: Study): boolean {
 
 /** What a configuration and the study's base set, by path. Each field of a scheduled fault has a path of its own. */
 export function fieldsOf({ base, settings }: Study, setting: string): ReadonlyMap<string, Json> {
-  const all = byPath([base, settings[setting] ?? {}]);
-  const { faultSchedule: faults } = all;
-  const isSchedule = Array.isArray(faults) && faults.every(isObject);
-  const fields = isSchedule ? flattened({ ...all, faultSchedule: { ...faults } }) : all;
+  const fields = withScheduleByPath(byPath([base, settings[setting] ?? {}]));
   return new Map(Object.entries(fields as Study["base"]));
 }
 

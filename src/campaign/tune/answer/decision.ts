@@ -36,11 +36,18 @@ export type LimitDecision =
   | ({ readonly kind: "limits" } & ByLimits);
 
 /** A study without a goal or limits chooses nothing, and compares each configuration with its `baseline`. */
-export type Decision = GoalDecision | LimitDecision | { readonly kind: "baseline" };
+export type Decision =
+  | GoalDecision
+  | LimitDecision
+  | { readonly kind: "baseline" }
+  /** Real nodes have shown the opposite order, so the `best` of the study cannot be recommended. */
+  | { readonly kind: "contradicted"; readonly best: Rated };
 
 /** `all` are the configurations in one network. */
-export function decide(study: Study, all: readonly Rated[]): Decision {
+export function decide(study: Study, all: readonly Rated[], isContradicted = false): Decision {
   const { goal } = study;
+  const best = all.find(({ standing }) => standing === "best");
+  if (isContradicted && best) return { kind: "contradicted", best };
   const hasKeeper = all.some(({ keepsLimits }) => keepsLimits);
   if (isAboutLimits(study) && (goal === undefined || hasKeeper)) return decideByLimits(study, all);
   return goal === undefined ? { kind: "baseline" } : decideByGoal(goal, study, all);

@@ -1,6 +1,7 @@
 /** The answer to a question such as "How slow may the disk be?", in words. */
 import { capital, listed } from "../../../../reports/html/format.ts";
 import { metricOf } from "../../../metrics/table.ts";
+import { scheduledField } from "../../../settings/scheduled-faults.ts";
 import { SPELLINGS } from "../../../settings/spellings.ts";
 import { mentionOf, namesOf, shortPath, withShortNames } from "../labels.ts";
 import type { Rated } from "../rating.ts";
@@ -88,12 +89,13 @@ function thresholdInWords(study: Study, { others, path, kept, broken, side }: Th
   return capital(`${advice}: ${claimOf(study, true)}, but not with ${bad}`);
 }
 
-const SCHEDULED = /^faultSchedule\.(\d+)\.(?:value\.)?/;
-
 /** "a disk latency" for the `latencyMs` of a scheduled `disk-slow`, or "a value size" for `valueSize`. */
 function conditionInWords(study: Study, path: string, { setting }: Rated): string {
-  const words = path
-    .replace(SCHEDULED, (_, i) => `${valueText(fieldsOf(study, setting).get(`faultSchedule.${i}.fault`))}.`)
+  const scheduled = scheduledField(path);
+  const whole = scheduled
+    ? `${valueText(fieldsOf(study, setting).get(scheduled.nameAt))}.${scheduled.field}`
+    : path;
+  const words = whole
     .replace(/-slow(?=\.)|Ms$/g, "")
     .replace(/\.at$/, ".time")
     .replace(/\.|(?=[A-Z])/g, " ")

@@ -24,6 +24,7 @@ export interface Context {
   readonly all: readonly Rated[];
   /** The configurations in every network. */
   readonly rated: readonly Rated[];
+  /** The time that one more run of every configuration takes, if that is known. */
   readonly secondsPerSeed: number | undefined;
 }
 

@@ -4,6 +4,7 @@ import { fewestSeeds } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { type Section, span, type Text } from "../../output/summary.ts";
 import { fullAnswerIn, inFull, vacuousAnswer } from "../answer/answer.ts";
+import { UNRATED } from "../answer/out-of-time.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { decisive, type Rated, violationIn } from "../rating.ts";
 import { conditionsOf } from "../remarks.ts";
@@ -21,11 +22,13 @@ export function detailsOf(conclusion: Conclusion): Section[] {
   ];
 }
 
-function fullAnswer({ study, rated, vacuous, beyondSimulator }: Conclusion): Text[] {
+function fullAnswer(conclusion: Conclusion): Text[] {
+  const { study, rated, vacuous, beyondSimulator, outOfTime } = conclusion;
+  if (outOfTime?.isUnrated) return inFull(UNRATED);
   if (vacuous !== undefined) return inFull(vacuousAnswer(study, vacuous.settings, rated));
   return [
     ...study.networks.flatMap((network) => {
-      const [headline, ...rest] = fullAnswerIn(study, rated, network);
+      const [headline, ...rest] = fullAnswerIn(conclusion, network);
       return [span("strong", headline), ...rest];
     }),
     ...rated

@@ -1,6 +1,5 @@
 /** What the first screen of a study says, on its page and in the terminal alike. */
 import { groupBy } from "../../../../core/history/group.ts";
-import { sumOf } from "../../../../core/statistics.ts";
 import { capital, counted, listed } from "../../../../reports/html/format.ts";
 import type { Table } from "../../../../reports/study/table.ts";
 import { isDeterministic } from "../../../registry.ts";
@@ -8,6 +7,9 @@ import { span, type Text } from "../../output/summary.ts";
 import { answerFor, vacuousAnswer, warningOf } from "../answer/answer.ts";
 import { variesConditions } from "../answer/conditions.ts";
 import { acrossNetworks } from "../answer/networks.ts";
+import { groupsIn, inServerTerms, missedEvents, systemsOf } from "../answer/observations.ts";
+import { shortageOf, UNRATED } from "../answer/out-of-time.ts";
+import { outageTables, worstOutage } from "../answer/outages.ts";
 import type { Answer } from "../answer/phrases.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { fullNameOf, nameOf, withShortNames } from "../labels.ts";
@@ -32,14 +34,13 @@ interface Overview {
 }
 
 export function overviewOf(conclusion: Conclusion): Overview {
-  const { study, rated, vacuous, overrides, confirmation } = conclusion;
+  const { study, rated, vacuous, overrides, confirmation, outOfTime } = conclusion;
   const { networks } = study;
-  const answers = vacuous
-    ? []
-    : networks.map((network) => answerFor(study, rated, network, secondsPerSeed(conclusion)));
-  const whole = vacuous
+  const unanswered = vacuous
     ? vacuousAnswer(study, vacuous.settings, rated)
-    : acrossNetworks(study, rated, answers);
+    : outOfTime?.isUnrated && UNRATED;
+  const answers = unanswered ? [] : networks.map((network) => answerFor(conclusion, network));
+  const whole = unanswered || acrossNetworks(study, rated, answers);
   // If every configuration is as good as the others, none is singled out.
   const choicesOf = ({ chosen = [] }: Partial<Answer> = {}): readonly Rated[] =>
     chosen.length > 1 && chosen.length * networks.length === rated.length ? [] : chosen;
@@ -70,6 +71,7 @@ export function overviewOf(conclusion: Conclusion): Overview {
     choice !== undefined &&
     confirmation?.rated.some(({ setting, standing }) => setting === choice.setting && standing === "bad");
   const confirmed = confirmation ? [short(confirmation.answer)] : [];
+  const advised = isRefuted || variesConditions(study) ? undefined : choice;
   return {
     headline: [
       ...warningOf([...rated, ...brokenOnRealNodes]),
@@ -80,6 +82,9 @@ export function overviewOf(conclusion: Conclusion): Overview {
     command: isRefuted ? undefined : flagsFor(choicesOf(whole)),
     origin: originOf(conclusion),
     notes: [
+      ...(unanswered || isRefuted
+        ? []
+        : [...inServerTerms(study, rated, advised), ...worstOutage(study, choice)]),
       ...[...sentences("notes"), ...skippedIn(conclusion.skipped)].map(short),
       ...(isConfirmed(conclusion) ? confirmed : []),
       ...overridesNote(overrides),
@@ -89,23 +94,27 @@ export function overviewOf(conclusion: Conclusion): Overview {
         .flat()
         .flatMap((each) => violationLines(each, study)),
       ...[...gapsIn(conclusion), ...sentences("caveats")].map(short),
+      ...(vacuous ? [] : groupsIn(study, rated)),
       ...(isConfirmed(conclusion) ? [] : confirmed),
       ...simulatorLines(conclusion),
     ],
-    footnotes: observationsOf(rated, NOTABLE_ERRORS).map(short),
-    tables: [...tables, ...confirmationTables(conclusion)],
+    footnotes: [
+      ...observationsOf(rated, NOTABLE_ERRORS).map(short),
+      ...(unanswered ? [] : missedEvents(rated)),
+    ],
+    tables: [...tables, ...outageTables(study, rated), ...confirmationTables(conclusion)],
     groups,
   };
 }
 
-/** How long one more run of every configuration would take. */
-function secondsPerSeed({ rated, times }: Conclusion): number | undefined {
-  return times && sumOf(times.map(({ seconds }, i) => seconds / (rated[i]?.readings.length || 1)));
-}
-
 /** An answer that may not hold on real nodes says so first. */
 function qualified(headline: string, { beyondSimulator, confirmation, vacuous }: Conclusion): string {
-  if (!beyondSimulator || confirmation || vacuous || /^(Cannot tell|Undecided|The simulator)/.test(headline))
+  if (
+    !beyondSimulator ||
+    confirmation ||
+    vacuous ||
+    /^(Cannot tell|Undecided|The simulator|No answer)/.test(headline)
+  )
     return headline;
   const clause = headline.replace(/^(Use|The|With|In|No|Nothing|Every|There|All) /, (word) =>
     word.toLowerCase(),
@@ -125,10 +134,10 @@ function isConfirmed({ confirmation }: Conclusion): boolean {
 function originOf({ study, rated }: Conclusion): string[] {
   const places = new Set(rated.map(({ plan }) => (isDeterministic(plan) ? "simulated" : `on ${plan.place}`)));
   const readings = rated.flatMap((each) => each.readings);
-  const isSafe = readings.every(({ validity }) => validity === "valid");
-  const faults = faultsOf(rated);
+  const isSafe = readings.length > 0 && readings.every(({ validity }) => validity === "valid");
+  const [systems, where, faults] = [systemsOf(rated), listed([...places]), faultsOf(rated)];
   return [
-    capital(listed([...places])),
+    ...(systems === "" ? [capital(where)] : [systems, where]),
     `${counted(readings.length, "run")}${isSafe ? ", all valid" : ""}`,
     ...(study.networks.length > 1 ? [] : study.networks.map((name) => networkWords(study, rated, name))),
     ...(faults === undefined ? [] : [faults === "" ? "no faults" : `faults: ${faults}`]),
@@ -149,16 +158,17 @@ export function wasInterrupted({ scope }: Conclusion): boolean {
 
 /** What was not run or measured as the study asks. */
 function gapsIn(conclusion: Conclusion): string[] {
-  const { study, rated, vacuous, remarks = [] } = conclusion;
+  const { study, rated, vacuous, remarks = [], outOfTime } = conclusion;
   const seeds = rated.map(({ readings }) => readings.length);
-  const done = study.addsSeeds ? Math.max(...seeds) : `${Math.min(...seeds)} of its ${study.seeds}`;
+  const done = study.addsSeeds ? Math.max(...seeds) : `${Math.min(...seeds)} of ${study.seeds}`;
   const untested = groupBy(
     rated.filter((each) => each.incomplete !== undefined || isUnchecked(each)),
     ({ reason }) => reason,
   );
   const explanations = explanationsOf(study, rated);
   return [
-    ...(wasInterrupted(conclusion) ? [`The study was interrupted after ${done} seeds.`] : []),
+    ...(wasInterrupted(conclusion) ? [`The study was interrupted after ${done} runs each.`] : []),
+    ...(outOfTime ? [shortageOf(outOfTime)] : []),
     ...[...untested].map(
       ([reason, same]) =>
         `With ${listed(

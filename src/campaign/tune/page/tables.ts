@@ -54,7 +54,8 @@ export function coloursOf(study: Study, { all, chosen }: Group): ReadonlyMap<str
   );
 }
 
-export function networkTable({ study, vacuous }: Conclusion, group: Group): Table {
+export function networkTable(conclusion: Conclusion, group: Group): Table {
+  const { study } = conclusion;
   const { all, chosen } = group;
   const [metrics, colours] = [shownMetrics(study, all), coloursOf(study, group)];
   const [metric = ""] = metrics;
@@ -67,7 +68,7 @@ export function networkTable({ study, vacuous }: Conclusion, group: Group): Tabl
     return {
       cells: [
         ...keysOf(each).map(([, value]) => span("strong", value)),
-        flawOf(study, each) ?? (vacuous ? span("muted", "not rated") : resultOf(study, each, group)),
+        flawOf(study, each) ?? resultOf(conclusion, each, group),
         ...metrics.map((name) => cellOf(study, name, each)),
         each.readings.length,
       ],
@@ -81,6 +82,7 @@ export function networkTable({ study, vacuous }: Conclusion, group: Group): Tabl
     name: "configurations",
     columns: [...keys, "Result", ...numeric(...metrics.map(columnOf), "Runs")],
     rows,
+    keyColumns: keys.length,
     bars: { after: keys.length + 1, line: study.limits[metric] },
   };
 }
@@ -119,7 +121,10 @@ function flawOf(study: Study, own: Rated): Text {
   return span("invalid", `breaks the ${broken.length > 1 ? "limits" : "limit"}${which}`);
 }
 
-function resultOf(study: Study, own: Rated, { all, chosen }: Group): Text {
+function resultOf(conclusion: Conclusion, own: Rated, { all, chosen }: Group): Text {
+  const { study, vacuous, outOfTime, confirmation } = conclusion;
+  if (vacuous || outOfTime?.isUnrated || confirmation?.contradicted?.includes(own.network))
+    return span("unknown", "undecided");
   const { goal } = study;
   const best = all.find(({ standing }) => standing === "best");
   if (isAboutLimits(study) && (goal === undefined || all.some(({ keepsLimits }) => keepsLimits)))

@@ -53,8 +53,8 @@ Examples:
   npx faultline tune --confirm processes            rerun the best two on real processes
 
 Exit codes: 0 the study finished, even if it found no clear winner; 1 a guarantee was broken in
-a run of --confirm, or in a run that the budget cut short; 2 the study was interrupted, every
-configuration breaks a limit or a guarantee, or a varied setting had no effect on any run.`;
+a run of --confirm, or in a run that the budget cut short; 2 the study was interrupted or ran
+out of time, every configuration breaks a limit or a guarantee, or a varied setting had no effect.`;
 
 export function tuneCommand(): Command {
   const command = new Command("tune")

@@ -1,0 +1,143 @@
+import { describe, expect, it } from "vitest";
+import { widthOf } from "../../../../reports/html/width.ts";
+import { etcd } from "../../../../systems/etcd/system.ts";
+import { parsePlan } from "../../../../systems/plan.ts";
+import { builtins } from "../../../registry.ts";
+import { plain, terminalLines } from "../../output/terminal.ts";
+import { conclude } from "../conclusion.ts";
+import { summaryOfTuning } from "../output.ts";
+import { serverOf } from "../server.ts";
+import { candidatesOf, parseStudy } from "../study.ts";
+import { decide } from "./decision.ts";
+
+/** Each configuration has one of the `values` in every metric and run. `more` adds fields to a run. */
+function concluded(fields, values, more = (_plan, _seed) => ({})) {
+  const study = parseStudy({ name: "s", question: "?", metrics: ["outage"], seeds: 40, ...fields }, "s");
+  const measured = candidatesOf(study, () => {}).map((candidate, i) => ({
+    ...candidate,
+    readings: Array.from({ length: study.seeds }, (_, seed) => {
+      const value = values[i][seed % values[i].length] ?? values[i];
+      const samples = Object.fromEntries(study.metrics.map((metric) => [metric, { value, exposure: 1 }]));
+      return { seed, validity: "valid", summary: "", samples, ...more(candidate.plan, seed) };
+    }),
+  }));
+  return conclude(study, measured);
+}
+
+const lines = (conclusion): string[] =>
+  terminalLines(summaryOfTuning(conclusion), { isVerbose: false, isRemote: false, rest: "" }).map(plain);
+const printed = (...given: Parameters<typeof concluded>): string => lines(concluded(...given)).join("\n");
+
+const [goal, limits] = ["outage", { outage: 2 }];
+const vary = { timeout: ["2s", "500ms", "1s"] };
+const slowDisk = (latencyMs: number) => [{ at: 0, fault: "disk-slow", value: { latencyMs } }];
+
+it.each([
+  ["winner", { goal }, [3, 1, 5], ["500ms"]],
+  ["tie", { goal }, [1, 1.01, 5], ["2s", "500ms"]],
+  ["undecided", { goal, seeds: 2 }, [3, 1, 5], []],
+  ["none", { goal, limits }, [3, 4, 5], []],
+  ["threshold", { limits }, [3, 1, 1], []],
+  ["limits", { limits }, [1, 1, 3], []],
+  ["baseline", {}, [3, 1, 5], []],
+])("decides for %s", (kind, fields, values, chosen) => {
+  const { study, rated } = concluded({ vary, ...fields }, values);
+  const decision = decide(study, rated);
+  expect(decision.kind).toBe(kind);
+  expect(decision.chosen?.map(({ setting }) => setting) ?? []).toEqual(
+    chosen.map((each) => `timeout=${each}`),
+  );
+});
+
+it("recommends nothing if real nodes contradict the order", () => {
+  const confirmation = { place: "docker", answer: "", rated: [], contradicted: ["lan"] };
+  const text = lines({ ...concluded({ vary, goal }, [3, 1, 5]), confirmation }).join("\n");
+  expect(text).toContain("Undecided: ");
+  expect(text).not.toMatch(/--set|best/);
+});
+
+describe("a study of a condition", () => {
+  const byPath = {
+    base: { faultSchedule: slowDisk(1) },
+    vary: { "faultSchedule.0.value.latencyMs": [200, 10] },
+  };
+  const byName = {
+    settings: { slow: { faultSchedule: slowDisk(200) }, fast: { faultSchedule: slowDisk(10) } },
+  };
+  const pauses = {
+    base: { faultSchedule: [{ at: 0, fault: "pause" }] },
+    vary: { "faultSchedule.0.duration": [3, "500ms"] },
+  };
+
+  it.each([
+    [byPath, "up to a disk latency of 10 ms, but not at 200 ms"],
+    [byName, "up to a disk latency of 10 ms, but not at 200 ms"],
+    [pauses, "up to a pause duration of 0.5 s, but not at 3 s"],
+    [
+      { vary: { bandwidthLimit: ["1Mbit/s", "1Gbit/s"] } },
+      "down to a bandwidth limit of 1Gbit/s, but not at 1Mbit/s",
+    ],
+  ])("has a threshold as its answer, for %j", (fields, words) => {
+    expect(printed({ ...fields, limits }, [3, 1])).toContain(`The mean outage stays under 2 s ${words}`);
+  });
+
+  it.each([
+    { goal },
+    { limits },
+    { goal, limits },
+    { goal: "latency", limits },
+    { goal, networks: ["lan", "10ms"] },
+  ])("never advises the reader to apply a fault, with %j", (question) => {
+    for (const fields of [byPath, byName, { vary: { faults: [["kill"], []] } }]) {
+      const conclusion = concluded({ ...fields, ...question }, [300, 1, 300, 1]);
+      expect([...lines(conclusion), conclusion.answer].join("\n")).not.toMatch(/\buse\b|--set/i);
+    }
+  });
+});
+
+it("gives the choice in the server's own terms", () => {
+  const withServer = (plan) => ({ server: serverOf(parsePlan(plan), builtins) });
+  const ofRaft = printed(
+    { goal, base: { "raftkv.tickMs": 50 }, vary: { "raftkv.electionTicks": [30, 40] } },
+    [1, 3],
+    withServer,
+  );
+  expect(ofRaft).toMatch(
+    /Run raftkv with an election timeout of 1.5 s \(electionTicks=30\)\.\n.*raftkv \d+\.\d+/s,
+  );
+  const base = { system: etcd.name, place: "docker", "etcd.image": "etcd:v3.5.17" };
+  expect(printed({ goal, base, vary: { "etcd.electionMs": [1500, 3000] } }, [1, 3], withServer)).toMatch(
+    /Run etcd with --election-timeout=1500\.\n.*etcd 3\.5\.17/s,
+  );
+});
+
+it("shows the outage of each fault, two groups of runs, and how rare a missed event is", () => {
+  const base = {
+    faultSchedule: [1, 4].map((at) => ({ at, fault: "kill", target: at > 1 ? "leader" : "follower" })),
+  };
+  const outages = (_plan, seed) => ({
+    outages: [0, seed === 0 ? 2.5 : 1.5].map((seconds, entry) => ({ fault: "kill", entry, seconds })),
+  });
+  const text = printed({ goal, base, vary: { nodes: [3, 5] } }, [[1, 1, 1, 4], 9], outages);
+  expect(text).toMatch(/of a follower at 1 s +of the leader at 4 s\n +nodes=3 +none +1.5 s \(2.5 s\)/);
+  expect(text).toContain("the kill of the leader stops the service for 1.5 s (longest: 2.5 s)");
+  expect(text).toContain("two groups: the mean outage is about 1 s in 30 runs and about 4 s in 10 runs");
+  expect(text).toMatch(/40 seeds can miss an event that hits up to \d+%/);
+});
+
+it("fits a table of many metrics into 100 columns, with counts beside the rates", () => {
+  const metrics = [
+    "outage",
+    "leases-lost",
+    "false-elections",
+    "leader-changes",
+    "latency-p99",
+    "watch-errors",
+  ];
+  const all = lines(concluded({ goal, metrics, vary }, [3, 1, 5]));
+  const table = all.slice(all.indexOf("Configurations"));
+  expect(Math.max(...table.map(widthOf))).toBeLessThanOrEqual(100);
+  expect(table.filter((line) => line.startsWith("  500ms")).join()).toMatch(
+    /best +1 s +40 in 40 runs \(1\/h\).*, {2}500ms .*40 in 40 million events +40$/,
+  );
+});
