@@ -1,6 +1,7 @@
 /** Whether the mechanisms behind a system's options ran in a run, and what to change in a study if they did not. */
 import { z } from "zod";
 import { TRACE_DROPPED } from "../../../cluster/simulator/trace-limit.ts";
+import type { ClusterEvent } from "../../../core/cluster.ts";
 import { MECHANISM_NAMES, type MechanismName, mechanismsOf } from "../../../core/plan/mechanisms.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
@@ -122,9 +123,7 @@ export function exercisesIn(measured: Measured, plan: Plan, system: SystemDefini
   // The first election belongs to the boot, but a snapshot of the initial data still shortens a restart.
   const seen = (isPeriodic: boolean): Set<string> =>
     new Set(
-      trace.flatMap(({ time, kind }) =>
-        time < measured.until && (isPeriodic || time >= measured.from) ? kind : [],
-      ),
+      trace.filter(({ time }) => time < measured.until && (isPeriodic || time >= measured.from)).map(nameOf),
     );
   const [underLoad, sinceBoot] = declared.length > 0 ? [seen(false), seen(true)] : [];
   return declared.flatMap(({ option, value, mechanism }) => {
@@ -147,4 +146,9 @@ export function mergeExercises(all: readonly Exercise[]): Exercise[] {
     if (!merged.get(key)?.hasRun) merged.set(key, each);
   }
   return [...merged.values()];
+}
+
+/** The trace has the events in a program's log under one kind. */
+function nameOf({ kind, detail }: ClusterEvent): string {
+  return kind === "logged" ? String(detail.event) : kind;
 }
