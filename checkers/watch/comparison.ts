@@ -60,7 +60,7 @@ export class CheckedWatch {
   readonly #keys: Ranks;
   /** Changes of the keys asked for, and perhaps of others. */
   readonly #changes: readonly Entry[];
-  /** First revision it owes; undefined while unknown: a watch from "now" that was never said to be created. */
+  /** The first revision that the watch must deliver. It is unknown for a watch from "now" whose creation was never confirmed. */
   #first: number | undefined;
   /** First revision that is compared; undefined before the first event. */
   #from: number | undefined;
@@ -518,7 +518,7 @@ export class CheckedWatch {
       const { words, time } = passing(this.#stream, entry.revision);
       const compactions = this.#reference.compactions.before(time);
       const taken = compactions.find(({ input }) => input.revision > entry.revision);
-      const owed =
+      const remark =
         taken === undefined
           ? rule
           : ` By then ${who(taken)} had compacted the history below revision ${taken.input.revision}: a watch that still needs some of it has to end with a compaction error, and must not go on without it.`;
@@ -530,7 +530,7 @@ export class CheckedWatch {
           ...(compact === undefined ? [] : [compact.completeIndex]),
           operation.completeIndex,
         ],
-        explanation: `${this.#self} ${words}, but never got "${describe(entry)}" of revision ${entry.revision}, ${witnessOf(entry)}.${owed}${this.#origin}`,
+        explanation: `${this.#self} ${words}, but never got "${describe(entry)}" of revision ${entry.revision}, ${witnessOf(entry)}.${remark}${this.#origin}`,
         time,
         facts: { key: entry.key, revision: entry.revision, change: entry.type, watch: this.#request },
       };

@@ -87,10 +87,10 @@ export type WatchSignature = {
         readonly responses: readonly ObservedResponse[];
         readonly ended: string;
         /**
-         * For a store whose responses name no revision: the watch owes the writes that began after this time, counted
+         * For a store whose responses name no revision: the watch must deliver the writes that began after this time, counted
          * from the invocation. Events that are not among the responses may have replaced earlier writes.
          */
-        readonly owesFrom?: Nanos;
+        readonly dueFrom?: Nanos;
       }[];
     };
   };

@@ -2,9 +2,9 @@
  * The rule for a watch that delivers nothing, for every workload with watches.
  *
  * A watch has *stalled* if it was open, an acknowledged write was due to it, and it made no progress for the whole of a
- * bound. A watch that lags but moves on is only slow, and a watch that the store has ended owes nothing. A fault that may
- * have broken the watch's connection unnoticed excuses the silence for good. Other faults only stop the clock while they
- * last. Times are those of the tester.
+ * bound. A watch that lags but moves on is only slow, and a watch that the store has ended need not deliver anything. A
+ * fault that may have broken the watch's connection unnoticed excuses the silence for good. Other faults only stop the
+ * clock while they last. Times are those of the tester.
  */
 import type { Excused } from "../../core/checker.ts";
 import { takesNodesOut } from "../../core/fault.ts";
@@ -42,7 +42,7 @@ export interface Written {
 export interface Silence {
   readonly from: Nanos;
   readonly until: Nanos;
-  /** The watch owes the changes after this revision, */
+  /** The watch must deliver the changes after this revision, */
   readonly reached: number;
   /** and among those changes, only the ones whose writes began after this time. It is undefined if the start is unknown. */
   readonly since: Nanos | undefined;
@@ -104,11 +104,11 @@ export class Silences {
     let excuse: typeof CUT_OFF | typeof HINDERED | undefined;
     for (const silence of watch.silences) {
       const since = silence.since ?? watch.opening.invokeTime;
-      const [first, local] = this.#owed(watch, silence, since);
-      // A watch that is still open also owes the writes after its last look.
+      const [first, local] = this.#lacked(watch, silence, since);
+      // A watch that is still open must also deliver the writes after its last look.
       const isLacking =
         first !== undefined ||
-        (watch.isOpen && this.#owed(watch, { ...silence, until: Infinity }, since)[0] !== undefined);
+        (watch.isOpen && this.#lacked(watch, { ...silence, until: Infinity }, since)[0] !== undefined);
       standing = !isLacking ? "current" : silence.since === undefined ? "unproven" : "behind";
       if (first === undefined) continue;
       const waited = (change: Written | undefined): Nanos =>
@@ -120,12 +120,12 @@ export class Silences {
         continue;
       }
       // A watch whose start nobody has confirmed is in place once the bound has passed.
-      const owed =
+      const due =
         silence.since === undefined
-          ? this.#owed(watch, silence, watch.opening.invokeTime + this.#bound)
+          ? this.#lacked(watch, silence, watch.opening.invokeTime + this.#bound)
           : [first, local];
-      if (waited(owed[0]) < this.#bound) continue;
-      if (owed.some((change) => change && this.#reportIfStalled(watch, silence, change))) {
+      if (waited(due[0]) < this.#bound) continue;
+      if (due.some((change) => change && this.#reportIfStalled(watch, silence, change))) {
         [standing, excuse] = ["stalled", undefined];
         break;
       }
@@ -140,7 +140,7 @@ export class Silences {
   }
 
   /** The first change that the watch lacks, and the first such change that the watch's own node has acknowledged. */
-  #owed(watch: Listener, { reached, until }: Silence, since: Nanos): (Written | undefined)[] {
+  #lacked(watch: Listener, { reached, until }: Silence, since: Nanos): (Written | undefined)[] {
     const changes = this.#changes;
     let first: Written | undefined;
     // Revisions grow with time, so no change that was acknowledged before `since` follows one that began after `since`.

@@ -49,7 +49,7 @@ export class WatchStream {
     let since: Nanos | undefined = request.start > 0 ? 0 : undefined;
     let open: Received | undefined;
     for (const part of this.#received) {
-      const { responses, ended, owesFrom, operation } = part;
+      const { responses, ended, dueFrom, operation } = part;
       for (const { kind, at, revision, events } of responses) {
         const isStart = kind === "created" && request.start === 0;
         const passed = kind === "progress" || isStart ? revision : (events.at(-1)?.revision ?? 0);
@@ -61,7 +61,7 @@ export class WatchStream {
         reached = passed;
         since ??= 0;
       }
-      if (owesFrom !== undefined) since = operation.invokeTime + owesFrom;
+      if (dueFrom !== undefined) since = operation.invokeTime + dueFrom;
       // Nothing says when during an operation a watch has ended.
       if (ended === "") open = part;
     }

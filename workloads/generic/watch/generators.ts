@@ -42,7 +42,7 @@ interface Open {
   readonly reached: number;
   readonly canResume: boolean;
   /** The last revision among the acknowledged writes to its key that began while it was open; 0 if there is none. */
-  readonly owed: number;
+  readonly due: number;
   /** The value of the first write that could begin after it was opened. */
   readonly firstValue: number;
   /** Whether its last look brought no event, although it lacked a write. */
@@ -131,9 +131,9 @@ export function ending(shape: Shape): ReadBack<Signature> {
     const { open, next } = knownIn(history);
     const looks = oneEach<Signature>((process) => {
       const own = isAwaited(standings.get(process)) ? open[process] : undefined;
-      return own && continued(own, { lifetime: LOOK, until: own.owed });
+      return own && continued(own, { lifetime: LOOK, until: own.due });
     });
-    // A watch that may have begun after the burst owes only later writes.
+    // A watch that may have begun after the burst must deliver only later writes.
     return [...standings.values()].includes("unproven") ? phases(bursts(shape, next, 1), looks) : looks;
   };
   // A last look records in the history how far each watch had to get, unless a fault excuses that watch.
@@ -143,7 +143,7 @@ export function ending(shape: Shape): ReadBack<Signature> {
     return oneEach((process) => {
       const [own, standing] = [open[process], standings.get(process)];
       if (own === undefined || standing === "excused") return undefined;
-      return continued(own, { until: standing === "current" ? Math.min(own.owed, own.reached) : own.owed });
+      return continued(own, { until: standing === "current" ? Math.min(own.due, own.reached) : own.due });
     });
   });
   const burst = [write, collect, awaitRest, conclude];
@@ -199,7 +199,7 @@ function learn(known: Known, event: Op<Signature>): Known {
     }
     const { [process]: write, ...writing } = known.writing;
     const after = { ...known, writing, isServed: { ...known.isServed, [process]: event.type === "ok" } };
-    if (event.type === "ok" && write) return owing(after, write, event.value.revision);
+    if (event.type === "ok" && write) return withDue(after, write, event.value.revision);
     // The process has crashed, and its watch with it.
     return event.type === "info" ? closed(after, process) : after;
   }
@@ -211,23 +211,21 @@ function learn(known: Known, event: Op<Signature>): Known {
     const open =
       event.value.continues && own
         ? own
-        : { request, reached: 0, canResume: false, owed: 0, firstValue: known.next, isSilent: false };
+        : { request, reached: 0, canResume: false, due: 0, firstValue: known.next, isSilent: false };
     const before = event.value.continues ? known : closed(known, process);
     return { ...before, open: { ...before.open, [process]: open } };
   }
   if (event.type !== "ok" || own === undefined) return closed(known, process);
   const [{ reached, canResume, ended }] = event.value.watches;
-  const isSilent = reached === own.reached && reached < own.owed;
+  const isSilent = reached === own.reached && reached < own.due;
   const after = { ...known, open: { ...known.open, [process]: { ...own, reached, canResume, isSilent } } };
   return ended === "" ? after : closed(after, process);
 }
 
-function owing(known: Known, { key, value }: Write, revision: number): Known {
+function withDue(known: Known, { key, value }: Write, revision: number): Known {
   const open = Object.entries(known.open).map(([process, own]) => [
     process,
-    own?.request.key === key && value >= own.firstValue
-      ? { ...own, owed: Math.max(own.owed, revision) }
-      : own,
+    own?.request.key === key && value >= own.firstValue ? { ...own, due: Math.max(own.due, revision) } : own,
   ]);
   return { ...known, open: Object.fromEntries(open) };
 }

@@ -37,8 +37,8 @@ export class Subscription {
   reached: number;
   /** Set once the client's iterable has ended or thrown. */
   end: { readonly error?: unknown } | undefined;
-  /** The watch owes the writes that began after this time. It is undefined if only the watch's events say what it owes. */
-  owesFrom: Nanos | undefined;
+  /** The watch must deliver the writes that began after this time. It is undefined if only the watch's events say what is due. */
+  dueFrom: Nanos | undefined;
   readonly #around: Surroundings;
   readonly #abort = new AbortController();
   readonly #waiting: Delivery[] = [];
@@ -67,7 +67,7 @@ export class Subscription {
       lines: (path) => lines(path, signal),
       confirm: () => {
         this.#confirmed ??= { time: runtime.clock.monotonic(), writes: writes.count };
-        if (this.reached === 0) this.owesFrom ??= this.#confirmed.time;
+        if (this.reached === 0) this.dueFrom ??= this.#confirmed.time;
       },
     };
     const finish = (end: Subscription["end"]): void => {
@@ -112,7 +112,7 @@ export class Subscription {
       if (write?.outcome === "info") {
         gaps.hasUnknownWrites = true;
         // This value may have replaced every write so far, so that the watch never delivers the last acknowledged one.
-        if (isLatestOnly && value !== this.#lastUnknown) this.owesFrom = time;
+        if (isLatestOnly && value !== this.#lastUnknown) this.dueFrom = time;
         this.#lastUnknown = value;
         continue;
       }
@@ -128,8 +128,8 @@ export class Subscription {
   }
 
   /**
-   * It owes every write that began after the store confirmed it, and may begin earlier, as with the current value or on
-   * a node that lags. Without a confirmation, it owes only what follows its first event.
+   * It must deliver every write that began after the store confirmed it, and may begin earlier, as with the current value or on
+   * a node that lags. Without a confirmation, it must deliver only what follows its first event.
    */
   #beginning(first: number, invoked: Nanos): ObservedResponse[] {
     const { writes, gaps } = this.#around;

@@ -183,10 +183,10 @@ class Watcher {
     const reached = own?.reached ?? 0;
     const ended = error !== undefined ? describeFailure(error) : own && !own.end && keep ? "" : "closed";
     if (ended !== "") this.close();
-    const owed = own?.owesFrom === undefined ? {} : { owesFrom: own.owesFrom - invoked };
+    const due = own?.dueFrom === undefined ? {} : { dueFrom: own.dueFrom - invoked };
     return {
       type: "ok",
-      value: { watches: [{ responses, ended, ...owed, reached, canResume: writes.cursors.has(reached) }] },
+      value: { watches: [{ responses, ended, ...due, reached, canResume: writes.cursors.has(reached) }] },
     };
   }
 
