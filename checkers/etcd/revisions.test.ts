@@ -260,3 +260,33 @@ describe("revisions", () => {
     expect(check("0 invoke write(x) 1\n0 info write(x) 1 ! timeout").validity).toBe("unknown");
   });
 });
+
+describe("a revision that no acknowledged write has made", () => {
+  const unknown = (process: number, key: string, value: number | null) =>
+    `${process} invoke write(${key}) ${value}\n${process} info write(${key}) ${value} ! timed out\n`;
+  const read = (key: string, ...result: (number | null)[]) =>
+    `0 invoke read(${key})\n0 ok read(${key}) ${JSON.stringify(result)}\n`;
+  const first = "0 invoke write(x) 1\n0 ok write(x) 2\n";
+
+  it.each([
+    ["a put of another key", unknown(1, "y", 5) + read("x", 3, 1, 2), []],
+    [
+      "no put that a read would have shown",
+      unknown(1, "x", 5) + read("x", 3, 1, 2),
+      ["revision without a write"],
+    ],
+    ["no delete of a missing key", unknown(1, "y", null) + read("x", 3, 1, 2), ["revision without a write"]],
+    ["no put of a key that stays missing", unknown(1, "y", 5) + read("y", 3, null, 0), ["wrong answer"]],
+    ["the older of two puts", unknown(1, "z", 6) + unknown(2, "y", 5) + read("y", 3, null, 0), []],
+    ["a put that was then deleted", unknown(1, "y", 5) + unknown(2, "y", null) + read("y", 4, null, 0), []],
+  ])("is %s", (_, rest, expected) => {
+    const { anomalies, notCompared } = check(first + rest);
+    expect([anomalies.map(({ name }) => name), notCompared]).toEqual([expected, undefined]);
+  });
+
+  it("is listed as not checked if there are too many possibilities", () => {
+    const puts = Array.from({ length: 20 }, (_, i) => unknown(i + 1, `k${i}`, 5)).join("");
+    const { validity, notCompared } = check(first + puts + read("k0", 22, null, 0));
+    expect([validity, notCompared?.[0]?.why]).toEqual(["valid", "there were too many possibilities"]);
+  });
+});

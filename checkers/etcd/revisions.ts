@@ -4,8 +4,7 @@
  * Every change of the store has a revision of its own, every reply names the revision it was made at, and every key
  * the revision of its last change. So an acknowledged write *claims its place* in the one order of all changes, and
  * a read claims to show the state right after one of them. These claims are verified against each other and against
- * real time, in O(n log n). What is found is a violation whatever the values; what is not found may still be
- * one, hence the search for a linearization goes on beside it.
+ * real time, in O(n log n). Last, unowned.ts looks for the writes of unknown outcome that made the other revisions.
  */
 
 import type { Checker, Verdict } from "../../core/checker.ts";
@@ -17,6 +16,7 @@ import { Findings } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
 import { described, identity, ORDER, STATE, show, VERSIONS } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
+import { explainUnowned } from "./unowned.ts";
 
 /** A key's new value; null for a deletion. */
 interface Change {
@@ -45,9 +45,11 @@ export interface Evidence {
   /** If ok: what it changed, at `revision`. Else: what it would have changed. */
   readonly changes: readonly Change[];
   readonly sees: readonly Sight[];
+  /** The value that a key must have for the write to take effect. If the operation is ok without changes, it had another. */
+  readonly guard?: Change | undefined;
 }
 
-interface Reply extends Evidence {
+export interface Reply extends Evidence {
   readonly type: "ok" | "fail" | "info";
   readonly f: string;
   readonly process: Process;
@@ -56,7 +58,7 @@ interface Reply extends Evidence {
   readonly completeIndex: number;
 }
 
-interface Answered extends Reply {
+export interface Answered extends Reply {
   readonly revision: number;
 }
 
@@ -77,6 +79,12 @@ interface Shown {
   readonly by: Reply;
 }
 
+const UNDECIDED = {
+  what: "which writes of unknown outcome made the revisions that no response names",
+  why: "there were too many possibilities",
+  remedy: "Make shorter runs.",
+};
+
 /** In a store that `isShared`, the writes of others leave gaps among the revisions. */
 export function revisions<S extends Signature>(
   translate: (operation: Operation<S>) => Evidence,
@@ -95,7 +103,7 @@ function repliesOf<S extends Signature>(
   const replies: Reply[] = [];
   for (const operation of history.operations()) {
     const { f, type, process, node, invokeIndex, completeIndex } = operation;
-    const { linearizable, revision, changes, sees } = translate(operation);
+    const { linearizable, revision, changes, sees, guard } = translate(operation);
     replies.push({
       f,
       type,
@@ -107,6 +115,7 @@ function repliesOf<S extends Signature>(
       revision,
       changes,
       sees,
+      guard,
     });
   }
   return replies;
@@ -148,11 +157,31 @@ class RevisionCheck {
     if (this.#findings.none) this.#checkDeletions();
     if (this.#findings.none) this.#checkAbsences();
     if (this.#findings.none) this.#checkCounts();
+    const isUndecided = this.#findings.none && !isShared && !this.#checkUnowned();
     const verdict = this.#findings.verdict("revisions", this.#answered.length, "replies with a revision");
+    if (isUndecided) return { ...verdict, notCompared: [UNDECIDED] };
     const notCompared = [
       { what: "gaps among revisions", why: "others may write to the store", isRoutine: true },
     ];
     return isShared ? { ...verdict, notCompared } : verdict;
+  }
+
+  /** Some choice among the writes of unknown outcome explains every response. Returns false if that is undecided. */
+  #checkUnowned(): boolean {
+    const end = explainUnowned(this.#replies);
+    if (typeof end === "string") return end === "explained";
+    const { revision, isUnowned, by } = end;
+    this.#findings.add(
+      isUnowned ? "revision without a write" : "wrong answer",
+      isUnowned ? ORDER : STATE,
+      eventsOf(by),
+      () =>
+        isUnowned
+          ? `${described(by)} returned revision ${by.revision}, but no write was acknowledged with revision ${revision}. No write of unknown outcome can have made that revision without contradicting a response.`
+          : `The response to ${described(by)} does not fit the state at revision ${revision}, whichever writes of unknown outcome have taken effect.`,
+      { revision, ...(isUnowned && { upTo: by.revision }) },
+    );
+    return true;
   }
 
   /** Two acknowledged changes never share a revision. */

@@ -135,6 +135,7 @@ function revisionEvidence(operation: Operation<RegisterSignature>): Evidence {
         revision: outcome?.revision,
         changes,
         sees: outcome?.swapped ? [{ key, at: outcome.revision - 1, value: from }] : [],
+        guard: { key, value: from },
       };
     }
   }

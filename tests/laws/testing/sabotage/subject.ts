@@ -17,11 +17,6 @@ export interface Oracle {
    */
   mustPass?(history: History, plan: Plan): boolean;
   /**
-   * Whether an illegal history falls under a limit that the manual states for the checkers. Such a history may pass, and
-   * is counted apart.
-   */
-  isBeyondLimits?(history: History, plan: Plan): boolean;
-  /**
    * How an illegal history would have gone on, if the workload's clients keep waiting for something that never comes. By
    * default, the final reads are repeated, and only after an unknown verdict.
    */

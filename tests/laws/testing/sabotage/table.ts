@@ -1,15 +1,7 @@
 /** Counts how the corruptions have ended, in Markdown tables. */
 import type { Outcome, Trial } from "./trials.ts";
 
-const OUTCOMES: readonly Outcome[] = [
-  "convicted",
-  "legal",
-  "unknown",
-  "known limit",
-  "survived",
-  "false alarm",
-  "crashed",
-];
+const OUTCOMES: readonly Outcome[] = ["convicted", "legal", "unknown", "survived", "false alarm", "crashed"];
 
 /** The trials are listed by the name of their subject. */
 export function tablesOf(bySubject: ReadonlyMap<string, readonly Trial[]>): string {

@@ -18,14 +18,7 @@ import { partsOf, same } from "./parts.ts";
 import type { Oracle, Subject } from "./subject.ts";
 
 /** How a corruption ended. The last three outcomes break the law. */
-export type Outcome =
-  | "convicted"
-  | "legal"
-  | "unknown"
-  | "known limit"
-  | "survived"
-  | "false alarm"
-  | "crashed";
+export type Outcome = "convicted" | "legal" | "unknown" | "survived" | "false alarm" | "crashed";
 
 export interface Trial {
   readonly corruption: string;
@@ -75,8 +68,7 @@ export async function trialsOf(subject: Subject, seed: number, count: number): P
       outcome,
       verdicts: verdicts.map(({ checker, validity }) => ({ checker, validity })),
     };
-    const isLawful =
-      corruption === "none" ? ["legal", "unknown"] : ["convicted", "legal", "unknown", "known limit"];
+    const isLawful = corruption === "none" ? ["legal", "unknown"] : ["convicted", "legal", "unknown"];
     if (isLawful.includes(outcome)) return found;
     const lines = [
       `${outcome} with seed ${plan.seed} and the corruption "${corruption}"`,
@@ -133,11 +125,7 @@ function compared(
   // A pass decides nothing about the cycles that its scope names as not checked.
   const isOpen = verdicts.some(({ notCompared }) => notCompared?.some(({ what }) => what === OPEN_CYCLES));
   if (isOpen && !isLegal && validityOf(verdicts) === "valid") return ["unknown", verdicts];
-  if (validityOf(verdicts) === "valid")
-    return [
-      isLegal ? "legal" : oracle.isBeyondLimits?.(history, plan) ? "known limit" : "survived",
-      verdicts,
-    ];
+  if (validityOf(verdicts) === "valid") return [isLegal ? "legal" : "survived", verdicts];
   return [isLegal && (oracle.mustPass?.(history, plan) ?? true) ? "false alarm" : "convicted", verdicts];
 }
 
@@ -146,7 +134,8 @@ function readAgain(history: History): History {
   const healed = history.nemesis.findLast(({ f }) => f === "heal-all")?.index ?? Infinity;
   const events: Op[] = [...history.events];
   const reads = history.client.filter(
-    ({ f, type, invokeIndex }) => ["read", "final"].includes(f) && type === "ok" && invokeIndex > healed,
+    ({ f, type, invokeIndex }) =>
+      ["read", "final", "scan"].includes(f) && type === "ok" && invokeIndex > healed,
   );
   for (let pass = 1; pass <= 12; pass++)
     for (const { invokeIndex, completeIndex } of reads)

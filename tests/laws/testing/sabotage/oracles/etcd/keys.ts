@@ -35,21 +35,9 @@ function usedStoreExplains({ client }: Pick<History, "client">, tasks: readonly 
   );
 }
 
-/**
- * The checker `revisions` does not work out which write of unknown outcome has made a revision. So it accepts what would be
- * legal if each such write could also have put any key.
- */
 function byRevisions(tasksOf: (history: History) => Task<Store>[], prefix = ""): Oracle {
-  const elsewhere: Step<Store> = (store) => skipTo(store.revision + 1)(store);
   return {
     isLegal: (history) => keepsWrites(history, prefix) && usedStoreExplains(history, tasksOf(history)),
-    isBeyondLimits(history) {
-      const pool = new Set(history.byFunction("put").map(({ input }) => Object(input).key));
-      const guesses = [elsewhere, ...[...pool].map((key) => send("put", { key, value: "unseen" }))];
-      const unanswered = history.client.filter(({ type }) => type === "info");
-      const unseen = unanswered.flatMap((each) => guesses.map((guess) => during(each, guess)));
-      return keepsWrites(history, prefix) && usedStoreExplains(history, [...tasksOf(history), ...unseen]);
-    },
   };
 }
 
