@@ -31,6 +31,12 @@ export interface WorkloadOptions {
    */
   readonly isScripted?: boolean;
   /**
+   * Whether the nodes are the replicas of one of the system's services, and not the nodes of a store.
+   *
+   * @hidden
+   */
+  readonly hasServices?: boolean;
+  /**
    * How many revisions the plan's initial data takes in a store with etcd's API.
    *
    * @hidden
@@ -77,11 +83,17 @@ export interface Workload<S extends Signature, Api> {
    */
   readonly allowsStaleReads?: boolean;
   /**
-   * Whether its replicas may differ for a while, and `readBack` compares them until they agree.
+   * Whether the store is declared to let its replicas differ for a while, so that every node may accept writes.
    *
    * @hidden
    */
   readonly converges?: boolean;
+  /**
+   * Whether `readBack` compares the nodes until they agree. Each of its passes then reaches every node.
+   *
+   * @hidden
+   */
+  readonly comparesNodes?: boolean;
   /**
    * Whether a new client can continue the work of another, since clients hold no session, lock or watch.
    *

@@ -23,6 +23,7 @@ export interface ClientWorkload<S extends Signature, Client>
     | "checkers"
     | "settlesWithin"
     | "converges"
+    | "comparesNodes"
     | "allowsStaleReads"
     | "hasStatelessClients"
     | "omissions"

@@ -1,11 +1,13 @@
 /** The rule for reads that may be stale, in whole runs of each workload on a store with three masters. */
 import { describe, expect, it } from "vitest";
+import { request } from "../cluster/simulator/models/rpc.ts";
 import type { PlanInput } from "../core/plan.ts";
 import type { Run } from "../core/runner/run.ts";
 import { scripted, scriptOf } from "../core/script/recorded.ts";
 import type { Step } from "../core/script/steps.ts";
 import { storyOfHistory } from "../reports/explain/story.ts";
 import { replicaTable } from "../reports/pages/replica-table.ts";
+import { defineWorkload } from "./defined/define.ts";
 import { type Behaviour, type Entry, playOnMasters as play } from "./testing/masters.ts";
 
 const headline = ({ history, result }: Run) => storyOfHistory(history, result.verdicts)?.headline;
@@ -151,4 +153,107 @@ it.each(["register", "set"])("takes a delete that one node lacks for a divergenc
   expect(headline(run)).toMatch(
     /in the end, (element 7 is on n3, but not on n1 and n2|r0 is null on n1 and n2, but 7 on n3)/,
   );
+});
+
+const omitted = ({ result }: Run, what: string) =>
+  result.scope?.notCompared.find((each) => each.what === what);
+const LATER = "a later divergence of the replicas";
+
+it("says for how long the agreement was watched, and how to watch it for longer", async () => {
+  const behaviour = emptyOnN3((second) => second > 40);
+  const brief = await play("set", behaviour);
+  expect(doubts(brief)).toEqual([]);
+  expect(omitted(brief, LATER)?.why).toMatch(/agreed for 5 s$/);
+  const [, settleMs] = /settleMs=(\d+)/.exec(omitted(brief, LATER)?.remedy ?? "") ?? [];
+  const long = await play("set", behaviour, { workloadOptions: { settleMs: Number(settleMs) } });
+  expect(headline(long)).toMatch(DIVERGENCE);
+});
+
+describe.each(["log", "list-append", "rw-register", "transaction"])("the client %s", (kind) => {
+  // One writer keeps a log in order. The final reads must still reach the nodes that have no thread.
+  const plan = { concurrency: kind === "transaction" ? 2 : 1 };
+  const patient = { ...plan, workloadOptions: { settleMs: 20_000 } };
+
+  it("passes a store that converges after 8 s", async () => {
+    const run = await play(kind, { delay: () => 8_000 }, kind === "log" ? patient : plan);
+    expect(doubts(run)).toEqual([]);
+    expect(run.result.scope?.checked.map(({ what }) => what)).toContain("convergence");
+    expect(omitted(run, LATER)?.remedy).toContain("settleMs");
+  });
+
+  it("finds a replica that never gets the writes of others", async () => {
+    const run = await play(kind, { ignores: (node) => node === "n3" }, plan);
+    expect(names(run)).toContain("diverged nodes");
+    expect(replicaTable(run)?.text).toContain("<td>n3</td><td><code>");
+  });
+
+  it("finds a later divergence within settleMs", async () => {
+    const behaviour = emptyOnN3((second) => second > 15);
+    expect(doubts(await play(kind, behaviour, plan))).toEqual([]);
+    expect(names(await play(kind, behaviour, patient))).toContain("diverged nodes");
+  });
+});
+
+it("finds a message of unknown outcome that only some nodes of a log have", async () => {
+  const send = (message: number) => ({ f: "send", value: [["send", "k0", message]], optional: true });
+  const plan = { ...steps(send(1), send(2)), timeout: 1, workloadOptions: { settleMs: 10_000 } };
+  const holds = ({ value }: Entry) => (value === 2 ? 2_000 : 0);
+  expect(doubts(await play("log", { holds }, plan))).toEqual([]);
+  const run = await play("log", { holds, ignores: (node, { value }) => node === "n3" && value === 2 }, plan);
+  expect(headline(run)).toMatch(/element 2 of k0 is on n1 and n2, but not on n3/);
+});
+
+describe("a defined workload whose final check holds on every node", () => {
+  function playDefined(behaviour: Behaviour, stateOf = (values, _node) => values, more = {}): Promise<Run> {
+    let stamp = 0;
+    const workload = defineWorkload({
+      name: "puts",
+      operations: ({ write }) => ({
+        put: write({ run: (context) => request(context, "write", `k${++stamp}`, stamp, stamp) }),
+      }),
+      final: {
+        read: async (context) =>
+          stateOf(
+            (await request(context, "read", null)).map(({ value }) => value),
+            context.node,
+          ),
+        check: () => true,
+      },
+      ...more,
+    });
+    return play("log", behaviour, {}, workload);
+  }
+  const isolated: Behaviour = { ignores: (node) => node === "n3" };
+
+  it("passes if the nodes converge, and fails if they do not", async () => {
+    const slow = await playDefined({ delay: () => 8_000 });
+    expect(doubts(slow)).toEqual([]);
+    expect(omitted(slow, LATER)).toMatchObject({
+      why: expect.stringMatching(/for 1 s$/),
+      remedy: expect.stringContaining("stableMs"),
+    });
+    const run = await playDefined(isolated);
+    expect(headline(run)).toMatch(DIVERGENCE);
+    expect(replicaTable(run)?.text.match(/<td>n\d<\/td><td><code>/g)).toHaveLength(3);
+  });
+
+  it("waits for as long as intended.staleMs allows", async () => {
+    expect(
+      doubts(await playDefined({ delay: () => 50_000 }, undefined, { intended: { staleMs: 60_000 } })),
+    ).toEqual([]);
+  });
+
+  it("names what it does not compare", async () => {
+    const cases = {
+      "the order of lists in the final state": () =>
+        playDefined({}, (values, node) => (node === "n3" ? values.reverse() : values)),
+      "final.node": () =>
+        playDefined({}, (values, node) => ({ values, node }), { intended: { varying: ["final.node"] } }),
+      "the final states of the replicas": () => playDefined(isolated, undefined, { compareEndState: false }),
+    };
+    for (const [what, start] of Object.entries(cases)) {
+      const run = await start();
+      expect([run.result.validity, omitted(run, what)?.what]).toEqual(["valid", what]);
+    }
+  });
 });

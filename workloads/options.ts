@@ -47,8 +47,10 @@ export function boundOf<Name extends string>(
   return Math.round(parsed[name] * MILLISECOND) + (name in options ? 0 : roundTrips * roundTrip);
 }
 
+export type Settling = Pick<WorkloadOptions, "nodes" | "options" | "roundTrip">;
+
 /** The option `settleMs`. Across regions, gossip along a line of nodes takes a round trip for each of them. */
-export function settlingMs(run: WorkloadOptions, settleMs: number): number {
+export function settlingMs(run: Settling, settleMs: number): number {
   return boundOf(run, { settleMs }, "settleMs", run.nodes.length) / MILLISECOND;
 }
 

@@ -31,7 +31,7 @@ type Reader<S extends Signature> = (keys: readonly Json[], history: History<S>) 
 interface Options<S extends Signature> {
   /** Whether the nodes must also agree with each other. */
   readonly compares?: boolean;
-  /** Gets the keys that stay stale. */
+  /** Gets the keys that stay stale, unless the nodes have diverged. Its writes would hide a divergence. */
   readonly lastResort?: Reader<S>;
 }
 
@@ -77,7 +77,7 @@ export function readingBack<S extends Signature>(
     ];
     if (open.length === 0) return undefined;
     isOver = latest >= final.deadline;
-    if (isOver) return lastResort?.(open, history);
+    if (isOver) return differing.length > 0 ? undefined : lastResort?.(open, history);
     const next = after(history.end - first, history);
     const time = next < final.deadline ? next : final.deadline + Math.round(MARGIN * within);
     // A key on which the nodes agree may diverge later.
@@ -101,20 +101,35 @@ function until<S extends Signature>(time: Nanos): OpGenerator<S> {
   return self;
 }
 
-/** The parts of a workload whose replicas must converge. Its own `checkers` follow the comparison of the nodes. */
+type Compared<S extends Signature> = Required<
+  Pick<Workload<S, unknown>, "readBack" | "checkers" | "settlesWithin" | "comparesNodes">
+>;
+
+/** The parts of a workload whose reads may lag. The comparison of the nodes follows its own `checkers`. */
+export function comparing<S extends Signature>(
+  expected: Expected<S>,
+  readsOf: Reader<S>,
+  checkers: readonly Checker<S>[],
+  { lastResort, needsEveryNode }: Pick<Options<S>, "lastResort"> & { readonly needsEveryNode?: boolean } = {},
+): Compared<S> {
+  const { replicas } = expected;
+  return {
+    readBack: readingBack(expected, readsOf, { compares: true, ...(lastResort && { lastResort }) }),
+    checkers: [...checkers, convergence(replicas, needsEveryNode)],
+    settlesWithin: replicas.patience.within,
+    comparesNodes: true,
+  };
+}
+
+/** As {@link comparing}, for a store that is declared to be eventually consistent. A divergence is then reported first. */
 export function converging<S extends Signature>(
   expected: Expected<S>,
   readsOf: Reader<S>,
   checkers: readonly Checker<S>[],
   needsEveryNode = false,
-): Required<Pick<Workload<S, unknown>, "readBack" | "checkers" | "settlesWithin" | "converges">> {
-  const { replicas } = expected;
-  return {
-    readBack: readingBack(expected, readsOf, { compares: true }),
-    checkers: [convergence(replicas, needsEveryNode), ...checkers],
-    settlesWithin: replicas.patience.within,
-    converges: true,
-  };
+): Compared<S> & { readonly converges: true } {
+  const parts = comparing(expected, readsOf, [], { needsEveryNode });
+  return { ...parts, checkers: [...parts.checkers, ...checkers], converges: true };
 }
 
 /** Makes the passes of one stage after those of another. Each stage counts its own passes from 0. */

@@ -56,7 +56,7 @@ export const kafka: Checker<KafkaSignature> = {
 
 /**
  * This variant does not check whether polls reached the end of each log, for a workload that does so itself
- * (offsets.ts).
+ * (whole-log.ts).
  */
 export const kafkaWithoutEnds: Checker<KafkaSignature> = {
   name: "kafka",

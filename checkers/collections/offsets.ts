@@ -1,12 +1,10 @@
 /**
- * Checks what the `kafka` checker cannot know about consumers that keep their own offsets: where a poll started, what
- * was committed, and that the final polls were meant to reach the end of each log.
+ * Checks what the `kafka` checker cannot know about consumers that keep their own offsets: where a poll started, and
+ * what was committed.
  */
-import type { Checker, Facts } from "../../core/checker.ts";
+import type { Checker } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
-import type { Nanos } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
-import { settledAt } from "./settled.ts";
 
 export type Offsets = { readonly [key: string]: number };
 export type Messages = { readonly [key: string]: readonly (readonly [offset: number, message: number])[] };
@@ -35,14 +33,14 @@ interface Sent {
   readonly send: Call;
 }
 
-export function offsetsChecker(settle: Nanos): Checker<ConsumerSignature> {
-  return { name: "offsets", check: (history) => new Consumers(history, settle).verdict() };
-}
+export const offsetsChecker: Checker<ConsumerSignature> = {
+  name: "offsets",
+  check: (history) => new Consumers(history).verdict(),
+};
 
 class Consumers {
   readonly #history: History<ConsumerSignature>;
   readonly #findings = new Findings();
-  readonly #settled: Nanos;
   /** Acknowledged messages, by key. */
   readonly #logs = new Map<string, Sent[]>();
   /** By process and key; `isFirst` until a poll has returned something of that key. */
@@ -50,14 +48,10 @@ class Consumers {
     number,
     Map<string, { readonly offset: number; readonly isFirst: boolean }>
   >();
-  /** For each key, the greatest offset that a settled poll returned, and the last such poll that returned nothing. */
-  readonly #reached = new Map<string, number>();
-  readonly #ends = new Map<string, Call>();
 
-  constructor(history: History<ConsumerSignature>, settle: Nanos) {
+  constructor(history: History<ConsumerSignature>) {
     this.#history = history;
     const sends = history.byFunction("send");
-    this.#settled = settledAt(history as unknown as History, sends, settle);
     for (const send of sends) {
       if (send.type !== "ok") continue;
       const [[, key, [offset, message]]] = send.output;
@@ -95,23 +89,7 @@ class Consumers {
         );
       }
     }
-    const unread = [...this.#logs].flatMap(([key, log]) => {
-      const missing = log.filter(({ offset }) => offset > (this.#reached.get(key) ?? -1));
-      return missing.length === 0 ? [] : [{ key, missing, end: this.#ends.get(key) }];
-    });
-    const extent = {
-      affected: unread.flatMap(({ missing, end }) => (end === undefined ? [] : missing)).length,
-      outOf: [...this.#logs.values()].flat().length,
-    };
-    for (const { key, missing, end } of unread)
-      if (end !== undefined) this.#reportLoss(key, missing[0] as Sent, end, extent);
-    const open = unread.filter(({ end }) => end === undefined);
-    const verdict = this.#findings.verdict("offsets", this.#logs.size, "keys", {
-      doubt:
-        open.length === 0
-          ? undefined
-          : `the final polls did not reach the end of ${open.length} of ${this.#logs.size} keys`,
-    });
+    const verdict = this.#findings.verdict("offsets", this.#logs.size, "keys");
     const notCompared = [
       { what: "committed offsets", why: "they are allowed to lag, so a lost commit may go unnoticed" },
     ];
@@ -120,18 +98,11 @@ class Consumers {
 
   #polled(poll: Call, messages: Messages): void {
     const positions = this.#positions.get(poll.process) ?? new Map();
-    const isSettled = poll.invokeTime >= this.#settled;
     for (const [key, { offset: from, isFirst }] of positions) {
       const offsets = (messages[key] ?? []).map(([offset]) => offset);
       const [first] = offsets;
-      const reached = Math.max(from - 1, ...offsets);
-      if (isSettled) this.#reached.set(key, Math.max(reached, this.#reached.get(key) ?? -1));
-      if (first === undefined) {
-        // A node may return a few keys at a time.
-        if (isSettled && Object.keys(messages).length === 0) this.#ends.set(key, poll);
-        continue;
-      }
-      positions.set(key, { offset: reached + 1, isFirst: false });
+      if (first === undefined) continue;
+      positions.set(key, { offset: Math.max(from - 1, ...offsets) + 1, isFirst: false });
       if (isFirst) this.#checkStart(poll, key, from, first);
     }
   }
@@ -152,17 +123,6 @@ class Consumers {
       [skipped.send.completeIndex, poll.completeIndex],
       () => `${asked}, though ${skipped.message} was acknowledged at offset ${skipped.offset}.`,
       { key, offset: skipped.offset },
-    );
-  }
-
-  #reportLoss(key: string, missing: Sent, end: Call, extent: Facts): void {
-    this.#findings.add(
-      "lost message",
-      "log: nothing acknowledged is lost",
-      [missing.send.completeIndex, end.invokeIndex, end.completeIndex],
-      () =>
-        `${who(missing.send)} had ${missing.message} acknowledged in ${key} at offset ${missing.offset}, but the final polls by ${who(end)} end before it.`,
-      { key, element: missing.message, offset: missing.offset, ...extent },
     );
   }
 }

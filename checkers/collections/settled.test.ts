@@ -11,6 +11,7 @@ import { counterChecker } from "./counter.ts";
 import { wholeLedger } from "./last-reads.ts";
 import { offsetsChecker } from "./offsets.ts";
 import { setChecker } from "./set.ts";
+import { logLedger, wholeLog } from "./whole-log.ts";
 
 const settle = 10e9;
 const patience = { within: settle, stable: 0, delay: settle };
@@ -88,7 +89,7 @@ it.each([
 describe("offsets", () => {
   const send = (offset: number) =>
     op("1s", "0", "send", [["send", "a", offset]], [["send", "a", [offset, offset]]]);
-  const assign = (offset: number) => op("2s", "1", "assign", {}, { a: offset });
+  const assign = (offset: number, time = "2s") => op(time, "1", "assign", { keys: ["a"] }, { a: offset });
   const poll = (time: string, ...offsets: number[]) =>
     op(
       time,
@@ -105,16 +106,27 @@ describe("offsets", () => {
     ["one further on", commit + assign(5) + poll("11s", 6), "uncommitted offset"],
     ["a poll that begins early", commit + assign(4) + poll("11s", 3, 6), "poll went back"],
     ["one that begins late", assign(0) + poll("11s", 6), "skipped message"],
-    ["a log that lacks its end", assign(0) + poll("11s", 3) + poll("11s"), "lost message"],
-    ["one that was not read to its end", assign(0) + poll("2s") + poll("11s", 3), "unknown"],
   ])("of %s", (_, rest, expected) => {
-    expect(check(offsetsChecker(settle), send(3) + send(6) + rest)).toBe(expected);
+    expect(check(offsetsChecker, send(3) + send(6) + rest)).toBe(expected);
+  });
+
+  const whole = wholeLog(new Replicas(logLedger, patience));
+
+  it.each([
+    ["is whole", assign(0, "11s") + poll("11s", 3, 6) + poll("11s"), "valid"],
+    ["lacks its end", assign(0, "11s") + poll("11s", 3) + poll("11s"), "lost message"],
+    ["lacks its end before the deadline", assign(0) + poll("2s", 3) + poll("2s"), "unknown"],
+    ["was not read to its end", assign(0, "11s") + poll("11s", 3), "unknown"],
+  ])("of a log that %s", (_, rest, expected) => {
+    expect(check(whole, send(3) + send(6) + rest)).toBe(expected);
   });
 
   it("say how many messages are lost", () => {
-    const history = parseHistory(send(3) + send(6) + send(7) + assign(0) + poll("11s", 3) + poll("11s"));
-    const { anomalies } = offsetsChecker(settle).check(history, new Budget(0));
-    expect(anomalies).toMatchObject([{ facts: { offset: 6, affected: 2, outOf: 3 } }]);
+    const history = parseHistory(
+      send(3) + send(6) + send(7) + assign(0, "11s") + poll("11s", 3) + poll("11s"),
+    );
+    const { anomalies } = whole.check(history, new Budget(0));
+    expect(anomalies[0]).toMatchObject({ facts: { element: 6, affected: 2, outOf: 3 } });
   });
 });
 

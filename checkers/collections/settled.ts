@@ -1,5 +1,5 @@
 /**
- * A bound on the lag of logs and of transactions. Reads may be stale until the system has been left alone for a while: no write and
+ * A bound on the lag of transactions. Reads may be stale until the system has been left alone for a while: no write and
  * no fault for `settle` nanoseconds. A part of a history that lacks that pause, such as a shrunk script, proves no loss.
  */
 import { faultSpans } from "../../core/history/fault-spans.ts";

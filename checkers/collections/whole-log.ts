@@ -1,108 +1,108 @@
 /**
- * A consumer that reads a log from its beginning, once the system has settled, gets every acknowledged message. `kafka`
- * takes a message for safe once anybody has polled it, so it misses a later loss, and one on only some nodes.
+ * A consumer that reads a log from its beginning, once the replicas have had their time, gets every acknowledged message.
+ * `kafka` takes a message for safe once anybody has polled it, so it misses a later loss, and one on only some nodes.
  */
 import type { Checker } from "../../core/checker.ts";
 import type { History, Operation, OperationOf } from "../../core/history/history.ts";
-import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { Json, Process } from "../../core/history/op.ts";
+import type { Replicas } from "../convergence/replicas.ts";
+import type { Ledger } from "../durability/ledger.ts";
 import { Findings, who } from "../findings.ts";
 import type { ConsumerSignature } from "./offsets.ts";
-import { settledAt } from "./settled.ts";
 
 type Send = OperationOf<ConsumerSignature, "send"> & { readonly type: "ok" };
 
 /** What one consumer has polled since an `assign`. */
 interface Reading {
-  readonly assign: Operation<ConsumerSignature>;
-  readonly keys: readonly string[];
-  readonly messages: Set<number>;
-  /** Each poll with the greatest offset that it returned of each key. */
-  readonly polls: { readonly by: Operation<ConsumerSignature>; readonly reached: Map<string, number> }[];
+  readonly assign: Operation;
+  /** The messages of each key that the consumer reads from its beginning. */
+  readonly logs: Map<string, number[]>;
+  /** The consumer's last poll, if that poll found the end of the logs. */
+  end?: Operation | undefined;
 }
 
-/** Reads may be stale for `settle` after a send, and after the last fault. */
-export function wholeLog(settle: Nanos): Checker<ConsumerSignature> {
-  return {
-    name: "whole-log",
-    check(history) {
-      const sends = history.byFunction("send").filter((send): send is Send => send.type === "ok");
-      const readings = readingsAfter(history, settledAt(history as unknown as History, [], settle));
-      /** By node and key, how many messages the last reading of the key has shown to be there. */
-      const shown = new Map<NodeId | undefined, Map<string, number>>();
-      const losses = new Map<Send, Operation<ConsumerSignature>>();
-      for (const reading of readings) {
-        const counts = shown.get(reading.assign.node) ?? new Map<string, number>();
-        shown.set(reading.assign.node, counts);
-        for (const key of reading.keys) counts.set(key, 0);
-        for (const send of sends) {
-          const [[, key, [offset, message]]] = send.output;
-          if (send.completeTime + settle > reading.assign.invokeTime || !reading.keys.includes(key)) continue;
-          if (reading.messages.has(message)) counts.set(key, (counts.get(key) as number) + 1);
-          else {
-            const poll = pollPast(reading, key, offset);
-            if (poll !== undefined && !losses.has(send)) losses.set(send, poll);
-          }
-        }
-      }
-      const findings = new Findings();
-      for (const [send, poll] of losses) {
-        const [[, key, [offset, element]]] = send.output;
-        // A poll that has found the end of the log cannot tell a lost message from a late one.
-        const mayBeLate = poll.f === "poll" && Object.values(poll.output?.[0][1] ?? {}).flat().length === 0;
-        findings.add(
-          "lost message",
-          "log: nothing acknowledged is lost",
-          [send.completeIndex, poll.invokeIndex, poll.completeIndex],
-          () =>
-            `${who(send)} had ${element} acknowledged in ${key} at offset ${offset}. Afterwards ${who(poll)} read the log from its beginning, and did not get it.`,
-          {
-            key,
-            element,
-            affected: losses.size,
-            outOf: sends.length,
-            ...(mayBeLate && { settleNs: settle }),
-          },
-        );
-      }
-      const unread = [...shown].flatMap(([node, counts]) =>
-        [...counts.values()].reduce((a, b) => a + b, 0) < sends.length ? [node] : [],
-      );
-      const where = unread[0] === undefined ? "" : ` on ${unread.join(", ")}`;
-      return findings.verdict("whole-log", sends.length, "acknowledged messages", {
-        doubt:
-          shown.size === 0 || unread.length > 0 ? `no final polls${where} read the whole log` : undefined,
-      });
-    },
-  };
-}
+/** A read of a log lasts from an `assign` to an empty poll. The order of the messages is for the checker `kafka`. */
+export const logLedger: Ledger<ConsumerSignature> = {
+  isSet: true,
+  normalise: (messages) => [...new Set(messages as readonly number[])].sort((a, b) => a - b),
+  entriesOf: (history) => ({
+    writes: history.byFunction("send").map((by) => ({ key: by.input[0][1], value: by.input[0][2], by })),
+    reads: readingsIn(history).flatMap(({ assign, logs, end }) => {
+      const by = end ? { ...end, invokeIndex: assign.invokeIndex, invokeTime: assign.invokeTime } : assign;
+      return [...logs].map(([key, messages]) => ({ key, value: end && messages, by }));
+    }),
+  }),
+};
 
-function readingsAfter(history: History<ConsumerSignature>, settled: Nanos): Reading[] {
+function readingsIn(history: History<ConsumerSignature>): Reading[] {
   const all: Reading[] = [];
-  const current = new Map<number, Reading>();
+  const current = new Map<Process, Reading>();
   for (const by of history.client) {
-    if (by.type !== "ok" || by.invokeTime < settled) continue;
     if (by.f === "assign") {
-      const keys = Object.keys(by.output).filter((key) => by.output[key] === 0);
-      const reading = { assign: by, keys, messages: new Set<number>(), polls: [] };
-      current.set(by.process, reading);
+      const keys = by.input.keys.filter((key) => (by.output?.[key] ?? 0) === 0);
+      const reading = { assign: by, logs: new Map(keys.map((key) => [key, []])) };
       all.push(reading);
+      if (by.type === "ok") current.set(by.process, reading);
+      else current.delete(by.process);
     }
     const reading = current.get(by.process);
-    if (by.f !== "poll" || reading === undefined) continue;
-    const reached = new Map<string, number>();
-    for (const [key, entries] of Object.entries(by.output[0][1]))
-      for (const [offset, message] of entries) {
-        reading.messages.add(message);
-        reached.set(key, Math.max(offset, reached.get(key) ?? 0));
-      }
-    reading.polls.push({ by, reached });
+    if (by.f !== "poll" || by.type !== "ok" || reading === undefined) continue;
+    const polled = Object.entries(by.output[0][1]).filter(([, entries]) => entries.length > 0);
+    for (const [key, entries] of polled)
+      for (const [, message] of entries) reading.logs.get(key)?.push(message);
+    reading.end = polled.length === 0 ? by : undefined;
   }
   return all;
 }
 
-/** The poll that got to this offset, or else the last one if it found the end of the logs. */
-function pollPast({ polls }: Reading, key: string, offset: number): Operation<ConsumerSignature> | undefined {
-  const last = polls.at(-1);
-  const past = polls.find(({ reached }) => (reached.get(key) ?? -1) >= offset);
-  return (past ?? (last?.reached.size === 0 ? last : undefined))?.by;
+/** The acknowledged messages that the last read of some node lacks, each with the latest such read. */
+export function lackedMessages(
+  history: History<ConsumerSignature>,
+  replicas: Replicas<ConsumerSignature>,
+): { readonly send: Send; readonly read: Operation }[] {
+  const finals = new Map(
+    replicas.finalReads(history)?.keys.map(({ key, last }) => {
+      const reads = last.map(({ by, value }) => ({ by, messages: new Set(value as readonly Json[]) }));
+      return [key, reads.sort((a, b) => b.by.invokeIndex - a.by.invokeIndex)];
+    }),
+  );
+  return acknowledgedIn(history).flatMap((send) => {
+    const [[, key, message]] = send.input;
+    const read = finals.get(key)?.find(({ messages }) => !messages.has(message))?.by;
+    return read === undefined ? [] : { send, read };
+  });
+}
+
+function acknowledgedIn(history: History<ConsumerSignature>): Send[] {
+  return history.byFunction("send").filter((send): send is Send => send.type === "ok");
+}
+
+/** `replicas` must have the {@link logLedger}. */
+export function wholeLog(replicas: Replicas<ConsumerSignature>): Checker<ConsumerSignature> {
+  return {
+    name: "whole-log",
+    check(history) {
+      const sends = acknowledgedIn(history);
+      const lacked = lackedMessages(history, replicas);
+      const lost = lacked.filter(({ read }) => replicas.isDue(history, read));
+      const findings = new Findings();
+      for (const { send, read } of lost) {
+        const [[, key, [offset, element]]] = send.output;
+        findings.add(
+          "lost message",
+          "log: nothing acknowledged is lost",
+          [send.completeIndex, read.invokeIndex, read.completeIndex],
+          () =>
+            `${who(send)} had ${element} acknowledged in ${key} at offset ${offset}. Afterwards ${who(read)} read the log from its beginning, and did not get it.`,
+          { key, element, affected: lost.length, outOf: sends.length },
+        );
+      }
+      const read = new Set(replicas.finalReads(history)?.keys.map(({ key }) => key));
+      const doubt = sends.some(({ input }) => !read.has(input[0][1]))
+        ? "no final polls read the whole log"
+        : lacked[0] &&
+          `the final polls of ${who(lacked[0].read)} lack the message ${lacked[0].send.input[0][2]}, but ${replicas.whyUndecided(history)}`;
+      return findings.verdict("whole-log", sends.length, "acknowledged messages", { doubt });
+    },
+  };
 }

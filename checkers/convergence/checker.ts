@@ -3,13 +3,23 @@ import type { Anomaly, Checker, Facts } from "../../core/checker.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
 import { SPARE_KEY } from "../../core/workload.ts";
 import { entriesIn } from "../durability/ledger.ts";
 import { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
 import { contrastOf, type Difference, namesOf } from "./contrast.ts";
-import { differ, type FinalKey, type FinalReads, type Replicas, type Sighting } from "./replicas.ts";
+import {
+  differ,
+  type FinalKey,
+  type FinalReads,
+  LONGEST_SETTLE_MS,
+  type Patience,
+  type Replicas,
+  type Sighting,
+  USUAL_PATIENCE,
+} from "./replicas.ts";
 
 export const CONVERGENCE = "convergence";
 
@@ -51,10 +61,18 @@ export function convergence<S extends Signature>(replicas: Replicas<S>, needsEve
         ? `no final read succeeded on ${namesOf(unread)}`
         : doubtOf(replicas, history, final);
       const isCompared = final.keys.some(({ last }) => last.length > 1);
+      const verdict = findings.verdict(CONVERGENCE, final.keys.length, "keys", {
+        doubt,
+        evidence: { differences },
+      });
+      const notCompared = [
+        ...(unread.length > 0 ? [omissionOf(final)] : []),
+        ...(verdict.validity === "valid" && isCompared ? [laterDivergence(final, replicas.patience)] : []),
+      ];
       return {
-        ...findings.verdict(CONVERGENCE, final.keys.length, "keys", { doubt, evidence: { differences } }),
+        ...verdict,
         ...(!isCompared && { guarantee: "an unchanging final state" }),
-        ...(unread.length > 0 && { notCompared: [omissionOf(final)] }),
+        ...(notCompared.length > 0 && { notCompared }),
       };
     },
   };
@@ -108,6 +126,30 @@ function doubtOf<S extends Signature>(
   const answering = open.last.filter(({ by }) => !unread.includes(by.node ?? ""));
   const isSilent = !isRestless && !differ(answering);
   return `${clause}, but ${isSilent ? `${namesOf(unread)} then stopped answering` : replicas.whyUndecided(history)}`;
+}
+
+/** No run sees what follows its end, so the scope says for how long the agreement was watched. */
+function laterDivergence(
+  { keys, changed }: FinalReads,
+  { within, stable, option, stableOption: name = option }: Patience,
+): Omission {
+  const ended = keys
+    .flatMap(({ last }) => last)
+    .reduce((most, { by }) => Math.max(most, by.completeTime), changed);
+  // The planned time is the same in every run, so that a campaign lists this omission once.
+  const watched = Math.min(stable, ended - changed);
+  const longer = 2 * Math.ceil(Math.max(within, USUAL_PATIENCE.within) / MILLISECOND);
+  return {
+    what: "a later divergence of the replicas",
+    why:
+      watched > 0
+        ? `the final reads ended when the replicas had agreed for ${seconds(watched)}`
+        : "the final reads ended as soon as the replicas agreed",
+    ...(name && {
+      remedy: `To read for longer, add \`--set workloadOptions.${name}=${Math.min(longer, LONGEST_SETTLE_MS)}\`.`,
+    }),
+    isRoutine: true,
+  };
 }
 
 function omissionOf({ keys, unread }: FinalReads): Omission {

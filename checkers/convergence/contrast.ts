@@ -47,11 +47,12 @@ export function contrastOf<S extends Signature>(
       .reduce((least, each) => (Number(each) < Number(least) ? each : least));
     const without = sightings.filter((each) => lacking(each).includes(element));
     const within = sightings.filter((each) => !without.includes(each));
+    const name = `element ${element}${key === "" ? "" : ` of ${key}`}`;
     return {
       difference,
       clause: flipped
-        ? `element ${element} comes and goes on ${flipped[0]}`
-        : `element ${element} is on ${on(within)}, but not on ${on(without)}`,
+        ? `${name} comes and goes on ${flipped[0]}`
+        : `${name} is on ${on(within)}, but not on ${on(without)}`,
       writes: own.flatMap(({ value, by }) => (value === element ? by : [])),
       facts: { element },
     };

@@ -22,7 +22,12 @@ export interface Patience {
   readonly delay: Nanos;
   /** The workload's option that sets `within` in milliseconds, if it has one. */
   readonly option?: string;
+  /** The option that sets `stable`, if that is another option. */
+  readonly stableOption?: string;
 }
+
+/** The greatest value of those options. */
+export const LONGEST_SETTLE_MS = 600_000;
 
 /** For a store whose reads are seldom stale, and whose runs therefore end at the first complete reads. */
 export const USUAL_PATIENCE: Patience = { within: 30 * SECOND, stable: 0, delay: 0 };

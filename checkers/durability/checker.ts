@@ -160,7 +160,7 @@ function studied<S extends Signature>(typed: History<S>, ledger: Ledger<S>, mayL
   }
   // In a part of a history, a later read may still have the write.
   const isWhole = history.columns.unfinished !== true;
-  const losses = isWhole ? lossesIn(history, [...tracks.values()], ledger.isList === true) : [];
+  const losses = isWhole ? lossesIn(history, [...tracks.values()], ledger) : [];
   return { ...study, losses, lasting: losses.filter(({ last }) => last.by.invokeIndex > healed) };
 }
 

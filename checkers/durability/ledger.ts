@@ -31,6 +31,8 @@ export interface Entries {
 export interface Ledger<S extends Signature> {
   /** A key holds all elements that were written to it, and not just the last. */
   readonly isList?: boolean;
+  /** The values are numbers that grow with each write, such as versions, so a smaller value lacks the write. */
+  readonly isGrowing?: boolean;
   /** Writes are parts of transactions. */
   readonly isTransactional?: boolean;
   /** A read returns a set, and the value of a write is the element that it adds or deletes. */

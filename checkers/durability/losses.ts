@@ -10,8 +10,8 @@
 import { faultCall } from "../../core/history/fault-call.ts";
 import { type FaultSpan, faultSpans, fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Json, Nanos, Op } from "../../core/history/op.ts";
-import type { Entries, Read, Write } from "./ledger.ts";
+import type { Json, Nanos, Op, Signature } from "../../core/history/op.ts";
+import type { Entries, Ledger, Read, Write } from "./ledger.ts";
 
 export interface Loss {
   readonly write: Write;
@@ -64,7 +64,11 @@ function isHeal({ f, type, value }: Op): boolean {
 }
 
 /** Each write once, by the time of its first proof. */
-export function lossesIn(history: History, tracks: readonly Track[], isList: boolean): Loss[] {
+export function lossesIn(
+  history: History,
+  tracks: readonly Track[],
+  { isList, isGrowing }: Pick<Ledger<Signature>, "isList" | "isGrowing">,
+): Loss[] {
   const spans = faultSpans(history).filter(({ refused }) => refused === undefined);
   const recoveries: Recovery[] = [
     ...history.nemesis.filter(isHeal).map(({ time }) => ({ time, concerns: () => true })),
@@ -73,7 +77,7 @@ export function lossesIn(history: History, tracks: readonly Track[], isList: boo
   const losses = new Map<Write, Loss>();
   for (const { writes, reads: attempts } of tracks) {
     const reads = attempts.filter(({ value }) => value !== undefined);
-    const compare = isList ? inList() : inRegister(writes);
+    const compare = isList ? inList() : isGrowing ? inGrowing : inRegister(writes);
     const forks = isList ? forkOf(writes, reads.at(-1), spans) : [];
     let from = 0;
     let lacked: Write[] | undefined;
@@ -156,6 +160,10 @@ function inList(): Comparison {
     if (!elements.has(read)) elements.set(read, elementsOf(read));
     return elements.get(read)?.has(value) ? "has" : "lacks";
   };
+}
+
+function inGrowing(write: Write, read: Read): "has" | "lacks" {
+  return Number(read.value) < Number(write.value) ? "lacks" : "has";
 }
 
 function elementsOf({ value }: Read): ReadonlySet<Json> {

@@ -8,7 +8,7 @@ import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { DURABILITY } from "../../core/result/failure.ts";
 import { wholeLedger } from "../collections/last-reads.ts";
-import { Replicas } from "../convergence/replicas.ts";
+import { type Patience, Replicas } from "../convergence/replicas.ts";
 import { Findings, who } from "../findings.ts";
 import { hasRepeats } from "../repeats/requests.ts";
 import { type BankSignature, balancesIn } from "../transactions/bank.ts";
@@ -28,12 +28,16 @@ const MOST_UNKNOWN = 10;
 const UNIT = "acknowledged transfers";
 
 /** `balance` is that of each account at the start. That holds on an attached cluster too, where each run has its own accounts. */
-export function transferDurability(accounts: readonly string[], balance: number): TransferDurability {
+export function transferDurability(
+  accounts: readonly string[],
+  balance: number,
+  patience?: Patience,
+): TransferDurability {
   const total = accounts.length * balance;
   /** A transfer of more than the total cannot have succeeded without an overdraft, which the checker `bank` reports. */
   const unknownIn = (history: History<BankSignature>): Transfer[] =>
     history.byFunction("transfer").filter(({ type, input }) => type === "info" && input.amount <= total);
-  const replicas = new Replicas<BankSignature>(wholeLedger("value"));
+  const replicas = new Replicas<BankSignature>(wholeLedger("value"), patience);
   /** Whether the read has these transfers, and any of those of unknown outcome. */
   const fitting = (history: History<BankSignature>, read: Read) => {
     const found = balancesIn(read.output);

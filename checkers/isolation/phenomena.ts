@@ -186,14 +186,20 @@ function predicateWriteSkew(one: Transaction, all: readonly Transaction[]): Occu
   return undefined;
 }
 
-/** A value that no transaction wrote. No level allows it. */
+/** A value that no transaction had begun to write. No level allows it. */
 export function garbageRead(reader: Transaction, all: readonly Transaction[]): Occurrence | undefined {
-  const read = reader.reads.find((each) => each.value !== null && writerOf(all, each) === undefined);
+  const writes = all.flatMap((each) => each.writes);
+  const isWritten = ({ key, value, statement }: Access): boolean =>
+    writes.some(
+      (each) =>
+        each.key === key && each.value === value && each.statement.invokeIndex < statement.completeIndex,
+    );
+  const read = reader.reads.find((each) => each.value !== null && !isWritten(each));
   if (read === undefined) return undefined;
   return {
     statements: [read.statement],
     facts: { key: `row ${read.key}`, value: read.value },
-    explanation: `${named(reader)} read ${shown(read)}, which nobody wrote.`,
+    explanation: `${named(reader)} read ${shown(read)}, which nobody had written.`,
   };
 }
 

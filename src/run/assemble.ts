@@ -399,6 +399,7 @@ function createWorkload(
     timeout,
     roundTrip: Math.round(longestRoundTripMs(plan) * MILLISECOND),
     isShared: plan.place === "attached",
+    hasServices: plan.services !== undefined,
     isScripted: plan.scriptSteps?.every(({ load }) => !load) === true,
     clientsMove: clientsMove(factory, plan),
     random: seededRandom(plan.bootSeed ?? plan.seed).fork("workload"),

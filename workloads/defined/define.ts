@@ -10,6 +10,7 @@ import { modelChecker } from "../../checkers/properties/sequential-model.ts";
 import { FINAL, FINAL_TIMEOUT } from "../../checkers/properties/settling.ts";
 import type { Json, Nanos, Signature } from "../../core/history/op.ts";
 import { EFFECTS } from "../../core/plan/case.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Probe, Workload, WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
@@ -33,6 +34,7 @@ import {
 } from "./parse.ts";
 import { polling } from "./polling.ts";
 import { ModelReads } from "./read-back.ts";
+import { comparisonOf } from "./replicas.ts";
 import { RunState } from "./run-state.ts";
 import { makeState, setUp } from "./setup.ts";
 
@@ -124,8 +126,12 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
     !final &&
     operations.some(({ f, writes, weight }) => !writes && weight > 0 && Object.hasOwn(model.step, f));
   const reads = isReadBack ? new ModelReads(model, run.nodes.length) : undefined;
+  const lag = Math.max(within, Math.round((parsed.intended.staleMs ?? 0) * MILLISECOND));
+  const patience = { within: lag, stable, delay: 0, option: "withinMs", stableOption: "stableMs" };
+  const comparison = comparisonOf(parsed, run, patience);
   return {
     name,
+    ...comparison,
     functions: () => functionsOf(shared),
     generator: deferred(() => load(shared.operations.map((each) => shared.drawing(each)))),
     ...(final !== undefined && { final: polling({ nodes: run.nodes.length, within, stable, holds }) }),
@@ -153,7 +159,7 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
       },
     }),
     isResumable: true,
-    settlesWithin: within + stable,
+    settlesWithin: (comparison.comparesNodes ? lag : within) + stable,
     comparesEndState: parsed.compareEndState,
     lacksWrites: parsed.needsWrites && openapi === undefined && !operations.some(({ writes }) => writes),
     get timeouts() {
@@ -167,6 +173,7 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
         needingResults(finalStateChecker(property, functions, within), [{ ...property, f: FINAL }]),
       ),
       ...(model === undefined ? [] : [modelChecker(model, functions)]),
+      ...comparison.checkers,
     ],
     async prepare() {
       if (openapi === undefined) return;

@@ -247,13 +247,15 @@ export interface WorkloadDefinition<
   readonly operations?: (builders: OperationBuilders<Client, State, Session>) => Operations;
   /** A check of the state after the last operation. */
   readonly final?: FinalDefinition<Client, NoInfer<Operations>, FinalState, State, Session>;
-  /** The differences that `faultline explore` accepts. `varying` and `staleMs` also hold for `compareEndState`. */
+  /** The differences that `faultline explore` accepts. `varying` and `staleMs` also hold where replicas are compared. */
   readonly intended?: Intended;
   /**
    * If true, a run with faults ends with two comparisons. The responses of the replicas that went through the faults
    * are compared with those of a newly started replica. The keys of each store are compared with the keys after a run
    * without faults. Both comparisons need the simulator or the backend `processes`. The default is true if the workload
    * declares no property, and a service can list its keys with `admin.keys`, as `etcd()` can.
+   *
+   * If false, the results of `final.read` are not compared between the nodes of a store either.
    */
   readonly compareEndState?: boolean;
   /**

@@ -1,7 +1,12 @@
 /** Options of workloads that also suit systems whose reads lag behind. */
 import { z } from "zod";
 import { mayBeStale } from "../../checkers/collections/last-reads.ts";
-import { type Patience, type Replicas, USUAL_PATIENCE } from "../../checkers/convergence/replicas.ts";
+import {
+  LONGEST_SETTLE_MS,
+  type Patience,
+  type Replicas,
+  USUAL_PATIENCE,
+} from "../../checkers/convergence/replicas.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { History } from "../../core/history/history.ts";
@@ -9,14 +14,13 @@ import type { Nanos, Signature } from "../../core/history/op.ts";
 import { between } from "../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { Omissions } from "../../core/scope.ts";
-import type { WorkloadOptions } from "../../core/workload.ts";
-import { settlingMs } from "../options.ts";
+import { type Settling, settlingMs } from "../options.ts";
 import { converging } from "../read-back.ts";
 
 /** How long replicas must agree before the final reads end. A write that arrives late may still make them differ. */
-const STABLE: Nanos = 5 * SECOND;
+export const STABLE: Nanos = 5 * SECOND;
 
-export const settleOption = between(0, 600_000)
+export const settleOption = between(0, LONGEST_SETTLE_MS)
   .default(USUAL_PATIENCE.within / MILLISECOND)
   .describe("where reads may be stale, how long replicas may differ or lack a write without any progress");
 
@@ -31,10 +35,15 @@ export const consistencyOptions = {
 };
 
 /** The replicas' time to converge. If the plan sets the option, they must also agree for that long. */
-export function patienceOf(run: WorkloadOptions, settleMs: number): Patience {
+export function patienceOf(run: Settling, settleMs: number, usualStable = STABLE): Patience {
   const within = Math.round(settlingMs(run, settleMs) * MILLISECOND);
-  const stable = "settleMs" in run.options ? within : Math.min(STABLE, within);
+  const stable = "settleMs" in run.options ? within : Math.min(usualStable, within);
   return { within, stable, delay: 0, option: "settleMs" };
+}
+
+/** For a store whose reads are seldom stale. Unless the plan sets the option, the final reads end at the first agreement. */
+export function briefPatienceOf(run: Settling, settleMs: number): Patience {
+  return patienceOf(run, settleMs, 0);
 }
 
 /** The final reads and the checkers of a set or a counter whose reads may lag. `checker` must be made with `replicas`. */

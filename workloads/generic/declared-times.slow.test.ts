@@ -29,10 +29,8 @@ describe("settleMs of a log", () => {
     expect([run.result.validity, omitted(run)]).toEqual(["valid", ["log: polls keep up with sends"]]);
   });
 
-  it("is named if the final polls end too early", async () => {
-    expect(headline(await play("log", hiding(Infinity)))).toMatch(
-      /of k0 is gone, or takes longer than the 2.0 s of settleMs \(all \d+ lost\)$/,
-    );
+  it("does not excuse messages that never appear", async () => {
+    expect(headline(await play("log", hiding(Infinity)))).toMatch(/of k0 is gone \(all \d+ lost\)$/);
   });
 });
 

@@ -2,12 +2,10 @@
 import { z } from "zod";
 import { kafkaWithoutEnds } from "../../checkers/collections/kafka.ts";
 import type { ConsumerSignature, Messages } from "../../checkers/collections/offsets.ts";
-import { withPollLag } from "../../checkers/collections/poll-lag.ts";
-import { wholeLog } from "../../checkers/collections/whole-log.ts";
+import { RECOVERY, withPollLag } from "../../checkers/collections/poll-lag.ts";
 import { withSameOffsets } from "../../checkers/repeats/same-offsets.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
-import { concat } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { eachThread, onThreads } from "../../core/generator/threads.ts";
 import type { Call, Process } from "../../core/history/op.ts";
@@ -18,19 +16,20 @@ import { type Expected, isInteger, returned } from "../client-errors.ts";
 import { type ClientWorkload, overClient } from "../client-workload.ts";
 import type { LogClient } from "../clients.ts";
 import type { Connection, SystemConnection } from "../connection.ts";
-import { FINAL_ATTEMPTS, finalRead, settled } from "../final-reads.ts";
+import { FINAL_ATTEMPTS } from "../final-reads.ts";
 import { consumerFunctions } from "../functions.ts";
 import { parseOptions, settlingMs } from "../options.ts";
-import { lastOffsets, POLL, untilDrained } from "../polls.ts";
+import { comparingLogs, lastOffsets, POLL, readWhole } from "../polls.ts";
 import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 import { stateful } from "../stateful.ts";
+import { STABLE } from "./consistency.ts";
 
 const Options = z.strictObject({
   keys: int(1, 100).default(1).describe("how many logs there are, named k0, k1, …"),
   sends: share.default(0.5).describe("share of the operations that send"),
   settleMs: between(0, 600_000)
     .default(2_000)
-    .describe("how long a poll may lag behind a send, and behind the last fault"),
+    .describe("how long a poll may lag behind a send; after a fault, it may lag for 30 s more"),
   ...repeatOptions,
 });
 
@@ -59,14 +58,18 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
     const settle = Math.round(settleMs * MILLISECOND);
     const keys = Array.from({ length: options.keys }, (_, i) => `k${i}`);
     const assign: Call<ConsumerSignature> = { f: "assign", value: { keys, from: "beginning" } };
-    const whole = concat<ConsumerSignature>(finalRead(assign), untilDrained(FINAL_ATTEMPTS));
+    const whole = readWhole(keys, FINAL_ATTEMPTS);
     const workload: ClientWorkload<ConsumerSignature, LogClient> = {
       name: "log",
       functions: () => consumerFunctions("k0", z.enum(keys)),
       generator: sendsAndPolls(keys, options.sends, assign),
-      final: settled(
-        settleMs,
-        onThreads((thread) => thread >= 0 && thread < run.nodes.length, eachThread(whole)),
+      ...comparingLogs(
+        { within: settle + RECOVERY, stable: Math.max(settle, STABLE), delay: 0, option: "settleMs" },
+        () => onThreads((thread) => thread >= 0 && thread < run.nodes.length, eachThread(whole)),
+        (wholeLog) => [
+          withPollLag(wholeLog, settle),
+          kafkaWithoutEnds as unknown as Checker<ConsumerSignature>,
+        ],
       ),
       probes: () => [
         {
@@ -75,10 +78,6 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
           isUnconditional: true,
           draw: (serial) => ({ value: [["send", "k0", serial]] }),
         },
-      ],
-      checkers: [
-        withPollLag(wholeLog(settle), settle),
-        kafkaWithoutEnds as unknown as Checker<ConsumerSignature>,
       ],
       setup: (client) => client.setup?.(keys),
       handlers(connection, _, { clock }) {

@@ -16,7 +16,7 @@ export function withStaleReads(
   readAll: (keys: readonly Json[]) => OpGenerator<RegisterSignature>,
 ): Pick<
   Workload<RegisterSignature, unknown>,
-  "readBack" | "checkers" | "settlesWithin" | "converges" | "allowsStaleReads"
+  "readBack" | "checkers" | "settlesWithin" | "converges" | "comparesNodes" | "allowsStaleReads"
 > {
   const [linearizable, durability] = registerCheckers(undefined, undefined, patience);
   const writes: Checker<RegisterSignature> = {

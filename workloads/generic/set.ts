@@ -113,7 +113,7 @@ export function additions<S extends Signature>(
 export function laggingSetWorkload(
   reads: number,
   nodes: number,
-  patience?: Patience,
+  patience: Patience,
 ): ClientWorkload<SetSignature, SetClient> {
   const replicas = new Replicas<SetSignature>(wholeLedger("set"), patience);
   const checker = setChecker({ linearizable: false, allowsCopies: true, replicas });

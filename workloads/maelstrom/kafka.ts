@@ -7,7 +7,6 @@ import {
   type Offsets,
   offsetsChecker,
 } from "../../checkers/collections/offsets.ts";
-import { wholeLog } from "../../checkers/collections/whole-log.ts";
 import { omitting } from "../../checkers/omitting.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
@@ -15,11 +14,8 @@ import { concat } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import type { Process } from "../../core/history/op.ts";
 import { int } from "../../core/plan/bounds.ts";
-import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { deferred } from "../deferred.ts";
-import { finalRead, settled } from "../final-reads.ts";
 import { consumerFunctions, word } from "../functions.ts";
-import { lastOffsets, POLL, untilDrained } from "../polls.ts";
+import { comparingLogs, lastOffsets, POLL, readWhole } from "../polls.ts";
 import { stateful } from "../stateful.ts";
 import {
   acknowledged,
@@ -32,7 +28,7 @@ import {
   readOnly,
   WrongReply,
 } from "./client.ts";
-import { ATTEMPTS, type Load, maelstromWorkload, onEachNode, settleMs } from "./workload.ts";
+import { ATTEMPTS, type Load, maelstromWorkload, onEachNode, patienceOf, settleMs } from "./workload.ts";
 
 const kafkaOptions = {
   keys: int(1, 1000).default(4).describe("keys in use at a time"),
@@ -48,20 +44,17 @@ const DRAINED = 8;
 export const kafka = maelstromWorkload(
   { name: "kafka", summary: "logs with offsets: no message is lost, skipped or moved" },
   kafkaOptions,
-  (options, { nodes }): Load<ConsumerSignature> => {
-    const used = new Set<string>();
-    return {
-      functions: () => consumerFunctions("0", word),
-      generator: sendsAndPolls(options.keys, options.writesPerKey),
-      final: settled(options.settleMs, onEachNode(nodes, drainOf(used))),
-      checkers: [
-        kafkaWithoutEnds as unknown as Checker,
-        offsetsChecker(options.settleMs * MILLISECOND),
-        omitting(wholeLog(options.settleMs * MILLISECOND), POLL_LAG),
-      ],
-      handlers: (client) => consumer(client, used),
-    };
-  },
+  (options, { nodes }): Load<ConsumerSignature> => ({
+    functions: () => consumerFunctions("0", word),
+    generator: sendsAndPolls(options.keys, options.writesPerKey),
+    ...comparingLogs(
+      patienceOf(options.settleMs),
+      (keys) => onEachNode(nodes, drainOf(keys)),
+      (wholeLog) => [kafkaWithoutEnds as unknown as Checker<ConsumerSignature>, offsetsChecker, omitting(wholeLog, POLL_LAG)],
+      true,
+    ),
+    handlers: consumer,
+  }),
 );
 
 interface Memory {
@@ -111,27 +104,19 @@ function sendsAndPolls(keys: number, writesPerKey: number): OpGenerator<Consumer
   );
 }
 
-/** Every key from its beginning. `used` is constant by the time this is asked. */
-function drainOf(used: ReadonlySet<string>): OpGenerator<ConsumerSignature> {
-  return deferred(() => {
-    const keys = [...used];
-    const groups = Array.from({ length: Math.ceil(keys.length / DRAINED) }, (_, i) =>
-      keys.slice(i * DRAINED, (i + 1) * DRAINED),
-    );
-    return concat(
-      ...groups.flatMap((group) => [
-        finalRead<ConsumerSignature>({ f: "assign", value: { keys: group, from: "beginning" } }, ATTEMPTS),
-        untilDrained(ATTEMPTS),
-      ]),
-    );
-  });
+/** Reads every key from its beginning, a few keys at a time. */
+function drainOf(keys: readonly string[]): OpGenerator<ConsumerSignature> {
+  return concat(
+    ...Array.from({ length: Math.ceil(keys.length / DRAINED) }, (_, i) =>
+      readWhole(keys.slice(i * DRAINED, (i + 1) * DRAINED), ATTEMPTS),
+    ),
+  );
 }
 
-function consumer(client: MaelstromClient, used: Set<string>): Handlers<ConsumerSignature> {
+function consumer(client: MaelstromClient): Handlers<ConsumerSignature> {
   let offsets: { [key: string]: number } = {};
   return {
     send([[, key, msg]]) {
-      used.add(key);
       return client.request({ type: "send", key, msg }, (reply) => {
         const offset = offsetOf(field(reply, "offset"), '"offset"');
         return [["send", key, [offset, msg]]] as const;

@@ -45,6 +45,13 @@ const txnOptions = {
   settleMs,
 };
 
+/** Maelstrom passes nodes that end with different data, so only the flag makes that a violation. */
+const UNCOMPARED = {
+  what: "whether the nodes end with the same data",
+  why: "the consistency models allow them to differ",
+  remedy: "Add `--converge`.",
+};
+
 export const txnListAppend = txnWorkload(
   "txn-list-append",
   "transactions that append to lists and read them",
@@ -89,6 +96,7 @@ function txnWorkload(name: string, what: string, write: Write): MaelstromWorkloa
         ...load,
         readBack: inOnePass((history) => settled(pauseMs, everyKey(durable.written(history)))),
         checkers,
+        omissions: () => (nodes.length > 1 ? { notCompared: [UNCOMPARED] } : {}),
       };
     const replicas = new Replicas(durable.replicas.ledger, patienceOf(pauseMs));
     return { ...load, ...converging({ ...durable, replicas }, everyKey, checkers, true) };

@@ -1,7 +1,7 @@
 /** What all of Maelstrom's workloads have in common. */
 
 import { z } from "zod";
-import type { Patience } from "../../checkers/convergence/replicas.ts";
+import { LONGEST_SETTLE_MS, type Patience } from "../../checkers/convergence/replicas.ts";
 import { successRate } from "../../checkers/progress/success-rate.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
@@ -28,7 +28,6 @@ export interface MaelstromWorkload extends WorkloadFactory<MaelstromClient> {
 const availability = share.optional().describe("least share of the operations that must succeed");
 
 const SETTLE_MS = 10_000;
-const LONGEST_SETTLE_MS = 600_000;
 export const settleMs = between(0, LONGEST_SETTLE_MS)
   .default(SETTLE_MS)
   .describe("how long healed nodes get to converge before the final reads");
@@ -36,7 +35,14 @@ export const settleMs = between(0, LONGEST_SETTLE_MS)
 export interface Load<S extends Signature>
   extends Pick<
     Workload<S, unknown>,
-    "functions" | "generator" | "final" | "readBack" | "settlesWithin" | "converges"
+    | "functions"
+    | "generator"
+    | "final"
+    | "readBack"
+    | "settlesWithin"
+    | "converges"
+    | "comparesNodes"
+    | "omissions"
   > {
   readonly checkers: readonly (Checker<S> | Checker)[];
   /** Unless the options say otherwise. */

@@ -1,7 +1,6 @@
 /** Moves money between accounts in transactions; the total must not change. */
 
 import { z } from "zod";
-import { convergence } from "../../checkers/convergence/checker.ts";
 import { transferDurability } from "../../checkers/durability/transfers.ts";
 import { type BankSignature, bankChecker, NOT_ENOUGH_MONEY } from "../../checkers/transactions/bank.ts";
 import { DefiniteError } from "../../core/client.ts";
@@ -15,8 +14,9 @@ import type { BankClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { finalReads } from "../final-reads.ts";
 import { natural, whole } from "../functions.ts";
+import { briefPatienceOf, settleOption } from "../generic/consistency.ts";
 import { parseOptions } from "../options.ts";
-import { readingBack } from "../read-back.ts";
+import { comparing } from "../read-back.ts";
 import { repeatOptions, withRequestIds } from "../repeats/workload.ts";
 
 const Options = z.strictObject({
@@ -38,25 +38,24 @@ export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
   probe: (connection) => connection.probe((client) => client.read([accountName(0)])),
   swarm: { options: { accounts: [2, 8], maxTransfer: [5, 100] } },
   create(run) {
-    const { repeats, repeatWithinMs, ...own } = parseOptions(
+    const { repeats, repeatWithinMs, settleMs, ...own } = parseOptions(
       "bank",
-      Options.extend(repeatOptions),
+      Options.extend({ settleMs: settleOption, ...repeatOptions }),
       run.options,
     );
     const { accounts, balance, ...load } = loadOf(own, true);
-    const durable = transferDurability(accounts, balance);
+    const durable = transferDurability(accounts, balance, briefPatienceOf(run, settleMs));
     const workload: ClientWorkload<BankSignature, BankClient> = {
       ...load,
-      readBack: readingBack(
+      ...comparing(
         {
           replicas: durable.replicas,
           written: () => [],
           stale: (history) => (durable.isStale(history) ? [""] : []),
         },
         () => finalReads(READ),
-        { compares: true },
+        [...load.checkers, durable],
       ),
-      checkers: [...load.checkers, durable, convergence(durable.replicas)],
       probes: () => [
         {
           f: "transfer",

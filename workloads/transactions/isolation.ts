@@ -16,9 +16,10 @@ import { completed, overClient } from "../client-workload.ts";
 import type { TransactionClient } from "../clients.ts";
 import type { Connection, Request, SystemConnection } from "../connection.ts";
 import { whole, word } from "../functions.ts";
+import { briefPatienceOf, settleOption } from "../generic/consistency.ts";
 import { parseOptions } from "../options.ts";
 import { interleaving } from "./interleaving.ts";
-import { lastScan, rowDurability } from "./last-scan.ts";
+import { lastScans } from "./last-scan.ts";
 
 const Options = z.strictObject({
   phenomena: z
@@ -36,6 +37,7 @@ const Options = z.strictObject({
   blockedMs: positive(600_000)
     .default(200)
     .describe("a statement that takes longer counts as blocked; at most a quarter of `timeout`"),
+  settleMs: settleOption,
 });
 
 /** Connecting and committing are slow by themselves, and seldom blocked. */
@@ -52,8 +54,9 @@ export const genericIsolation: WorkloadFactory<SystemConnection<TransactionClien
       await client.read(0);
       await client.rollback();
     }),
-  create({ options, concurrency, timeout }) {
-    const { phenomena, allow, rounds, blockedMs } = parseOptions("isolation", Options, options);
+  create(run) {
+    const { options, concurrency, timeout } = run;
+    const { phenomena, allow, rounds, blockedMs, settleMs } = parseOptions("isolation", Options, options);
     if (concurrency < 2) throw new UsageError("workload isolation needs two clients; use --concurrency 2");
     const blocked = Math.min(blockedMs * MILLISECOND, timeout / 4);
     return overClient<StatementSignature, TransactionClient>({
@@ -82,8 +85,7 @@ export const genericIsolation: WorkloadFactory<SystemConnection<TransactionClien
             ["read", "write", "scan"].includes(f) ? blocked : Math.min(SLOWER * blocked, timeout / 2),
           ),
       }),
-      readBack: lastScan,
-      checkers: [isolationChecker({ phenomena, allow }), rowDurability],
+      ...lastScans(isolationChecker({ phenomena, allow }), run.nodes.length, briefPatienceOf(run, settleMs)),
       setup: (client) => client.setup?.(),
       handlers,
     });

@@ -1,5 +1,7 @@
-/** The end of the workload `isolation`: one transaction scans all rows. Its statements have no key, so they are of no probe. */
+/** The end of the workload `isolation`: one transaction on each node scans all rows. Its statements have no key, so they are of no probe. */
+import type { Patience } from "../../checkers/convergence/replicas.ts";
 import { durability } from "../../checkers/durability/checker.ts";
+import type { Ledger } from "../../checkers/durability/ledger.ts";
 import {
   firstOf,
   lastOf,
@@ -7,56 +9,62 @@ import {
   transactionsOf,
   writeOf,
 } from "../../checkers/isolation/statements.ts";
+import type { Checker } from "../../core/checker.ts";
 import { concat, once, phases } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { eachThread, onThreads } from "../../core/generator/threads.ts";
 import type { Operation } from "../../core/history/history.ts";
-import type { Call } from "../../core/history/op.ts";
-import type { ReadBack } from "../../core/workload.ts";
+import type { Call, Json } from "../../core/history/op.ts";
 import { FINAL_ATTEMPTS } from "../final-reads.ts";
-import { readingBack } from "../read-back.ts";
+import { comparing } from "../read-back.ts";
 import { stateful } from "../stateful.ts";
 
-export const rowDurability = durability<StatementSignature>(
-  {
-    isTransactional: true,
-    entriesOf(history) {
-      const writes = transactionsOf(history.client.filter(({ key }) => key !== undefined)).flatMap(
-        (transaction) =>
-          lastOf(transaction).f !== "commit"
-            ? []
-            : transaction.writes.map((write) => ({
-                key: write.key,
-                value: write.value,
-                by: lastOf(transaction) as Operation,
-                begun: firstOf(transaction).invokeIndex,
-                isIntermediate: writeOf(transaction, write.key) !== write,
-              })),
-      );
-      const rows = [...new Set(writes.map(({ key }) => key))];
-      const reads = history.byFunction("scan").flatMap((scan) => {
-        if (scan.key !== undefined) return [];
-        const [[from, to], found] = [scan.input, scan.output && new Map(scan.output)];
-        return rows
-          .filter((key) => from <= key && key < to)
-          .map((key) => ({ key, value: found && (found.get(key) ?? null), by: scan as Operation }));
-      });
-      return { writes, reads };
-    },
+const rowLedger: Ledger<StatementSignature> = {
+  isTransactional: true,
+  entriesOf(history) {
+    const writes = transactionsOf(history.client.filter(({ key }) => key !== undefined)).flatMap(
+      (transaction) =>
+        lastOf(transaction).f !== "commit"
+          ? []
+          : transaction.writes.map((write) => ({
+              key: write.key,
+              value: write.value,
+              by: lastOf(transaction) as Operation,
+              begun: firstOf(transaction).invokeIndex,
+              isIntermediate: writeOf(transaction, write.key) !== write,
+            })),
+    );
+    const written = [...new Set(writes.map(({ key }) => key))];
+    const reads = history.byFunction("scan").flatMap((scan) => {
+      if (scan.key !== undefined) return [];
+      const [[from, to], found] = [scan.input, scan.output && new Map(scan.output)];
+      return written
+        .filter((key) => from <= key && key < to)
+        .map((key) => ({ key, value: found && (found.get(key) ?? null), by: scan as Operation }));
+    });
+    return { writes, reads };
   },
-  "eventual",
-);
+};
 
 const ROLLBACK: Call<StatementSignature> = { f: "rollback", value: null };
 
-/** The load may have ended within a schedule, whose locks would block the scan. */
-export const lastScan: ReadBack<StatementSignature> = readingBack(rowDurability, (rows) => {
-  const end = rows.reduce<number>((most, row) => Math.max(most, Number(row)), 0) + 1;
-  return phases(
-    onThreads((thread) => thread === 0 || thread === 1, eachThread(once(ROLLBACK))),
-    onThreads((thread) => thread === 0, scanning(end)),
-  );
-});
+/** The final reads, and the checkers that follow the workload's own `checker`. */
+export function lastScans(
+  checker: Checker<StatementSignature>,
+  nodes: number,
+  patience: Patience,
+): ReturnType<typeof comparing<StatementSignature>> {
+  const durable = durability(rowLedger, "eventual", patience);
+  const scans = (rows: readonly Json[]): OpGenerator<StatementSignature> => {
+    const end = rows.reduce<number>((most, row) => Math.max(most, Number(row)), 0) + 1;
+    return phases(
+      // The load may have ended within a schedule, whose locks would block the scans.
+      onThreads((thread) => thread === 0 || thread === 1, eachThread(once(ROLLBACK))),
+      onThreads((thread) => thread >= 0 && thread < nodes, eachThread(scanning(end))),
+    );
+  };
+  return comparing(durable, scans, [checker, durable]);
+}
 
 /** A scan is sent even if its `begin` has failed, so that the history shows the attempt. */
 function scanning(end: number): OpGenerator<StatementSignature> {

@@ -1,5 +1,6 @@
 /** The transactions that clients draw, their checkers, and how they get simpler. */
 
+import type { Patience } from "../../checkers/convergence/replicas.ts";
 import { type Durability, durability, freshnessUnder } from "../../checkers/durability/checker.ts";
 import { transactionLedger } from "../../checkers/durability/ledger.ts";
 import { listAppendChecker, rwRegisterChecker } from "../../checkers/transactions/checker.ts";
@@ -39,20 +40,21 @@ interface TransactionLoad {
   /** One checker for each consistency model that no other includes. */
   readonly models: readonly Checker<TransactionSignature>[];
   readonly durable: Durability<TransactionSignature>;
+  /** Whether the models allow stale reads. */
+  readonly mayLag: boolean;
 }
 
 export function transactionLoad(
   write: Write,
   shape: Shape,
   consistency: readonly string[] = ["strict-serializable"],
+  patience?: Patience,
 ): TransactionLoad {
   const checker = write === "append" ? listAppendChecker : rwRegisterChecker;
   const models = strongest(new Set(consistency)).map((model) => checker({ model }));
-  const durable = durability(
-    transactionLedger(write),
-    freshnessUnder(consistency, compose("models", models)),
-  );
-  return { generator: transactions(write, shape), models, durable };
+  const freshness = freshnessUnder(consistency, compose("models", models));
+  const durable = durability(transactionLedger(write), freshness, patience);
+  return { generator: transactions(write, shape), models, durable, mayLag: freshness !== "fresh" };
 }
 
 export const simplerTransactions = simplifier<TransactionSignature>({ txn: fewer });

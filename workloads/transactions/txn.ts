@@ -4,7 +4,9 @@ import { z } from "zod";
 import { consistencyModels } from "../../checkers/transactions/bounded-models.ts";
 import type { MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
 import { concat, once } from "../../core/generator/combinators.ts";
+import type { OpGenerator } from "../../core/generator/generator.ts";
 import { onThreads } from "../../core/generator/threads.ts";
+import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { integerOrNull, returned, returnedIntegers, show, wrongResult } from "../client-errors.ts";
@@ -13,8 +15,9 @@ import type { BaseClient } from "../clients.ts";
 import type { SystemConnection } from "../connection.ts";
 import { onEachReplica } from "../final-reads.ts";
 import { transactionFunctions } from "../functions.ts";
+import { briefPatienceOf, settleOption } from "../generic/consistency.ts";
 import { parseOptions } from "../options.ts";
-import { readingBack } from "../read-back.ts";
+import { comparing, readingBack } from "../read-back.ts";
 import {
   readsOf,
   rewritesOf,
@@ -31,6 +34,7 @@ const Options = z.strictObject({
     .enum(consistencyModels.map(({ name }) => name))
     .default("strict-serializable")
     .describe("the consistency model to check"),
+  settleMs: settleOption,
 });
 
 /** Either kind of client, whose results are not trusted. */
@@ -72,22 +76,30 @@ function txnWorkload(kind: Kind): WorkloadFactory<SystemConnection<TxnClient>> {
     simpler: simplerTransactions,
     probe: (connection) => connection.probe((one) => one.txn([["r", "k0", null]])),
     swarm: { options: transactionSwarm },
-    create({ options, nodes }) {
-      const { consistency, ...shape } = parseOptions(name, Options, options);
-      const { generator, models, durable } = transactionLoad(write, shape, [consistency]);
+    create(run) {
+      const { consistency, settleMs, ...shape } = parseOptions(name, Options, run.options);
+      const patience = briefPatienceOf(run, settleMs);
+      const { generator, models, durable, mayLag } = transactionLoad(write, shape, [consistency], patience);
+      const checkers = [...models, durable];
+      const readAll = (keys: readonly Json[]): OpGenerator<TransactionSignature> =>
+        onEachReplica(run.nodes.length, readsOf(keys, shape.maxOps));
+      const lastResort = (
+        keys: readonly Json[],
+        { client }: History<TransactionSignature>,
+      ): OpGenerator<TransactionSignature> =>
+        onThreads(
+          (thread) => thread === 0,
+          concat<TransactionSignature>(
+            ...rewritesOf(keys, write, client.length).map((call) => once<TransactionSignature>(call)),
+          ),
+        );
       return overClient<TransactionSignature, TxnClient>({
         name,
         functions: () => transactionFunctions(write, "k0"),
         generator,
-        readBack: readingBack(durable, (keys) => onEachReplica(nodes.length, readsOf(keys, shape.maxOps)), {
-          lastResort: (keys, { client }) =>
-            onThreads(
-              (thread) => thread === 0,
-              concat<TransactionSignature>(
-                ...rewritesOf(keys, write, client.length).map((call) => once<TransactionSignature>(call)),
-              ),
-            ),
-        }),
+        ...(mayLag || "settleMs" in run.options
+          ? comparing(durable, readAll, checkers, { lastResort })
+          : { readBack: readingBack(durable, readAll), checkers }),
         probes: () => [
           {
             f: "txn",
@@ -101,7 +113,6 @@ function txnWorkload(kind: Kind): WorkloadFactory<SystemConnection<TxnClient>> {
             }),
           },
         ],
-        checkers: [...models, durable],
         setup: (one) => one.setup?.(),
         handlers: (connection) => ({
           txn(ops) {

@@ -85,21 +85,21 @@ async function readAgain(
 async function readAll(run: OngoingRun): Promise<void> {
   const { plan, workload } = run.test;
   const { recording } = run;
-  const turns = workload.probes === undefined ? 1 : Math.ceil(recording.nodes.length / plan.concurrency);
+  const readsEveryNode = workload.probes !== undefined || workload.comparesNodes;
+  const turns = readsEveryNode ? Math.ceil(recording.nodes.length / plan.concurrency) : 1;
   const positions = Array.from({ length: turns }, (_, turn) => turn * plan.concurrency);
-  // Nodes that are compared with each other are all read in each pass.
-  if (workload.converges) return readBack(run, positions);
   for (const position of positions) {
-    recording.moveClientsTo(position);
+    if (workload.final !== undefined || !workload.comparesNodes) recording.moveClientsTo(position);
     if (workload.final !== undefined) await recording.driver.phase(clients(workload.final));
-    await readBack(run, [position]);
+    if (!workload.comparesNodes) await readBack(run, [position]);
   }
+  if (workload.comparesNodes) await readBack(run, positions);
 }
 
 /** Makes each pass with thread 0 at each of these positions among the nodes. A case needs no other reads than its own, unless they may be stale. */
 async function readBack({ test, recording }: OngoingRun, positions: readonly number[]): Promise<void> {
   const { plan, workload } = test;
-  const mayRead = plan.exploredCase === undefined || workload.converges === true;
+  const mayRead = plan.exploredCase === undefined || workload.comparesNodes === true;
   for (let pass = 0; mayRead && !recording.isClosed; pass++) {
     const reads = workload.readBack?.(recording.history(), pass);
     if (reads === undefined) return;

@@ -8,10 +8,12 @@ import { stateful } from "../../../workloads/stateful.ts";
 import { CurrentSession, ensure, type Server } from "../client/server.ts";
 import { CLIENT, reading, writing } from "./outcome.ts";
 import { orderedSequential, type SequentialSignature } from "./sequential-checker.ts";
+import { settleOption } from "./settle.ts";
 
 const Options = z.strictObject({
   keys: z.number().int().min(1).max(100).default(3).describe("number of znodes"),
   reads: z.number().min(0).max(1).default(0.7).describe("share of the operations that read"),
+  settleMs: settleOption,
 });
 
 export const sequential: WorkloadFactory<Server> = {
@@ -19,13 +21,14 @@ export const sequential: WorkloadFactory<Server> = {
   summary: "writes znodes and reads them locally: writes are linearizable, reads sequentially consistent",
   client: CLIENT,
   swarm: { options: { keys: [1, 3] } },
-  create({ options, nodes }) {
-    const { keys, reads } = parseOptions("sequential", Options, options);
+  create(run) {
+    const { keys, reads, settleMs } = parseOptions("sequential", Options, run.options);
     const names = Array.from({ length: keys }, (_, i) => `k${i}`);
     const durable = durableRegisters<SequentialSignature>(
-      { nodes },
+      run,
       { f: "read", value: null },
       ({ f, input, output }) => (f === "write" ? { writes: input } : { reads: output?.value }),
+      { settleMs },
     );
     return untyped<SequentialSignature, Server>({
       name: "sequential",
@@ -53,7 +56,7 @@ export const sequential: WorkloadFactory<Server> = {
             : { call: { f: "write", value: next, key }, memory: next + 1 };
         },
       }),
-      readBack: durable.readBack,
+      ...durable,
       checkers: [orderedSequential, ...durable.checkers],
       setup: (server) =>
         ensure(

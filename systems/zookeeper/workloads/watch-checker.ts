@@ -1,14 +1,20 @@
 /** ZooKeeper's guarantees for a one-shot watch: it fires for a change, once, and before its client can read that change. */
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker } from "../../../core/checker.ts";
-import type { History } from "../../../core/history/history.ts";
+import type { History, Operation } from "../../../core/history/history.ts";
 
 export type WatchSignature = {
   write: { in: number; out: { readonly version: number } };
   /** The version in the cache, the one that a read gives now, and the notifications that came between the two. */
   compare: {
     in: null;
-    out: { readonly cached: number; readonly current: number; readonly notifications: number };
+    out: {
+      readonly cached: number;
+      readonly current: number;
+      readonly notifications: number;
+      /** The data of the current version. Histories of earlier releases lack it. */
+      readonly data?: string;
+    };
   };
 };
 
@@ -53,6 +59,7 @@ export const znodeWatch: Checker<WatchSignature> = {
       counts.changesWithoutOwnNotification += Math.max(0, current - cached - notifications);
     }
     checkVersions(history, findings);
+    checkData(history, findings);
     return findings.verdict("znode-watch", compares.length, "comparisons of a cache with its znode", {
       doubt: counts.notified === 0 ? "no watched znode changed" : undefined,
       evidence: counts,
@@ -81,6 +88,28 @@ function checkVersions(history: History<WatchSignature>, findings: Findings): vo
           `The znode went from version ${first} to version ${to}, but only ${writes} writes did not fail.`,
         { value: to },
       );
+}
+
+/** A version has one content. If the version of a lost write was given to a write of unknown outcome, only the data shows it. */
+function checkData(history: History<WatchSignature>, findings: Findings): void {
+  const known = new Map<number, { readonly data: string; readonly by: Operation<WatchSignature> }>();
+  for (const by of history.byFunction("write"))
+    if (by.type === "ok") known.set(by.output.version, { data: String(by.input), by });
+  for (const by of history.byFunction("compare")) {
+    if (by.type !== "ok" || by.output.data === undefined) continue;
+    const { current, data } = by.output;
+    const other = known.get(current) ?? { data, by };
+    known.set(current, other);
+    if (other.data === data) continue;
+    findings.add(
+      "one revision, two values",
+      "revision order",
+      [other.by.completeIndex, by.completeIndex],
+      () =>
+        `${who(other.by)} ${other.by.f === "write" ? "wrote" : "read"} ${JSON.stringify(other.data)} as version ${current}, but ${who(by)} read ${JSON.stringify(data)} as that version.`,
+      { key: "the znode", revision: current, value: data, otherValue: other.data },
+    );
+  }
 }
 
 /** A write with a later version cannot have completed before a write with an earlier version was invoked. */

@@ -12,6 +12,7 @@ import { stateful } from "../../../workloads/stateful.ts";
 import { CurrentSession, ensure, type Server } from "../client/server.ts";
 import type { Session, Znode } from "../client/session.ts";
 import { CLIENT, reading, writing } from "./outcome.ts";
+import { settleOption } from "./settle.ts";
 import { type WatchSignature, znodeWatch } from "./watch-checker.ts";
 
 const Options = z.strictObject({
@@ -21,6 +22,7 @@ const Options = z.strictObject({
     .default("with-read")
     .describe("when the next watch is set; `after-read`, when the value was handled, is a bug"),
   handleMs: z.number().min(0).max(10_000).default(20).describe("how long a client takes to handle a value"),
+  settleMs: settleOption,
 });
 type Options = z.infer<typeof Options>;
 
@@ -31,13 +33,14 @@ export const watch: WorkloadFactory<Server> = {
   summary: "caches a znode by one-shot watches: a change is notified once, before it can be read",
   client: CLIENT,
   swarm: { options: { writes: [0.1, 0.3], handleMs: [0, 20] } },
-  create({ options, nodes }) {
-    const asked = parseOptions("watch", Options, options);
+  create(run) {
+    const asked = parseOptions("watch", Options, run.options);
     const durable = durableRegisters<WatchSignature>(
-      { nodes },
+      run,
       { f: "compare", value: null },
       ({ f, output }) =>
         f === "write" ? { writes: output?.version } : { reads: output && (output.current || null) },
+      { isGrowing: true, settleMs: asked.settleMs },
     );
     return untyped<WatchSignature, Server>({
       name: "watch",
@@ -51,7 +54,7 @@ export const watch: WorkloadFactory<Server> = {
             ? { call: { f: "write", value: next }, memory: next + 1 }
             : { call: { f: "compare", value: null }, memory: next },
       }),
-      readBack: durable.readBack,
+      ...durable,
       checkers: [znodeWatch, ...durable.checkers],
       setup: (server) => ensure(server, [PATH]),
       open: (server, process, runtime) => open(server, runtime, asked, noter(runtime, process)),
@@ -95,7 +98,7 @@ function open(
           const now = await session.get(PATH);
           const notifications = now.notifications - cached.notifications;
           if (notifications > 0) cache = undefined;
-          return { cached: cached.version, current: now.version, notifications };
+          return { cached: cached.version, current: now.version, notifications, data: now.data };
         }),
     },
     close: () => current.close(),

@@ -13,6 +13,7 @@ import { model } from "../testing/model.ts";
 import { CLIENT } from "./outcome.ts";
 import { orderedSequential } from "./sequential-checker.ts";
 import { sessionExpiry } from "./session-checker.ts";
+import { watch } from "./watch.ts";
 import { znodeWatch } from "./watch-checker.ts";
 
 async function run(workload, bug, workloadOptions = {}, script = undefined) {
@@ -90,6 +91,44 @@ it.each([
   ];
   expect((await run(workload, undefined, {}, script)).names).toEqual([]);
   expect((await run(workload, "forgets", {}, script)).names).toContain("lost write");
+});
+
+describe("watch finds a lost write", () => {
+  const read = (time, current, data) => `
+    ${time} 2@n1 invoke compare
+    ${time} 2@n1 ok compare ${JSON.stringify({ cached: current, current, notifications: 0, data })}`;
+  const healed = `
+    2s nemesis invoke heal-all
+    2s nemesis ok heal-all {"recovered":0}`;
+  const anomaliesIn = (text) =>
+    watch
+      .create({ options: {}, nodes: ["n1"] })
+      .checkers.flatMap((checker) =>
+        checker.check(parseHistory(text), new Budget(0)).anomalies.map(({ name }) => name),
+      );
+
+  it.each([
+    ["overlapped an earlier write", 'ok write {"version":1}'],
+    ["followed a write of unknown outcome", "info write 1 ! timed out"],
+  ])("that %s", (_, outcome) => {
+    const writes = `
+      1s 0@n1 invoke write 1
+      1s 1@n1 invoke write 2
+      1s 0@n1 ${outcome}
+      1s 1@n1 ok write {"version":2}${healed}`;
+    expect(anomaliesIn(writes + read("40s", 2, "2"))).toEqual([]);
+    expect(anomaliesIn(writes + read("40s", 1, "1"))).toEqual(["lost write"]);
+  });
+
+  it("whose version went to a write of unknown outcome", () => {
+    const writes = `
+      1s 0@n1 invoke write 1
+      1s 0@n1 ok write {"version":1}
+      1s 1@n1 invoke write 2
+      1s 1@n1 info write 2 ! timed out${healed}`;
+    expect(anomaliesIn(writes + read("3s", 1, "1"))).toEqual([]);
+    expect(anomaliesIn(writes + read("3s", 1, "2"))).toEqual(["one revision, two values"]);
+  });
 });
 
 it("watch finds a client that sets its watch after the read", async () => {

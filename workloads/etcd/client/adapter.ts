@@ -12,13 +12,15 @@ export function overKv<S extends Signature, Client>(
   workload: ClientWorkload<S, Client>,
   adapter: (api: KvApi, process: Process, runtime: Runtime) => Client,
 ): Workload<Signature, KvApi> {
-  const { name, generator, final, readBack, checkers } = workload;
+  const { name, generator, final, readBack, checkers, settlesWithin, comparesNodes } = workload;
   return untyped<S, KvApi>({
     name,
     functions: workload.functions,
     generator,
     ...(final !== undefined && { final }),
     ...(readBack !== undefined && { readBack }),
+    ...(settlesWithin !== undefined && { settlesWithin }),
+    ...(comparesNodes && { comparesNodes }),
     checkers,
     open(api, process, runtime) {
       const client = adapter(api, process, runtime);

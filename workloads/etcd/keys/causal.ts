@@ -8,6 +8,7 @@ import { int, share } from "../../../core/plan/bounds.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../durable-registers.ts";
 import { NEW_NUMBER, whole } from "../../functions.ts";
+import { settleOption } from "../../generic/consistency.ts";
 import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
@@ -21,6 +22,7 @@ const Options = z.strictObject({
     .boolean()
     .default(false)
     .describe("serializable reads; the client then drops responses that are older than its session"),
+  settleMs: settleOption,
 });
 
 export const causal: WorkloadFactory<KvApi> = {
@@ -28,12 +30,13 @@ export const causal: WorkloadFactory<KvApi> = {
   summary:
     "reads and writes a few keys: a client sees its own writes, and sees no write without the writes that it depends on",
   swarm: { weight: 0.5, options: { keys: [2, 4], serializable: [false, true] } },
-  create({ options, nodes }) {
-    const { keys, reads, serializable } = parseOptions("causal", Options, options);
+  create(run) {
+    const { keys, reads, serializable, settleMs } = parseOptions("causal", Options, run.options);
     const durable = durableRegisters<VersionedSignature>(
-      { nodes },
+      run,
       { f: "read", value: null },
       ({ f, input, output }) => (f === "write" ? { writes: input } : { reads: output?.value }),
+      { settleMs },
     );
     return untyped<VersionedSignature, KvApi>({
       name: "causal",
@@ -49,7 +52,7 @@ export const causal: WorkloadFactory<KvApi> = {
             : { call: { f: "write", value: next, key }, memory: next + 1 };
         },
       }),
-      readBack: durable.readBack,
+      ...durable,
       checkers: [sessionGuarantees, causalChecker, ...durable.checkers],
       open: (api) => open(api, serializable),
     });

@@ -13,6 +13,7 @@ import { share } from "../../../core/plan/bounds.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { natural } from "../../functions.ts";
+import { briefPatienceOf, settleOption } from "../../generic/consistency.ts";
 import { parseOptions } from "../../options.ts";
 import { converging } from "../../read-back.ts";
 import { stateful } from "../../stateful.ts";
@@ -29,6 +30,7 @@ const Options = z.strictObject({
     .boolean()
     .default(false)
     .describe("serializable reads, which may lag but must match the revision they name"),
+  settleMs: settleOption,
 });
 
 const KEY = "monotonic";
@@ -38,14 +40,18 @@ export const monotonic: WorkloadFactory<KvApi> = {
   name: "monotonic",
   summary: "increments a value and reads it at several timestamps: it never decreases",
   swarm: { weight: 0.5, options: { past: [0, 0.3, 0.7], serializable: [false, true] } },
-  create({ options }) {
-    const { increments, past, serializable } = parseOptions("monotonic", Options, options);
+  create(run) {
+    const { increments, past, serializable, settleMs } = parseOptions("monotonic", Options, run.options);
     const durable = durability(
-      registerLedger<MonotonicSignature>(({ f, output }) => {
-        if (f === "inc") return { writes: output?.[1] };
-        return f === "read" ? { reads: output && (output[1] || null) } : {};
-      }),
+      {
+        isGrowing: true,
+        ...registerLedger<MonotonicSignature>(({ f, output }) => {
+          if (f === "inc") return { writes: output?.[1] };
+          return f === "read" ? { reads: output && (output[1] || null) } : {};
+        }),
+      },
       serializable ? "eventual" : "fresh",
+      briefPatienceOf(run, settleMs),
     );
     const checkers = [monotonicChecker({ linearizable: !serializable, initial: 0 }), durable];
     return untyped<MonotonicSignature, KvApi>({

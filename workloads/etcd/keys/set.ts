@@ -4,6 +4,7 @@ import { setChecker } from "../../../checkers/collections/set.ts";
 import { causalReverse } from "../../../checkers/ordering/causal-reverse.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import type { SetClient } from "../../clients.ts";
+import { briefPatienceOf, settleOption } from "../../generic/consistency.ts";
 import { genericSet, laggingSetWorkload, setOptions, setWorkload } from "../../generic/set.ts";
 import { parseOptions } from "../../options.ts";
 import { overKv } from "../client/adapter.ts";
@@ -16,6 +17,7 @@ const Options = z.strictObject({
     .boolean()
     .default(false)
     .describe("serializable reads; only the final ones must then be complete"),
+  settleMs: settleOption,
 });
 
 const PREFIX = "set/";
@@ -25,10 +27,10 @@ export const set: WorkloadFactory<KvApi> = {
   name: "set",
   summary: genericSet.summary,
   swarm: { weight: 0.5, options: { serializable: [false, true] } },
-  create({ options, nodes }) {
-    const { reads, serializable } = parseOptions("set", Options, options);
+  create(run) {
+    const { reads, serializable, settleMs } = parseOptions("set", Options, run.options);
     const base = serializable
-      ? laggingSetWorkload(reads, nodes.length)
+      ? laggingSetWorkload(reads, run.nodes.length, briefPatienceOf(run, settleMs))
       : setWorkload(reads, [setChecker({ linearizable: true, leavesCausalReverse: true })]);
     const workload = { ...base, checkers: [...base.checkers, causalReverse] };
     return {

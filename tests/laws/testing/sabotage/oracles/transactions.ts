@@ -127,8 +127,10 @@ function isInRevisionOrder({ client }: History): boolean {
 /** The interactive transactions of each schedule are serializable, and the last scan shows the rows that they left. */
 const isolation: Oracle = {
   isLegal: (history) =>
+    scansAgree(history) &&
     history.keys().every((key) => satisfies(interactiveIn(history.forKey(key).client), "serializable")),
   mustPass: (history) =>
+    !readsFromFuture(history) &&
     history.keys().every((key) => {
       const own = interactiveIn(history.forKey(key).client);
       const rows = own.flatMap(({ ops }) => ops.flatMap(([f, row]) => (f === "w" ? [row] : [])));
@@ -147,6 +149,27 @@ const isolation: Oracle = {
       );
     }),
 };
+
+/** Whether a statement returned a value before any client had begun to write that value. */
+function readsFromFuture(history: History): boolean {
+  const rowsOf = ({ f, input, output }: Operation): Json[] =>
+    f === "scan" ? ((output ?? []) as Json[]) : f === "read" && output != null ? [[input, output]] : [];
+  const writes = history.byFunction("write");
+  return history.client.some((read) =>
+    rowsOf(read).some(
+      (row) => !writes.some((write) => same(write.input, row) && write.invokeIndex < read.completeIndex),
+    ),
+  );
+}
+
+/** Whether the nodes end with the same value of each row that a transaction has tried to commit. */
+function scansAgree(history: History): boolean {
+  const rows = interactiveIn(history.client).flatMap(({ ops }) =>
+    ops.flatMap(([f, row]) => (f === "w" ? [row] : [])),
+  );
+  const scans = lastReads(history, "scan").map(({ output }) => new Map(output as [Json, Json][]));
+  return rows.every((row) => new Set(scans.map((scan) => scan.get(row))).size < 2);
+}
 
 /** A scan reads every row of its range, also those that do not exist. */
 function interactiveIn(statements: readonly Operation[]): Txn[] {

@@ -56,21 +56,25 @@ const sequential: Oracle = {
   mustPass: () => false,
 };
 
-/** A watch has fired once if the znode has changed since it was cached, and otherwise not at all. */
+/** A watch has fired once if the znode has changed since it was cached, and otherwise not at all. No version is lost. */
 const watch: Oracle = {
   isLegal: typed<WatchSignature>((history) => {
     const compares = history.byFunction("compare").flatMap(({ output }) => output ?? []);
-    const versions = history.byFunction("write").flatMap(({ output }) => output?.version ?? []);
-    const writes = history.byFunction("write").filter(({ type }) => type === "ok");
+    const writes = history.byFunction("write").filter((write) => write.type === "ok");
     const last = compares.at(-1)?.current ?? Infinity;
-    const source = writes.find(({ output }) => output?.version === last);
+    const contents = [
+      ...writes.map(({ input, output }) => [output.version, String(input)]),
+      ...compares.map(({ current, data }) => [current, data]),
+    ];
     return (
       compares.every(
         ({ cached, current, notifications }) =>
           cached <= current && notifications === Number(cached < current),
       ) &&
-      (versions.every((version) => version <= last) ||
-        writes.every(({ invokeIndex }) => invokeIndex < (source?.completeIndex ?? -1)))
+      writes.every(({ output }) => output.version <= last) &&
+      contents.every(([version, data]) =>
+        contents.every((other) => other[0] !== version || other[1] === data),
+      )
     );
   }),
   mustPass: () => false,
