@@ -16,7 +16,7 @@ import { Findings } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
 import { described, identity, ORDER, STATE, show, VERSIONS } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
-import { explainUnowned } from "./unowned.ts";
+import { type DeadEnd, explainUnowned } from "./unowned.ts";
 
 /** A key's new value; null for a deletion. */
 interface Change {
@@ -153,24 +153,24 @@ class RevisionCheck {
     this.#checkLineages();
     for (const reply of this.#answered) for (const sight of reply.sees) this.#checkSight(reply, sight);
     if (this.#findings.none && !isShared) this.#checkGaps(this.#outermostReads());
-    if (this.#findings.none) this.#checkUnanswered();
-    if (this.#findings.none) this.#checkDeletions();
-    if (this.#findings.none) this.#checkAbsences();
-    if (this.#findings.none) this.#checkCounts();
-    const isUndecided = this.#findings.none && !isShared && !this.#checkUnowned();
+    const replay = this.#findings.none && !isShared ? explainUnowned(this.#replies) : undefined;
+    // A replay that succeeds implies these rules, whose explanations are more precise than those of a dead end.
+    if (replay !== "explained") {
+      if (this.#findings.none) this.#checkUnanswered();
+      if (this.#findings.none) this.#checkDeletions();
+      if (this.#findings.none) this.#checkAbsences();
+      if (this.#findings.none) this.#checkCounts();
+      if (this.#findings.none && typeof replay === "object") this.#reportDeadEnd(replay);
+    }
     const verdict = this.#findings.verdict("revisions", this.#answered.length, "replies with a revision");
-    if (isUndecided) return { ...verdict, notCompared: [UNDECIDED] };
+    if (replay === "undecided") return { ...verdict, notCompared: [UNDECIDED] };
     const notCompared = [
       { what: "gaps among revisions", why: "others may write to the store", isRoutine: true },
     ];
     return isShared ? { ...verdict, notCompared } : verdict;
   }
 
-  /** Some choice among the writes of unknown outcome explains every response. Returns false if that is undecided. */
-  #checkUnowned(): boolean {
-    const end = explainUnowned(this.#replies);
-    if (typeof end === "string") return end === "explained";
-    const { revision, isUnowned, by } = end;
+  #reportDeadEnd({ revision, isUnowned, by }: DeadEnd): void {
     this.#findings.add(
       isUnowned ? "revision without a write" : "wrong answer",
       isUnowned ? ORDER : STATE,
@@ -181,7 +181,6 @@ class RevisionCheck {
           : `The response to ${described(by)} does not fit the state at revision ${revision}, whichever writes of unknown outcome have taken effect.`,
       { revision, ...(isUnowned && { upTo: by.revision }) },
     );
-    return true;
   }
 
   /** Two acknowledged changes never share a revision. */

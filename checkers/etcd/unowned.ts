@@ -1,7 +1,7 @@
 /**
  * Looks for the writes of unknown outcome that made the revisions which no acknowledged write owns. The search replays the
- * store revision by revision, and goes back to its last choice whenever a response contradicts the state. It tries the
- * most recent write first, so it seldom goes back in the history of a correct store.
+ * store revision by revision, and goes back to its last choice whenever a response contradicts the state. It tries
+ * recent writes first, and above all those that a later response needs, so it seldom goes back for a correct store.
  */
 import { listIn } from "../../core/history/group.ts";
 import type { Json } from "../../core/history/op.ts";
@@ -11,6 +11,11 @@ import type { Answered, Reply, Sight } from "./revisions.ts";
 
 /** The search gives up after so many steps, and so many more for each operation. */
 const STEPS = { least: 50_000, perOperation: 10 };
+
+/** So many of the latest writes are examined for whether a later response needs them. */
+const RECENT = 50;
+/** A write that is needed ranks by the revision until which it is needed. The others rank behind, by whether they cause a need. */
+const [HARMLESS, HARMFUL] = [2 ** 60, 2 ** 61];
 
 /** The furthest that any choice of writes gets. Either no write can have made the revision, or `by` contradicts its state. */
 export interface DeadEnd {
@@ -31,14 +36,16 @@ interface Choice {
   taken?: Reply | null;
 }
 
-/** The revisions of the responses must already be known to be distinct, and to have no more gaps than there are writes. */
-export function explainUnowned(replies: readonly Reply[]): DeadEnd | "explained" | "undecided" {
+/**
+ * The revisions of the responses must already be known to be distinct, and to have no more gaps than there are writes.
+ * Returns undefined if no response shows at which revision the run began.
+ */
+export function explainUnowned(replies: readonly Reply[]): DeadEnd | "explained" | "undecided" | undefined {
   const unknown = replies.filter(({ type, changes }) => type === "info" && changes.length > 0);
-  if (unknown.length === 0) return "explained";
   const answered = replies.filter(
     (each): each is Answered => each.type === "ok" && each.revision !== undefined,
   );
-  if (!answered.some(({ linearizable }) => linearizable)) return "explained";
+  if (!answered.some(({ linearizable }) => linearizable)) return undefined;
   return new Search(answered, unknown).run(STEPS.least + STEPS.perOperation * replies.length);
 }
 
@@ -51,12 +58,15 @@ class Search {
   /** For each revision from `#base` on, the first response that showed that the store had reached that revision. */
   readonly #proofs: Answered[] = [];
   readonly #owners = new Map<number, Answered>();
-  readonly #sightsAt = new Map<number, { readonly sight: Sight; readonly by: Answered }[]>();
+  readonly #sightsAt = new Map<number, Answered[]>();
+  /** Only the keys of the writes of unknown outcome are listed. */
   readonly #sightsOf = new Map<string, Sight[]>();
   readonly #refusalsAt = new Map<number, Answered[]>();
   /** By key and value, where a response or a guard names that value: the revision of its write, if that is certain. */
   readonly #named = new Map<string, number | undefined>();
   readonly #pinned = new Map<number, Reply>();
+  /** By key: the changes whose revisions are certain, in the order of those revisions. */
+  readonly #certain = new Map<string, { readonly revision: number; readonly value: Json }[]>();
   readonly #state = new Map<string, Entry>();
   /** The entries that the changes so far have replaced. */
   readonly #trail: (readonly [key: string, entry: Entry])[] = [];
@@ -71,14 +81,17 @@ class Search {
       Infinity,
     );
     this.#base = Math.min(this.#first, Math.max(0, this.#first - unknown.length));
+    for (const { changes } of unknown) for (const { key } of changes) this.#sightsOf.set(key, []);
     const proofs = this.#proofs;
     for (const by of answered) {
       const i = Math.max(0, by.revision - this.#base);
       if (by.completeIndex < (proofs[i]?.completeIndex ?? Infinity)) proofs[i] = by;
       if (by.changes.length > 0) this.#owners.set(by.revision, by);
+      let at: number | undefined;
       for (const sight of by.sees) {
-        listIn(this.#sightsAt, Math.max(this.#base, sight.at)).push({ sight, by });
-        listIn(this.#sightsOf, sight.key).push(sight);
+        if (sight.at !== at) listIn(this.#sightsAt, Math.max(this.#base, sight.at)).push(by);
+        at = sight.at;
+        this.#sightsOf.get(sight.key)?.push(sight);
       }
     }
     for (let i = proofs.length - 2; i >= 0; i--) {
@@ -87,6 +100,9 @@ class Search {
     }
     for (const sights of this.#sightsOf.values()) sights.sort((a, b) => a.at - b.at);
     this.#noteValues(answered);
+    for (const [revision, { changes }] of [...this.#owners, ...this.#pinned].sort(([a], [b]) => a - b))
+      for (const { key, value } of changes)
+        if (this.#sightsOf.has(key)) listIn(this.#certain, key).push({ revision, value });
   }
 
   #noteValues(answered: readonly Answered[]): void {
@@ -100,17 +116,15 @@ class Search {
       if (by.guard && by.changes.length === 0)
         if ((writers.get(identity(by.guard.key, by.guard.value))?.length ?? 0) < 2)
           listIn(this.#refusalsAt, by.revision).push(by);
-    const keys = new Set(this.#unknown.flatMap(({ changes }) => changes.map(({ key }) => key)));
-    for (const { key, value = null, modRevision } of [...keys].flatMap(
-      (each) => this.#sightsOf.get(each) ?? [],
-    )) {
-      if (value === null) continue;
-      const written = identity(key, value);
-      const [only, other] = writers.get(written) ?? [];
-      const isPinned = modRevision !== undefined && only?.type === "info" && other === undefined;
-      this.#named.set(written, isPinned ? modRevision : this.#named.get(written));
-      if (isPinned) this.#pinned.set(modRevision, only);
-    }
+    for (const sights of this.#sightsOf.values())
+      for (const { key, value = null, modRevision } of sights) {
+        if (value === null || this.#owners.has(modRevision ?? 0)) continue;
+        const written = identity(key, value);
+        const [only, other] = writers.get(written) ?? [];
+        const isPinned = modRevision !== undefined && only?.type === "info" && other === undefined;
+        this.#named.set(written, isPinned ? modRevision : this.#named.get(written));
+        if (isPinned) this.#pinned.set(modRevision, only);
+      }
   }
 
   run(limit: number): DeadEnd | "explained" | "undecided" {
@@ -159,10 +173,11 @@ class Search {
     const pinned = this.#pinned.get(revision);
     const { completeIndex } = this.#proofOf(revision);
     if (pinned === undefined && revision <= this.#first && this.#trail.length === 0) yield null;
-    const writes = pinned ? [pinned] : this.#unknown;
     const tried = new Set<string>();
-    for (let i = lowerBound(writes, ({ invokeIndex }) => invokeIndex < completeIndex) - 1; i >= 0; i--) {
-      const write = writes[i] as Reply;
+    const writes = pinned
+      ? [pinned].filter(({ invokeIndex }) => invokeIndex < completeIndex)
+      : this.#likelyFirst(revision, completeIndex);
+    for (const write of writes) {
       this.#steps++;
       if (this.#used.has(write) || !this.#isPossible(write) || !this.#fitsLater(write, revision)) continue;
       const kind = write.changes
@@ -174,6 +189,55 @@ class Search {
       if (!tried.has(kind)) yield write;
       tried.add(kind);
     }
+  }
+
+  /** The writes that were invoked before the event. Those that a later response needs come first, and then the latest. */
+  *#likelyFirst(revision: number, event: number): Generator<Reply> {
+    const end = lowerBound(this.#unknown, ({ invokeIndex }) => invokeIndex < event);
+    const recent = this.#unknown.slice(Math.max(0, end - RECENT), end).reverse();
+    const urgencyOf = ({ changes: [change] }: Reply): number => {
+      const { key, value } = change as Reply["changes"][number];
+      const entry = this.#entryOf(key);
+      const need = this.#needOf(key, entry, revision);
+      if (need !== undefined && need.isDelete === (value === null)) return need.until;
+      return this.#needOf(key, after(entry, value, revision), revision + 1) ? HARMFUL : HARMLESS;
+    };
+    const ranked = recent
+      .filter((write) => !this.#used.has(write))
+      .map((write) => ({ write, urgency: urgencyOf(write) }));
+    for (const { write } of ranked.sort((a, b) => a.urgency - b.urgency)) yield write;
+    for (let i = end - RECENT - 1; i >= 0; i--) yield this.#unknown[i] as Reply;
+  }
+
+  /** The put or delete that the key needs between this revision and `until`, beyond its certain changes. */
+  #needOf(key: string, entry: Entry, revision: number): { isDelete: boolean; until: number } | undefined {
+    const [sight, changes = []] = [this.#nextSight(key, revision), this.#certain.get(key)];
+    const next = changes[lowerBound(changes, (each) => each.revision < revision)];
+    const isCertain = next !== undefined && next.revision <= (sight?.at ?? Infinity);
+    if (isCertain && next.value === null)
+      return entry === ABSENT ? { isDelete: false, until: next.revision } : undefined;
+    const created = sight?.modRevision === 0 ? sight.at + 1 : sight?.createRevision;
+    if (sight === undefined || created === undefined) return undefined;
+    if (created > revision)
+      return entry !== ABSENT && (!isCertain || next.revision === created)
+        ? { isDelete: true, until: created }
+        : undefined;
+    if (this.#lackedPuts(sight, entry, revision) <= 0) return undefined;
+    return { isDelete: false, until: created === revision ? revision : (sight.modRevision ?? sight.at) };
+  }
+
+  /** For a key that is not deleted from this revision to the sight: how many puts its version needs beyond the certain ones. */
+  #lackedPuts({ key, at, version = Infinity }: Sight, entry: Entry, revision: number): number {
+    const changes = this.#certain.get(key) ?? [];
+    const certain =
+      lowerBound(changes, (each) => each.revision <= at) -
+      lowerBound(changes, (each) => each.revision < revision);
+    return version - entry.version - certain;
+  }
+
+  #nextSight(key: string, revision: number): Sight | undefined {
+    const sights = this.#sightsOf.get(key) ?? [];
+    return sights[lowerBound(sights, ({ at }) => at < revision)];
   }
 
   /** A write makes a revision only if its guard holds, and if the keys that it deletes exist. */
@@ -188,10 +252,14 @@ class Search {
   #fitsLater({ changes }: Reply, revision: number): boolean {
     return changes.every(({ key, value }) => {
       if ((this.#named.get(identity(key, value)) ?? revision) !== revision) return false;
-      const sights = this.#sightsOf.get(key) ?? [];
-      const { modRevision = 0, createRevision = Infinity } =
-        sights[lowerBound(sights, ({ at }) => at < revision)] ?? {};
-      return modRevision === 0 || (modRevision >= revision && (value !== null || createRevision > revision));
+      const sight = this.#nextSight(key, revision);
+      if (!sight?.modRevision) return true;
+      if (sight.modRevision < revision) return false;
+      if ((sight.createRevision ?? Infinity) > revision) return true;
+      return (
+        value !== null &&
+        (this.#pinned.has(revision) || this.#lackedPuts(sight, this.#entryOf(key), revision) > 0)
+      );
     });
   }
 
@@ -199,32 +267,22 @@ class Search {
     for (const { key, value } of changes) {
       const old = this.#entryOf(key);
       this.#trail.push([key, old]);
-      const createRevision = old.createRevision || revision;
-      const entry = { value, modRevision: revision, createRevision, version: old.version + 1 };
-      this.#state.set(key, value === null ? ABSENT : entry);
+      this.#state.set(key, after(old, value, revision));
     }
   }
 
   /** A response that contradicts the current state, which is that of the revision. */
   #objectionAt(revision: number): Answered | undefined {
-    const wrong = this.#sightsAt.get(revision)?.find(({ sight }) => {
-      const entry = this.#entryOf(sight.key);
-      return (
-        (sight.value !== undefined && !this.#has(sight.key, sight.value)) ||
-        (sight.modRevision ?? entry.modRevision) !== entry.modRevision ||
-        (sight.createRevision ?? entry.createRevision) !== entry.createRevision ||
-        (sight.version ?? entry.version) !== entry.version
-      );
-    });
+    const isWrong = (sight: Sight): boolean =>
+      Math.max(this.#base, sight.at) === revision && !shows(sight, this.#entryOf(sight.key));
     return (
-      wrong?.by ??
+      this.#sightsAt.get(revision)?.find(({ sees }) => sees.some(isWrong)) ??
       this.#refusalsAt.get(revision)?.find(({ guard }) => guard && this.#has(guard.key, guard.value))
     );
   }
 
   #has(key: string, value: Json): boolean {
-    const own = this.#entryOf(key).value;
-    return own === value || identity(key, own) === identity(key, value);
+    return isSame(this.#entryOf(key).value, value);
   }
 
   #entryOf(key: string): Entry {
@@ -234,4 +292,23 @@ class Search {
   #proofOf(revision: number): Answered {
     return this.#proofs[revision - this.#base] as Answered;
   }
+}
+
+/** The entry of a key after a put, or after a delete if the value is null. */
+function after({ createRevision, version }: Entry, value: Json, revision: number): Entry {
+  if (value === null) return ABSENT;
+  return { value, modRevision: revision, createRevision: createRevision || revision, version: version + 1 };
+}
+
+function shows(sight: Sight, entry: Entry): boolean {
+  return (
+    (sight.value === undefined || isSame(sight.value, entry.value)) &&
+    (sight.modRevision ?? entry.modRevision) === entry.modRevision &&
+    (sight.createRevision ?? entry.createRevision) === entry.createRevision &&
+    (sight.version ?? entry.version) === entry.version
+  );
+}
+
+function isSame(a: Json, b: Json): boolean {
+  return a === b || (typeof a === "object" && JSON.stringify(a) === JSON.stringify(b));
 }
