@@ -16,6 +16,7 @@ const names = ({ result }: Run) =>
 const doubts = ({ result }: Run) => result.verdicts.filter(({ validity }) => validity !== "valid");
 const steps = (...script: Step[]) => ({ script, scriptTiming: "exact" }) as PlanInput;
 const DIVERGENCE = /^Replica divergence: in the end, /;
+const LATER = "a later divergence of the replicas";
 
 /** From a second of the run on, n3 shows nothing whenever `isWrong` says so. */
 const emptyOnN3 = (isWrong: (second: number) => boolean): Behaviour => ({
@@ -84,7 +85,7 @@ describe.each(["register", "set", "counter"])("%s", (kind) => {
       const { result } = await play(kind, { shows, delay: () => delay });
       return result.verdicts.find(({ checker }) => checker === "convergence");
     };
-    const notCompared = [{ what: "the final state of n3" }];
+    const notCompared = [{ what: "the final state of n3" }, { what: LATER }];
     expect(await verdictAfter(0)).toMatchObject({ validity: "valid", notCompared });
     expect(await verdictAfter(8_000)).toMatchObject({
       validity: "unknown",
@@ -157,7 +158,6 @@ it.each(["register", "set"])("takes a delete that one node lacks for a divergenc
 
 const omitted = ({ result }: Run, what: string) =>
   result.scope?.notCompared.find((each) => each.what === what);
-const LATER = "a later divergence of the replicas";
 
 it("says for how long the agreement was watched, and how to watch it for longer", async () => {
   const behaviour = emptyOnN3((second) => second > 40);

@@ -15,7 +15,7 @@ import type { ConsumerSignature } from "./offsets.ts";
 
 const GUARANTEE = "log: polls keep up with sends";
 /** After the heal of a fault, a node gets this time to restart and to catch up, besides the declared lag. */
-export const RECOVERY: Nanos = 30 * SECOND;
+const RECOVERY: Nanos = 30 * SECOND;
 
 interface Sent {
   readonly offset: number;

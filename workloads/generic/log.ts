@@ -2,7 +2,8 @@
 import { z } from "zod";
 import { kafkaWithoutEnds } from "../../checkers/collections/kafka.ts";
 import type { ConsumerSignature, Messages } from "../../checkers/collections/offsets.ts";
-import { RECOVERY, withPollLag } from "../../checkers/collections/poll-lag.ts";
+import { withPollLag } from "../../checkers/collections/poll-lag.ts";
+import { USUAL_PATIENCE } from "../../checkers/convergence/replicas.ts";
 import { withSameOffsets } from "../../checkers/repeats/same-offsets.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
@@ -64,7 +65,12 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
       functions: () => consumerFunctions("k0", z.enum(keys)),
       generator: sendsAndPolls(keys, options.sends, assign),
       ...comparingLogs(
-        { within: settle + RECOVERY, stable: Math.max(settle, STABLE), delay: 0, option: "settleMs" },
+        {
+          within: Math.max(settle, USUAL_PATIENCE.within),
+          stable: Math.max(settle, STABLE),
+          delay: 0,
+          option: "settleMs",
+        },
         () => onThreads((thread) => thread >= 0 && thread < run.nodes.length, eachThread(whole)),
         (wholeLog) => [
           withPollLag(wholeLog, settle),

@@ -50,7 +50,11 @@ export const kafka = maelstromWorkload(
     ...comparingLogs(
       patienceOf(options.settleMs),
       (keys) => onEachNode(nodes, drainOf(keys)),
-      (wholeLog) => [kafkaWithoutEnds as unknown as Checker<ConsumerSignature>, offsetsChecker, omitting(wholeLog, POLL_LAG)],
+      (wholeLog) => [
+        kafkaWithoutEnds as unknown as Checker<ConsumerSignature>,
+        offsetsChecker,
+        omitting(wholeLog, POLL_LAG),
+      ],
       true,
     ),
     handlers: consumer,
