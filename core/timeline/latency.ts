@@ -4,7 +4,7 @@
  * success are left out, since they would pass for speed.
  */
 import type { Operation } from "../history/history.ts";
-import type { Nanos } from "../history/op.ts";
+import type { Nanos, Process } from "../history/op.ts";
 import { isResponse } from "../result/error-kinds.ts";
 import { atRank } from "../statistics/rank.ts";
 
@@ -30,6 +30,22 @@ export function timesOf(operations: readonly Operation[]): (Timed & { readonly s
     .map(({ invokeTime: sent, completeTime, type, error }) => {
       return { sent, latency: completeTime - sent, isServed: type === "ok", error };
     });
+}
+
+/** A run in which more of the operations open a connection, such as a short script, cannot do without them. */
+const MOST_HANDSHAKES = 0.2;
+
+/**
+ * The operations whose latency includes a handshake that an application would have made long before: the first of each
+ * client, if it was served before the first fault. Only the clients of a steady load connect ahead.
+ */
+export function handshakesIn(operations: readonly Operation[], firstFault: Nanos): ReadonlySet<Operation> {
+  const firsts = new Map<Process, Operation>();
+  for (const each of operations) if (!firsts.has(each.process)) firsts.set(each.process, each);
+  const served = [...firsts.values()].filter(
+    ({ type, completeTime }) => type === "ok" && completeTime < firstFault,
+  );
+  return new Set(served.length <= MOST_HANDSHAKES * operations.length ? served : []);
 }
 
 /** The requests that count, fastest first. */

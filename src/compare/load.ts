@@ -6,7 +6,7 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { rankOf } from "../../core/statistics/rank.ts";
 import { type Interval, meanOf, median, resampled, sumOf } from "../../core/statistics.ts";
-import { ranked, timesOf } from "../../core/timeline/latency.ts";
+import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
 import { Measured } from "../metrics/measured.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
 import { COMPARED, type ComparedMetric } from "../metrics/table.ts";
@@ -119,7 +119,9 @@ function loadOf(run: FinishedRun): Load {
     (asked[stretchAt(invokeTime)] as number)++;
     if (type === "ok") (succeeded[stretchAt(invokeTime)] as number)++;
   }
-  const sorted = sumOf(succeeded) > 0 ? ranked(timesOf(operations)) : [];
+  const handshakes = handshakesIn(operations, history.nemesis[0]?.invokeTime ?? Infinity);
+  const timed = operations.filter((each) => !handshakes.has(each));
+  const sorted = sumOf(succeeded) > 0 ? ranked(timesOf(timed)) : [];
   const step = Math.max(1, sorted.length / KEPT);
   const latencies = Array.from({ length: Math.min(KEPT, sorted.length) }, (_, i) => {
     const { latency, sent } = sorted[Math.floor(i * step)] as (typeof sorted)[number];

@@ -95,7 +95,7 @@ function asTaken(requests: readonly Request[], share: number): Percentile | unde
     outcome === "unsent"
       ? { latency: slowest, isServed: false, error: TIMED_OUT }
       : { latency, isServed: outcome === "served", error };
-  return percentileOf(ranked(requests.map(timed)), share);
+  return percentileOf(ranked(requests.filter(({ hasHandshake }) => !hasHandshake).map(timed)), share);
 }
 
 function withFailuresAsTimeout(requests: readonly Request[], share: number): Percentile | undefined {

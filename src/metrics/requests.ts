@@ -16,6 +16,7 @@ import { isResponse } from "../../core/result/error-kinds.ts";
 import { type Arrivals, hasTimedOut } from "../../core/runner/arrivals.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
+import { handshakesIn } from "../../core/timeline/latency.ts";
 import { symptomOf } from "../../core/timeline/symptoms.ts";
 
 export interface Request {
@@ -28,6 +29,8 @@ export interface Request {
   /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. */
   readonly outcome: "served" | "rejected" | "lost" | "unsent" | "misdirected";
   readonly error?: string | undefined;
+  /** Set if its latency includes the handshake of its client, and so does not count. */
+  readonly hasHandshake?: boolean;
   /** The end of the planned duration of its load. */
   readonly deadline: Nanos;
 }
@@ -78,7 +81,13 @@ export function requestsOf(
     const latency = outcome === "lost" ? Math.max(timeout, elapsed - (invokeTime - due)) : elapsed;
     return { f, due, waited: invokeTime - due, latency, outcome, error, deadline };
   };
-  if (arrivals.length === 0) return operations.map((each) => requestOf(each, each.invokeTime, Infinity));
+  if (arrivals.length === 0) {
+    const handshakes = handshakesIn(operations, firstFault);
+    return operations.map((each) => {
+      const request = requestOf(each, each.invokeTime, Infinity);
+      return handshakes.has(each) ? { ...request, hasHandshake: true } : request;
+    });
+  }
   return arrivals.flatMap(({ sent, unsent, retries, until: deadline }) => {
     const later = groupBy(operations, ({ invokeIndex }) => retries?.get(invokeIndex));
     const made = operations.flatMap((operation) => {
@@ -159,7 +168,9 @@ function misdirectedAmong(
 
 /** The requests that have a latency, fastest first. */
 export function byLatency(requests: readonly Request[]): readonly Request[] {
-  return requests.filter(({ outcome }) => outcome !== "misdirected").sort((a, b) => a.latency - b.latency);
+  return requests
+    .filter(({ outcome, hasHandshake }) => outcome !== "misdirected" && !hasHandshake)
+    .sort((a, b) => a.latency - b.latency);
 }
 
 /** The share of the requests that had one of these outcomes. */

@@ -54,6 +54,13 @@ it("requests that were never sent count like the slowest, and give only a lower 
   });
 });
 
+it("the p99 of a load that did not connect ahead leaves out the first request of each client", () => {
+  const read = (process: number, second: number, ms: number) =>
+    `${second}s ${process} invoke read\n${1_000 * second + ms}ms ${process} ok read 1`;
+  const history = Array.from({ length: 40 }, (_, i) => read(i % 2, i + 1, i < 2 ? 90 : 30)).join("\n");
+  expect(measured("latency-p99", { history })).toEqual({ value: 30 });
+});
+
 describe("false elections", () => {
   it("are those that no fault explains, by the hour of peace", () => {
     // From 10 s to 40 s all is put down to the fault.

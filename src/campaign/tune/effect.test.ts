@@ -49,7 +49,7 @@ it("calls only those configurations equivalent that ran differently", () => {
 
 it("recommends two configurations that ran alike if a third is worse", () => {
   const { answer } = concluded({ vary: { a: [1, 2, 3] }, goal: "outage" }, "xyy", [9, 1, 1]);
-  expect(answer).toContain("choose a=2 or a=3, which behaved alike");
+  expect(answer).toContain("use a=2 or 3");
 });
 
 it("calls no configurations equivalent that ran alike with most seeds", () => {
