@@ -42,15 +42,18 @@ export async function inflated<Data>({ document }: Page, id: string): Promise<Da
   ).json()) as Data;
 }
 
-/** A report that has left its store has no neighbours, and its links stay hidden. */
+/** A report that has left its store has no neighbours. Its links to runs stay hidden, and its campaign is only named. */
 export function showRelated({ document, location }: Page): void {
-  for (const link of document.querySelectorAll("a[data-run]")) {
-    const { store = "", own = "", run = "" } = link.dataset;
-    const isAt = (folder: string): boolean =>
-      decodeURIComponent(location.pathname).endsWith(`/${folder}/report.html`);
+  const isAt = (folder: string): boolean =>
+    decodeURIComponent(location.pathname).endsWith(`/${folder}/report.html`);
+  for (const link of document.querySelectorAll("a[data-own]")) {
+    const { store = "", own = "", run = "", campaign } = link.dataset;
+    // A night keeps copies of its reports in its own directory.
+    const isCopy = campaign !== undefined && isAt(`runs/${own}`);
     const up = isAt(own) ? "../../" : isAt(`${store}/latest`) ? "../" : undefined;
     if (up === undefined) continue;
-    link.setAttribute("href", `${up}${run.split("/").map(encodeURIComponent).join("/")}/report.html`);
+    const path = campaign === undefined ? `${run}/report.html` : `${isCopy ? ".." : campaign}/index.html`;
+    link.setAttribute("href", up + path.split("/").map(encodeURIComponent).join("/"));
     link.hidden = false;
   }
 }

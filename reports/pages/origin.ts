@@ -5,7 +5,7 @@ import type { Plan } from "../../core/plan.ts";
 import type { CrossCheck } from "../../core/result/cross-check.ts";
 import { describeCrossCheck } from "../explain/cause.ts";
 import { counted } from "../html/format.ts";
-import { type Bar, command } from "../html/frame.ts";
+import { type Bar, card, command } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
 
 export interface Origin {
@@ -22,6 +22,9 @@ export interface Origin {
   /** For a history that was recorded elsewhere, this is shown instead of the run's plan. */
   readonly source?: Source;
   readonly related?: Related | undefined;
+  readonly campaign?: Campaign | undefined;
+  /** The scenario that the run is of, and how its bug is fixed. */
+  readonly scenario?: { readonly name: string; readonly fix: string } | undefined;
   readonly crossCheck?: CrossCheck | undefined;
   /** The settings that differ from the defaults, with those first that most likely explain a failure. */
   readonly settings?: readonly Setting[] | undefined;
@@ -47,6 +50,14 @@ export interface Related {
   readonly confirmed?: string | undefined;
 }
 
+/** The night, study or hunt that a run is part of. */
+export interface Campaign extends Pick<Related, "store" | "own"> {
+  /** Such as "study timeouts". */
+  readonly name: string;
+  /** Its directory within the store. */
+  readonly path: string;
+}
+
 interface Source {
   readonly name: string;
   /** How it was read, and what was left out. */
@@ -65,10 +76,23 @@ export function repeatBox({ repeat, replay }: Origin, isTerse = false): Html {
   return html`<div class="commands">${command(first ?? "", "Repeat")}${second === undefined ? undefined : command(second, "or")}</div>`;
 }
 
-/** The top bar of a run that belongs to no other page. */
-export function barOf({ system, workload, seed }: Plan, source?: Source): Bar {
+/** The top bar of a run. The page's script links the name of the `campaign` if the report is still in its store. */
+export function barOf({ system, workload, seed }: Plan, source?: Source, campaign?: Campaign): Bar {
   const names = source ? ["check", source.name] : [system, `${workload} workload`, `seed ${seed}`];
-  return { crumbs: names.map((name) => ({ text: shortened(name, 80) })) };
+  const crumbs = names.map((name) => ({ text: shortened(name, 80) }));
+  if (campaign === undefined) return { crumbs };
+  const { name, path, store, own } = campaign;
+  const link = html`<a data-store="${store}" data-own="${own}" data-campaign="${path}">${shortened(name, 80)}</a>`;
+  return { crumbs: [link, ...crumbs] };
+}
+
+export function fixCard({ scenario }: Origin): Html | undefined {
+  return (
+    scenario &&
+    card(
+      html`<p id="fix"><b>The fix of ${shortened(scenario.name, 80)}.</b> ${shortened(scenario.fix, 2_000)}</p>`,
+    )
+  );
 }
 
 /** Says where the related runs took place. The page's script shows their links if the report is still in its store. */

@@ -33,7 +33,7 @@ import { firstScreen } from "./first-screen.ts";
 import { lifePanel } from "./life.ts";
 import { linearizationPanel } from "./linearization.ts";
 import { lostWritesSection } from "./lost-writes.ts";
-import { barOf, type Origin, relatedLinks } from "./origin.ts";
+import { barOf, fixCard, type Origin, relatedLinks } from "./origin.ts";
 import { planPanel } from "./plan.ts";
 import { storyPanel } from "./story.ts";
 import { summaryScreen } from "./summary.ts";
@@ -75,6 +75,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
   const hasViolation = details?.title !== undefined;
   const parts = [
     details?.firstScreen ?? summaryScreen(run, options),
+    fixCard(options),
     relatedLinks(options),
     details && attempt("the lost writes", () => lostWritesSection(run), omit),
     // The first screen of a failure has no room for its omissions.
@@ -96,7 +97,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
   return htmlDocument({
     title: `${verdict}: ${source?.name ?? `${run.plan.system}, ${run.plan.workload}, seed ${run.plan.seed}`}`,
     style: styleSheet(details?.colours ?? []) + PICTURE_STYLE + VIEWER_STYLE,
-    bar: { ...barOf(run.plan, source), ...options.bar },
+    bar: { ...barOf(run.plan, source, options.campaign), ...options.bar },
     body: html`${parts}`,
     script: new Html(pageScript()),
   });

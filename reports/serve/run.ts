@@ -33,6 +33,7 @@ const PARTS = new Map([
   ["usage.jsonl", "the memory and the CPU time of the nodes"],
   ["result.json", "verdicts and evidence"],
   ["related.json", "its original or its shrunk run"],
+  ["context.json", "its night, study, hunt or scenario"],
   ["report.html", "the report"],
   ["members", "the files of a node"],
 ]);

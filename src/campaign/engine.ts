@@ -112,7 +112,7 @@ export async function conduct<Entry, Outcome>(
   let isJournalWhole = true;
   const sightings = new SightingReporter((event) => isOver || session.notify(event), seconds);
   const sight = (sighted: Sighted): void => sightings.sight(sighted);
-  const executor = await openExecutor(session, campaign, lineage, cutoff, sight, begun);
+  const executor = await openExecutor(session, campaign, lineage, cutoff, sight, begun, journal?.path);
   const engine: Engine<Entry> = {
     executor,
     cutoff,

@@ -5,7 +5,7 @@ import { isFile, statsOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { PAGE } from "../campaign/output/files.ts";
-import { NOUNS, storeOf } from "../campaign/output/redraw.ts";
+import { storeOf } from "../campaign/output/redraw.ts";
 import { mentionsIn, SHELVES } from "../campaign/stored-findings.ts";
 import { FindingRecords } from "../findings/records.ts";
 import { requireBug } from "../findings/set/bug-set.ts";
@@ -14,6 +14,7 @@ import { locate } from "../reopen/pages.ts";
 import { reportOmission } from "../run/best-effort.ts";
 import { quote } from "../run/repeat-line.ts";
 import { namesBelow, problemsOn } from "../store/campaign-files.ts";
+import { NOUNS } from "../store/campaign-names.ts";
 import { locateHistory } from "../store/history-location.ts";
 
 export interface Subject {

@@ -8,7 +8,7 @@ import { EXPLORATIONS } from "../campaign/explore/campaign.ts";
 import { summaryOfExploration } from "../campaign/explore/output.ts";
 import { detailsOfHunt, HUNTS, summaryOfHunt } from "../campaign/hunt/output.ts";
 import type { Listing } from "../campaign/output/files.ts";
-import { NOUNS, storeOf } from "../campaign/output/redraw.ts";
+import { storeOf } from "../campaign/output/redraw.ts";
 import type { Summary } from "../campaign/output/summary.ts";
 import { pageOfStoredNight } from "../campaign/suite/night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "../campaign/suite/output.ts";
@@ -19,6 +19,7 @@ import { headlineOf } from "../compare/headline.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
 import type { Project } from "../project/config.ts";
 import { CampaignFiles, type JsonFile } from "../store/campaign-files.ts";
+import { NOUNS } from "../store/campaign-names.ts";
 import { begun } from "../store/run-list.ts";
 
 export interface Kind<Stored = object> extends Listing<Stored> {

@@ -16,11 +16,12 @@ import { withTexts } from "../../core/secrets/secrets.ts";
 import type { Explainer } from "../../reports/explain/explainer.ts";
 import { type Story, storyOf } from "../../reports/explain/story.ts";
 import { withNames } from "../../reports/names.ts";
-import type { Related } from "../../reports/pages/origin.ts";
+import type { Campaign, Related } from "../../reports/pages/origin.ts";
 import { renderReport } from "../../reports/pages/run.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
 import { explainerOf, isDeterministic } from "../registry.ts";
+import { campaignName } from "../store/campaign-names.ts";
 import { commitName } from "../store/commit.ts";
 import { readLines } from "../store/history-file.ts";
 import { fromHere, localPaths, portableCommand } from "../store/local-paths.ts";
@@ -67,6 +68,7 @@ export function runReport(
   const fromFile = portableCommand(storedRunLine(`repro ${quote(name)}`, plan, directory, project));
   const line = command ?? repeatLine(plan, directory, project);
   const [build, commit] = [directory.build(), directory.commit()];
+  const { campaign, scenario } = directory.context();
   if (!isInterim) count({ kind: "report" });
   return renderReport(forReaders(run, project), {
     // The stored plan is not sent along, but the report holds it too.
@@ -80,6 +82,8 @@ export function runReport(
       ? checkersFor(plan, project)
       : undefined,
     related: relatedOf(directory),
+    campaign: campaign === undefined ? undefined : campaignOf(directory, campaign),
+    scenario,
     bar: isStored && originalOf(file) ? { links: [{ text: ORIGINAL_TITLE, href: ORIGINAL }] } : undefined,
     crossCheck: bestEffort("the result of the simulator", () =>
       withChanged(directory.crossCheck(), localPaths(directory.path)),
@@ -215,6 +219,10 @@ function relatedOf(directory: RunDirectory): Related | undefined {
   const related = directory.related();
   const { store, own } = directory.location;
   return Object.keys(related).length === 0 ? undefined : { store: basename(store), own, ...related };
+}
+
+function campaignOf({ location: { store, own } }: RunDirectory, path: string): Campaign {
+  return { name: campaignName(path), path, store: basename(store), own };
 }
 
 function recordOf(directory: RunDirectory, { result, torn }: FinishedRun): RunRecord {

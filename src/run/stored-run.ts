@@ -101,7 +101,7 @@ export function runAndStoreIf(
   project: Project,
   store: string,
   wanted: (run: Run, directory: RunDirectory) => boolean,
-  options: Pick<Following, "cutoff" | "messages" | "onDirectory"> = {},
+  options: Pick<Following, "cutoff" | "messages" | "onDirectory" | "campaign"> = {},
 ): Promise<StoredRun | undefined> {
   return runInto(input, project, store, { wanted, ...options });
 }
@@ -129,6 +129,8 @@ export async function storeCallSites(
 interface Following {
   /** Cuts the run short. The run is then checked and stored as far as it has come. */
   readonly cutoff?: Cutoff | undefined;
+  /** The directory of the campaign that makes the run. */
+  readonly campaign?: string | undefined;
   /** A run of the plan that is in memory. It is stored in place of a new run. */
   readonly made?: Run | undefined;
   /** Gets the run's directory before the first event. */
@@ -170,6 +172,7 @@ async function runInto(
   write(() => {
     writeOrigin(directory, plan, project);
     if (original !== undefined) directory.relate("original", original);
+    if (following.campaign !== undefined) directory.joinCampaign(following.campaign);
     if (cause !== undefined) directory.writeCause(cause);
     journal = directory.openJournal();
   });

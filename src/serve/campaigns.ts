@@ -8,7 +8,6 @@ import { barOf, messagePage, SERVE_STYLE, type ServedPage } from "../../reports/
 import { inline } from "../../reports/summary/text.ts";
 import { historySection } from "../campaign/output/files.ts";
 import { pageBody, renderPage } from "../campaign/output/page.ts";
-import { NOUNS } from "../campaign/output/redraw.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import { NIGHTS } from "../campaign/suite/suite.ts";
 import { problemOfNight } from "../campaign/suite/unreadable.ts";
@@ -18,6 +17,7 @@ import { storedSummary } from "../reopen/pages.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { quote } from "../run/repeat-line.ts";
 import { CampaignFiles, keptIn, namesBelow } from "../store/campaign-files.ts";
+import { NOUNS } from "../store/campaign-names.ts";
 import { address, addressOf, linksOf } from "./addresses.ts";
 import { findingsOverNights } from "./findings.ts";
 import { nightsOf } from "./nights.ts";

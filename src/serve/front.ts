@@ -7,12 +7,12 @@ import {
   frontWithoutNight,
 } from "../../reports/serve/front.ts";
 import { servedDocument } from "../../reports/serve/layout.ts";
-import { NOUNS } from "../campaign/output/redraw.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import type { Project } from "../project/config.ts";
 import { campaignsBelow, KINDS } from "../reopen/campaigns.ts";
 import { quote } from "../run/repeat-line.ts";
 import { keptIn, namesBelow } from "../store/campaign-files.ts";
+import { NOUNS } from "../store/campaign-names.ts";
 import { begun, type RunList } from "../store/run-list.ts";
 import { campaignAddress } from "./addresses.ts";
 import { campaignDocument } from "./campaigns.ts";

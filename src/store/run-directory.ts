@@ -15,6 +15,7 @@
  *   cause.json     what experiments have shown while it was shrunk; it is read as a field of the result
  *   cross-check.json  what came of trying a real failure in the simulator
  *   related.json   the run that it was shrunk from, and the one that it was shrunk to
+ *   context.json   the night, study or hunt that made the run, or its scenario
  *   masks.json     the secrets in the plan and the history, which pages hide
  *   report.html    the report
  *   original.html  the report of another release, once it has been replaced
@@ -89,6 +90,7 @@ const FILES = {
   cause: "cause.json",
   crossCheck: "cross-check.json",
   related: "related.json",
+  context: "context.json",
   masks: "masks.json",
   report: "report.html",
 } as const;
@@ -112,6 +114,16 @@ const RelatedRuns = z.object({
   confirmed: PathInStore.optional(),
 });
 
+const Context = z.object({
+  /** The directory of the campaign within the store, such as tunings/NAME/TIME. */
+  campaign: z
+    .string()
+    .regex(/^[a-z]+(\/(?!\.\.?(\/|$))[^/\\]+){2}$/)
+    .optional(),
+  scenario: z.object({ name: z.string(), fix: z.string() }).optional(),
+});
+type Context = z.infer<typeof Context>;
+
 /** The schema of each JSON file, and of a line of each file of JSON lines. The plan and the journal have readers of their own. */
 const PARTS = {
   build: Build,
@@ -121,6 +133,7 @@ const PARTS = {
   cause: Cause,
   crossCheck: CrossCheck,
   related: RelatedRuns,
+  context: Context,
   masks: Masks,
   trace: ClusterEventSchema,
   messages: MessageRecord,
@@ -341,6 +354,21 @@ export class RunDirectory {
   #relations(): z.infer<typeof RelatedRuns> {
     // Callers follow every path, so the fields that were not validated are dropped.
     return RelatedRuns.parse(unlessThrown(() => this.#read("related", readText)) ?? {});
+  }
+
+  /** Records that the run is part of the campaign in this directory, unless that is no campaign of the run's store. */
+  joinCampaign(directory: string): void {
+    const campaign = slashed(relative(this.location.store, realpathSync(directory)));
+    if (Context.safeParse({ campaign }).success) this.#write("context", { ...this.context(), campaign });
+  }
+
+  writeScenario(scenario: Context["scenario"]): void {
+    this.#write("context", { ...this.context(), scenario });
+  }
+
+  /** What the run is part of. Runs of earlier releases do not record that. */
+  context(): Context {
+    return unlessThrown(() => this.#read("context", readText)) ?? {};
   }
 
   /** The plan, for reading only: to be run again, it has to pass the gate. Throws UsageError. */

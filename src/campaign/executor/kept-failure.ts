@@ -29,14 +29,21 @@ export async function unlessOverdue<T>(
   }
 }
 
+interface Keeping {
+  readonly project: Project;
+  readonly store: string;
+  readonly cutoff: Cutoff;
+  readonly campaign?: string | undefined;
+}
+
 /** Runs the plan again, to record its messages too. If that would take too long, the `failed` run itself is stored. */
 export async function keepFailure(
   input: PlanInput,
   failed: Run,
-  { project, store, cutoff }: { readonly project: Project; readonly store: string; readonly cutoff: Cutoff },
+  { project, store, cutoff, campaign }: Keeping,
 ): Promise<StoredRun> {
   const repeat = (signal: AbortSignal) =>
-    runAndStore(input, project, store, { failed: failed.result, signal });
+    runAndStore(input, project, store, { failed: failed.result, signal, campaign });
   const again = failed.result.cutShort ? undefined : await unlessOverdue(cutoff, repeat);
-  return again ?? runAndStore(input, project, store, { made: failed });
+  return again ?? runAndStore(input, project, store, { made: failed, campaign });
 }

@@ -62,7 +62,8 @@ export async function requireQueue({ queue }: Session): Promise<void> {
 
 /**
  * Opens an executor, which the caller closes. `lineage` identifies the campaign, also after it is resumed. Running
- * trials are cut short by `cutoff`, and what they have yet to confirm goes to `sight`. Rejects with UsageError.
+ * trials are cut short by `cutoff`, and what they have yet to confirm goes to `sight`. `campaign` is its directory,
+ * if it has one yet. Rejects with UsageError.
  */
 export async function openExecutor(
   session: Session,
@@ -71,6 +72,7 @@ export async function openExecutor(
   cutoff = new Cutoff(),
   sight: (sighted: Sighted) => void = () => {},
   begun?: BegunRuns,
+  campaign?: string,
 ): Promise<Executor> {
   const { project, sources, store, queue } = session;
   const warn = (message: string): void => session.notify({ kind: "warning", message });
@@ -138,10 +140,14 @@ export async function openExecutor(
         }
       };
       const holdsReports = pool !== undefined && areReportsHeld();
-      const trial = run({ kind: kind.name, task, store, holdsReports, failedBefore: begun?.failed }, kind, {
-        cutoff: own,
-        report,
-      });
+      const trial = run(
+        { kind: kind.name, task, store, campaign, holdsReports, failedBefore: begun?.failed },
+        kind,
+        {
+          cutoff: own,
+          report,
+        },
+      );
       const { result, kept } = await trial.finally(() => {
         release();
         for (const stopListening of listeners) stopListening();

@@ -28,6 +28,8 @@ export interface Assignment {
   readonly task: unknown;
   /** Where runs are kept. */
   readonly store: string;
+  /** The directory of the campaign, to which the reports of those runs link. */
+  readonly campaign?: string | undefined;
   /** Whether those runs get only an interim report. */
   readonly holdsReports?: boolean;
   /** Whether the thread ends with the campaign, and so may keep a network of containers for its next trial. */
@@ -80,7 +82,7 @@ export interface Line {
 
 /** Runs in the trial's own thread. */
 export async function runTrial(
-  { kind: name, task, store, failedBefore = [] }: Assignment,
+  { kind: name, task, store, campaign, failedBefore = [] }: Assignment,
   kinds: readonly TrialKind[],
   project: Project,
   { cutoff: shared, report }: Line = { cutoff: new Cutoff(), report() {} },
@@ -115,7 +117,7 @@ export async function runTrial(
     reportsCpu &&= HAS_THREAD_CLOCK || !isReal;
     const onDirectory = ({ path }: RunDirectory): unknown => isReal && report({ begun: { key, path } });
     const before = failedBefore.find((each) => each.key === key);
-    return { cutoff, onDirectory, earlier: before && reopenRun(before.path, project) };
+    return { cutoff, campaign, onDirectory, earlier: before && reopenRun(before.path, project) };
   };
   const context: TrialContext = {
     project,
@@ -127,7 +129,7 @@ export async function runTrial(
         report("holding");
         const failure = failureOf(failed.result);
         if (failure !== undefined) suspect([signatureOf(failure)]);
-        return noted(await keepFailure(plan, failed, { project, store, cutoff }), plan);
+        return noted(await keepFailure(plan, failed, { project, store, cutoff, campaign }), plan);
       }
       const { earlier, ...options } = begin(plan);
       const run = earlier ?? (await runAndStore(plan, project, store, options));

@@ -1,12 +1,15 @@
 /** Writes what a campaign leaves for its readers, and lists what earlier ones have left. */
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { slashed } from "../../../cluster/files.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
 import { minute } from "../../../reports/html/format.ts";
 import { labelOf } from "../../findings/words.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import type { Session } from "../../run/session.ts";
 import { CampaignFiles, type Kept, type Shelf } from "../../store/campaign-files.ts";
 import { type Commit, commitName } from "../../store/commit.ts";
+import { REPORT } from "../../store/night-reports.ts";
+import { RunDirectory } from "../../store/run-directory.ts";
 import { writeWhole } from "../../store/run-files.ts";
 import { begun } from "../../store/run-list.ts";
 import { renderJUnit } from "./junit.ts";
@@ -56,16 +59,33 @@ export function writeSummary(
   directory: CampaignFiles,
   summary: Summary,
   copy?: string,
-  locate?: Locate,
+  locate: Locate = (path) => path,
 ): Paths {
   bestEffort("junit.xml", () => directory.write("junit.xml", renderJUnit(summary)));
   const markdown = bestEffort("summary.md", () => directory.write("summary.md", renderMarkdown(summary)));
   const page = bestEffort("the page", () => {
     const files = [join(directory.path, PAGE), copy ?? []].flat();
-    for (const file of files) writeWhole(file, pageAt(file, summary, locate));
+    const linked = new Set<string>();
+    const noting: Locate = (path) => {
+      linked.add(path);
+      return locate(path);
+    };
+    for (const file of files) writeWhole(file, pageAt(file, summary, noting));
+    linkRuns(directory, [...linked]);
     return files.at(-1);
   });
   return { ...(page && { page }), ...(markdown && { markdown }) };
+}
+
+/**
+ * Records in the runs of these reports that they are part of this campaign, so that a report which is rendered
+ * afterwards links back to it. A run that is part of an earlier campaign stays so.
+ */
+export function linkRuns(campaign: CampaignFiles, reports: readonly string[]): void {
+  for (const report of reports.filter((path) => basename(path) === REPORT)) {
+    const run = RunDirectory.find(dirname(report));
+    if (run?.context().campaign === undefined) unlessThrown(() => run?.joinCampaign(campaign.path));
+  }
 }
 
 /** The page with the links that lead from `file` into the store. */

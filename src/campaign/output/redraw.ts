@@ -2,19 +2,12 @@
 import { basename, dirname, join, resolve } from "node:path";
 import type { Html } from "../../../reports/html/html.ts";
 import { pictureIn } from "../../../reports/summary/stored-picture.ts";
+import { NOUNS } from "../../store/campaign-names.ts";
 import { namesOfRun, REPORT } from "../../store/night-reports.ts";
 import { folderBelow, ORIGINAL, ORIGINAL_TITLE, originalOf, textOfPage } from "../../store/stored-page.ts";
 import { PAGE } from "./files.ts";
 import type { Shown, Summary } from "./summary.ts";
 
-/** The folders of a store that have a directory SUBJECT/TIME for each campaign, and what such a campaign is called. */
-export const NOUNS: ReadonlyMap<string, string> = new Map([
-  ["suites", "suite"],
-  ["tunings", "study"],
-  ["comparisons", "comparison"],
-  ["hunts", "hunt"],
-  ["explorations", "exploration"],
-]);
 /** The folder of a store that has a directory COMMAND-TIME for each shard. */
 const SHARDS = "campaigns";
 

@@ -13,7 +13,7 @@ import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import { ignoredSources } from "../../store/commit.ts";
 import { resumeLine } from "../lifecycle.ts";
-import { writeSummary } from "../output/files.ts";
+import { linkRuns, writeSummary } from "../output/files.ts";
 import { reviewKilledNights } from "./bugs/killed-nights.ts";
 import { unmatchedNames } from "./bugs/known-names.ts";
 import { withScriptsOfShards } from "./bugs/of-shards.ts";
@@ -25,7 +25,7 @@ import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { pageOfNight } from "./page.ts";
 import { reviewSuite } from "./review.ts";
 import { type Cell, cellsOf, plansOf, type Suite } from "./suite.ts";
-import { canonical, type SuiteSummary, summarize } from "./summary.ts";
+import { canonical, findingsIn, type SuiteSummary, summarize } from "./summary.ts";
 import type { Trial } from "./trial.ts";
 import { unreadableFindings } from "./unreadable.ts";
 
@@ -105,6 +105,12 @@ export async function concludeSuite(
   const plans = plansOf(suite);
   // A page is sent around, so it does not name the queue.
   const resume = resumeLine("suite", path, plans, { project: session.project });
+  const ofFindings = findingsIn(summary).flatMap(({ stored, shrunk }) => [stored?.report, shrunk?.report]);
+  const linked = [...ofFindings, ...summary.cells.map(({ report }) => report)];
+  linkRuns(
+    directory,
+    linked.filter((report) => report !== undefined),
+  );
   // A night keeps copies of its reports.
   await renderHeldReports();
   const { page, markdown } =

@@ -47,6 +47,7 @@ const PARTS_OF_RUN: Record<string, (run: RunDirectory) => unknown> = {
   "commit.json": (run) => run.commit(),
   "system.json": (run) => ({ file: run.systemFile() }),
   "masks.json": (run) => run.masks(),
+  "context.json": (run) => run.context(),
   "related.json": (run) => run.related(),
   "result.json": (run) => run.result(),
   "cross-check.json": (run) => run.crossCheck(),

@@ -16,6 +16,7 @@ import { requireNetworksKept } from "../../../campaign/tune/overrides.ts";
 import { listStudies } from "../../../catalogue.ts";
 import { overridesOf, studyWith } from "../../../flags/overrides.ts";
 import { builtins } from "../../../registry.ts";
+import { holdReports } from "../../../run/held-reports.ts";
 import type { CampaignEvent } from "../../../run/session.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { allowOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
@@ -118,6 +119,8 @@ export function tuneCommand(): Command {
         if (confirm !== undefined) opening += `\n${forecastOf(runnable, confirm, session)}`;
         return runnable;
       };
+      // A study has no directory until it ends, and its reports are to link to its page.
+      holdReports();
       const campaign = runCampaign(tunings, { ...session, notify }, settings, { budget });
       if (confirm === undefined) return finishing(campaign, finishTuning);
       let conclusion: Conclusion | undefined;

@@ -1,6 +1,7 @@
 /** `faultline repro`: repeats a finding, a scenario or a folder of them, a stored run or a report. */
 
 import { existsSync } from "node:fs";
+import { basename } from "node:path";
 import { stderr } from "node:process";
 import { isDeepStrictEqual } from "node:util";
 import { Argument, Command, Option } from "commander";
@@ -17,12 +18,13 @@ import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isFile } from "../../../project/load.ts";
 import { isDeterministic, lookUp } from "../../../registry.ts";
+import { bestEffort } from "../../../run/best-effort.ts";
 import { idleSettings, layerOfSet } from "../../../run/idle-settings.ts";
 import { setFlags } from "../../../run/repeat-line.ts";
 import { placeIn, requireRunnable } from "../../../run/resolve.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { namedScenarios, parseBuiltin } from "../../../scenarios/builtin/index.ts";
-import { attemptsOf, departure, type Outcome, runForm } from "../../../scenarios/runner.ts";
+import { attemptsOf, departure, type Outcome, runForm, shownBy } from "../../../scenarios/runner.ts";
 import {
   FORMS,
   type FormName,
@@ -86,7 +88,7 @@ interface Result {
 
 const EXAMPLES = `
 A finding is a bug that suite or hunt has found. A scenario is a failure that is built in or saved
-as a file. A built-in scenario runs twice: with the bug (broken), and with the fix (right).
+as a file. A built-in scenario runs twice: with the bug, and with the fix.
 
 Examples:
   npx faultline repro                 list the built-in scenarios
@@ -204,6 +206,7 @@ async function reproduce(name: string, command: Command): Promise<number> {
       if (results.some(({ code }) => code === 1)) printFolder(results);
       throw error;
     }
+    for (const { run } of shown) noteFix(scenario, run);
     const forms = formLines(scenario, shown, changes);
     if (!isFolder) printFitted([{ lines: forms }]);
     results.push({
@@ -309,6 +312,13 @@ async function runAndKeep(
     return { ...(await shownOf(own)), code, presence: answer, answer };
   const failed = answer.shrunk ?? (await executeAgain(answer.failing as PlanInput, store));
   return { code, form, attempts, run: failed, plan: failed.plan, presence: answer, answer };
+}
+
+/** The report gives the fix wherever the terminal gives it. Reports are rendered after the command's output. */
+function noteFix(scenario: Scenario, run: StoredRun): void {
+  const { name, remedy: fix, broken } = scenario;
+  if (fix !== undefined && (broken !== undefined || shownBy(scenario, run)))
+    bestEffort("the fix in the report", () => run.directory.writeScenario({ name: basename(name), fix }));
 }
 
 /** The run to look at, and to send on, is one that failed; best of all, one that should not have. */

@@ -7,10 +7,13 @@ import { Command } from "commander";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { describeContents, describeLeftOut } from "../../../../reports/pages/pack.ts";
+import { PAGE } from "../../../campaign/output/files.ts";
 import { writePage } from "../../../check/page.ts";
 import { type ReportFlags, writeReport } from "../../../check/report.ts";
 import { megabytes, pack, SIZE_LIMIT } from "../../../pack/pack.ts";
 import { campaignAt, findingIn, type Subject } from "../../../pack/subject.ts";
+import { quote } from "../../../run/repeat-line.ts";
+import { campaignName } from "../../../store/campaign-names.ts";
 import { requireReplaceable } from "../../../store/replaceable.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { guardingHeap } from "../../heap-guard.ts";
@@ -71,18 +74,24 @@ export function reportCommand(): Command {
     await guardingHeap(async () => {
       warnIfGiven({ "--max-size": flags.maxSize }, "the report of a run includes no other page");
       const page = await writeReport(path, requestOf(flags));
-      if (command.args.length === 0) nameNewest(path);
+      if (command.args.length === 0) nameNewest(path, flags.store);
       announce(page);
     })(path, flags, command);
   });
 }
 
-/** Says which run the link `latest` stands for. The run's folder is named after its workload and its time. */
-function nameNewest(latest: string): void {
+/** Says which run the link `latest` stands for, and offers the campaign that the run is part of. */
+function nameNewest(latest: string, store: string): void {
   const validity = unlessThrown(() => RunDirectory.open(latest).result()?.validity);
   const verdict = validity === undefined ? "" : `, which was ${validity.toUpperCase()}`;
   const folder = relative(".", realpathSync(latest));
   stderr.write(`${printable(`This is the report of the run ${folder}${verdict}.`)}\n`);
+  const { campaign } = RunDirectory.find(latest)?.context() ?? {};
+  if (campaign === undefined || !existsSync(join(store, campaign, PAGE))) return;
+  const offer = `npx faultline report ${quote(join(store, campaign))}`;
+  stderr.write(
+    `${printable(`The run is part of the ${campaignName(campaign)}. To send all its results: ${offer}`)}\n`,
+  );
 }
 
 /** Standard output has only the path, so that a script can use it. */
