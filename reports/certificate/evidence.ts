@@ -26,7 +26,7 @@ const LONGEST_NAME = 24;
 
 export function nameOf({ f, key, input, process }: Operation): string {
   const asked = [f, key ?? "", input === null ? "" : shown(input)].filter((part) => part !== "").join(" ");
-  return `${asked.length > LONGEST_NAME ? f : asked} of process ${process}`;
+  return `${asked.length > LONGEST_NAME ? f : asked} of client ${process}`;
 }
 
 /** An operation in real time: one that may still have happened at any later time has no completion. */

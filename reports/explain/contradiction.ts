@@ -96,7 +96,7 @@ export function contradictionOf(incident: Incident<Recording>, said: Statement):
       against !== undefined &&
       precedes(against, operation);
     const after = isLater
-      ? `, invoked after ${against.process === operation.process ? "its" : `process ${against.process}'s`} ${against.f} completed`
+      ? `, invoked after ${against.process === operation.process ? "its" : `client ${against.process}'s`} ${against.f} completed`
       : "";
     const isMain =
       i === 0 || (i === 1 && (against !== undefined || anomaly.facts !== undefined || witness.length === 2));
@@ -195,5 +195,5 @@ export function linking(from: Operation, to: Operation): Pick<Edge, "from" | "to
 }
 
 function actor({ process, node }: Operation): string {
-  return node === undefined ? `Process ${process}` : `Process ${process} on ${node}`;
+  return node === undefined ? `Client ${process}` : `Client ${process} on ${node}`;
 }

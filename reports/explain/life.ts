@@ -79,7 +79,7 @@ function operations(story: Story, from: Nanos): PlainRow[] {
   return [...new Set([...witness, ...others])].map((operation) => {
     const { process, node, error } = operation;
     const { call, result } = labelOf(operation, facts, subject, TEXT_LENGTH);
-    const text = `process ${process}: ${call} → ${result}${error === undefined ? "" : ` (${error})`}`;
+    const text = `client ${process}: ${call} → ${result}${error === undefined ? "" : ` (${error})`}`;
     return plainRow("operation", endOf(operation), node, text, { marks: [{ operation }] });
   });
 }

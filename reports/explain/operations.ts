@@ -16,6 +16,8 @@ const BARE: readonly string[] = ["kind", "user", "key", "value"];
 const UNSET: readonly string[] = ["revision", "limit", "ttl"];
 /** Functions for which null is no result. */
 const VOID: readonly string[] = ["acquire", "release", "lock", "unlock", "delete"];
+/** Functions that give their key a value. */
+const ASSIGNMENTS: readonly string[] = ["write", "put"];
 /** Characters beyond which a value is shown only after the others. */
 const LONG = 14;
 
@@ -75,7 +77,7 @@ export function endOf({ invokeTime, completeTime }: Operation): Nanos {
   return Number.isFinite(completeTime) ? completeTime : invokeTime;
 }
 
-/** "write x 3", "r x [1], append y 2". `keys` are those that matter. */
+/** "write x=3", "r x [1], append y 2". `keys` are those that matter. */
 export function callOf(operation: Operation, keys: readonly Json[], length = CALL_LENGTH): string {
   const { f, key, input } = operation;
   const first = firstAttemptOf(operation);
@@ -83,7 +85,8 @@ export function callOf(operation: Operation, keys: readonly Json[], length = CAL
   if (isTransaction(input)) return clipped(linesOf(operation, keys).join(", "), length);
   const head = key === undefined ? f : `${f} ${key}`;
   const values = input === null ? "" : summary(withoutOrigins(input), keys, length - head.length - 1, false);
-  return clipped(`${head} ${values}`.trimEnd(), length);
+  const assigns = key !== undefined && ASSIGNMENTS.includes(f) && typeof input !== "object";
+  return clipped(`${head}${assigns ? "=" : " "}${values}`.trimEnd(), length);
 }
 
 /** A repetition with the function and the value of its request. Any other operation stays as it is. */
@@ -157,7 +160,9 @@ function summary(value: Json, keys: readonly Json[], length: number, isResult: b
     keys.some((key) => String(key) === name)
       ? -1
       : [...BARE, "error", "revision", ...(String(item).length > LONG ? [""] : []), name].indexOf(name);
-  const parts = scalars.sort((a, b) => rank(a) - rank(b)).map(([name, item]) => labelled(name, item));
+  const parts = scalars
+    .sort((a, b) => rank(a) - rank(b))
+    .map(([name, item]) => labelled(name, item, length > CALL_LENGTH));
   const nested = keys.includes(own.key ?? null) ? undefined : entryIn(own, keys, isResult);
   const [inner] = Object.values(own);
   if (nested !== undefined) parts.splice(isResult ? 1 : 0, 0, nested);
@@ -173,12 +178,12 @@ function summary(value: Json, keys: readonly Json[], length: number, isResult: b
 }
 
 /** "amount 3", "rev 101". A value that starts with its field's name, such as "id-4", needs no label. */
-function labelled(name: string, item: Json): string {
+function labelled(name: string, item: Json, hasRoom: boolean): string {
   const value = literal(item);
   if (BARE.includes(name)) return value;
   if (!Number.isNaN(Number(name))) return `${name}: ${value}`;
   if (value.startsWith(`${name}-`) || value.startsWith(`${name}_`)) return value;
-  return `${name === "revision" ? "rev" : name} ${value}`;
+  return `${name === "revision" && !hasRoom ? "rev" : name} ${value}`;
 }
 
 /** "k=3": the only place deep in a value that is about one of the keys. Of a request, the key alone. */

@@ -43,9 +43,14 @@ export function capital(text: string): string {
   return text.slice(0, 1).toUpperCase() + text.slice(1);
 }
 
-/** "process 3's read" */
+/** What a reader calls an operation. The function `look` of a workload reads a client's own cache. */
+export function operationName(f: string): string {
+  return f === "look" ? "cache read" : f;
+}
+
+/** "client 3's read" */
 export function whose({ process, f }: Pick<Operation, "process" | "f">): string {
-  return `process ${process}'s ${f}`;
+  return `client ${process}'s ${operationName(f)}`;
 }
 
 /** "server.mjs:25" */

@@ -270,7 +270,7 @@ it("shows every cell of a service's account without scrolling sideways, on a pho
   expect(await selected(page)).toMatch(/^request: api-1/);
   expect(await text(under(page, "Reply"))).toContain("UPDATE 1");
   await page.locator(".account tr.wrong").click();
-  expect(await selected(page)).toBe("balance of process 0");
+  expect(await selected(page)).toBe("balance of client 0");
   expect(trouble).toEqual([]);
 });
 
@@ -305,7 +305,7 @@ describe("the report of a violation", () => {
       await step.press("Enter");
       titles.push(await selected(page));
     }
-    expect(titles.join("; ")).toMatch(/^fault; .*of process \d+; .*leader: n\d; .*of process \d+$/);
+    expect(titles.join("; ")).toMatch(/^fault; .*of client \d+; .*leader: n\d; .*of client \d+$/);
     await page
       .locator("#picture .wide .operation[data-select]")
       .first()
@@ -814,7 +814,7 @@ describe("the viewer of a service", () => {
     // The second deposit is in the middle of the first lane.
     const position = { x: 100 + (width - 100) * 0.55, y: 35 };
     await page.locator("#lanes-canvas").hover({ position });
-    expect(await text(page.locator("#tooltip"))).toBe("1.300 s process 0 @ api-1: deposit k1 → ok");
+    expect(await text(page.locator("#tooltip"))).toBe("1.300 s client 0 @ api-1: deposit k1 → ok");
     await page.locator("#lanes-canvas").click({ position });
     expect(await under(page, "Messages that it caused").count()).toBe(4);
     await under(page, "Messages that it caused").filter({ hasText: "POST" }).click();

@@ -7,7 +7,7 @@ import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { certify } from "../certificate/certificate.ts";
 import { counterexample } from "../certificate/counterexample.ts";
 import { witnessOf } from "../explain/incident.ts";
-import { counted } from "../html/format.ts";
+import { counted, operationName } from "../html/format.ts";
 import { type Content, type Html, html, shortened } from "../html/html.ts";
 import { type Panel, panel, table } from "../html/section.ts";
 import { cycleFigure } from "../picture/cycle.ts";
@@ -72,7 +72,7 @@ function witnessLinks(run: FinishedRun, anomaly: Anomaly): Content {
   const witness = witnessOf(run, anomaly).slice(0, 12);
   return witness.length === 0
     ? undefined
-    : html`<br>${witness.map((op) => html`${jump(op.invokeIndex, `${op.f} of process ${op.process}`)} `)}`;
+    : html`<br>${witness.map((op) => html`${jump(op.invokeIndex, `${operationName(op.f)} of client ${op.process}`)} `)}`;
 }
 
 /** The proofs, both readable and machine-checkable. */

@@ -101,7 +101,10 @@ export function operationsPanel({ history }: FinishedRun): Panel | undefined {
     const cells = quantiles.map((_, i) => latencies[i] ?? { value: undefined, content: undefined });
     return { cells: [shortened(f, 80), ...counts, ...cells] };
   });
-  const columns = ["Operation", ...[...OUTCOMES, ...quantiles].map((title) => ({ title, isNumeric: true }))];
+  const columns = [
+    "Operation",
+    ...["Succeeded", "Failed", "Unknown", ...quantiles].map((title) => ({ title, isNumeric: true })),
+  ];
   return panel("operations", "Operations", [
     list({ name: "operations", columns, rows }),
     quantiles.length > 0

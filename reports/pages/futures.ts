@@ -93,7 +93,7 @@ export function happened({ history, trace }: FinishedRun, from: number, to: numb
   }));
   const outside = history.events.filter(within).map(({ time, process, type, f, key, value }) => ({
     at: time / 1e9,
-    who: process === NEMESIS ? "nemesis" : `process ${process}`,
+    who: process === NEMESIS ? "nemesis" : `client ${process}`,
     what: [type, f, key, value === null ? undefined : shown(value)]
       .filter((word) => word !== undefined)
       .join(" "),

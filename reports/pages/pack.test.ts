@@ -11,7 +11,7 @@ const [RUN, FIXED, SENT, ACCEPT] = [
 ].map((words) => `npx faultline ${words}`);
 
 function sent(...more) {
-  const commands = [["repeat", RUN], ["is it fixed", FIXED], ...more];
+  const commands = [["repeat", RUN], ["to test a fix", FIXED], ...more];
   const card = {
     id: "F-a3f41f",
     label: "new",

@@ -41,7 +41,7 @@ function rows(watch: string, answer: string, checker = "watch"): readonly string
       row
         .replace(/<[^>]+>/g, " ")
         .replace(/ at [\d.]+ m?s/g, " told")
-        .replace(/process 0, who wrote it/, "|")
+        .replace(/client 0, who wrote it/, "|")
         .replace(/\s+/g, " ")
         .trim(),
     );

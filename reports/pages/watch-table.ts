@@ -48,7 +48,7 @@ function logOf(records: readonly WatchRecord[]): ReadonlyMap<string, Logged> {
   const isWriter = (record: WatchRecord): boolean => record.f !== "watch";
   for (const record of [...records.filter(isWriter), ...records.filter(isWatch)])
     for (const change of changesOf(record)) {
-      const by = `process ${record.process}, who ${isWriter(record) ? "wrote" : "watched"} it`;
+      const by = `client ${record.process}, who ${isWriter(record) ? "wrote" : "watched"} it`;
       if (!log.has(nameOf(change))) log.set(nameOf(change), { ...change, by });
     }
   return new Map([...log].sort(([, a], [, b]) => a.revision - b.revision));

@@ -74,7 +74,7 @@ export class Clients {
     for (const { process, node } of operations) {
       const lane: Lane = {
         kind: "client",
-        name: `process ${process}`,
+        name: `client ${process}`,
         short: `p${process}`,
         ...(hasNodes && { node }),
       };

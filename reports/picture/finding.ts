@@ -35,7 +35,7 @@ export function ringOf(
       idOf(mark),
       {
         name: mark.name ?? "",
-        note: isTerse ? "" : `process ${mark.operation.process}`,
+        note: isTerse ? "" : `client ${mark.operation.process}`,
         lines: (mark.lines ?? []).slice(0, isTerse ? 2 : undefined),
         steps: stepsAt(story, mark),
         event: mark.operation.invokeIndex,

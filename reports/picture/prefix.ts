@@ -49,7 +49,7 @@ export function prefixFigure(
     isTimed: hasTimes(history),
   };
   const described = ({ event, text }: Prefix["next"][number]): Html =>
-    html`process ${operations.get(event)?.process} <code>${text}</code>`;
+    html`client ${operations.get(event)?.process} <code>${text}</code>`;
   const [violator, ...others] = next;
   return html`<p>The history of this object is linearizable until the completion of the operation in which ${violator && described(violator)}. ${length === 0 ? "No operation takes effect before it." : `One linearization up to there has ${counted(length, "operation")}; these are its last updates and its end.`}</p>
 <figure class="lanes">${lanesPicture(diagram, "The end of the longest linearizable prefix")}</figure>

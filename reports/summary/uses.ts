@@ -41,10 +41,7 @@ function countOf(kind: string, uses: readonly Use[]): number {
 }
 
 export function injectionTiles(uses: readonly Use[]): (Tile | undefined)[] {
-  return [
-    countTile(countOf("fault", uses), "fault", " took effect"),
-    countTile(countOf("request", uses), "operator's request", " took effect"),
-  ];
+  return [countTile(countOf("fault", uses), "fault", " took effect")];
 }
 
 export function usesFigure(uses: readonly Use[]): Html | undefined {

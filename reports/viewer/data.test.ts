@@ -62,7 +62,7 @@ it("comes back from the page as it was in the history", () => {
 it("lays clients out by thread, and by node so that nothing overlaps", () => {
   const lanes = (by) =>
     layoutOf(model, by).lanes.map((lane) => `${nameOf(lane, model, { from: 0, span: 9_000 })}: ${lane.ids}`);
-  expect(lanes("client")).toEqual(["process 0: 0,3", "process 1: 1", "process 2, 12: 2,4"]);
+  expect(lanes("client")).toEqual(["client 0: 0,3", "client 1: 1", "client 2, 12: 2,4"]);
   expect(lanes("node")).toEqual(["to n1: 0,2", ": 3", "to n2: 1,4"]);
 });
 
@@ -164,7 +164,7 @@ it("folds a wait that dwarfs the rest, and still finds the time of each pixel", 
 it("gives a process of the witness a lane under its own name", () => {
   const own = modelOf({ ...data, witness: [4] });
   const names = layoutOf(own, "client").lanes.map((lane) => nameOf(lane, own, { from: 0, span: 9_000 }));
-  expect(names).toEqual(["process 0", "process 1", "process 2", "process 12"]);
+  expect(names).toEqual(["client 0", "client 1", "client 2", "client 12"]);
 });
 
 it("has the cut of the recovery in force", () => {

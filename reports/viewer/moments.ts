@@ -10,6 +10,7 @@ import { leaderLabel } from "../explain/leadership.ts";
 import type { Scene } from "../explain/scene.ts";
 import type { Story } from "../explain/story.ts";
 import { SHORTLY } from "../explain/window.ts";
+import { operationName } from "../html/format.ts";
 import type { ViewerInput } from "./data.ts";
 import type { Relevance } from "./relevance.ts";
 
@@ -121,7 +122,7 @@ function moments(run: FinishedRun, scene: Scene, story: Story | undefined): Mome
     const { witness } = story;
     const ends = witness.length < 2 ? [] : [...witness.slice(-1), ...witness.slice(0, 1)];
     for (const { f, process, invokeTime } of ends)
-      wanted.push({ title: `${f} of process ${process}`, time: invokeTime });
+      wanted.push({ title: `${operationName(f)} of client ${process}`, time: invokeTime });
     const rival = allRivals(story).find(({ until }) => until >= story.from - SHORTLY);
     if (rival !== undefined)
       wanted.push({

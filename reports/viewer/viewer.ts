@@ -21,7 +21,7 @@ export interface ViewerParts {
 const KEYS =
   "To zoom, drag, pinch, or press + − 0. To pan, drag with Shift, or press ← →. ↓ ↑ select the next and previous event, v the violation, Esc nothing. / searches.";
 const FIELDS =
-  'Every word must match. Also: "two words", key:r0, f:read, type:fail, process 3, node:n1, kind:log';
+  'Every word must match. Also: "two words", key:r0, f:read, type:fail, client 3, node:n1, kind:log';
 
 export function viewer(parts: ViewerParts): Html {
   const { data, hasViolation, tested, replay } = parts;
@@ -55,7 +55,7 @@ function lanes(data: ViewerData, { style }: ViewerParts): Html {
   const legend = [
     key("full", "ok", "ok"),
     key("low", "fail", "fail"),
-    key("hollow", "info", "info: outcome unknown"),
+    key("hollow", "info", "outcome unknown"),
     outages.length > 0 ? key("low", "invalid", "outage") : undefined,
     outages.some(({ unavoidable }) => unavoidable.length > 0)
       ? key("low", "muted", "no majority")

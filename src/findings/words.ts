@@ -33,8 +33,11 @@ export function tallyOf(all: readonly Labelled[]): string {
   });
   const [only] = parts;
   if (only === undefined) return "";
-  if (parts.length === 1) return counted(only.length, `${only.label} finding`);
-  return `${counted(all.length, "finding")}: ${listed(parts.map(({ label, length }) => `${length} ${label}`))}`;
+  if (parts.length === 1)
+    return only.label === "unconfirmed"
+      ? `${counted(only.length, "earlier finding")} still to retest`
+      : counted(only.length, `${only.label} finding`);
+  return `${counted(all.length, "finding")}: ${listed(parts.map(({ label, length }) => `${length} ${label === "unconfirmed" ? "still to retest" : label}`))}`;
 }
 
 /** Since when it is known and how often it was seen; "" for a new one. */

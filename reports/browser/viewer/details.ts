@@ -1,5 +1,5 @@
 /** All that is known of the selection: what it said, what it caused, its source, and what else happened then. */
-import { lasting } from "../../html/format.ts";
+import { lasting, operationName } from "../../html/format.ts";
 import { quote } from "../../html/shell-word.ts";
 import type { Row } from "../../viewer/rows.ts";
 import { elementOf, made } from "../controls.ts";
@@ -48,7 +48,7 @@ export function detailsOf(page: Page, model: Model, view: View, selection: Selec
     id < 0
       ? `${seconds(time)}${node === undefined ? "" : ` on ${node}`}`
       : row === undefined
-        ? `${fieldsOf(model, id).f} of process ${fieldsOf(model, id).process}`
+        ? `${operationName(fieldsOf(model, id).f)} of client ${fieldsOf(model, id).process}`
         : [...new Set([row.kind, wordsOf(model, id).where])].join(": ");
   const button = (action: string, text: string, label: string): Element => {
     const element = made(page, "button", text);

@@ -151,7 +151,7 @@ export function nameOf(
   const all = [
     ...new Set((seen.includes(selected) ? [selected] : seen).map((id) => model.data.operations.process[id])),
   ];
-  return `process ${all.length > 2 ? `${all[0]}…${all.at(-1)}` : all.join(", ")}`;
+  return `client ${all.length > 2 ? `${all[0]}…${all.at(-1)}` : all.join(", ")}`;
 }
 
 function lanesOf({ data, from, until, count }: Model, by: "client" | "node"): Lane[] {

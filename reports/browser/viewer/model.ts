@@ -28,6 +28,8 @@ export interface Selection {
 }
 
 export const OUTCOMES = ["ok", "fail", "info"] as const;
+/** A history says "info" of an operation whose outcome its client has never learned. */
+export const OUTCOME_WORDS = { ok: "ok", fail: "failed", info: "unknown" };
 
 /** Of a text in a line. The details have all of it. */
 const LONGEST = 240;
@@ -145,16 +147,17 @@ export function wordsOf(model: Model, id: number): { readonly where: string; rea
   const start = (text: string): string => (text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text);
   if (row !== undefined) {
     const where =
-      row.process === undefined ? nodesOf(model, id).join(" → ") : `process ${row.process} @ ${row.from}`;
+      row.process === undefined ? nodesOf(model, id).join(" → ") : `client ${row.process} @ ${row.from}`;
     return {
       where: where || row.kind,
       said: row.kind === "event" ? withoutJson(start(row.text)) : start(row.text),
     };
   }
   const { process, node, f, key, input, type, result } = fieldsOf(model, id);
-  const outcome = type === "ok" ? result || type : `${type} ${result}`;
+  const outcome =
+    type === "ok" ? result || type : `${OUTCOME_WORDS[type as "fail" | "info"]}${result && `: ${result}`}`;
   return {
-    where: `process ${process}${node && ` @ ${node}`}`,
+    where: `client ${process}${node && ` @ ${node}`}`,
     said: [f, key, withoutJson(start(input)), "→", withoutJson(start(outcome))].filter(Boolean).join(" "),
   };
 }

@@ -1,5 +1,5 @@
 /** Which events a search and the filters let pass. */
-import { type Model, nodesOf, OUTCOMES, rankOf, rowOf } from "./model.ts";
+import { type Model, nodesOf, OUTCOME_WORDS, OUTCOMES, rankOf, rowOf } from "./model.ts";
 
 export interface Filter {
   /** Every word or "phrase" must be in some text of an event. `key:r0` and the like must be all of that field. */
@@ -16,7 +16,7 @@ const FIELD = /^(key|f|type|process|node|kind):(.+)$/s;
 
 /** 1 for each event that passes. */
 export function passing(model: Model, { search, level, node }: Filter): Uint8Array {
-  // "process 18" is the name of a client, unless it is in quotes.
+  // "client 18" or "process 18" is the name of a client, unless it is in quotes.
   const named = search
     .toLowerCase()
     .replace(/"[^"]*"|(?<!\S)(?:process|client)[ :](\d+)(?!\S)/g, (whole, number) =>
@@ -55,6 +55,7 @@ function testOf(model: Model, term: string): Test {
     column(data.functions, operations.f),
     column(OUTCOMES, operations.type),
   ];
+  const outcome = column(Object.values(OUTCOME_WORDS), operations.type);
   const fields: { readonly [name: string]: Test } = {
     key,
     f,
@@ -73,6 +74,6 @@ function testOf(model: Model, term: string): Test {
         [row.text, row.more, ...(row.notes ?? [])].some(fits) || (row.sites ?? []).some((site) => sites[site])
       );
     const values = [operations.input[id], operations.result[id]];
-    return key(id) || f(id) || type(id) || values.some((value) => texts[value as number]);
+    return key(id) || f(id) || type(id) || outcome(id) || values.some((value) => texts[value as number]);
   };
 }

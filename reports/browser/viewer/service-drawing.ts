@@ -4,7 +4,7 @@ import { lasting } from "../../html/format.ts";
 import { type Bin, binsOf, binWidth, LEVELS, QUANTILES } from "../../viewer/bins.ts";
 import type { Kind, Service, Summary } from "../../viewer/service.ts";
 import type { Period } from "./folds.ts";
-import { type Model, OUTCOMES, seconds } from "./model.ts";
+import { type Model, OUTCOME_WORDS, OUTCOMES, seconds } from "./model.ts";
 import { drawFrame, FOOT, HEAD, type Key, linearScale } from "./plot.ts";
 import { box, dot, extentBetween, type Sheet, stroke, write } from "./sheet.ts";
 
@@ -47,7 +47,9 @@ export function drawService(sheet: Sheet, service: Service): void {
   const kind = service.kinds[view.kind] as Kind;
   const { bins, summary } = binsIn(model, kind, { from: view.from, until: view.from + view.span });
   if (served.height > 0) drawServed(sheet, service, kind, bins);
-  const quantiles = view.hasQuantiles ? QUANTILES.map(({ name }, i): Key => [`━ ${name}`, `q${i}`]) : [];
+  const quantiles = view.hasQuantiles
+    ? QUANTILES.map(({ name }, i): Key => [`━ ${OUTCOME_WORDS[name]}`, `q${i}`])
+    : [];
   const caption = summary
     ? `all requests, in steps of ${lasting((model.data.until * 1e3) / (summary.levels[0]?.length ?? 1))}`
     : "each request, at the time when it was sent";
@@ -71,7 +73,7 @@ export function drawService(sheet: Sheet, service: Service): void {
 }
 
 function describeBin({ from, until, counts, latencies }: Bin): string {
-  const outcomes = counts.map((count, type) => `${count} ${OUTCOMES[type]}`);
+  const outcomes = counts.map((count, type) => `${count} ${OUTCOME_WORDS[OUTCOMES[type as 0]]}`);
   const quantiles = latencies.map((took, i) => `${QUANTILES[i]?.name} ${lasting(took * 1e3)}`);
   return `${seconds(from)} to ${seconds(until)}: ${outcomes.join(", ")}\n${quantiles.join(", ")}`;
 }

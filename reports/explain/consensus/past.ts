@@ -100,7 +100,9 @@ export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefin
     })
     .slice(0, MOST_NODES)
     .map(({ node, phrases, isTelling }, i) => {
-      const text = `${i === 0 ? "Before that, " : ""}${node} ${phrases.map(({ words }) => words).join("; ")}.`;
+      const [last, ...earlier] = phrases.map(({ words }) => words).reverse();
+      const all = earlier.length > 0 ? `${earlier.reverse().join(", ")}, and ${last}` : last;
+      const text = `${i === 0 ? "Before the violation, " : ""}${node} ${all}.`;
       return { node, text, isTelling };
     });
 }

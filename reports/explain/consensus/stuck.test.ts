@@ -91,7 +91,7 @@ it("goes by the files if the store declares no events", () => {
     { time: 4e9, node: "n2", call: "truncate", path: "log.bolt" },
   ];
   expect(told(SERVED_WITHOUT_N2, { files })?.pasts[0]?.text).toBe(
-    "Before that, n2 wrote a snapshot file at 1.000 s; resized the file raft.log at 2.000 s.",
+    "Before the violation, n2 wrote a snapshot file at 1.000 s, and resized the file raft.log at 2.000 s.",
   );
 });
 

@@ -92,7 +92,7 @@ export const standstill: Narrator = ({ scene, anomaly }, last) => {
       operationStep(
         last,
         { call: f, result: type === "fail" ? "failed" : "unknown" },
-        `At ${at(invokeTime)}, process ${last.process}'s ${f} is still not served`,
+        `At ${at(invokeTime)}, client ${last.process}'s ${f} is still not served`,
       ),
     ],
     period: [from, until],
@@ -157,7 +157,7 @@ export const slowRecovery: Narrator = ({ run, scene, anomaly }, last) => {
       operationStep(
         last,
         { call: last.f, result: hasHung ? "served late" : "not served" },
-        `After ${lasting(elapsedNs)}, process ${last.process}'s ${last.f} is ${hasHung ? "served at last" : "still not served"}`,
+        `After ${lasting(elapsedNs)}, client ${last.process}'s ${last.f} is ${hasHung ? "served at last" : "still not served"}`,
       ),
     ],
     period: [healed, until],

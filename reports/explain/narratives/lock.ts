@@ -46,27 +46,27 @@ export const lockOutlived: Narrator = ({ run, witness }) => {
   return {
     clause: `a lock holder outlived its lease, and ${isLast ? "overwrote a later holder's update" : "still wrote"}`,
     steps: [
-      granted(acquire, `Process ${write.process} acquires the lock, with a lease of ${ttl} s`),
+      granted(acquire, `Client ${write.process} acquires the lock, with a lease of ${ttl} s`),
       eventStep(
         write,
         { time: write.invokeTime, until: write.invokeTime + write.input.think, label: "paused" },
-        `Process ${write.process} reads ${before}${guard === "check" ? ", checks that it holds the lock," : ""} and pauses for ${lasting(write.input.think)}`,
+        `Client ${write.process} reads ${before}${guard === "check" ? ", checks that it holds the lock," : ""} and pauses for ${lasting(write.input.think)}`,
       ),
 
-      granted(fresh.acquire, `The lease expires, and process ${fresh.act.process} acquires the lock`),
+      granted(fresh.acquire, `The lease expires, and client ${fresh.act.process} acquires the lock`),
       ...(other === undefined
         ? []
         : [
             operationStep(
               fresh.act,
               { call: `write ${other}`, time: fresh.act.completeTime },
-              `Process ${fresh.act.process} reads ${other - 1} and writes ${other}`,
+              `Client ${fresh.act.process} reads ${other - 1} and writes ${other}`,
             ),
           ]),
       operationStep(
         write,
         { call: `write ${before + 1}`, time: write.completeTime },
-        `Process ${write.process} writes ${before + 1}, ${isUnfenced ? "without a" : "despite its old"} fencing token`,
+        `Client ${write.process} writes ${before + 1}, ${isUnfenced ? "without a" : "despite its old"} fencing token`,
       ),
     ],
     edges: [
@@ -106,19 +106,19 @@ export const lockNeverReleased: Narrator = ({ run }, waiter) => {
         operationStep(
           holder,
           { call: "acquire" },
-          `Process ${holder.process} acquires the lock, which has no lease`,
+          `Client ${holder.process} acquires the lock, which has no lease`,
         ),
         operationStep(
           lost,
           { call: lost.f, result: outcome },
-          `Process ${holder.process}'s ${lost.f} ${lost.type === "fail" ? "fails" : "gets no response"}, and it abandons the lock`,
+          `Client ${holder.process}'s ${lost.f} ${lost.type === "fail" ? "fails" : "gets no response"}, and it abandons the lock`,
         ),
       ]
     : [
         operationStep(
           holder,
           { call: "acquire", result: outcome },
-          `Process ${holder.process} never learns whether it acquired the lock, and does not release it`,
+          `Client ${holder.process} never learns whether it acquired the lock, and does not release it`,
         ),
       ];
   return {
@@ -129,7 +129,7 @@ export const lockNeverReleased: Narrator = ({ run }, waiter) => {
       operationStep(
         waiter,
         { call: "acquire", result: "failed" },
-        `With all faults healed, process ${waiter.process} still cannot acquire it`,
+        `With all faults healed, client ${waiter.process} still cannot acquire it`,
       ),
     ],
     edges: [[holder, waiter, "not released"]],

@@ -18,7 +18,7 @@ export const mixedConfiguration: Narrator = ({ run }, read) => {
   const write = operationStep(
     update,
     { call: `update to version ${newest.version}` },
-    `Process ${update.process} updates ${view.length} keys to version ${newest.version}${isPiecewise ? ", one put at a time" : ""}`,
+    `Client ${update.process} updates ${view.length} keys to version ${newest.version}${isPiecewise ? ", one put at a time" : ""}`,
   );
   return {
     clause: `a client saw a configuration that mixes ${other.version === newest.version ? "two updates" : `versions ${other.version} and ${newest.version}`}`,
@@ -33,7 +33,7 @@ export const mixedConfiguration: Narrator = ({ run }, read) => {
             .map(({ version }) => version)
             .join(",")}`,
         },
-        `Process ${read.process} sees that update in only ${count} of the ${view.length} keys`,
+        `Client ${read.process} sees that update in only ${count} of the ${view.length} keys`,
       ),
     ],
     edges: [[update, read, "seen in part"]],
@@ -47,7 +47,7 @@ export const mixedBackup: Narrator = ({ run, anomaly, window: { against } }, bac
   const isUnpinned = workloadOptionsOf(run).pinned === false;
   const changed = Number(missedRevision ?? seenRevision);
   const flaw = `${missedRevision === undefined ? "holds" : "lacks"} ${literal(key)} of revision ${changed}`;
-  const begins = `Process ${backup.process} starts a backup at revision ${revision}${isUnpinned ? ", but reads each page at the newest revision" : ""}.`;
+  const begins = `Client ${backup.process} starts a backup at revision ${revision}${isUnpinned ? ", but reads each page at the newest revision" : ""}.`;
   const change = changeStep(against, key, changed);
   return {
     title: "Inconsistent backup",
@@ -78,12 +78,12 @@ export const cachedRead: Narrator = ({ run, anomaly, window: { against } }, read
       operationStep(
         against,
         { call: `${against.f} ${current}` },
-        `Process ${against.process} ${against.f === "read" ? "reads" : "writes"} ${current}`,
+        `Client ${against.process} ${against.f === "read" ? "reads" : "writes"} ${current}`,
       ),
       operationStep(
         read,
         { call: "read", result: `${old}, cached` },
-        `Process ${read.process}'s read fails on ${read.node}. Its client hides the error, and returns ${old} from its cache`,
+        `Client ${read.process}'s read fails on ${read.node}. Its client hides the error, and returns ${old} from its cache`,
       ),
     ],
     edges: [[against, read, `misses ${current}`]],

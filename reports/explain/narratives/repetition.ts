@@ -15,7 +15,7 @@ export const appliedTwice: Narrator = ({ run, anomaly, window }, culprit) => {
   if (first === undefined || again === undefined) return undefined;
   const step = (operation: Operation, more = "") => {
     const { call, result } = labelOf(operation, facts, window.subject, STEP_LENGTH);
-    const actor = `Process ${operation.process}${operation.node ? ` on ${operation.node}` : ""}`;
+    const actor = `Client ${operation.process}${operation.node ? ` on ${operation.node}` : ""}`;
     return operationStep(
       operation,
       labelOf(operation, facts, window.subject),

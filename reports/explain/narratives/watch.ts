@@ -24,10 +24,12 @@ export const staleMirror: Narrator = ({ run, scene, anomaly, window: { against }
     return undefined;
   const held = seenRevision === 0 ? `no ${key}` : `stale ${key}`;
   const change = changeStep(against, key, missed);
+  const staleness =
+    against.f === "delete" ? "which was deleted" : `as it was at revision ${seenRevision}, before the change`;
   const read = operationStep(
     look,
     { call: "cache", result: held, isLocal: true },
-    `At revision ${revision}, the cache ${seenRevision === 0 ? `lacks ${key}` : `has ${key} of revision ${seenRevision}`}`,
+    `At revision ${revision}, the cache ${seenRevision === 0 ? `still lacks ${key}` : `still has ${key}, ${staleness}`}`,
   );
   const edges = [[against, look, "never delivered"]] as const;
   const gap = gapAround(notesUpTo(run, look), missed);
@@ -48,7 +50,7 @@ export const staleMirror: Narrator = ({ run, scene, anomaly, window: { against }
     const watch = eventStep(
       look,
       { time, label: `watch from ${start}` },
-      `Process ${process} watches ${node} from revision ${start}`,
+      `Client ${process} watches ${node} from revision ${start}`,
     );
     return { title: TITLE, clause: `an open watch ${skipped}`, steps: [watch, change, read], edges };
   }
@@ -70,7 +72,7 @@ export const staleMirror: Narrator = ({ run, scene, anomaly, window: { against }
       eventStep(
         look,
         { time: end.time, until: time, label },
-        `Process ${process}'s watch ${happens} after revision ${end.revision}`,
+        `Client ${process}'s watch ${happens} after revision ${end.revision}`,
       ),
       // The write may be acknowledged after the watch has passed it.
       { ...change, time: Math.min(read.time, Math.max(against.invokeTime, Math.min(change.time, time))) },
@@ -155,7 +157,7 @@ export function changeStep(proof: Operation, key: Json, revision: number): Row {
   return operationStep(
     proof,
     { call: `${verb ? f : "sees"} ${literal(key)}`, result: `rev ${revision}`, isLocal: f === "look" },
-    `Process ${process} ${verb ?? "sees a change of"} ${literal(key)} at revision ${revision}`,
+    `Client ${process} ${verb ?? "sees a change of"} ${literal(key)} at revision ${revision}`,
   );
 }
 
@@ -229,12 +231,12 @@ function openingStep(
     ? eventStep(
         watch,
         { time, label: `resumes at ${start}` },
-        `Process ${process}'s watch ${ended === "" ? "ends" : "breaks"} after revision ${start - 1}, and resumes at ${start}`,
+        `Client ${process}'s watch ${ended === "" ? "ends" : "breaks"} after revision ${start - 1}, and resumes at ${start}`,
       )
     : eventStep(
         watch,
         { time, label: `watch from ${first}` },
-        `Process ${process} watches ${keys} from revision ${first}`,
+        `Client ${process} watches ${keys} from revision ${first}`,
       );
 }
 
@@ -248,7 +250,7 @@ export const lateWatch: Narrator = ({ run, witness }) => {
   const change = operationStep(
     write,
     { call: "write", result: `version ${missed}` },
-    `Process ${write.process} writes version ${missed}`,
+    `Client ${write.process} writes version ${missed}`,
   );
   return {
     title: TITLE,
@@ -257,7 +259,7 @@ export const lateWatch: Narrator = ({ run, witness }) => {
       eventStep(
         compare,
         { time: read.time, until: set.time, label: "no watch" },
-        `Process ${compare.process} caches version ${cached}, without setting a watch`,
+        `Client ${compare.process} caches version ${cached}, without setting a watch`,
       ),
       { ...change, time: Math.max(read.time, Math.min(change.time, set.time)) },
       eventStep(compare, { time: set.time, label: "watch set" }, `The watch is set at version ${set.head}`),

@@ -140,7 +140,7 @@ export function factsOfHunt(summary: HuntSummary, isVerbose: boolean, cpuSeconds
     `${counted(runsIn({ runs }), "run")}${explored && summary.accounts ? " in all" : ""}: ${runs.valid} valid, ${runs.invalid} invalid, ${runs.unknown} unknown${runs.broken > 0 ? `, ${runs.broken} broken` : ""}`,
     `${counted(operations, "operation")} in ${Math.round(seconds)} ${unit}${cpuSeconds === undefined ? "" : `, ${cpuSeconds.toFixed(1)} CPU-seconds`}`,
     [span("strong", "covered:"), ` ${sharesOf(coverage).join(", ")}`],
-    ...rarityLine(summary),
+    ...(isVerbose ? rarityLine(summary) : []),
     ...rerunLines(summary),
     ...(features > 0 && isVerbose ? [growth] : []),
   ];
@@ -152,7 +152,7 @@ export function figuresOfHunt(summary: HuntSummary): Text[] {
   const { runs, operations, seconds } = effortOf(summary);
   const share = ({ covered, missed }: Covered): string | undefined =>
     covered.length + missed.length > 0 ? `${covered.length} of ${covered.length + missed.length}` : undefined;
-  const figures = figureLines({
+  return figureLines({
     Runs: runsIn({ runs }),
     "Without a verdict": runs.unknown + runs.broken || undefined,
     Operations: operations,
@@ -161,7 +161,6 @@ export function figuresOfHunt(summary: HuntSummary): Text[] {
     Faults: share(coverage.faults),
     "Coverage points": share(coverage.points),
   });
-  return [...figures, ...rarityLine(summary)];
 }
 
 function rarityLine({ accounts }: HuntSummary): Text[] {

@@ -45,8 +45,8 @@ export function commandsOf({
 }: Shown): [string, string][] {
   const commands = {
     [isReal ? "rerun (not deterministic)" : "repeat"]: run?.repeat,
-    "is it fixed": repro,
-    "which commit": appeared && !bisection ? repro?.replace("repro", "bisect") : undefined,
+    "to test a fix": repro,
+    "to find the commit": appeared && !bisection ? repro?.replace("repro", "bisect") : undefined,
     "to accept it as a known bug": accept,
   };
   return Object.entries(commands).flatMap(([name, line]) => (line ? [[name, line]] : []));

@@ -2,7 +2,7 @@
 import { basename, dirname, join, resolve } from "node:path";
 import type { Html } from "../../../reports/html/html.ts";
 import { pictureIn } from "../../../reports/summary/stored-picture.ts";
-import { NOUNS } from "../../store/campaign-names.ts";
+import { NOUNS } from "../../store/campaign-files.ts";
 import { namesOfRun, REPORT } from "../../store/night-reports.ts";
 import { folderBelow, ORIGINAL, ORIGINAL_TITLE, originalOf, textOfPage } from "../../store/stored-page.ts";
 import { PAGE } from "./files.ts";

@@ -62,7 +62,10 @@ it("prints the summary of a sweep's shard that has no seeds", async () => {
 
 it("hunts all bugs, and blind those that do not say what exposes them", async () => {
   const { status, stdout } = await call(`hunt --all --seeds 3 ${OWN}`);
-  expect([status, stdout]).toEqual([1, expect.stringMatching(/blind to its bug thrice.*2 of 2 bugs found/s)]);
+  expect([status, stdout]).toEqual([
+    1,
+    expect.stringMatching(/with the planted bug thrice.*2 of 2 bugs found/s),
+  ]);
 });
 
 it("merges the shards of a user's zoo", async () => {

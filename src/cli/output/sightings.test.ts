@@ -1,10 +1,20 @@
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { SightingLines } from "./sightings.ts";
 
-it("says when a violation is the one that was suspected before", () => {
-  const lines = new SightingLines();
-  const found = { kind: "sighted", state: "confirmed", report: "report.html", seconds: 1 } as const;
-  lines.line({ ...found, signatures: ["a"], state: "unconfirmed", report: undefined });
-  expect(lines.line({ ...found, signatures: ["a"] })).toContain("confirms the suspicion above");
-  expect(lines.line({ ...found, signatures: ["b"] })).not.toContain("suspicion");
+it.each([
+  ["confirmed", 1, ["found"]],
+  ["dismissed", 1, []],
+  ["confirmed", 60, ["suspected", "found"]],
+  ["dismissed", 60, ["suspected", "dismissed"]],
+] as const)("prints of a suspicion that is %s after %d s: %j", (state, seconds, expected) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const words: unknown[] = [];
+  const lines = new SightingLines((line) => words.push(line.split(" ")[0]));
+  const sighting = { kind: "sighted", signatures: ["a"], report: undefined, seconds } as const;
+  lines.show({ ...sighting, state: "unconfirmed" });
+  vi.advanceTimersByTime(1_000 * seconds);
+  lines.show({ ...sighting, state, report: state === "confirmed" ? "report.html" : undefined });
+  vi.runAllTimers();
+  expect(words).toEqual(expected);
 });

@@ -7,26 +7,51 @@ import { project } from "../project.ts";
 import { isVerbose } from "./output.ts";
 import { printable } from "./terminal.ts";
 
-/** The word for each state, and what it means. */
-const STATES = {
-  unconfirmed: ["unconfirmed", " (suspected so far; Faultline is still checking)"],
-  confirmed: ["found", ""],
-  dismissed: ["dismissed", " (the suspicion was wrong, so this is no violation)"],
-} as const;
+type Sighting = Extract<CampaignEvent, { kind: "sighted" }>;
+
+/** Most suspicions are settled sooner, and the reader then needs only the result. */
+const PATIENCE_MS = 15_000;
 
 export class SightingLines {
+  readonly #write: (line: string) => void;
+  /** The signatures of the suspicions that were printed. */
   readonly #suspected = new Set<string>();
+  #timers: NodeJS.Timeout[] = [];
 
-  line({ signatures, state, report, seconds }: Extract<CampaignEvent, { kind: "sighted" }>): string {
-    if (state === "unconfirmed") for (const each of signatures) this.#suspected.add(each);
-    // Only a stored run shows what the bug is called, and a guess from its signature would be a second name.
-    const name = report === undefined ? "a violation" : namesOf(signatures, report, project()).join("; ");
-    const names = printable(isVerbose() ? `${name} (${signatures.join("; ")})` : name);
-    const confirms = signatures.some((each) => this.#suspected.has(each))
-      ? " (confirms the suspicion above)"
-      : "";
-    const what = report === undefined ? names : `${pc.red(names)}${confirms}  ${printable(report)}`;
-    const [word, meaning] = STATES[state];
-    return `${word} after ${Math.round(seconds)} s: ${what}${meaning}\n`;
+  constructor(write: (line: string) => void) {
+    this.#write = write;
   }
+
+  show(sighting: Sighting): void {
+    const { signatures, state } = sighting;
+    const print = (): void => this.#write(lineOf(sighting));
+    if (state === "unconfirmed") {
+      const suspect = (): void => {
+        for (const each of signatures) this.#suspected.add(each);
+        print();
+      };
+      if (isVerbose()) suspect();
+      else this.#timers.push(setTimeout(suspect, PATIENCE_MS).unref());
+      return;
+    }
+    // A violation may be confirmed under another signature than it was suspected under.
+    this.cancel();
+    if (state === "confirmed" || signatures.some((each) => this.#suspected.has(each))) print();
+  }
+
+  /** Drops the suspicions that have not been printed yet. */
+  cancel(): void {
+    for (const timer of this.#timers) clearTimeout(timer);
+    this.#timers = [];
+  }
+}
+
+function lineOf({ signatures, state, report, seconds }: Sighting): string {
+  const after = `after ${Math.round(seconds)} s`;
+  const keys = isVerbose() ? printable(` (${signatures.join("; ")})`) : "";
+  if (state === "dismissed") return `dismissed ${after}: the suspected violation${keys} was none\n`;
+  // Only a stored run shows what the bug is called, and a guess from its signature would be a second name.
+  if (report === undefined) return `suspected ${after}: a violation${keys}, which Faultline is checking\n`;
+  const names = printable(namesOf(signatures, report, project()).join("; "));
+  return `found ${after}: ${pc.red(names + keys)}  ${printable(report)}\n`;
 }

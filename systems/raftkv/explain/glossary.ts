@@ -59,7 +59,7 @@ const INVARIANTS: { readonly [name in Invariant]: readonly [title: string, claus
   ],
   "read-linearizable": [
     "Stale read index",
-    "{node} uses read index {index}, which is behind the commit index",
+    "{node} accepted a read while it did not know of the newest committed write",
   ],
   "match-durable": ["Wrong match index", "leader {node} has a wrong match index, {index}"],
   "inflight-limit": ["In-flight limit exceeded", "a leader sent too many appends"],

@@ -466,7 +466,7 @@ export class RaftInvariants {
       shadow.fail(
         "read-linearizable",
         read.index,
-        `uses read index ${read.index}, but index ${commit} was committed before ${again ? "it requested that read index again" : "the read arrived"}`,
+        `uses read index ${read.index}, but index ${commit} was committed before ${again ? "it requested that read index again" : "the read arrived"}, so the read may miss a committed write`,
       );
   }
 

@@ -147,10 +147,11 @@ function listener(
 ): (event: unknown) => void {
   const status = new Status();
   const suite = new SuiteLines();
-  const sightings = new SightingLines();
+  const sightings = new SightingLines((line) => stderr.write(line));
   return (reported) => {
     const event = reported as CampaignEvent;
     if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
+    if (event.kind === "stopped") sightings.cancel();
     if (event.kind === "progress")
       status.update((takeTask, isLog) => {
         if (event.cells === undefined) return campaignLine(event);
@@ -159,9 +160,13 @@ function listener(
     else if (event.kind === "cells") stderr.write(`${suite.heading(event)}\n`);
     else if (event.kind === "cell") stderr.write(`${suite.finished(event)}\n`);
     else if (event.kind === "shrinking")
-      status.update(() => shrinkingLine(event.best, event.cpuSeconds, event.budget), "shrinking");
+      status.update((takeTask, isLog) => {
+        // Shrinking is a step of the review, and a line of a log names only one stage.
+        if (isLog) takeTask();
+        return shrinkingLine(event.best, event.cpuSeconds, event.budget);
+      }, "shrinking");
     else if (event.kind === "warning") warn(event.message);
-    else if (event.kind === "sighted") stderr.write(sightings.line(event));
+    else if (event.kind === "sighted") sightings.show(event);
     // The review stores and shrinks runs, and its summary comes before their reports.
     else if (event.kind === "stopped") holdReports();
     else if (event.kind === "started") {

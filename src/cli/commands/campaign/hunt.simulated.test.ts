@@ -60,7 +60,9 @@ it("gives its summary when it is interrupted", async () => {
     if (isFirst && out.includes("found after")) child.kill("SIGINT");
   });
   expect(await once(child, "close")).toEqual([130, null]);
-  expect(out).toMatch(/blind to its bug.*runs?: .*INVALID.*F-\w+ new: .*is it fixed: npx faultline repro/s);
+  expect(out).toMatch(
+    /with the planted bug.*runs?: .*INVALID.*F-\w+ new: .*to test a fix: npx faultline repro/s,
+  );
   expect(readdirSync(join(home, "cut/corpus/raftkv/simulated"))).not.toEqual([]);
 });
 
@@ -70,7 +72,7 @@ it("repeats a trial with many settings by a command that fits a line", async () 
     `hunt --bug lock-skips-queue --blind --seed 1 --trials 200 --jobs 1 --verbose ${flags}`,
   );
   // Its worker thread reports the violation before it repeats the run.
-  expect(hunted.stderr).toMatch(/^unconfirmed after \d+ s: a violation.*^INVALID/ms);
+  expect(hunted.stderr).toMatch(/^suspected after \d+ s: a violation.*^INVALID/ms);
   const [, line = ""] = /^ +repeat: npx faultline (.*)/m.exec(hunted.stderr) ?? [];
   expect(line).toMatch(/^run --plan .{1,80}$/);
   const [{ stored }] = JSON.parse(hunted.stdout).findings;

@@ -214,7 +214,7 @@ export function showHunt(event: HuntEvent): void {
   if (event.kind === "hunting") {
     const { system, place, bug, workloads, faults, seed, recalled } = event;
     stdout.write(
-      `hunting in ${system} (${place})${bug ? `, blind to its bug ${printable(bug)}` : ""}: ${counted(workloads.length, "workload")}, ` +
+      `hunting in ${system} (${place})${bug ? ` with the planted bug ${printable(bug)}` : ""}: ${counted(workloads.length, "workload")}, ` +
         `${counted(faults.length, "fault")}, ${event.jobs === undefined ? "on a queue" : counted(event.jobs, "job")}, seed ${seed}${recalled > 0 ? `, ${counted(recalled, "plan")} in the corpus` : ""}\n`,
     );
   } else if (event.kind === "found") {

@@ -81,7 +81,7 @@ describe("a suite", () => {
     const [finding] = summary.findings;
     expect(finding).toMatchObject({ known: false, cells: ["planted"], suites: 1 });
     expect(existsSync(join(home, finding?.example.run as string, "report.html"))).toBe(true);
-    expect(first.stdout).toContain("is it fixed: npx faultline repro F-");
+    expect(first.stdout).toContain("to test a fix: npx faultline repro F-");
     expect(read(directory, "index.html")).toContain('id="findings"');
     expect(read(directory, "junit.xml")).toContain('tests="1" failures="1" errors="0"');
     expect(readFileSync(job, "utf8")).toBe(read(directory, "summary.md"));

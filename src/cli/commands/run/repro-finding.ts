@@ -173,7 +173,7 @@ function blocksOf(
     there: [
       `report: ${shown?.report}`,
       rate.commit && !record.bisection && !foundIn
-        ? `which commit: ${line(`bisect ${id}`)}`
+        ? `to find the commit: ${line(`bisect ${id}`)}`
         : `repeat: ${shown?.repeat}`,
     ],
     gone: isOnlyInStore ? [`keep it as a test: ${saveCommand([id], store)}`] : [],

@@ -4,6 +4,7 @@ import pc from "picocolors";
 import { suggestion } from "../../../../core/plan.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { assignmentOf, describeLoss, lostWritesOf } from "../../../../reports/explain/lost-writes.ts";
+import { capital } from "../../../../reports/html/format.ts";
 import { remarksBeside } from "../../../../reports/scope/words.ts";
 import type { Answer } from "../../../findings/gone.ts";
 import { huntJson, huntSentences, passesSentence } from "../../../findings/gone-words.ts";
@@ -43,31 +44,24 @@ const VERDICTS = ["valid", "invalid", "unknown"] as const;
 /** How many lost writes are named without `--verbose`. */
 const MOST_LOST = 6;
 
-/** What the labels of the rows mean, and what each row says when it went as expected. */
-const FORM_WORDS: { readonly [form in FormName]: { meaning: string; doing: string; expected: string } } = {
+/** The label of each form's row, and its conclusion by its exit code. */
+const FORM_WORDS: { readonly [form in FormName]: { doing: string; conclusions: readonly string[] } } = {
   broken: {
-    meaning: 'The run "broken" has the bug and should fail.',
     doing: "with the bug",
-    expected: "the bug showed",
+    conclusions: ["the bug is reproduced", "another violation has shown", "the bug is not reproduced"],
   },
   right: {
-    meaning: 'The run "right" has the fix and should pass.',
     doing: "with the fix",
-    expected: "the fix passed",
+    conclusions: ["the fix passes", "the fix fails", "the test of the fix is inconclusive"],
   },
 };
 
 /** `changes` are the flags of `--set`. With them, the scenario's own words may be untrue of its runs. */
-export function headingLines(
-  { name, summary, story, broken }: Scenario,
-  forms: readonly FormName[],
-  changes: string,
-): string[] {
+export function headingLines({ name, summary, story, broken }: Scenario, changes: string): string[] {
   const told = isVerbose() ? story : undefined;
   const text = changes === "" ? told : `These runs differ from the scenario by ${changes}.`;
   return [
     `${pc.bold(printable(name))}${summary === undefined ? "" : `: ${printable(summary)}`}`,
-    ...(broken === undefined ? [] : [forms.map((form) => FORM_WORDS[form].meaning).join(" ")]),
     ...(text === undefined ? [] : ["", printable(text)]),
     ...(text !== undefined || broken !== undefined ? [""] : []),
   ];
@@ -169,11 +163,10 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
   for (const each of shown) {
     const { form, code, run, presence } = each;
     const isCounted = form === "right" && presence !== undefined && code !== 1;
-    const label = verdictLabel(isCounted ? VERDICTS[code] : run.result.validity, 7);
     const found = isCounted ? wordsOf(scenario, each) : headlineOf(run);
-    all.push(`${form.padEnd(6)}  ${wayOf(form).padEnd(width)}  ${label}  ${printable(found)}`);
+    all.push(`${FORM_WORDS[form].doing}  ${wayOf(form).padEnd(width)}  ${printable(found)}`);
   }
-  if (scenario.right.none) all.push(`right   there is no fix to run: ${printable(scenario.right.none)}`);
+  if (scenario.right.none) all.push(`there is no fix to run: ${printable(scenario.right.none)}`);
   const observed = isVerbose() ? observedIn(scenario, shown) : [];
   for (const line of [...observed, ...lostIn(shown), ...adviceOf(scenario)]) all.push("", line);
   all.push("");
@@ -182,14 +175,11 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
     changes === ""
       ? "the bug does not show in every run; raise --trials to try more often"
       : `${changes} may have removed the bug; if not, raise --trials to try more often`;
+  all.push(conclusionOf(shown));
   for (const each of shown) {
     const { form, code, run, presence } = each;
-    const verdict = code === 0 ? pc.green("as expected") : pc.red("not as expected");
     const failed = attemptLines(scenario, each);
     const number = each.attempts.find((attempt) => attempt.run === run)?.number;
-    all.push(
-      `${form.padEnd(6)}  ${verdict}${failed.length > 0 ? ` in attempt ${number}` : ""}${code === 0 ? `: ${FORM_WORDS[form].expected}` : ""}`,
-    );
     const isMissed = form === "broken" ? code !== 0 : code === 1 && presence !== undefined;
     const lines = [
       ...(isMissed ? [code === 2 && !presence ? advice : printable(wordsOf(scenario, each))] : []),
@@ -200,9 +190,18 @@ function comparisonLines(scenario: Scenario, shown: readonly Shown[], changes: s
       ...(isVerbose() || each === repeated ? [`repeat: ${run.repeat}`] : []),
       ...failed,
     ];
-    for (const line of lines) all.push(`        ${line}`);
+    const label = `${FORM_WORDS[form].doing}${failed.length > 0 ? `, in attempt ${number}` : ""}:`;
+    all.push(...indented([label, ...indented(lines)]));
   }
   return all;
+}
+
+/** Such as "The bug is reproduced, and the fix passes." */
+function conclusionOf(shown: readonly Shown[]): string {
+  const [first, second] = shown.map(({ code }) => code === 0);
+  const clauses = shown.map(({ form, code }) => FORM_WORDS[form].conclusions[code]);
+  const sentence = `${capital(clauses.join(first === second ? ", and " : ", but "))}.`;
+  return pc.bold((first && second !== false ? pc.green : pc.red)(sentence));
 }
 
 /** The checker's explanation of the broken form's anomaly. */

@@ -190,11 +190,7 @@ async function reproduce(name: string, command: Command): Promise<number> {
   const results: Result[] = [];
   let example: Shown | undefined;
   for (const { scenario, plans, changes } of all) {
-    const heading = headingLines(
-      scenario,
-      plans.map(({ form }) => form),
-      changes,
-    );
+    const heading = headingLines(scenario, changes);
     if (!isFolder) printFitted([{ lines: heading }]);
     const shown: Shown[] = [];
     const bugs = { all: all.length, left: all.length - results.length };

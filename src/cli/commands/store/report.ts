@@ -13,7 +13,7 @@ import { type ReportFlags, writeReport } from "../../../check/report.ts";
 import { megabytes, pack, SIZE_LIMIT } from "../../../pack/pack.ts";
 import { campaignAt, findingIn, type Subject } from "../../../pack/subject.ts";
 import { quote } from "../../../run/repeat-line.ts";
-import { campaignName } from "../../../store/campaign-names.ts";
+import { campaignName } from "../../../store/campaign-files.ts";
 import { requireReplaceable } from "../../../store/replaceable.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { guardingHeap } from "../../heap-guard.ts";
