@@ -887,6 +887,19 @@ it.each([
   expect(links).toEqual(target === undefined ? [] : [pathToFileURL(join(folder, target)).href]);
 });
 
+it.each([
+  ["store/set/a/report", true],
+  ["store/latest/report", true],
+  ["store/suites/n/1/runs/set/a/report", true],
+  ["received/report", false],
+])("links %s to its night only within the store", async (name, isLinked) => {
+  const { page } = await open(synthetic(5, String), name, {
+    campaign: { name: "suite n", path: "suites/n/1", store: "store", own: "set/a" },
+  });
+  const target = await page.getByText("suite n", { exact: true }).evaluate(({ href }) => href);
+  expect(target).toBe(isLinked ? pathToFileURL(join(folder, "store/suites/n/1/index.html")).href : "");
+});
+
 it("shows a run whose tester died", async () => {
   const base = synthetic(50, (i) => `v${i}`);
   const { page, trouble } = await open({ ...base, result: undefined, torn: true }, "torn");

@@ -1,5 +1,4 @@
 /** A latency that has reached the clients' timeout is only a lower bound, so two such latencies say nothing about a change. */
-import { fixed } from "../metrics/words.ts";
 import type { Difference } from "./comparison.ts";
 
 /** A real timer may fire slightly early. */
@@ -24,7 +23,14 @@ export function lowerBoundOf(row: Difference, side: "a" | "b"): string | undefin
   const isDefault = [figure.low, figure.high].every((ms) => Math.abs(ms - DEFAULT_TIMEOUT_MS) < 1e-6);
   const share = row.timedOut?.[side] ?? Number(isDefault);
   if (share < 0.5) return undefined;
-  return share === 1 ? "over the timeout" : `at least ${fixed(figure.value, "ms")}`;
+  return share === 1 ? "over the timeout" : `over ${roundedDown(figure.value)}`;
+}
+
+/** A bound needs few digits, and stays true if it is rounded down. */
+function roundedDown(ms: number): string {
+  const step = ms < 100 ? 1 : ms < 1_000 ? 10 : 100;
+  const bound = step * Math.floor(ms / step);
+  return bound < 1_000 ? `${bound} ms` : `${bound / 1_000} s`;
 }
 
 export function isCutOff(row: Difference): boolean {

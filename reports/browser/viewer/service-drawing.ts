@@ -48,7 +48,7 @@ export function drawService(sheet: Sheet, service: Service): void {
   const { bins, summary } = binsIn(model, kind, { from: view.from, until: view.from + view.span });
   if (served.height > 0) drawServed(sheet, service, kind, bins);
   const quantiles = view.hasQuantiles
-    ? QUANTILES.map(({ name }, i): Key => [`━ ${OUTCOME_WORDS[name]}`, `q${i}`])
+    ? QUANTILES.map(({ name }, i): Key => [`━ ${name}`, `q${i}`])
     : [];
   const caption = summary
     ? `all requests, in steps of ${lasting((model.data.until * 1e3) / (summary.levels[0]?.length ?? 1))}`
@@ -87,7 +87,7 @@ function drawServed(sheet: Sheet, { outages }: Service, { f }: Kind, bins: reado
   const steps = bins[0] ? `, in steps of ${lasting((bins[0].until - bins[0].from) * 1e3)}` : "";
   const caption = `${f === undefined ? "" : `${f} requests `}per second${steps}`;
   const keys = OUTCOMES.filter((_, type) => bins.some((bin) => rateOf(bin, type) > 0)).map(
-    (name): Key => [`━ ${name}`, name],
+    (name): Key => [`━ ${OUTCOME_WORDS[name]}`, name],
   );
   const yOf = drawFrame(sheet, served, "Requests", [...keys, [caption, "muted"]], linearScale(most, "/s"));
   for (const bin of bins) {

@@ -15,7 +15,8 @@ import { renderJUnit } from "./junit.ts";
 import { renderMarkdown } from "./markdown.ts";
 import { renderPage } from "./page.ts";
 import { errorSection, type Shown, type Summary, span } from "./summary.ts";
-import { plain, terminalLines } from "./terminal.ts";
+import { plain } from "./table.ts";
+import { terminalLines } from "./terminal.ts";
 
 const summaryOf = ({ rolls }: { rolls: number[] }): Summary => ({
   title: "rolling a die",

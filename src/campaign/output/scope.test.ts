@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { type Omission, routine, type Scope } from "../../../core/scope.ts";
 import { rowsOf } from "./half-screen.ts";
 import { scopeText } from "./scope.ts";
-import { plain } from "./terminal.ts";
+import { plain } from "./table.ts";
 
 const linesOf = (scope: Partial<Scope>, isVerbose = false): string[] =>
   scopeText(scope, { isVerbose, rest: "the page" }).map(plain);

@@ -1,10 +1,8 @@
 /** A summary as the lines of a terminal. The command line escapes and colours them. */
 import type { Scope } from "../../../core/scope.ts";
-import { sumOf } from "../../../core/statistics.ts";
 import { MARKS } from "../../../reports/account/text.ts";
 import { amount } from "../../../reports/html/format.ts";
 import { abridged, wordsWithin } from "../../../reports/html/remedy.ts";
-import { widthOf } from "../../../reports/html/width.ts";
 import { withoutStated } from "../../../reports/scope/words.ts";
 import { backendsOf, changesOf, labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, signatureLine, toneOfFinding } from "./finding.ts";
@@ -27,9 +25,9 @@ import {
   span,
   spansOf,
   type Text,
-  titleOf,
   toneOf,
 } from "./summary.ts";
+import { plain, tableLines } from "./table.ts";
 
 interface Reader {
   readonly isVerbose: boolean;
@@ -202,50 +200,6 @@ export function figureLines(figures: { readonly [title: string]: string | number
       .join("  ")
       .trimEnd();
   return [span("muted", row(0)), row(1)];
-}
-
-/** The width into which a table with key columns has to fit, and the gap before each column. */
-const TABLE = { width: 100, gap: 2 };
-
-/** The indices of the columns in each part of a table. */
-function partsOf(widths: readonly number[], keyColumns = widths.length): number[][] {
-  const keys = [...widths.keys()].slice(0, keyColumns);
-  const parts = [[...keys]];
-  for (let column = keyColumns; column < widths.length; column++) {
-    const last = parts.at(-1) as number[];
-    const width = sumOf([...last, column].map((i) => TABLE.gap + (widths[i] as number)));
-    if (width > TABLE.width && last.length > keys.length) parts.push([...keys, column]);
-    else last.push(column);
-  }
-  return parts;
-}
-
-function tableLines({ columns = [], rows: body = [], isGrouped = false, keyColumns }: Section): Text[] {
-  // A title of several words takes two lines.
-  const titles = columns.map((column) => titleOf(column).split(/ (.*)/));
-  const heads = [0, 1].map((line) => titles.map((title) => title[line])).filter((head) => head.some(Boolean));
-  const widths = columns.map((_, i) => Math.max(...[...heads, ...body].map((row) => widthOf(plain(row[i])))));
-  return partsOf(widths, keyColumns).flatMap((part, position) => {
-    const line = (row: readonly Text[]): Text =>
-      part.map((i) => {
-        const gap = " ".repeat((widths[i] ?? 0) - widthOf(plain(row[i])));
-        const isText = typeof columns[i] === "string";
-        return isGrouped && i === 0 ? "" : [" ".repeat(TABLE.gap), isText ? [row[i], gap] : [gap, row[i]]];
-      });
-    return [
-      ...(position > 0 ? [""] : []),
-      ...heads.map(line),
-      ...body.flatMap((row, i) =>
-        isGrouped && plain(row[0]) !== plain(body[i - 1]?.[0]) ? [row[0], line(row)] : [line(row)],
-      ),
-    ];
-  });
-}
-
-export function plain(text: Text): string {
-  return spansOf(text)
-    .map((each) => each.text)
-    .join("");
 }
 
 function indented(lines: readonly Text[]): Text[] {

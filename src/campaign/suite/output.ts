@@ -18,7 +18,7 @@ import {
   type Text,
   withPictures,
 } from "../output/summary.ts";
-import { plain } from "../output/terminal.ts";
+import { plain } from "../output/table.ts";
 import { INTERRUPTED } from "../scope.ts";
 import { cellSection, isInconclusive, whyInconclusive } from "./cell-table.ts";
 import { type Declaration, type Unchecked, uncheckedIn } from "./declarations.ts";

@@ -19,7 +19,7 @@ import { commitName, shortHash } from "../../store/commit.ts";
 import { strategySection } from "../hunt/accounts-output.ts";
 import { historySection, PAGE } from "../output/files.ts";
 import { type Summary, span, type Text, toneOf } from "../output/summary.ts";
-import { plain } from "../output/terminal.ts";
+import { plain } from "../output/table.ts";
 import { hasOutageFigure, isInconclusive, RESULTS, remarkOn, TESTS, whyInconclusive } from "./cell-table.ts";
 import { countsInWords, countsOf, outageInWords } from "./figures.ts";
 import type { Slowdown, Trend } from "./limits/trend.ts";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { historyOf } from "../../../core/timeline/testing/model-server.ts";
 import { builtins } from "../../registry.ts";
-import { plain, terminalLines } from "../output/terminal.ts";
+import { plain } from "../output/table.ts";
+import { terminalLines } from "../output/terminal.ts";
 import { conclude } from "./conclusion.ts";
 import { confirmed, forecastOf } from "./confirmation.ts";
 import { summaryOfTuning } from "./output.ts";

@@ -5,7 +5,7 @@ import { afterAll, expect, it } from "vitest";
 import { systemTest } from "../../../core/testing/thorough.ts";
 import { type CampaignEvent, merge, tune } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
-import { plain } from "../output/terminal.ts";
+import { plain } from "../output/table.ts";
 import type { Conclusion } from "./conclusion.ts";
 import { summaryOfTuning } from "./output.ts";
 

@@ -20,8 +20,8 @@ const LABELS: { readonly [state in CellEvent["state"]]: readonly [string, (text:
   "not run": ["skip", pc.dim],
 };
 const LABEL_WIDTH = 5;
-/** A cell with a longer name has its figures on a second line, so that they stay in their columns. */
-const MOST_NAME_WIDTH = 56;
+/** A cell with a longer name has its figures on a second line, so that they stay within 100 columns. */
+const MOST_NAME_WIDTH = 44;
 const MOST_TEXT = 200;
 const MOST_RUNNING = 6;
 

@@ -5,7 +5,7 @@ import { asTask } from "../../../../core/runner/tasks.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import { isInterrupted, type Session } from "../../../run/session.ts";
-import { plain } from "../../output/terminal.ts";
+import { plain } from "../../output/table.ts";
 import { broken, type Declaration, held, notChecked } from "../declarations.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { isMeasured, READINGS, readingsOf } from "../readings.ts";

@@ -45,7 +45,7 @@ export const Curves = z.object({
 export type Curves = z.infer<typeof Curves>;
 
 const PERCENTILES = [0, 25, 50, 60, 70, 75, 80, 85, 90, 93, 95, 97, 98, 99, 99.5, 99.9];
-/** A timeline has this many intervals before the fault, and at most this many after it. */
+/** A timeline has this many intervals before the fault, and this many after it unless an outage lasts longer. */
 const INTERVALS = { before: 10, after: 80 };
 const LONGEST_TIMELINE_SECONDS = 60;
 const REQUESTS_PER_INTERVAL = 3;
@@ -95,7 +95,13 @@ function timelineOf({ requests, faults: [fault] }: Measured, plan: Plan): Curves
     servedAroundFault: [],
     latencyAroundFault: [],
   };
-  const end = Math.min(intervalOf(last.due), span / width);
+  const ofLoad = intervalOf(last.due);
+  const planned = Math.min(ofLoad, Math.ceil(span / width));
+  // An outage is followed to its end, since a line that stops at 0 does not show how long the outage was.
+  const back = served.has(planned - 1)
+    ? Infinity
+    : Math.min(...[...served.keys()].filter((i) => i >= planned));
+  const end = back === Infinity ? planned : Math.max(back + 1, Math.min(ofLoad, back + INTERVALS.before));
   for (let i = Math.max(intervalOf(first.due) + 1, -INTERVALS.before); i < end; i++) {
     const second = (i + 0.5) * width;
     timeline.servedAroundFault.push([second, (served.get(i)?.length ?? 0) / width]);

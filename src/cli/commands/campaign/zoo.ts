@@ -3,7 +3,7 @@
 import { Command } from "commander";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
 import { span, type Text, titleOf } from "../../../campaign/output/summary.ts";
-import { plain } from "../../../campaign/output/terminal.ts";
+import { plain } from "../../../campaign/output/table.ts";
 import { type ZooEvent, zooSettings, zoos } from "../../../campaign/zoo/campaign.ts";
 import { blindPlan } from "../../../campaign/zoo/hunt.ts";
 import type { Zoo } from "../../../campaign/zoo/matrix.ts";

@@ -88,7 +88,7 @@ it("saves a failed run as a scenario with its rate", async () => {
   expect(readFileSync(at("saved/a.yaml"), "utf8")).toMatch(/^failed: [1-9]/m);
   expect(await call("repro saved --only broken")).toMatchObject({
     code: 0,
-    out: expect.stringContaining("INVALID  Stale"),
+    out: expect.stringContaining("The bug is reproduced."),
   });
 });
 
