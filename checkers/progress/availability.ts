@@ -30,7 +30,8 @@ interface Recovered extends Recovery {
   readonly from: Nanos;
 }
 
-const TOO_FEW = "and too few requests were sent to tell; raise --concurrency or --rate, or lower --timeout";
+const TOO_FEW =
+  "and too few requests were sent to tell; raise --concurrency or --rate, or lower --timeout, or add calls if the plan has a script";
 
 /** The runner repeats a lost readiness probe within two seconds after this time, or after a longer timeout. */
 const PROBE_TIMEOUT: Nanos = 5 * SECOND;

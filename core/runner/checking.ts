@@ -18,7 +18,7 @@ import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { mergeScopes, type Omission, requiredIn } from "../scope.ts";
 import { playOf } from "../script/play.ts";
-import { omittedSteps } from "../script/step-scope.ts";
+import { omittedSteps, withRemediesFor } from "../script/step-scope.ts";
 import { longestOutageIn } from "../timeline/summary.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
@@ -126,7 +126,10 @@ export function checkedRun(
   const play = playOf(plan);
   const result: RunResult = {
     ...overall,
-    scope: play.kind === "load" && !play.schedule ? withRoutineFailures(scope, faults) : scope,
+    scope:
+      play.kind === "load" && !play.schedule
+        ? withRoutineFailures(scope, faults)
+        : withRemediesFor(plan, scope),
     verdicts,
     faults,
     ...(missedSteps.length > 0 && { missedSteps }),

@@ -103,7 +103,7 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
     ),
     ...say(
       vain.filter(({ unseen, unconfirmed, obstacle }) => unseen && !unconfirmed && !obstacle),
-      "overlapped no request (raise --rate, or make the fault begin earlier or last longer)",
+      `overlapped no request (${scripted ? "add a call to the script while the fault lasts" : "raise --rate, or make the fault begin earlier or last longer"})`,
     ),
     ...say(
       vain.filter(

@@ -11,6 +11,7 @@ import { formOf } from "./functions.ts";
 import { Outages } from "./outages.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
+import { StrandedCalls } from "./stranded.ts";
 
 /** A call that may hang is waited for so many usual latencies. */
 const LATENCIES_OF_PATIENCE = 4;
@@ -28,6 +29,7 @@ export class Clients {
   readonly write: Probe | undefined;
   readonly calls: Calls;
   readonly outages: Outages;
+  readonly stranded: StrandedCalls;
   readonly #scene: Scene;
   readonly #feed: Feed;
   readonly #damage: Damage;
@@ -40,8 +42,6 @@ export class Clients {
   readonly #pending = new Map<NodeId, number>();
   /** The index of the event at which `server` last served. */
   #lastServed = -1;
-  /** The calls of steps to nodes that a fault held. */
-  readonly #stranded: { readonly node: NodeId; readonly completion: Promise<Op> }[] = [];
   /** The last fault since which every node has served a write itself. */
   #allServedAfter: number | undefined;
   #latency: Nanos = 0;
@@ -65,6 +65,7 @@ export class Clients {
     this.write = scene.probes.find(({ isRead, draw }) => !isRead && draw);
     this.calls = calls;
     this.outages = new Outages(scene, damage, feed);
+    this.stranded = new StrandedCalls(scene, damage, sleep);
   }
 
   get patience(): Nanos {
@@ -83,18 +84,11 @@ export class Clients {
         const completion = this.calls.noted(step, this.#invoke(node, call), isHeld ? node : undefined);
         if (!isHeld)
           return this.#damage.hasStall ? Promise.race([completion, this.#sleep(this.patience)]) : completion;
-        this.#stranded.push({ node, completion });
+        this.stranded.add(step, node, completion);
         return isLast ? Promise.race([completion, this.#sleep(this.patience)]) : undefined;
       }),
     );
     await Promise.all(calls);
-  }
-
-  /** Waits for the calls to nodes that are still cut off, since a heal could correct a slow response. */
-  async awaitStranded(): Promise<void> {
-    const { processes } = this.#scene.cluster.can;
-    for (const { node, completion } of this.#stranded)
-      if (!this.#damage.rest.includes(node) && processes?.state(node) !== "paused") await completion;
   }
 
   /** Makes the step's calls on a node that serves. Resolves to the probe that no node has served, if there is one. */

@@ -12,6 +12,7 @@ import { UNMET, type Unmet } from "../history/unmet.ts";
 import { CONCLUDE, type Plan, type ScriptedCall, statedSteps } from "../plan.ts";
 import type { MissedStep } from "../result.ts";
 import { SECOND, type Timer } from "../runtime/runtime.ts";
+import type { Omission } from "../scope.ts";
 import { timeToTakeEffect } from "../timeline/in-force.ts";
 import { Calls } from "./calls.ts";
 import { Cast, NeverHeld } from "./cast.ts";
@@ -78,7 +79,7 @@ export class Player {
       const ends = this.#damage.spans.flatMap((span) => this.#due.get(span) ?? []);
       if (ends.length > 0 && !this.#scene.isViolated()) await this.#sleepUntil(Math.max(...ends));
       this.isLoading = false;
-      await this.#clients.awaitStranded();
+      await this.#clients.stranded.awaitAll();
       await this.#heal("all");
       if (calls.expectsResults)
         await this.feed.perform([NEMESIS], { f: IDLE, value: { stepCalls: await calls.made() } });
@@ -102,11 +103,20 @@ export class Player {
 
   /** The steps that did not happen. `isHealed` says whether the run has healed the faults that the script left. */
   missedSteps(isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
-    return this.#outcomes.missed(
+    const missed = this.#outcomes.missed(
       statedSteps(this.#scene.plan).map(({ step }) => step),
       isHealed,
       unseen,
     );
+    const overtaken = this.#clients.stranded.missed.filter(({ step }) =>
+      missed.every((each) => each.step !== step),
+    );
+    return [...missed, ...overtaken].sort((a, b) => a.step - b.step);
+  }
+
+  /** What the steps that did happen have left untested. */
+  get omissions(): readonly Omission[] {
+    return this.#clients.stranded.omissions;
   }
 
   /** Ends the script wherever it is. */
@@ -194,6 +204,7 @@ export class Player {
 
   async #playStep(step: Step, position: number, due: Nanos | undefined): Promise<void> {
     const { fault, heal, until, wait, load } = step;
+    if ((fault ?? heal) !== undefined) this.#clients.stranded.noteStep(position, step);
     if (fault !== undefined) return this.#inject(step, position, due);
     if (until !== undefined) return this.#cast.name(step.as, await this.#cast.awaitCondition(until));
     if (wait !== undefined) return this.#sleep(wait * SECOND);
@@ -204,7 +215,7 @@ export class Player {
     if (load !== undefined) {
       this.isLoading = load;
       this.#scene.wake();
-    } else await this.#call(step);
+    } else await this.#call(step, position);
   }
 
   /**
@@ -224,10 +235,13 @@ export class Player {
     }
   }
 
-  async #call(step: Step): Promise<void> {
+  async #call(step: Step, position: number): Promise<void> {
     const { on = "any", times = 1 } = step;
-    const { outages } = this.#clients;
+    const { outages, stranded } = this.#clients;
     const nodes = on === "any" ? undefined : (await this.#cast.groupsOf(on)).flat();
+    const earlier = stranded.before(position, step, nodes);
+    if (earlier !== undefined) await earlier;
+    stranded.noteStep(position, step, nodes);
     for (let i = 0; i < times; i++) {
       const unserved = await (nodes
         ? this.#clients.callOn(nodes, step, i === times - 1)

@@ -80,3 +80,16 @@ function shortened(plan: Plan, position: number): Omission[] {
   const why = `the load lasts ${plan.duration} s, and faults are healed after it`;
   return [{ what: `the whole ${duration} s of the ${fault} at ${at} s`, why, remedy: "Raise `duration`." }];
 }
+
+/** The settings of a random load and of random faults. */
+const OF_THE_LOAD = /--duration|--fault-interval|holdMs|Run for longer/;
+
+/** A script has no random load and no random faults, so a remedy that names their settings would change nothing. */
+export function withRemediesFor(plan: PlanInput, scope: Scope): Scope {
+  if (playOf(plan).kind === "load") return scope;
+  const suited = (each: Omission): Omission =>
+    OF_THE_LOAD.test(each.remedy ?? "")
+      ? { ...each, remedy: "Add calls or waits to the script that test this." }
+      : each;
+  return { ...scope, notCompared: scope.notCompared.map(suited), notTried: scope.notTried.map(suited) };
+}

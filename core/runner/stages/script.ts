@@ -12,6 +12,7 @@ export function script(run: OngoingRun): RunStage {
   const { plan, workload, faults } = test;
   return {
     limit: Math.round(plan.duration * SECOND) + lengthOfSteps(plan, run.healer.bound),
+    omissions: () => ({ notTried: run.player?.omissions ?? [] }),
     async play() {
       test.requireGeneratedCalls?.();
       const load = new Load(plan, workload.generator, faults, run.booted, run.playerFactory());
