@@ -93,10 +93,18 @@ export function overlaps<T extends Tenure, N extends { readonly begun: Act }>(
   return { early, outlived };
 }
 
-/** The overlaps of tenures with each other. A tenure whose lease may have expired before its response arrived is not `early`. */
+/** The overlaps of tenures with each other. A grant that may have ended before the other tenure began is not `early`. */
 export function simultaneous<T extends Tenure>(tenures: readonly T[]): ReturnType<typeof overlaps<T, T>> {
   const { early, outlived } = overlaps(tenures, tenures, () => true);
-  return { early: early.filter(({ news }) => isCertain(news)), outlived };
+  return { early: early.filter(cannotHavePreceded), outlived };
+}
+
+/** A response may be late. Its grant has still overlapped a tenure that began before its request, or within its lease. */
+export function cannotHavePreceded({
+  earlier: { begun },
+  news,
+}: Overlap<Tenure, Pick<Tenure, "begun" | "guaranteedUntil">>): boolean {
+  return begun.completeIndex < news.begun.invokeIndex || begun.completeTime < news.guaranteedUntil;
 }
 
 /** Whether the lease was sure to live when the response that began the tenure arrived. */

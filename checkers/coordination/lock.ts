@@ -8,7 +8,7 @@
  */
 import type { Checker, Verdict } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
-import type { Nanos, Process } from "../../core/history/op.ts";
+import { IDLE, type Nanos, type Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
@@ -17,6 +17,7 @@ import { Expiry } from "./expiry.ts";
 import {
   type Act,
   begin,
+  cannotHavePreceded,
   isCertain,
   overlaps,
   renew,
@@ -61,12 +62,8 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
           .byFunction("try")
           .flatMap((begun) => (begun.output?.acquired ? { begun, guaranteedUntil: -Infinity } : [])),
       ];
-      for (const { earlier, news } of overlaps(certain, brief, () => true).early)
-        if (
-          earlier.begun.completeIndex < news.begun.invokeIndex ||
-          earlier.begun.completeTime < news.guaranteedUntil
-        )
-          reportOverlap(earlier, news.begun, findings);
+      for (const { earlier, news } of overlaps(certain, brief, () => true).early.filter(cannotHavePreceded))
+        reportOverlap(earlier, news.begun, findings);
       const fenced = holds.filter(({ token }) => token > 0);
       const tried = history.byFunction("try").flatMap((each) => {
         const token = each.output?.token;
@@ -82,8 +79,8 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
       const expiry = findings.none ? checkExpiry(history, findings) : undefined;
       const verdict = findings.verdict("lock", certain.length, "holds of the lock", {
         doubt:
-          certain.length === 1 && !wasContested(certain[0] as Hold, history)
-            ? "the lock was held only once, and no other client was refused meanwhile; raise --duration"
+          certain.length === 1 && !hadRival(certain[0] as Hold, history)
+            ? "the lock was held only once, and no other client was refused meanwhile; add the step { f: try } during the hold if the plan has a script, and otherwise raise --duration"
             : undefined,
         excused: [
           {
@@ -98,7 +95,8 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
         ],
         evidence: { holds: holds.length, withToken: fenced.length },
       });
-      return withFreedom(withLeaseTried(expiry?.addedTo(verdict) ?? verdict, certain, history), history);
+      const bounded = withLeaseTried(expiry?.addedTo(verdict) ?? verdict, certain, history);
+      return withFreedom(withLateRenewal(bounded, history), history);
     },
   };
 }
@@ -113,14 +111,28 @@ interface Hold extends Tenure {
 /** The error of an acquire that the store has refused because another client holds the lock. */
 export const TAKEN = "the lock is taken";
 
-/** Whether the store refused the lock to another client during the hold, which tests mutual exclusion too. */
-function wasContested({ begun, guaranteedUntil }: Hold, history: History<HoldsSignature>): boolean {
-  return history
-    .byFunction("acquire")
-    .some(
-      ({ error, invokeTime, completeTime }) =>
-        error?.endsWith(TAKEN) && invokeTime > begun.completeTime && completeTime < guaranteedUntil,
-    );
+function isRefusal(each: Operation<HoldsSignature>): boolean {
+  return each.f === "try" ? each.output?.acquired === false : each.error?.endsWith(TAKEN) === true;
+}
+
+function leaseIn(history: History<HoldsSignature>): number | null {
+  return history.byFunction("acquire").find(({ type }) => type === "ok")?.output?.leaseMs ?? null;
+}
+
+/**
+ * Whether the store refused the lock during the hold, or a script sent another client for it. Such a client may also get
+ * an error, as from a node that is cut off. The tries with which every run ends come too late to count.
+ */
+function hadRival({ begun, guaranteedUntil }: Hold, history: History<HoldsSignature>): boolean {
+  const endOfScript = history.nemesis.findLast(({ f }) => f === IDLE)?.index ?? -1;
+  return history.client.some(
+    (each) =>
+      each.invokeIndex > begun.completeIndex &&
+      ((isRefusal(each) && each.completeTime < guaranteedUntil) ||
+        (["try", "acquire"].includes(each.f) &&
+          each.process !== begun.process &&
+          each.invokeIndex < endOfScript)),
+  );
 }
 
 /**
@@ -128,10 +140,9 @@ function wasContested({ begun, guaranteedUntil }: Hold, history: History<HoldsSi
  * renewal without effect only if a rival asks after the lease of the acquire has ended.
  */
 function withLeaseTried(verdict: Verdict, holds: readonly Hold[], history: History<HoldsSignature>): Verdict {
-  const acquires = history.byFunction("acquire");
-  const leaseMs = acquires.find(({ type }) => type === "ok")?.output?.leaseMs ?? null;
+  const leaseMs = leaseIn(history);
   if (leaseMs === null) return verdict;
-  const refusals = acquires.filter(({ error }) => error?.endsWith(TAKEN));
+  const refusals = history.client.filter(isRefusal);
   /** The longest times to a refusal during a hold: from the latest acquire or renewal, and from the acquire. */
   let [sinceGrant, sinceAcquire] = [0, 0];
   for (const { begun, renewals, endAsked, guaranteedUntil } of holds)
@@ -155,6 +166,29 @@ function withLeaseTried(verdict: Verdict, holds: readonly Hold[], history: Histo
     what: "the effect of renewals",
     why: "no rival asked for a lock that had outlasted its first lease",
     remedy: "Use a lease of at most 10 s, and a --duration of many leases.",
+  });
+}
+
+/** A store that renews a lost lock may do so only if the lock is free again, which is rare while rivals keep asking. */
+function withLateRenewal(verdict: Verdict, history: History<HoldsSignature>): Verdict {
+  if (leaseIn(history) === null || history.byFunction("renew").length === 0) return verdict;
+  /** The process that got the lock last, and the event at which it had released the lock. */
+  let [owner, freeSince] = [undefined as Process | undefined, Infinity];
+  let [isTried, lastTried] = [false, -1];
+  for (const each of history.client) {
+    if (each.type !== "ok" || isRefusal(each)) continue;
+    const { f, process, invokeIndex, completeIndex } = each;
+    if (f === "acquire" || f === "try") {
+      // A grant during the renewal may have come first.
+      isTried ||= lastTried >= 0 && lastTried < invokeIndex;
+      [owner, freeSince, lastTried] = [process, f === "try" ? completeIndex : Infinity, -1];
+    } else if (f === "release" && process === owner) freeSince = completeIndex;
+    else if (f === "renew" && process !== owner && freeSince < invokeIndex) lastTried = completeIndex;
+  }
+  return withBound(verdict, isTried || lastTried >= 0, {
+    what: "the renewal of a lost lock",
+    why: "no client renewed its lease after a rival had acquired and released the lock",
+    remedy: "Run a script with the steps acquire, a wait for longer than the lease, try and renew.",
   });
 }
 
@@ -241,10 +275,8 @@ function withFreedom(verdict: Verdict, history: History<HoldsSignature>): Verdic
  */
 function checkExpiry(history: History<HoldsSignature>, findings: Findings): Expiry | undefined {
   const { client } = history;
-  const leaseMs = history.byFunction("acquire").find(({ type }) => type === "ok")?.output?.leaseMs ?? null;
+  const leaseMs = leaseIn(history);
   if (leaseMs === null) return undefined;
-  const isRefusal = (each: Operation<HoldsSignature>): boolean =>
-    each.f === "try" ? each.output?.acquired === false : each.error?.endsWith(TAKEN) === true;
   const ttl = leaseMs * MILLISECOND;
   const expiry = new Expiry(history, freedWithin(leaseMs) - ttl, {
     writes: client.filter((each) => each.type === "ok" || isRefusal(each)),

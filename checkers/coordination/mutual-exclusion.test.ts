@@ -206,3 +206,15 @@ describe("mutual exclusion checker", () => {
     expect(check('0 invoke acquire {"ttl":2}\n0 info acquire ! timeout').validity).toBe("unknown");
   });
 });
+
+it.each([
+  [1_000, "invalid"],
+  [2_200, "valid"],
+])("a late grant whose lease lasts until 2 s, beside a grant at %i ms, is %s", (ms, validity) => {
+  const verdict = check(`
+    0ms 0 invoke acquire {"ttl":2}
+    ${ms - 1}ms 1 invoke acquire {"ttl":2}
+    ${ms}ms 1 ok acquire ${held(6)}
+    2500ms 0 ok acquire ${held(5)}`);
+  expect(verdict.validity).toBe(validity);
+});

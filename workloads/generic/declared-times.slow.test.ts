@@ -40,7 +40,9 @@ it("names a lease and renewals that no hold has tested, unless another run has",
   const early = await play("lock", { workloadOptions: { holdMs: 20, renewals: 1 }, duration: 0.3 });
   expect(omitted(early)).toContain("the effect of renewals");
   const long = await play("lock", { workloadOptions: { renewals: 0.8 } });
-  expect(mergeScopes([brief, early, long].map(({ result }) => result.scope)).notCompared).toEqual([]);
+  expect(omitted(long)).toEqual(["the renewal of a lost lock"]);
+  const late = await play("lock", { script: [{ f: "acquire" }, { wait: 1 }, { f: "try" }, { f: "renew" }] });
+  expect(mergeScopes([brief, early, long, late].map(({ result }) => result.scope)).notCompared).toEqual([]);
 });
 
 it("says how late requests were repeated, unless that came near repeatWithinMs", async () => {

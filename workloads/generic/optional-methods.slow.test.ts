@@ -174,6 +174,21 @@ describe("a renewal", () => {
     expect(results).toContain("false");
   });
 
+  it("is tested by a rival's try in a script, which has remedies of its own", async () => {
+    const [acquire, rival, renew, release] = ["acquire", "try", "renew", "release"].map((f) => ({ f }));
+    const late = await play("lock", scripted(acquire, { wait: 1 }, rival, renew, release));
+    const omitted = ({ result }: Run) => result.scope?.notCompared.map(({ what }) => what);
+    expect(doubts(late)).toEqual([]);
+    expect(omitted(late)).toEqual(["the full length of the lease"]);
+    expect(JSON.stringify(late.result.scope)).not.toContain("--duration");
+    const early = await play("lock", scripted(acquire, { wait: 0.3 }, rival, release));
+    expect([doubts(early), omitted(early)]).toEqual([[], []]);
+    const unopposed = await play("lock", scripted(acquire, rival, renew, release));
+    expect(omitted(unopposed)).toContain("the renewal of a lost lock");
+    const alone = await play("lock", scripted(acquire, release));
+    expect(doubts(alone)).toMatchObject([{ reason: expect.stringContaining("{ f: try }") }]);
+  });
+
   it("must not keep the lock for good, even if its holder releases it before the end", async () => {
     const steps = scripted({ f: "acquire" }, { f: "renew" }, { wait: 35 }, { f: "try" }, { f: "release" });
     expect(names(await play("lock", steps))).toEqual([]);
