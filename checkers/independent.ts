@@ -1,5 +1,5 @@
 /** A checker of one object, lifted to histories of many: every key is checked alone. */
-import { Budget, type Checker, type Verdict } from "../core/checker.ts";
+import { Budget, type Checker, type Excused, type Verdict } from "../core/checker.ts";
 import type { Json, Signature } from "../core/history/op.ts";
 import { worst } from "../core/result/compose.ts";
 import { mergeScopes } from "../core/scope.ts";
@@ -41,6 +41,7 @@ function merge(name: string, keys: readonly string[], verdicts: readonly Verdict
   });
   const omissions = verdicts.map(({ notCompared = [] }) => ({ notCompared }));
   const { notCompared } = mergeScopes(omissions);
+  const excused = summed(verdicts.flatMap((verdict) => verdict.excused ?? []));
   return {
     checker: name,
     validity,
@@ -53,6 +54,19 @@ function merge(name: string, keys: readonly string[], verdicts: readonly Verdict
     checked: verdicts.reduce((sum, verdict) => sum + verdict.checked, 0),
     anomalies: verdicts.flatMap((verdict) => verdict.anomalies),
     ...(notCompared.length > 0 && { notCompared }),
+    ...(excused.length > 0 && { excused }),
     ...(Object.keys(evidence).length > 0 ? { evidence } : {}),
   };
+}
+
+/** One count for each guarantee, over all keys. */
+function summed(all: readonly Excused[]): Excused[] {
+  const sums = new Map<string, Excused>();
+  for (const each of all) {
+    const known = sums.get(each.guarantee);
+    const causes = { ...known?.causes };
+    for (const [cause, count] of Object.entries(each.causes)) causes[cause] = (causes[cause] ?? 0) + count;
+    sums.set(each.guarantee, { ...known, ...each, checked: (known?.checked ?? 0) + each.checked, causes });
+  }
+  return [...sums.values()];
 }

@@ -103,6 +103,15 @@ describe("independent", () => {
         };
       },
     };
+    const excused = [{ guarantee: "g", unit: "items", checked: 1, causes: { fault: 2 } }];
+    const excusing = {
+      ...counting,
+      check: (...args) => ({ ...saying("a", "valid").check(...args), excused }),
+    };
+    const keys = history.keys().length;
+    expect(independent(excusing).check(history, new Budget(1)).excused).toEqual([
+      { ...excused[0], checked: keys, causes: { fault: 2 * keys } },
+    ]);
     const verdict = independent(counting).check(history, new Budget(1));
     expect(sizes).toEqual([1, 1]);
     expect(verdict).toMatchObject({ validity: "invalid", reason: "1 of 2 keys: key y: no", checked: 2 });
