@@ -26,7 +26,7 @@ import { etcdChecker } from "../etcd/checker.ts";
 import { replicaChecker } from "../etcd/replica.ts";
 import type { EtcdSignature } from "../etcd/signature.ts";
 import { snapshotChecker } from "../etcd/snapshot.ts";
-import { recordedWatches } from "../etcd/watches.ts";
+import { translated as asWatched, recordedWatches } from "../etcd/watches.ts";
 import { asCalled, linearizable } from "../linearizable/checker.ts";
 import { counter as sum } from "../models/counter.ts";
 import { kv } from "../models/kv.ts";
@@ -50,7 +50,8 @@ import { levels } from "../transactions/commit-order.ts";
 import { g2 } from "../transactions/g2.ts";
 import { longFork } from "../transactions/long-fork.ts";
 import { weakIsolationChecker } from "../transactions/weak-isolation.ts";
-import { watchChecker } from "../watch/checker.ts";
+import { watchChecker, withShortWatches } from "../watch/checker.ts";
+import type { WatchSignature } from "../watch/signature.ts";
 import * as calls from "./calls.ts";
 import {
   asTransactions,
@@ -159,6 +160,11 @@ const registerModel: Pick<Specification, "init" | "heeds" | "fits" | "checker"> 
   checker: ({ init, nilIsUnknown }) => registerChecker(init, nilIsUnknown),
 };
 
+const importedWatches = untyped<WatchSignature>({
+  name: watchChecker.name,
+  check: (history, budget) => withShortWatches(watchChecker.check(history, budget), history),
+});
+
 const broadcastModel = setModel(setChecker({ linearizable: false }));
 
 const fifoModel = omitting(withEmptyMoments(queue), {
@@ -252,7 +258,7 @@ const entries: readonly Specification[] = [
     name: "set",
     summary: "a set with add and read, of which nothing acknowledged may be lost",
     calls: calls.set,
-    fits: isWritten,
+    fits: (history) => isWritten(history) && !addsAmounts(history),
     converging: "g-set",
     ...setModel(setChecker({ linearizable: true })),
   },
@@ -345,8 +351,9 @@ const entries: readonly Specification[] = [
     dialect: asTransactions,
     init: "{[register]: any}",
     heeds: NIL,
-    // The same transactions are made to test isolation.
-    fits: () => false,
+    // Knossos spells out its steps. Transactions with the steps r and w are made to test isolation.
+    fits: (history) =>
+      ["read", "write"].some((f) => transactsWith(history, f)) && !transactsWith(history, "append"),
     checker: ({ nilIsUnknown, init }) =>
       linearizable(
         multiRegister(isObject(init) ? (canonical(init) as typeof init) : {}),
@@ -405,7 +412,9 @@ const entries: readonly Specification[] = [
       return untyped<EtcdSignature>({
         name: "etcd",
         check: (history, budget) =>
-          (history.columns.functions.includes("watch") ? both : replay).check(history, budget),
+          history.columns.functions.includes("watch")
+            ? withShortWatches(both.check(history, budget), asWatched(history))
+            : replay.check(history, budget),
       });
     },
   },
@@ -543,7 +552,7 @@ const entries: readonly Specification[] = [
       "watches that deliver every change once, in order and atomically, as the workload watch records them",
     calls: calls.watch,
     fits: calling("watch"),
-    checker: () => untyped(watchChecker),
+    checker: () => importedWatches,
   },
   {
     name: "watch-log",
@@ -614,7 +623,7 @@ function initialBank(history: History<BankSignature>, init: Json): BankCheckerOp
 
 /** Also checks the watches of a history that has any. */
 function withWatches(checker: Checker): Checker {
-  const both = compose(checker.name, [checker, untyped(watchChecker)]);
+  const both = compose(checker.name, [checker, importedWatches]);
   return {
     ...checker,
     check: (history, budget) => (calling("watch")(history) ? both : checker).check(history, budget),
@@ -632,6 +641,16 @@ function calling(...functions: readonly string[]): (history: History) => boolean
  */
 function isWritten(history: History): boolean {
   return history.columns.functions.some((f) => f !== "read");
+}
+
+/** Whether the adds are those of a counter: their numbers repeat, and no read has returned a list. */
+function addsAmounts(history: History): boolean {
+  if (readsCollections(history)) return false;
+  const added = history.byFunction("add").map(({ key, input }) => ({ key, input }));
+  return (
+    added.every(({ input }) => typeof input === "number") &&
+    2 * new Set(added.map((each) => JSON.stringify(each))).size <= added.length
+  );
 }
 
 /** Whether some transaction has a micro-operation of that name. */

@@ -11,6 +11,7 @@ import type { Model } from "../linearizable/model.ts";
 import { type FencedState, fencedMutex, type MutexCall, mutex } from "../models/mutex.ts";
 import type { Conventions } from "./catalogue.ts";
 import { withColumns } from "./dialects.ts";
+import { withLargeIntegers } from "./large-integers.ts";
 import { type Reading, readingsOf } from "./lock-statuses.ts";
 import { type LockCall, type LockValues, lockValuesOf } from "./lock-values.ts";
 
@@ -114,7 +115,7 @@ function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: 
   };
   const readings = (history: History, values: LockValues): Reading[] =>
     use === "required" ? [{ values, refusal: undefined, oddities: 0 }] : readingsOf(history.client, values);
-  return {
+  return withLargeIntegers({
     name: checker.name,
     check(history, budget) {
       if (hasNoValues(history) && use !== "required") return checker.check(history, budget);
@@ -133,7 +134,7 @@ function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: 
       const { calls } = isOneObject ? asOneLock(history, values) : values;
       return checker.linearizations?.(rewritten(history, calls)) ?? [];
     },
-  };
+  });
 }
 
 /** The verdict of the first reading. A conviction needs every reading to fail, and a pass needs the first to fit best. */

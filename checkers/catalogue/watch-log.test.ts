@@ -102,3 +102,13 @@ it("passes the logs of a correct store, and convicts any loss, repetition or swa
     expect(verdictOf(...lines, ...watcher(1, first), ...watcher(2, second))?.validity).toBe("invalid");
   }
 });
+
+it.each([
+  ["stopped listening", [watch(2, 2, [0], "watch"), write(1)]],
+  ["crashed", [watch(2, 2, [0], "watch"), write(1), "2 invoke watch\n2 info watch null ! timeout"]],
+])("names a watcher that %s before the last write", (_, lines) => {
+  expect(verdictOf(write(0), watch(1, 2, [0], "watch"), ...lines, watch(1, 3, [1]))).toMatchObject({
+    validity: "valid",
+    notCompared: [{ what: "whether 1 of 2 watchers stalled" }],
+  });
+});

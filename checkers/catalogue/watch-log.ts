@@ -59,9 +59,14 @@ export const watchLog: Checker = {
       why: "no watch began after their acknowledgement",
       remedy: "End the test with a final-watch.",
     };
-    return unseen.length > 0 && verdict.validity === "valid"
-      ? { ...verdict, notCompared: [omission] }
-      : verdict;
+    const short = check.countShort(watchers);
+    const stalls = {
+      what: `whether ${short} of ${watchers.length} watchers stalled`,
+      why: "their logs end before the last acknowledged write",
+      remedy: omission.remedy,
+    };
+    const notCompared = unseen.length > 0 ? [omission] : short > 0 ? [stalls] : [];
+    return notCompared.length > 0 && verdict.validity === "valid" ? { ...verdict, notCompared } : verdict;
   },
 };
 
@@ -199,6 +204,19 @@ class LogCheck {
       lacking &&
       `the last watch of ${who(last)} ended without the acknowledged value ${textOf(lacking.input)}, which may be lost or only late; let a final-watch run until it has caught up`
     );
+  }
+
+  /** How many watchers lack the last acknowledged write, and have no successor that may have resumed their watch. */
+  countShort(watchers: readonly Watcher[]): number {
+    const last = this.#acknowledged.at(-1);
+    const hasCrashed = ({ watches }: Watcher): boolean => watches.at(-1)?.type === "info";
+    const lacking = watchers.filter(({ received }) => last !== undefined && !received.has(last));
+    const successors = watchers.filter(({ mayResume }) => mayResume).length;
+    const crashed = lacking.filter(hasCrashed).length;
+    const completeCrashes = watchers.filter(hasCrashed).length - crashed;
+    // A successor of a watcher that had every write has nothing left to receive.
+    const idle = lacking.filter((each) => each.mayResume && !hasCrashed(each)).length;
+    return lacking.length - Math.min(crashed, successors) - Math.min(idle, completeCrashes);
   }
 
   /** The acknowledged writes that a watcher has to receive, by completion. */

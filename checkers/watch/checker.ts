@@ -12,12 +12,12 @@ import type { Anomaly, Checker, Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Delays } from "../delays.ts";
-import { Findings } from "../findings.ts";
+import { Findings, who } from "../findings.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch } from "./comparison.ts";
 import { EventLog, effects } from "./log.ts";
 import type { WatchSignature } from "./signature.ts";
-import { LONGEST_SILENCE, Silences, type Standing, type Written } from "./silence.ts";
+import { GUARANTEE, LONGEST_SILENCE, Silences, type Standing, type Written } from "./silence.ts";
 import { readAbreast, WatchStream } from "./stream.ts";
 
 export interface WatchRules {
@@ -54,19 +54,49 @@ export function openWatches(
   return silencesOf(history, streamsOf(history), longestSilence, new Findings()).open;
 }
 
-function silencesOf(
-  history: History<WatchSignature>,
-  streams: readonly WatchStream[],
-  bound: Nanos,
-  findings: Findings,
-): Silences {
+/**
+ * For the history of another tool, whose clients may stop listening without a record. A watch that ends before an
+ * acknowledged write may have stalled there, and only a client that has waited for its watches could tell.
+ */
+export function withShortWatches(verdict: Verdict, history: History<WatchSignature>): Verdict {
+  const isAwaited = history.byFunction("watch").some(({ input }) => input.until > 0 || input.keep);
+  if (verdict.validity !== "valid" || isAwaited) return verdict;
+  const changes = changesIn(history).sort((a, b) => a.revision - b.revision);
+  const streams = streamsOf(history);
+  const short = streams.flatMap((stream) => {
+    const watch = stream.listener(Infinity, false);
+    const reached = watch.silences.at(-1)?.reached ?? Infinity;
+    const due = stream.last?.ended === "" ? (changes.findLast(watch.wants)?.revision ?? 0) : 0;
+    return due > reached ? { watch, reached, due } : [];
+  });
+  const [worst] = short.sort((a, b) => b.due - b.reached - (a.due - a.reached));
+  if (worst === undefined) return verdict;
+  const omission = {
+    what: `whether ${short.length} of ${streams.length} watches stalled`,
+    why: "they end before an acknowledged write, and the history does not say when their clients closed them",
+    detail: `the watch of ${who(worst.watch.opening)} (${worst.watch.request()}) stops at revision ${worst.reached} of ${worst.due}`,
+  };
+  const excused = (verdict.excused ?? []).filter(({ guarantee }) => guarantee !== GUARANTEE);
+  return { ...verdict, excused, notCompared: [...(verdict.notCompared ?? []), omission] };
+}
+
+function changesIn(history: History<WatchSignature>): Written[] {
   const changes: Written[] = [];
   for (const f of ["put", "delete", "txn"] as const)
     for (const by of history.byFunction(f))
       if (by.type === "ok")
         for (const { key, type } of effects(by))
           changes.push({ revision: by.output.revision, key, type, by });
-  const silences = new Silences(history as unknown as History, changes, bound, findings);
+  return changes;
+}
+
+function silencesOf(
+  history: History<WatchSignature>,
+  streams: readonly WatchStream[],
+  bound: Nanos,
+  findings: Findings,
+): Silences {
+  const silences = new Silences(history as unknown as History, changesIn(history), bound, findings);
   const last = new Map<Process, unknown>();
   // An unknown outcome ends a process, and its watches with it.
   for (const each of history.client)

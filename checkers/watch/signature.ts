@@ -107,7 +107,11 @@ export function matches(range: { readonly key: string; readonly end: string }, k
 /** What a watch was asked for, in words. */
 export function describeRequest({ key, end, start, filters }: WatchRequest): string {
   const keys =
-    end === "" ? `key ${key}` : end === "\0" ? `all keys from ${key}` : `keys from ${key} to ${end}`;
+    end === ""
+      ? `key ${key}`
+      : end === "\0"
+        ? `all keys${key === "\0" ? "" : ` from ${key}`}`
+        : `keys from ${key} to ${end}`;
   return [keys, `from ${start === 0 ? "now" : `revision ${start}`} on`, ...filters].join(", ");
 }
 

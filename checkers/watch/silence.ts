@@ -24,7 +24,7 @@ export const LONGEST_SILENCE: Nanos = 30 * SECOND;
 /** A watch that has lacked a write for less than this needs no excuse. */
 const IN_FLIGHT: Nanos = SECOND / 2;
 
-const GUARANTEE = "watch: progress";
+export const GUARANTEE = "watch: progress";
 const CUT_OFF = "a fault may have broken their connection";
 const HINDERED = "faults were in force while they were silent";
 

@@ -117,7 +117,13 @@ export function caseOf(input: HistoryInput, flags: CheckRequest): Case {
   const [fitting] =
     [...workloadCalls].find(([, calls]) => mismatchOfCalls("", calls, history) === undefined) ?? [];
   if (fitting !== undefined)
-    return workloadCase(input, file, parsePlan({ workload: fitting, faults: [] }), flags);
+    return workloadCase(
+      input,
+      file,
+      parsePlan({ workload: fitting, faults: [] }),
+      flags,
+      guessedFrom(history),
+    );
   const { functions } = history.columns;
   const near = specifications.find(({ calls }) => functions.every((f) => Object.hasOwn(calls, f)));
   const why = (near && mismatch(near, history)) ?? `no model has the functions ${listed(functions)}`;
@@ -171,7 +177,13 @@ function warnOfModelFlags(flags: CheckRequest): void {
   warnOfUnused(flags, ["consistency", "nil"], "a workload's checkers are fixed; name a --model instead");
 }
 
-function workloadCase(input: HistoryInput, file: HistoryFile, plan: Plan, flags: CheckRequest): Case {
+function workloadCase(
+  input: HistoryInput,
+  file: HistoryFile,
+  plan: Plan,
+  flags: CheckRequest,
+  why = "",
+): Case {
   const { history } = file;
   const { workload } = plan;
   const isOwn = input.run?.plan().workload === workload || file.origin.plan?.["workload"] === workload;
@@ -194,7 +206,7 @@ function workloadCase(input: HistoryInput, file: HistoryFile, plan: Plan, flags:
     source,
     checkers: checkersOf(source, flags.project),
     budget: plan.budget,
-    about: about(input, file, `workload ${workload}`),
+    about: about(input, file, `workload ${workload}${why}`),
     ...(!isOwn && { claimed: workload }),
   };
 }
@@ -212,9 +224,11 @@ function modelFor(history: History, origin: Origin, flags: CheckRequest): Choice
   const guessed = guess(history);
   const converging = specifications.find(({ name }) => origin.converges && name === guessed?.converging);
   if (converging !== undefined) return { specification: converging, why: ", as it has final reads" };
-  return (
-    guessed && { specification: guessed, why: `, as its functions are ${listed(history.columns.functions)}` }
-  );
+  return guessed && { specification: guessed, why: guessedFrom(history) };
+}
+
+function guessedFrom({ columns }: History): string {
+  return `, as its functions are ${listed(columns.functions)}`;
 }
 
 function modelCase(
@@ -282,7 +296,7 @@ function about({ name, notes }: HistoryInput, file: HistoryFile, checkedBy: stri
     type.reduce((sum, each) => sum + Number(each === code), 0),
   );
   return [
-    `${name}: ${format}, ${length} operations; ${checkedBy}`,
+    `${name}: ${format}, ${length} operations; ${length === 0 ? "no client did anything that a model could check" : checkedBy}`,
     ...notes,
     ...file.notes,
     ...(failed || unknown

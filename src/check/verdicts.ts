@@ -10,9 +10,12 @@ import { withLostHost } from "../../core/runner/lost-host.ts";
 import { scopeOfOperations, scopeOfResult, scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { withoutExited, withoutStarved } from "../../core/runner/starvation.ts";
 import { mergeScopes, type Scope } from "../../core/scope.ts";
+import { withRemediesFor } from "../../core/script/step-scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
+import { quote } from "../../reports/html/shell-word.ts";
 import type { Case, ModelCase } from "./case.ts";
+import { initialValuesIn } from "./initial-values.ts";
 import { withHelp } from "./jobs.ts";
 import type { CheckRequest } from "./request.ts";
 import { type CheckerSource, checkersOf } from "./source.ts";
@@ -32,8 +35,8 @@ export interface CheckLimits {
   readonly jobs: number;
 }
 
-/** Other interpretations are tried on histories up to this many operations, with this many steps each. */
-const HINTS = { operations: 50_000, steps: 200_000 };
+/** Other interpretations are tried on histories up to this many operations, with this many steps each. A hint quotes only a short value. */
+const HINTS = { operations: 50_000, steps: 200_000, characters: 200 };
 
 /** With a budget in time: the steps of the first attempt, and by how much they grow at most. */
 const FIRST_STEPS = 200_000;
@@ -89,8 +92,14 @@ async function checkWithin(
   verdicts = withLostHost(verdicts, given.run?.trace ?? []);
   verdicts = [...verdicts, ...recorded(given, verdicts)];
   const validity = worst(verdicts.map((verdict) => verdict.validity));
-  const scope = scopeOfCheck(given, verdicts, ignore);
-  return { validity, verdicts, scope, hints: model && validity === "invalid" ? hints(model, history) : [] };
+  const found = scopeOfCheck(given, verdicts, ignore);
+  const scope = given.run ? withRemediesFor(given.run.plan, found) : found;
+  return {
+    validity,
+    verdicts,
+    scope,
+    hints: model && validity === "invalid" ? hints(model, history, verdicts[0] as Verdict) : [],
+  };
 }
 
 /** A stored run also knows its faults, and what its workload and its backend left out. */
@@ -178,21 +187,31 @@ function recorded({ run }: Case, again: readonly Verdict[]): readonly Verdict[] 
     .map((verdict) => ({ ...verdict, reason: `${verdict.reason} (as recorded)` }));
 }
 
-function hints(model: ModelCase, history: History): readonly string[] {
-  if (history.columns.length > HINTS.operations) return [];
-  const { converging, init: shape } = model.specification;
-  const holds = (source: CheckerSource): boolean =>
-    checkAll(checkersOf(source), history, new Budget(HINTS.steps))[0]?.validity === "valid";
+function hints(model: ModelCase, history: History, verdict: Verdict): readonly string[] {
+  const { name, converging, init: shape } = model.specification;
+  const isEmpty = shape !== undefined && model.conventions.init === null && !name.endsWith("bank");
+  const assumption = `Model ${name} assumed an empty start. If the store had an initial value, give it with --init.`;
+  if (history.columns.length > HINTS.operations) return isEmpty ? [assumption] : [];
+  const under = (source: CheckerSource): Verdict | undefined =>
+    checkAll(checkersOf(source), history, new Budget(HINTS.steps))[0];
+  const holds = (source: CheckerSource): boolean => under(source)?.validity === "valid";
   const found: string[] = [];
   if (converging !== undefined && holds(sourceOf(model, {}, converging)))
     found.push(`If reads may lag behind, it is valid: --model ${converging}`);
-  if (model.specification.name === "bank" && holds(sourceOf(model, {}, "overdraft-bank")))
+  if (name === "bank" && holds(sourceOf(model, {}, "overdraft-bank")))
     found.push("If balances may be negative, it is valid: --model overdraft-bank");
-  if (shape === undefined || model.conventions.init !== null) return found;
-  const first = history.client.find(({ f, type }) => type === "ok" && (f === "read" || f === "get"))?.output;
-  const init = [...new Set([0, typeof first === "number" ? first : 0])].find(
-    (value) => shapeOf(shape)(value) && holds(sourceOf(model, { init: value })),
-  );
-  if (init !== undefined) found.push(`If the initial value is ${init}, it is valid: --init ${init}`);
-  return found;
+  if (!isEmpty) return found;
+  let matters = false;
+  for (const init of initialValuesIn(history).filter(shapeOf(shape))) {
+    const [other, text] = [under(sourceOf(model, { init })), JSON.stringify(init)];
+    if (other?.validity === "valid" && text.length <= HINTS.characters)
+      return [...found, `If the initial value is ${text}, it is valid: --init ${quote(text)}`];
+    matters ||= other !== undefined && other.validity !== "unknown" && provenAt(other) > provenAt(verdict);
+  }
+  return matters ? [...found, assumption] : found;
+}
+
+/** The index of the event by which the first anomaly is proven. */
+function provenAt({ anomalies }: Verdict): number {
+  return Math.min(...anomalies.map(({ witness }) => witness.reduce((a, b) => Math.max(a, b), -1)));
 }

@@ -136,6 +136,20 @@ describe("a report of etcd's robustness tests", () => {
     });
   });
 
+  it.each([
+    [[{ Events: [event("put", "k1", { Value: "1" }, 2)], Revision: 2, Time: 45 }], "revision 2 of 5"],
+    [[], "revision 1 of 5"],
+  ])("names a watch that ends before the last write: %j", (responses, detail) => {
+    report(event("put", "k3", { Value: "3" }, 4), all);
+    expect(verdictOf()?.notCompared).toBeUndefined();
+    write(3, "watch.json", watch(responses));
+    expect(verdictOf()).toMatchObject({
+      validity: "valid",
+      excused: [],
+      notCompared: [{ what: "whether 1 of 2 watches stalled", detail: expect.stringContaining(detail) }],
+    });
+  });
+
   it("is invalid if a list lacks a key", () => {
     report(event("put", "k3", { Value: "3" }, 4), all.slice(1));
     expect(verdictOf()?.anomalies).toMatchObject([{ name: "lost write", guarantee: "reads at a revision" }]);

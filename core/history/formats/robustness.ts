@@ -209,13 +209,14 @@ function livesOf(watches: readonly Json[]): Lives {
 
 /**
  * One operation that begins with the first response and ends with the last, since the report has no time of the
- * request.
+ * request. A watch without any response is placed at the start.
  */
 function addWatch(moments: Moment[], watch: Fields, process: number, lives: Lives): void {
   const request = fields(watch["Request"]);
   const responses = list(watch["Responses"]).map(fields);
-  const [first, last] = [responses[0], responses.at(-1)].map((response) => number(response?.["Time"]));
-  if (responses.length === 0 || first === undefined || last === undefined) return;
+  const [first = 0, last = 0] = [responses[0], responses.at(-1)].map((response) =>
+    number(response?.["Time"]),
+  );
   const key = text(request["Key"]);
   const asked = {
     key: key === "" ? "\0" : key,

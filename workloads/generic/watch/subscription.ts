@@ -16,6 +16,8 @@ interface Delivery {
 export interface Gaps {
   isUnconfirmed: boolean;
   hasUnknownWrites: boolean;
+  /** True until a watch that resumes from a cursor has delivered an event. */
+  isUnresumed: boolean;
 }
 
 export interface Surroundings {
@@ -40,6 +42,7 @@ export class Subscription {
   /** The watch must deliver the writes that began after this time. It is undefined if only the watch's events say what is due. */
   dueFrom: Nanos | undefined;
   readonly #around: Surroundings;
+  readonly #resumes: boolean;
   readonly #abort = new AbortController();
   readonly #waiting: Delivery[] = [];
   /** When the store confirmed it, and how many writes had begun by then. */
@@ -51,6 +54,7 @@ export class Subscription {
   constructor(key: string, after: number, around: Surroundings) {
     this.key = key;
     this.reached = after;
+    this.#resumes = after > 0;
     this.#around = around;
   }
 
@@ -122,6 +126,7 @@ export class Subscription {
       const event = { type: "put", key: this.key, value: String(value), revision, ...UNVERSIONED } as const;
       responses.push({ kind: "events", at: time - invoked, revision, events: [event], ...PLAIN });
       this.reached = revision;
+      if (this.#resumes) gaps.isUnresumed = false;
       if (cursor !== undefined && write?.outcome === "ok") writes.cursors.set(revision, cursor);
     }
     return responses;

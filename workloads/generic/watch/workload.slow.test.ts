@@ -53,6 +53,7 @@ function play(
       },
       async *watch(key, { after, confirm, signal }) {
         requireLeader();
+        if (after !== undefined && mistake === "refuses to resume") throw new DefiniteError("compacted");
         const life = starts.get(node);
         await lag();
         // A node that lags begins with older events.
@@ -153,4 +154,10 @@ it.each<[string, unknown]>([
   const { result, history } = await play({ change: { watch } as WatchClient });
   expect(result.validity).toBe("unknown");
   expect(history.client.map(({ error }) => error)).toContainEqual(expect.stringContaining(expected));
+});
+
+it("has not checked the events between two watches if the store refuses every cursor", async () => {
+  const run = await play({ resumes: true, confirms: true, mistake: "refuses to resume" });
+  expect(run.result.validity).toBe("valid");
+  expect(omitted(run)).toContain("events between two watches");
 });

@@ -51,7 +51,7 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
   create(run) {
     const options = parseOptions("watch", Options, run.options);
     const writes = new Writes();
-    const gaps: Gaps = { isUnconfirmed: false, hasUnknownWrites: false };
+    const gaps: Gaps = { isUnconfirmed: false, hasUnknownWrites: false, isUnresumed: true };
     const isLatestOnly = options.delivery === "latest";
     const watchers = new WeakMap<Connection<WatchClient>, Watcher>();
     const shape: Shape = {
@@ -214,8 +214,13 @@ class Watcher {
 function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
   const unresumed = {
     what: "events between two watches",
-    why: "a watch cannot resume",
-    remedy: "Let the client give each event a `cursor`.",
+    ...(cursors.size === 0
+      ? { why: "a watch cannot resume", remedy: "Let the client give each event a `cursor`." }
+      : {
+          why: "no watch that resumed from a cursor delivered an event",
+          remedy:
+            "Check that the store accepts the cursor in `after`, and that workloadOptions.reconnects is above 0.",
+        }),
   };
   const unconfirmed = {
     what: "events before the first of a watch",
@@ -230,7 +235,7 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
   };
   return {
     notCompared: [
-      ...(cursors.size === 0 ? [unresumed] : []),
+      ...(gaps.isUnresumed ? [unresumed] : []),
       ...(gaps.isUnconfirmed ? [unconfirmed] : []),
       ...(gaps.hasUnknownWrites ? [unknown] : []),
       { what: "the stored values", why: "a watch shows only changes, so a lost write may go unnoticed" },

@@ -159,9 +159,24 @@ describe("--init", () => {
       const words = [fileOf(...calls), "--model", model];
       const [without, given] = [await code(...words), await code(...words, "--init", JSON.stringify(init))];
       if (refuted.includes(model)) expect([without === 1, given]).toEqual([false, 1]);
-      else expect([without, given]).toEqual([1, 0]);
+      else {
+        expect([without, given]).toEqual([1, 0]);
+        expect((await faultline("check", ...words)).text).toContain("it is valid: --init ");
+      }
     },
   );
+
+  it("is named if it decides the first anomaly, and not otherwise", async () => {
+    const stale: Call[] = [
+      ["write", 1],
+      ["write", 2],
+      ["read", null, 1],
+    ];
+    expect((await faultline("check", fileOf(["read", null, 7], ...stale))).text).toContain(
+      "assumed an empty start",
+    );
+    expect((await faultline("check", fileOf(...stale))).text).not.toContain("--init");
+  });
 
   it("is refused where it has no meaning, or the wrong shape", async () => {
     const lock = await faultline("check", fileOf(["acquire", null]), "--init", "1");
@@ -332,4 +347,58 @@ it("reads --budget as a time, and a bare number as steps", async () => {
   for (const limit of ["--budget 1", "--steps 1", "--budget 1s", "--budget 1s --steps 1"])
     codes.push(await code(file, ...limit.split(" ")));
   expect(codes).toEqual([2, 2, 0, 2]);
+});
+
+describe("the guess of a model", () => {
+  const tokens = (...last: number[]): Call[] =>
+    last.flatMap(
+      (digit) =>
+        [
+          ["acquire", null, `900719925474099${digit}`],
+          ["release", null],
+        ] as Call[],
+    );
+  it.each<[string, Call[]]>([
+    [
+      "model multi-register, as",
+      [
+        ["txn", [["write", "x", 1]]],
+        ["txn", [["read", "x", null]], [["read", "x", 1]]],
+      ],
+    ],
+    ["workload append, as its functions are txn", [["txn", [["r", "x", null]]]]],
+    [
+      "model counter, as",
+      [
+        ["add", 1],
+        ["add", 1],
+      ],
+    ],
+    [
+      "model set, as",
+      [
+        ["add", 1],
+        ["add", 2],
+      ],
+    ],
+  ])("says %s", async (said, calls) => {
+    expect((await faultline("check", fileOf(...calls))).text).toContain(said);
+  });
+
+  it("names no model if only the nemesis has acted", async () => {
+    const file = fileWith(jsonLines([{ process: "nemesis", type: "info", f: "start", value: null }]));
+    expect(await faultline("check", file)).toEqual({
+      code: 2,
+      text: expect.stringContaining("no client did anything"),
+    });
+  });
+
+  it("reads fencing tokens on both sides of 2^53", async () => {
+    const check = (...last: number[]) => {
+      const text = jsonLines(events(...tokens(...last)).map((event) => ({ ...event, process: 0 })));
+      return faultline("check", fileWith(text.replaceAll(/"(\d{16})"/g, "$1")), "--model", "fenced-mutex");
+    };
+    expect((await check(1, 2, 3)).code).toBe(0);
+    expect(await check(1, 3, 2)).toEqual({ code: 1, text: expect.stringContaining("9007199254740993") });
+  });
 });
