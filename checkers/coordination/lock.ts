@@ -123,12 +123,12 @@ function leaseIn(history: History<HoldsSignature>): number | null {
  * Whether the store refused the lock during the hold, or a script sent another client for it. Such a client may also get
  * an error, as from a node that is cut off. The tries with which every run ends come too late to count.
  */
-function hadRival({ begun, guaranteedUntil }: Hold, history: History<HoldsSignature>): boolean {
+function hadRival({ begun, guaranteedUntil, endAsked }: Hold, history: History<HoldsSignature>): boolean {
   const endOfScript = history.nemesis.findLast(({ f }) => f === IDLE)?.index ?? -1;
   return history.client.some(
     (each) =>
       each.invokeIndex > begun.completeIndex &&
-      ((isRefusal(each) && each.completeTime < guaranteedUntil) ||
+      ((isRefusal(each) && each.completeTime < guaranteedUntil && each.invokeIndex < endAsked) ||
         (["try", "acquire"].includes(each.f) &&
           each.process !== begun.process &&
           each.invokeIndex < endOfScript)),

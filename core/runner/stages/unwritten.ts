@@ -46,7 +46,7 @@ export function withoutWrites(
   };
   const isUndecided = verdicts.some(({ validity }) => validity === "unknown");
   if (isUndecided || !(hasTried || generatesWrites(test, isWrite))) return { omissions };
-  const reason = `${UNWRITTEN}, so a loss of data could not show; ${run.test.plan.script === undefined ? "raise the rate or the duration" : "add a write to the script"}`;
+  const reason = `${UNWRITTEN}, so a loss of data could not show; raise the rate or the duration`;
   return {
     omissions,
     verdict: { checker: WRITES, validity: "unknown", reason, checked: 0, anomalies: [] },
