@@ -39,16 +39,19 @@ export interface Heading {
   readonly origin?: readonly Content[] | undefined;
   /** What the reader will most likely run or paste next. */
   readonly command?: string | undefined;
+  /** What the command is for. */
+  readonly commandName?: string | undefined;
 }
 
 /** A headline of more characters is set in smaller type. */
 const LONG_HEADLINE = 80;
 
-export function heading({ tone, label, question, headline, origin = [], command: line }: Heading): Html {
+export function heading(parts: Heading): Html {
+  const { tone, label, question, headline, origin = [], command: line, commandName } = parts;
   const isLong = textOf(html`${headline}`.text).length > LONG_HEADLINE;
   return html`<header${attribute("class", tone)}>${question && html`<p class="question">${question}</p>`}
 <div class="headline${isLong ? " long" : ""}">${tone && mark(tone, label)}<h1>${headline}</h1></div>
-<div class="byline"><p>${joined(origin, " · ")}</p>${line && command(line)}</div></header>`;
+<div class="byline"><p>${joined(origin, " · ")}</p>${line && command(line, commandName)}</div></header>`;
 }
 
 const SIGNS = { valid: "✓", invalid: "✕", unknown: "?", none: "–" };

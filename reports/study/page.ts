@@ -9,7 +9,7 @@ import type { SummaryPage } from "../summary/page.ts";
 import { foldOf, hasContent, type Section } from "../summary/section.ts";
 import { inline, type Text } from "../summary/text.ts";
 import { type Plot, plotFigure, showsSomething } from "./plots.ts";
-import { type Table, tableCard } from "./table.ts";
+import { TAKERS, type Table, tableCard } from "./table.ts";
 
 interface StudyPage extends Heading {
   readonly headline: string;
@@ -37,7 +37,8 @@ const WIDTHS = { alone: 1_000, abreast: 560 };
 const STYLE = `
 .drawing{margin:0}.drawing .legend{margin:0 0 .2rem;overflow-wrap:anywhere}.drawing figcaption{font-size:.82rem;margin-top:.3rem}
 .drawings{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,28rem),1fr));gap:0 2rem}
-td:has(>.vega){vertical-align:middle!important}.remark{overflow-wrap:anywhere}h1>span{white-space:nowrap}`;
+td:has(>.vega){vertical-align:middle!important}.remark{overflow-wrap:anywhere}h1>span{white-space:nowrap}
+@media (width>640px){.narrow table{width:auto}.narrow :is(td,th)+:is(td,th){padding-left:3rem!important}}`;
 
 /** Keeps each number on one line with its unit. */
 function withWholeAmounts(text: string): Content {
@@ -68,7 +69,7 @@ export async function studyPage(page: StudyPage): Promise<Pick<SummaryPage, "bod
     style: STYLE,
     body: ({ linkTo, findings }) => {
       const sections = details.filter(hasContent).map((each) => foldOf(each, linkTo));
-      return html`${heading({ ...page, headline: withWholeAmounts(page.headline), origin: [...origin, scopeLink(scope)] })}
+      return html`${heading({ ...page, commandName: TAKERS, headline: withWholeAmounts(page.headline), origin: [...origin, scopeLink(scope)] })}
 ${notes.map((note) => html`<p class="remark">${inline(note, linkTo)}</p>`)}
 ${notice(...caveats.map((caveat) => inline(caveat, linkTo)))}
 ${page.isSettled ? undefined : scopeBox(scope)}

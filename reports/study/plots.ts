@@ -25,6 +25,8 @@ export interface Axis {
   readonly title: string;
   /** In ascending order. */
   readonly rules?: readonly Rule[];
+  /** Where a linear axis begins, unless a value is lower. By default it begins at 0. */
+  readonly least?: number | undefined;
   /** Higher values are drawn at this value. */
   readonly most?: number | undefined;
   /** Unless it is set, values that are far apart get a logarithmic scale. */
@@ -44,7 +46,13 @@ interface Curves {
 interface Estimates {
   readonly kind: "estimates";
   readonly x: Axis;
-  readonly rows: readonly (Series & Interval & { readonly runs: readonly { at: number; label: string }[] })[];
+  readonly rows: readonly Estimate[];
+}
+
+interface Estimate extends Series, Interval {
+  readonly runs: readonly Rule[];
+  /** The middle of each group, if the runs fall into groups. */
+  readonly groups?: readonly Rule[];
 }
 
 interface HeatMap {
@@ -89,7 +97,8 @@ function nines(percent: number): number {
   return -Math.log10(1 - percent / 100);
 }
 
-function quantity(field: string, { title, rules = [], most, scale }: Axis, values: readonly number[]): Spec {
+function quantity(field: string, axis: Axis, values: readonly number[]): Spec {
+  const { title, rules = [], least = 0, most, scale } = axis;
   const channel = { field, type: "quantitative", title, axis: { format: ",~r" } };
   if (scale === "percentiles") {
     const labelExpr = "format(100 - pow(10, 2 - datum.value), '.3~r') + '%'";
@@ -102,7 +111,7 @@ function quantity(field: string, { title, rules = [], most, scale }: Axis, value
   const all = [...values, ...rules.map(({ at }) => at)];
   const [low, high] = [Math.min(...all), Math.max(...all)];
   if (scale === "linear" || low <= 0 || high < SPREAD * low) {
-    const domain = [Math.min(0, low), Math.min(most ?? Infinity, 1.08 * high)];
+    const domain = [Math.min(least, low), Math.min(most ?? Infinity, least + 1.08 * (high - least))];
     return { ...channel, scale: { domain, nice: false, clamp: true } };
   }
   const steps = high > 300 * low ? [1] : [1, 3];
@@ -168,7 +177,7 @@ function curves({ kind, lines, ...axes }: Curves): Spec[] {
     encoding,
   };
   return [
-    ...ruleAcross("x", axes.x, encoding.x, Math.max(...values.map(({ x }) => x))),
+    ...ruleAcross("x", axes.x, encoding.x, Math.max(...values.map(({ x }) => x)) - (axes.x.least ?? 0)),
     ...ruleAcross("y", axes.y, encoding.y),
     ...(kind === "lines" ? [line] : []),
     ...(lines.every(({ points }) => points.length < 10) ? [dots] : []),
@@ -188,6 +197,9 @@ function estimates(plot: Estimates): Spec[] {
   const runs = plot.rows.flatMap(({ name, colour, runs }) =>
     runs.map(({ at, label }) => ({ name, colour, x: at, label })),
   );
+  const groups = plot.rows.flatMap(({ name, groups = [] }) =>
+    groups.map(({ at, label }) => ({ name, x: at, label })),
+  );
   const x = quantity("x", plot.x, [...measured, ...rows.map(({ high }) => Math.min(high, reach))]);
   const axis = { labelLimit: 140, labelColor: "var(--ink)", labelPadding: 10, grid: true };
   const y = { field: "name", type: "ordinal", sort: null, title: null, axis };
@@ -202,6 +214,11 @@ function estimates(plot: Estimates): Spec[] {
       data: { values: runs },
       mark: { type: "tick", size: 16, thickness: 2, opacity: 0.4 },
       encoding: { x, y, color: COLOUR, description: { field: "label" } },
+    },
+    {
+      data: { values: groups },
+      mark: { type: "text", dy: -16 },
+      encoding: { x, y, text: { field: "label" } },
     },
     {
       data: { values: rows },

@@ -10,6 +10,9 @@ import type { Column } from "../html/section.ts";
 import { type Section, titleOf } from "../summary/section.ts";
 import { inline, type LinkTo, span, spansOf, type Text } from "../summary/text.ts";
 
+/** A table with at most this many columns is only as wide as its cells. */
+const MOST_NARROW = 4;
+
 export interface Table {
   /** What the rows are, in the plural. */
   readonly name: string;
@@ -53,6 +56,9 @@ export function sectionOfTable({
   return { title, from: "terminal", columns, rows: rows.map(({ cells }) => cells), notes, keyColumns };
 }
 
+/** Beside the flags that apply a choice, a page names the commands that take them. */
+export const TAKERS = "For run, hunt or suite:";
+
 export function toApply(flags: string): Text {
   return ["To test the choice with run, hunt or suite, add ", span("code", flags)];
 }
@@ -80,7 +86,12 @@ export async function tableCard(table: Table): Promise<(linkTo: LinkTo) => Html>
       const lines = details.map((line) => html`<p>${inline(line, linkTo)}</p>`);
       return { cells: withBar(shown, drawn[row]), tone, details: lines.length > 0 ? lines : undefined };
     });
-    return card(list({ name, columns, rows }), { title, aside: table.command && command(table.command) });
+    const listed = list({ name, columns, rows });
+    // Few columns would lie far from the names of their rows.
+    return card(columns.length > MOST_NARROW ? listed : html`<div class="narrow">${listed}</div>`, {
+      title,
+      aside: table.command && command(table.command, TAKERS),
+    });
   };
 }
 

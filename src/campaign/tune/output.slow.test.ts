@@ -152,3 +152,18 @@ it.each([
   expect(text.includes("<figure")).toBe(factors.some(Boolean));
   expect(text).not.toMatch(/NaN|Infinity/);
 });
+
+it("plots the single runs first if they fall into two groups, and gives the size of each group", async () => {
+  const vary = { "kv.ticks": [5, 10] };
+  const study = parseStudy({ name: "s", question: "Which?", vary, metrics: ["outage"], goal: "outage" }, "s");
+  const measured = Object.keys(study.settings).map((setting, i) => ({
+    ...{ network: "lan", setting, plan: {} },
+    readings: readings(1).map((each) => ({
+      ...each,
+      samples: { outage: { value: each.seed / 100 + (i === 1 && each.seed < 3 ? 9 : 1) } },
+    })),
+  }));
+  const page = renderPage(await pageOfTuning(conclude(study, measured), builtins), String);
+  const [, first] = page.split("<figure");
+  expect(first).toMatch(/>5 runs<\/text>.*>3 runs<\/text>/s);
+});

@@ -24,6 +24,7 @@ const NOTABLE_SHARE = 0.05;
 const ROLES: ReadonlyMap<string, string> = new Map([
   ["leader", "the leader"],
   ["follower", "a follower"],
+  ["one", "a random node"],
   ["all", "all nodes"],
 ]);
 

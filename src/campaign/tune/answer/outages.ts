@@ -29,7 +29,11 @@ function keyOf({ fault, entry }: FaultOutages): string {
 }
 
 /** A table with a column for each scheduled fault, and for each kind of random fault. */
-export function outageTables(study: Study, rated: readonly Rated[]): Table[] {
+export function outageTables(
+  study: Study,
+  rated: readonly Rated[],
+  colours: ReadonlyMap<Rated, string | undefined>,
+): Table[] {
   const all = rated.flatMap(({ outages = [] }) => outages);
   if (!asksForOutages(study) || all.length === 0) return [];
   const worst = [...new Set(all.toSorted((a, b) => b.longest - a.longest).map(keyOf))];
@@ -49,6 +53,7 @@ export function outageTables(study: Study, rated: readonly Rated[]): Table[] {
       span("strong", fullNameOf(study, each)),
       ...faults.map((fault) => cellOf(outagesIn(each, fault))),
     ],
+    colour: colours.get(each) ?? "var(--line)",
   }));
   const subject = worst.length > faults.length ? `the ${faults.length} worst faults` : "each fault";
   const title = `Outage after ${subject}: typical (longest)`;

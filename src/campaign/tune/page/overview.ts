@@ -19,7 +19,7 @@ import { isUnchecked, type Rated, violationIn } from "../rating.ts";
 import { explanationsOf, faultsOf, observationsOf, skippedIn } from "../remarks.ts";
 import type { Study } from "../study.ts";
 import { few } from "../words.ts";
-import { confirmationTables, type Group, networkTable } from "./tables.ts";
+import { coloursOf, confirmationTables, type Group, networkTable } from "./tables.ts";
 
 interface Overview {
   readonly headline: string;
@@ -60,6 +60,10 @@ export function overviewOf(conclusion: Conclusion): Overview {
       command: whole.chosen ? undefined : flagsFor(group.chosen),
     }),
   }));
+  const colours = groups.flatMap((group) =>
+    group.all.map((each) => [each, coloursOf(study, group).get(each.setting)] as const),
+  );
+  const outages = outageTables(study, rated, new Map(colours));
   const sentences = (kind: "notes" | "caveats"): string[] =>
     answers.length < 2
       ? [...(whole[kind] ?? [])]
@@ -102,7 +106,7 @@ export function overviewOf(conclusion: Conclusion): Overview {
       ...observationsOf(rated, NOTABLE_ERRORS).map(short),
       ...(unanswered ? [] : missedEvents(rated)),
     ],
-    tables: [...tables, ...outageTables(study, rated), ...confirmationTables(conclusion)],
+    tables: [...tables, ...outages, ...confirmationTables(conclusion)],
     groups,
   };
 }

@@ -1,6 +1,6 @@
 /** Chooses the plots that explain a study's answer. Each compares the configurations of one network. */
 import { groupBy } from "../../../../core/history/group.ts";
-import { capital } from "../../../../reports/html/format.ts";
+import { capital, counted } from "../../../../reports/html/format.ts";
 import {
   type Axis,
   type Line,
@@ -25,6 +25,13 @@ const MOST_RUNS = 50;
 /** A fault has left no mark on a timeline whose highest and lowest values are within this factor. */
 const STEADY = 1.3;
 
+const RATES: { readonly [unit: string]: string } = {
+  "/s": "per second",
+  "/h": "per hour",
+  "/run": "per run",
+  "/M": "per million",
+};
+
 /** `plots` are about the metric of the answer, and the most telling comes first. */
 export function plotsOf(study: Study, group: Group): { plots: Plot[]; otherPlots: Plot[] } {
   const metric = mainMetric(study, group.all);
@@ -47,13 +54,17 @@ export function plotsOf(study: Study, group: Group): { plots: Plot[]; otherPlots
   const { percentile = 0, awaits } = metricOf(metric);
   const [isOfLatency, isOfTail] = [percentile > 0, percentile > 0.5];
   const ofPercentiles = study.metrics.some((name) => name.startsWith("latency")) ? [percentiles(all)] : [];
+  const ofRuns = [singleRuns(study, metric, all)];
+  const hasGroups = all.some(({ groups }) => groups?.[metric]);
   const candidates: [explains: boolean, plots: Plot[]][] = [
+    // An average would hide that the runs fall into two groups.
+    [true, hasGroups ? ofRuns : []],
     [true, heatMap(study, metric, group.all)],
     [isOfLatency || isThroughput(metric), loadPlots(study, metric, all)],
     [awaits === "outage" || metric.startsWith("unserved"), timeline("servedAroundFault", all)],
     [true, tradeOffs(study, all)],
     [true, isOfTail ? ofPercentiles : []],
-    [true, [singleRuns(study, metric, all)]],
+    [true, hasGroups ? [] : ofRuns],
     [isOfLatency, isOfTail ? [] : ofPercentiles],
     [isOfLatency, timeline("latencyAroundFault", all)],
   ];
@@ -80,7 +91,8 @@ function valuesOf(study: Study, own: Rated): string {
 function axisOf({ limits }: Study, metric: string): Axis {
   const at = limits[metric];
   const rules = at === undefined ? [] : [{ at, label: "limit" }];
-  return { title: `${headingOf(metric)} (${metricOf(metric).unit})`, rules };
+  const { unit } = metricOf(metric);
+  return { title: `${headingOf(metric)} ${RATES[unit] ?? `(${unit})`}`, rules };
 }
 
 function linesOf(all: readonly Plotted[], curve: keyof Curves): Line[] {
@@ -94,7 +106,11 @@ function singleRuns(study: Study, metric: string, all: readonly Plotted[]): Plot
       return sample ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
     });
     const known = each.figures[metric];
-    return known ? { ...known, name: each.name, colour: each.colour, runs } : [];
+    const groups = (each.groups?.[metric] ?? []).map(({ mean, runs }) => ({
+      at: mean,
+      label: counted(runs, "run"),
+    }));
+    return known ? { ...known, name: each.name, colour: each.colour, runs, groups } : [];
   });
   return {
     kind: "estimates",
@@ -117,19 +133,30 @@ function percentiles(all: readonly Plotted[]): Plot {
 }
 
 function timeline(curve: "servedAroundFault" | "latencyAroundFault", all: readonly Plotted[]): Plot[] {
-  const lines = linesOf(all, curve);
-  const heights = lines.map(({ points }) => points.map(([, y]) => y));
+  const curves = linesOf(all, curve);
+  const heights = curves.map(({ points }) => points.map(([, y]) => y));
   if (!heights.some((ys) => Math.max(...ys) > STEADY * Math.min(...ys))) return [];
   const [only = "fault", ...others] = new Set(all.flatMap(({ faults = [] }) => faults));
-  const end = Math.max(...lines.flatMap(({ points }) => points.map(([x]) => x)));
+  const end = Math.max(...curves.flatMap(({ points }) => points.map(([x]) => x)));
   const scheduled = scheduledFaults(all, end);
+  // The axis has the times of the schedule, as the table of outages does.
+  const start = scheduled[0]?.at ?? 0;
+  const lines = curves.map((line) => ({
+    ...line,
+    points: line.points.map(([x, y]) => [start + x, y] as const),
+  }));
   const rules =
     scheduled.length > 0 ? scheduled : [{ at: 0, label: others.length > 0 ? "first fault" : only }];
   const around = `around the ${rules.length > 1 ? "faults" : "fault"}`;
   const shared = {
     kind: "lines",
     lines,
-    x: { title: "seconds since the first fault began", rules },
+    x: {
+      title: `seconds since the ${scheduled.length > 0 ? "load" : "first fault"} began`,
+      rules,
+      scale: "linear",
+      least: Math.max(0, start - 1),
+    },
   } as const;
   if (curve === "latencyAroundFault") {
     const caption = "The median latency of the requests that were due at each moment, in a typical run.";
@@ -138,7 +165,7 @@ function timeline(curve: "servedAroundFault" | "latencyAroundFault", all: readon
   // The burst in which a queue is worked off would flatten everything else.
   const most = 2 * Math.max(...all.map(({ load }) => load?.rate ?? 0)) || undefined;
   const caption =
-    "Averaged over the runs. A dip is an outage, and a peak is the backlog (cut at twice the load).";
+    "Averaged over the runs. A dip is an outage, and a peak is waiting requests being served. The axis ends at twice the load.";
   const y = { title: "requests a second", scale: "linear", most } as const;
   return [{ ...shared, title: `requests served ${around}`, caption, y }];
 }
@@ -148,8 +175,8 @@ function scheduledFaults(all: readonly Plotted[], end: number): Rule[] {
   const schedules = all.map(({ plan, faults = [] }): Rule[] => {
     const steps = (plan.faultSchedule ?? []).toSorted((a, b) => a.at - b.at);
     if (steps.some(({ fault, optional }) => optional || !faults.includes(fault))) return [];
-    return [...groupBy(steps, ({ at }) => at - (steps[0]?.at ?? 0))]
-      .filter(([at]) => at <= end)
+    return [...groupBy(steps, ({ at }) => at)]
+      .filter(([at]) => at - (steps[0]?.at ?? 0) <= end)
       .map(([at, same]) => ({ at, label: [...new Set(same.map(({ fault }) => fault))].join(", ") }));
   });
   return new Set(schedules.map((each) => JSON.stringify(each))).size === 1 ? (schedules[0] ?? []) : [];

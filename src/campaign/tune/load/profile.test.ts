@@ -1,0 +1,19 @@
+import { expect, it } from "vitest";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
+import { curvesOf } from "./profile.ts";
+
+/** The system is down from 1 s until `back`. The load lasts for 4 s, or until the system is back. */
+function servedWith(back: number) {
+  const requests = Array.from({ length: 20 * Math.max(4, back) + 1 }, (_, i) => {
+    const due = i / 20;
+    return { outcome: "served", due: due * SECOND, latency: due < 1 ? 0 : Math.max(0, back - due) * SECOND };
+  });
+  const plan = { duration: 4, rate: 20, faultSchedule: [] };
+  return curvesOf({ requests, faults: [{ from: SECOND }] }, plan).servedAroundFault;
+}
+
+it.each([2, 4, 5, 9, 30])("plots the requests served until an outage has ended at %d s", (back) => {
+  const [seconds, served] = servedWith(back).at(-1);
+  expect(seconds).toBeGreaterThan(back - 1.1);
+  expect(served).toBeGreaterThanOrEqual(19);
+});
