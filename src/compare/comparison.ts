@@ -113,7 +113,7 @@ export function rowsIn({ sections }: Comparison): readonly Titled[] {
   return sections.flatMap(({ title, differences }) => differences.map((row) => ({ ...row, title })));
 }
 
-/** The ratio that a reader gets by dividing the printed figures. The paired test weighs the seeds in another way. */
+/** The ratio that a reader gets by dividing the printed figures. */
 export function shownRatio({ a, b }: Difference): number {
   if (typeof a !== "object" || typeof b !== "object") return Number.NaN;
   return Number(rounded(b.value)) / Number(rounded(a.value));

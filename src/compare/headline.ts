@@ -7,11 +7,9 @@ import {
   doubtsIn,
   isUnknown,
   LETTERS,
-  percentOf,
   rowsIn,
   type Standing,
   shortTitle,
-  shownRatio,
   type Titled,
 } from "./comparison.ts";
 import { namesOfFindings } from "./findings.ts";
@@ -47,7 +45,7 @@ function inWords(rows: readonly Titled[], kind: Comparison["kind"]): string {
 }
 
 function clauseOf(row: Titled): string {
-  const { title, name, b, standing, isNew, change, findings } = row;
+  const { title, name, b, standing, isNew, findings } = row;
   const isWorse = standing === "worse";
   if (title === FINDINGS) {
     const bug = findings?.length === 1 ? `the finding ${namesOfFindings(findings)}` : `the anomaly "${name}"`;
@@ -61,9 +59,7 @@ function clauseOf(row: Titled): string {
   const figure = COMPARED.find((each) => name.startsWith(each.key));
   if (figure === undefined) return `${name} ${movementOf(row)}`;
   const where = name.slice(figure.key.length).replace(/^: (.*)/s, ' in "$1"');
-  const { value = shownRatio(row) } = change?.ratio ?? {};
-  if (value > 1 === shownRatio(row) > 1) return `the ${figure.noun}${where} ${movementOf(row, figure.unit)}`;
-  return `the ${figure.noun}${where} ${value < 1 ? "falls" : "rises"} by ${percentOf(value).replace(/^[+-]/, "")} with a typical seed`;
+  return `the ${figure.noun}${where} ${movementOf(row, figure.unit)}`;
 }
 
 function clauseOfStudy(row: Titled): string {

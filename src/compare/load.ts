@@ -9,6 +9,7 @@ import { type Interval, meanOf, median, resampled, sumOf } from "../../core/stat
 import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
 import { Measured } from "../metrics/measured.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
+import { fewestRequests } from "../metrics/statistics/percentile.ts";
 import { COMPARED, type ComparedMetric } from "../metrics/table.ts";
 import { movement } from "../metrics/words.ts";
 import type { Difference } from "./comparison.ts";
@@ -39,6 +40,8 @@ const all: Stretches = Array.from({ length: STRETCHES }, (_, i) => i);
 /** One figure of one run. Its `blocks` are nearly independent: the stretches of the load, or the effects of faults. */
 export interface Observed {
   readonly blocks: readonly number[];
+  /** Set for a percentile that the run has too few requests to bound. */
+  readonly lacksRequests?: boolean;
   figureOf(blocks: readonly number[]): number;
 }
 
@@ -60,7 +63,8 @@ export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference
 export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed): Difference {
   const { key: name, noun, unit, least, margin } = figure;
   const random = seededRandom(0);
-  const isFew = ({ blocks }: Observed): boolean => blocks.length < FEWEST_BLOCKS;
+  const isFew = ({ blocks, lacksRequests = false }: Observed): boolean =>
+    lacksRequests || blocks.length < FEWEST_BLOCKS;
   const alone = (side: Observed): Interval | "" => {
     if (!isFew(side)) return resampled([side.blocks], ([blocks = []]) => side.figureOf(blocks), random);
     return side.blocks.length === 0 ? "" : { value: side.figureOf(side.blocks), low: 0, high: Infinity };
@@ -96,7 +100,12 @@ function observedIn(run: FinishedRun): (metric: ComparedMetric) => Observed {
     unserved: { blocks: all, figureOf: (stretches) => 100 - availability(load, stretches) },
   };
   return ({ name, percentile }) => {
-    if (percentile) return { blocks: all, figureOf: (stretches) => latencyIn(load, stretches, percentile) };
+    if (percentile)
+      return {
+        blocks: all,
+        lacksRequests: load.latencies.length < fewestRequests(percentile),
+        figureOf: (stretches) => latencyIn(load, stretches, percentile),
+      };
     const values = (): number[] => Object.values(measured?.samples([name]) ?? {}).map(({ value }) => value);
     return inBlocks[name] ?? { blocks: values(), figureOf: median };
   };

@@ -12,6 +12,7 @@ import {
   type Text,
   toneOf,
 } from "../campaign/output/summary.ts";
+import { missedInWords } from "../metrics/statistics/rare.ts";
 import {
   type Comparison,
   doubtsIn,
@@ -117,7 +118,14 @@ function caveatsOf(comparison: Comparison): string[] {
     ...doubts.slice(1, MOST_DOUBTS),
     ...(comparison.kind === "runs" && doubts.length > 0 ? [MORE_RUNS] : []),
     ...(comparison.remarks ?? []),
+    ...missedIn(comparison),
   ];
+}
+
+/** "Not worse" says nothing about an event that no seed has shown. */
+function missedIn(comparison: Comparison): string[] {
+  const seeds = Math.max(0, ...rowsIn(comparison).map((row) => row.seeds ?? 0));
+  return seeds === 0 || comparison.worse || isUnknown(comparison) ? [] : [`${missedInWords(seeds)}.`];
 }
 
 function methodOf(comparison: Comparison, sides: Sides): Text[] {

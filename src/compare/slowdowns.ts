@@ -16,6 +16,7 @@ import { methodOf } from "../metrics/methods.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
+import { SEEDS_FOR_RARE_EVENTS } from "../metrics/statistics/rare.ts";
 import { COMPARED, type ComparedMetric, isWatched, possible } from "../metrics/table.ts";
 import type { Assessment, ComparedSuite, ComparedTrial, Rules } from "./assessment.ts";
 import { type Difference, LETTERS, percentOf } from "./comparison.ts";
@@ -27,8 +28,6 @@ const RULED_OUT = { steady: 1.2, varying: 2 };
 const GLARING = { seeds: 6, factor: 1.5 };
 /** Fewer seeds of one test, or any seeds of a whole suite, leave a doubt if a steady figure has doubled with each. */
 const DOUBLED = { seeds: 3, factor: 2 };
-/** So many trials do not all go alike by luck. */
-const MANY_TRIALS = 20;
 /** Further trials go mostly to what looks slower, and to the failover time, which few runs measure. */
 const WEIGHTS = { open: 0.2, suspect: 2, failover: 6 };
 
@@ -86,7 +85,8 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
     }
     // The whole suite gets one half of the level of significance, and its single tests share the other half.
     const assessment = assessed(series, 2 * (isWhole ? wholes : all.length - wholes), rules);
-    return isSettled && !series.isReal ? { ...assessment, needs: [] } : assessment;
+    const { isStated } = limitsOf(series, rules);
+    return isSettled && !series.isReal && !isStated ? { ...assessment, needs: [] } : assessment;
   });
 }
 
@@ -96,7 +96,7 @@ export function isUntouched(a: ComparedSuite, b: ComparedSuite): boolean {
   return (
     [a, b].every(({ summary }) => summary.findings.every(({ known }) => known)) &&
     tests.every(behavesAlike) &&
-    tests.flatMap((test) => paired("latency", test.a, test.b)).length >= MANY_TRIALS
+    tests.flatMap((test) => paired("latency", test.a, test.b)).length >= SEEDS_FOR_RARE_EVENTS
   );
 }
 
@@ -124,7 +124,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const { sides = LETTERS, looksOnce, isInterim = false } = rules;
   const criteria = { margin, limit, rivals, looksOnce, isFinal: !isInterim };
   // The interval `likely` raises doubts and steers further trials, but never makes B worse.
-  const { shares, ratio, confidence, likely, isLarge, isSlower, isBetter } = changeIn(
+  const { sums, ratio, confidence, likely, staysWithin, isLarge, isSlower, isBetter } = changeIn(
     figure,
     pairs,
     criteria,
@@ -135,9 +135,9 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const bound = 1 + limit / 100;
   const isWorse = decision ? decision.result === "broken" : isSlower && ratio.value > bound;
   const isSuspect = isLarge && likely.low > 1 && ratio.value > 1 + margin / 100;
-  const isFew = shares.length < fewestPairs(rivals);
+  const isFew = sums.length < fewestPairs(rivals);
   const isUnchanged = pairs.length > 0 && tests.every(behavesAlike);
-  const isThin = isWhole && !isUnchanged && !isBetter && (isFew || likely.high > toRuleOut);
+  const isThin = isWhole && !isUnchanged && !isBetter && (isFew || !staysWithin(toRuleOut));
   const [inA, inB] = [
     countIn(
       figure,
@@ -149,36 +149,39 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     ),
   ];
   const isRequired = !isSecondary && (inB.times === 0 || !isIncidental(inB, false));
-  const [subject, seeds] = [subjectOf(series), counted(shares.length, "seed")];
+  const [subject, seeds] = [subjectOf(series), counted(sums.length, "seed")];
   const doubtOf = (): string | undefined => {
     if (decision?.result === "open") return `the limit on ${subject} was not checked: ${decision.why}`;
     if (isStated) return undefined;
     if (isSlower)
-      return isWorse || likely.high <= bound
+      return isWorse || staysWithin(bound)
         ? undefined
-        : `${subject} is higher in ${sides.b} (${percentOf(ratio.value)} seed by seed), and may exceed the limit of ${limit}%`;
+        : `${subject} is higher in ${sides.b} (${percentOf(ratio.value)}), and may exceed the limit of ${limit}%`;
     // A failover that outlasts its fault is not measured at all.
     const isRarer = 2 * inB.times * inA.tries < inA.times * inB.tries;
     if (isWhole && isRarer && (pValue(inB, inA) < RARE || (pairs.length === 0 && isRequired)))
       return `${subject} was measured in ${inA.times} of ${inA.tries} runs of ${sides.a}, but only in ${inB.times} of ${inB.tries} runs of ${sides.b}`;
     const isNearlySure = isWhole
       ? changeIn(figure, pairs, { margin, rivals: rivals / 2, looksOnce: true }).isSlower
-      : shares.length >= GLARING.seeds && shares.every(([own, other]) => own > GLARING.factor * other);
+      : sums.length >= GLARING.seeds && sums.every(([own, other]) => own > GLARING.factor * other);
     const isDoubled =
       !figure.isOfFaults &&
-      shares.length >= (isWhole ? 1 : DOUBLED.seeds) &&
+      sums.length >= (isWhole ? 1 : DOUBLED.seeds) &&
       pairs.every(({ a, b }) => isMuchHigher(figure, a, b) && b > DOUBLED.factor * a);
     const isGlaring = isThin && isRequired && isLarge && ratio.value > GLARING.factor;
     if (((isSuspect && isNearlySure) || isDoubled || isGlaring) && ratio.value > bound)
-      return `${subject} looks higher in ${sides.b} (${percentOf(ratio.value)} seed by seed), but ${seeds} cannot prove that`;
+      return `${subject} looks higher in ${sides.b} (${percentOf(ratio.value)}), but ${seeds} cannot prove that`;
     if (!isThin || !isRequired) return undefined;
     return pairs.length === 0
       ? `no test has measured ${subject} on both sides`
       : `${seeds} cannot show whether ${subject} is higher in ${sides.b}`;
   };
   const doubt = doubtOf();
-  const isImprecise = isUnchanged ? isWhole && isFew : !isSlower && (isFew || ratio.high > 1 + margin / 100);
-  const isOpen = decision?.result === "open" ? decision.wantsRuns : isImprecise;
+  const isPrecise = !isFew && (ratio.high <= 1 + margin / 100 || staysWithin(0));
+  const isImprecise = isUnchanged ? isWhole && isFew : !isSlower && !isPrecise;
+  // A rare slow run on either side can still reverse the answer.
+  const isEarly = !series.isReal && (isWhole || isStated || isWorse) && inB.tries < SEEDS_FOR_RARE_EVENTS;
+  const isOpen = decision?.result === "open" ? decision.wantsRuns : isImprecise || isEarly;
   const weight =
     isWhole && metric === "failover" ? WEIGHTS.failover : WEIGHTS[isSuspect || doubt ? "suspect" : "open"];
   const row = (): Difference => ({
@@ -186,7 +189,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     a: rules.isInterim ? "" : meanIn(figure, pairs, "a"),
     b: rules.isInterim ? "" : meanIn(figure, pairs, "b"),
     standing: isWorse ? "worse" : isSlower ? "other" : isBetter ? "better" : "same",
-    seeds: shares.length,
+    seeds: sums.length,
     ...(figure.percentile !== undefined && timedOutIn((side) => timedOutShare(series, side))),
     ...(isUnchanged && { isIdentical: true }),
     ...(!isFew && { change: { ratio, confidence, margin: limit } }),
@@ -210,7 +213,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
       reason:
         (isStated && doubt) || (!isSlower && (doubt || (isSuspect && isWhole)))
           ? "doubt"
-          : isSuspect && isWhole
+          : (isSuspect && isWhole) || isWorse
             ? "slowdown"
             : "precision",
     })),
@@ -236,17 +239,8 @@ function timedOutShare({ figure, tests }: Series, side: "a" | "b"): number {
   return meanOf(reached) ?? 0;
 }
 
-/** Times differ by factors, so their mean is geometric, unless they may be 0. */
-function meanIn(
-  { name: metric, least }: ComparedMetric,
-  pairs: readonly Paired[],
-  side: "a" | "b",
-): Interval | "" {
-  if (pairs.length === 0) return "";
-  const values = pairs.map((pair) => pair[side]);
-  if (metric === "unserved" || metric === "outage") return possible(metric, interval(values));
-  const { value, low, high } = interval(values.map((each) => Math.log(Math.max(each, least))));
-  return { value: Math.exp(value), low: Math.exp(low), high: Math.exp(high) };
+function meanIn({ name }: ComparedMetric, pairs: readonly Paired[], side: "a" | "b"): Interval | "" {
+  return pairs.length === 0 ? "" : possible(name, interval(pairs.map((pair) => pair[side])));
 }
 
 function partOf({ isWhole, isSecondary, tests }: Series): string[] {

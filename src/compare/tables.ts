@@ -125,7 +125,7 @@ function barOf(row: Titled): Row["bar"] {
     ratio: { low, high },
     confidence,
   } = row.change;
-  const label = `Change, seed by seed: ${percentOf(low)} to ${percentOf(high)} (${Math.floor(1_000 * confidence) / 10}% confidence interval)`;
+  const label = `Change: ${percentOf(low)} to ${percentOf(high)} (${Math.floor(1_000 * confidence) / 10}% confidence interval)`;
   return { value: shownRatio(row) - 1, low: low - 1, high: high - 1, label };
 }
 

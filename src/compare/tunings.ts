@@ -9,9 +9,9 @@ import { label, type Rated } from "../campaign/tune/rating.ts";
 import { isTimedOut } from "../campaign/tune/words.ts";
 import { type Methods, methodOf } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
-import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
+import { interval } from "../metrics/statistics/paired.ts";
 import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
-import { compare, type Pair } from "../metrics/statistics/ratio.ts";
+import { compare, type Pair, shownRatio } from "../metrics/statistics/ratio.ts";
 import { COMPARED, findMetric, kindOf, possible } from "../metrics/table.ts";
 import { movement, nounOf } from "../metrics/words.ts";
 import { isDeterministic } from "../registry.ts";
@@ -216,7 +216,8 @@ function besideGoal(
   const isLarge = figure ? isMuchHigher(figure, low, high) : high > LARGE * low;
   const isConsistent = pairs.every(([own, other]) => (better === "less" ? own > other : own < other));
   const isPlain = isLarge && isConsistent && pairs.length >= FEWEST_APART && areApart(before, after);
-  if (isPlain || compare(pairs, criteria).verdict === "worse") return { standing: "worse" };
+  if (isPlain || compare(pairs, criteria, shownRatio({ percentile }, after, before)).verdict === "worse")
+    return { standing: "worse" };
   return isLarge ? { doubt: unproven(name, unit, before, after, pairs) } : {};
 }
 
@@ -302,29 +303,24 @@ function pairsOf(metric: string, a: Rated, b: Rated): readonly Pair[] {
 
 /** Pairs show a smaller change than means do, which decide only if their intervals are apart. */
 function changeOf(
-  { name, better, unit }: Metric,
+  metric: Metric,
   before: Interval,
   after: Interval,
   pairs: readonly Pair[],
   { margin, tests, looksOnce }: Yardstick,
 ): Assessment {
-  const { verdict, ratio, confidence } = compare(pairs, {
-    better,
-    margin,
-    configurations: 2,
-    tests,
-    looksOnce,
-  });
+  const { name, better, unit } = metric;
+  const criteria = { better, margin, configurations: 2, tests, looksOnce, ignoresSmallDifferences: true };
+  const { verdict, ratio, confidence } = compare(pairs, criteria, shownRatio(metric, after, before));
   const change = Number.isNaN(ratio.value) ? {} : { change: { ratio, confidence, margin } };
   if (verdict !== "undecided") return { standing: verdict === "equivalent" ? "same" : verdict, ...change };
   const [least, most] = [Math.min(before.value, after.value), Math.max(before.value, after.value)];
   if (most <= least * (1 + margin / 100)) return { standing: "same", ...change };
   const standing: Standing = (after.value < before.value ? "less" : "more") === better ? "better" : "worse";
   if (areApart(before, after)) return { standing, ...change };
-  const isOpen = standing === "worse" && (pairs.length < fewestPairs(tests) || most > LARGE * least);
   return {
     standing: "same",
     ...change,
-    ...(isOpen && { doubt: unproven(name, unit, before, after, pairs) }),
+    ...(standing === "worse" && { doubt: unproven(name, unit, before, after, pairs) }),
   };
 }

@@ -43,15 +43,11 @@ export function changeIn(metric: string, study: Study, own: Rated, other: Rated,
   const isBound = ({ lowerBounds }: Rated): boolean => lowerBounds?.includes(metric) === true;
   if (mine === undefined || theirs === undefined || isBound(mine > theirs ? other : own))
     return { ...change, verdict: "unmeasured" };
-  // The percentiles of most single runs may point another way than those of all requests, which the table shows.
-  if (verdict === "worse" || verdict === "better")
-    return ratio.value > 1 === mine > theirs ? change : { ...change, verdict: "undecided" };
+  if (verdict === "worse" || verdict === "better") return change;
   const bound = 1 + study.margin / 100;
   const isNoWorse =
     change.confidence >= 1 - LEVEL &&
-    (metricOf(metric).better === "less"
-      ? ratio.high < bound && mine < bound * theirs
-      : ratio.low > 1 / bound);
+    (metricOf(metric).better === "less" ? ratio.high < bound : ratio.low > 1 / bound);
   if (verdict === "undecided" && !isNoWorse) return change;
   if (isBound(own) || isBound(other) || freeSizes([own, other]).length > 0)
     return { ...change, verdict: "unmeasured" };

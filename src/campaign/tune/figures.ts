@@ -16,8 +16,8 @@ export function withLeaderChanges(metrics: readonly string[]): readonly string[]
 }
 
 /**
- * These metrics come first, and then those of each kind of operation. An interval takes far longer than a mean, so it is
- * left unbounded unless it `isNeeded`.
+ * These metrics come first, and then those of each kind of operation. The interval of a mean takes long to compute, so
+ * it is left unbounded unless it `isNeeded`.
  */
 export function figuresOf(
   metrics: readonly string[],
@@ -32,9 +32,7 @@ export function figuresOf(
     const own = readings.filter(({ samples }) => metric in samples);
     if (own.length === 0) continue;
     const [estimate, isLowerBound] =
-      maximumOf(metric, own) ??
-      percentileOf(metric, own, isNeeded(metric)) ??
-      estimatedMean(metric, own, isNeeded(metric));
+      maximumOf(metric, own) ?? percentileOf(metric, own) ?? estimatedMean(metric, own, isNeeded(metric));
     figures[metric] = estimate;
     if (isLowerBound) lowerBounds.push(metric);
   }
@@ -79,15 +77,11 @@ function maximumOf(metric: string, readings: readonly Reading[]): Estimate | und
   return [{ value: most, low: most, high }, samples.some(({ isLowerBound }) => isLowerBound)];
 }
 
-function percentileOf(
-  metric: string,
-  readings: readonly Reading[],
-  hasBounds: boolean,
-): Estimate | undefined {
+function percentileOf(metric: string, readings: readonly Reading[]): Estimate | undefined {
   const { percentile } = metricOf(metric);
   const pool = percentile && poolOf(readings, kindOf(metric));
   if (!pool) return undefined;
-  const known = hasBounds ? pool.interval(percentile) : unbounded(pool.percentile(percentile));
+  const known = pool.interval(percentile);
   const { value, low, high } = known;
   if (Number.isFinite(value)) return [known, false];
   const timeout = 1_000 * (readings[0]?.load?.timeout ?? 0);

@@ -4,7 +4,9 @@
  * the answer.
  */
 
+import { SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { fewestSeeds } from "../../metrics/statistics/ratio.ts";
+import { metricOf } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { baselineOf, changesOf } from "./baseline.ts";
 import { ineffectiveSettings } from "./effect.ts";
@@ -26,8 +28,6 @@ const GROWTH = 1.3;
 const MOST_SEEDS = 1_000;
 /** After so many `seeds`, a rival within the margin is too close to call if a verdict would take more than `needed`. */
 const FUTILE = { seeds: 100, needed: 400 };
-/** A few bad runs can break a limit. So many seeds show, 19 times in 20, what happens in one run of seven. */
-const SEEDS_FOR_LIMITS = 20;
 
 export function firstRound({ addsSeeds, seeds, settings }: Study): number {
   return addsSeeds ? fewestSeeds(Object.keys(settings).length) : seeds;
@@ -37,10 +37,8 @@ export function firstRound({ addsSeeds, seeds, settings }: Study): number {
 export function nextRound(study: Study, measured: readonly Measurement[]): number[] {
   const seeds = measured.map(({ readings }) => readings.length);
   if (!study.addsSeeds) return seeds;
-  const hasLimits =
-    Object.keys(study.limits).length > 0 && measured.every(({ plan }) => isDeterministic(plan));
-  const least = Math.max(study.seeds, hasLimits ? SEEDS_FOR_LIMITS : 0);
-  if (ineffectiveSettings(study, measured)) return seeds.map((count) => Math.max(count, study.seeds));
+  const least = leastSeeds(study, measured);
+  if (ineffectiveSettings(study, measured)) return seeds.map((count) => Math.max(count, least));
   const hasBaseline = decisive(study).length === 0;
   for (const network of study.networks) {
     const own = measured.filter((each) => each.network === network);
@@ -54,6 +52,18 @@ export function nextRound(study: Study, measured: readonly Measurement[]): numbe
     for (const [i, each] of own.entries()) seeds[measured.indexOf(each)] = wanted[i] as number;
   }
   return seeds;
+}
+
+/**
+ * The seeds that a configuration needs before the study recommends it. A few very slow runs can decide a mean or a tail,
+ * but hardly move a median or a throughput. On real nodes, the budget would seldom hold enough runs to wait for them.
+ */
+function leastSeeds(study: Study, measured: readonly Measurement[]): number {
+  const deciding = decisive(study).length > 0 ? decisive(study) : study.metrics;
+  const waitsForRareEvents =
+    deciding.map(metricOf).some(({ better, percentile }) => better === "less" && percentile !== 0.5) &&
+    measured.every(({ plan }) => isDeterministic(plan));
+  return Math.max(study.seeds, waitsForRareEvents ? SEEDS_FOR_RARE_EVENTS : 0);
 }
 
 function seedsWanted(study: Study, rated: readonly Rated[], least: number): number[] {

@@ -9,21 +9,22 @@ import { StoredFinding } from "../../findings/sightings.ts";
 import { MARGIN } from "../../metrics/metric.ts";
 import { Groups, twoGroups } from "../../metrics/statistics/groups.ts";
 import { paretoFront } from "../../metrics/statistics/paired.ts";
+import { fewestRequests } from "../../metrics/statistics/percentile.ts";
 import { missedShare } from "../../metrics/statistics/rare.ts";
 import {
   Comparison,
   type Criteria,
-  compare,
+  compareFigures,
   fewestSeeds,
-  pairsOf,
   testsAmong,
 } from "../../metrics/statistics/ratio.ts";
-import { findMetric, isThroughput, metricOf } from "../../metrics/table.ts";
+import { findMetric, isThroughput, kindOf, metricOf } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
 import { curvesOfAll, figuresOf, withLeaderChanges } from "./figures.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
+import { PooledLatencies } from "./load/latencies.ts";
 import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { FaultOutages, outagesByFault } from "./outages.ts";
@@ -212,9 +213,9 @@ function differencesOf(
   const tests = 2 * others.length * testsAmong(count);
   return Object.fromEntries(
     others.flatMap((metric) => {
-      const { verdict } = compare(pairsOf(metric, own, best), { ...criteriaOf(study, metric, count), tests });
-      const shown = cost(metric, own) < cost(metric, best) ? "better" : "worse";
-      return verdict === shown && cost(metric, own) !== cost(metric, best) ? [[metric, shown]] : [];
+      const criteria = { ...criteriaOf(study, metric, count), tests };
+      const { verdict } = compareFigures(metricOf(metric), own, best, criteria);
+      return verdict === "better" || verdict === "worse" ? [[metric, verdict]] : [];
     }),
   );
 }
@@ -227,20 +228,12 @@ export function compareBy(
   best: Figured,
   count: number,
 ): Comparison {
-  const pairs = pairsOf(goal, own, best);
-  const comparison = compare(pairs, criteriaOf(study, goal, count));
-  const [ownCost, bestCost] = [cost(goal, own), cost(goal, best)];
-  if (
-    ownCost === 0 &&
-    bestCost === 0 &&
-    pairs.length >= fewestSeeds(count) &&
-    metricOf(goal).better === "less"
-  )
-    return { ...comparison, verdict: "equivalent" };
-  // The test compares the percentiles of single runs, which a few bad runs move less than those of all requests.
-  const isApart = metricOf(goal).percentile !== undefined && ownCost > bestCost * (1 + study.margin / 100);
-  return comparison.verdict === "equivalent" && isApart
-    ? { ...comparison, verdict: "undecided" }
+  const metric = metricOf(goal);
+  const comparison = compareFigures(metric, own, best, criteriaOf(study, goal, count));
+  const isNil = (each: Figured): boolean =>
+    cost(goal, each) === 0 && each.readings.length >= fewestSeeds(count);
+  return metric.better === "less" && isNil(own) && isNil(best)
+    ? { ...comparison, verdict: "equivalent" }
     : comparison;
 }
 
@@ -308,7 +301,7 @@ function gainByFailing(
   return { standing: "doubtful", reason };
 }
 
-/** A configuration can beat the best mean only on the seeds that have data for both, which settles nothing. */
+/** Only a configuration with a flaw can be better than the best, and the flaw then gives its standing. */
 const STANDINGS = {
   better: "undecided",
   worse: "worse",
@@ -343,8 +336,6 @@ function obstacleTo(
       : "both kept up with the fixed rate, so the study measured only the offered load";
   if (!isThroughput(goal) && (isBestBound || (isOwnBound && verdict === "equivalent")))
     return `so many requests failed or timed out that the ${goal} could not be measured`;
-  if (verdict === "better" && metricOf(goal).percentile !== undefined && cost(goal, own) > cost(goal, best))
-    return `${own.setting} is faster in most runs, but slower over all requests`;
   if (verdict !== "equivalent" || isDeterministic(own.plan)) return undefined;
   const unproven = differingPaths(study, [own.setting, best.setting]).filter(
     (path) =>
@@ -357,7 +348,7 @@ function obstacleTo(
     looksOnce: !study.addsSeeds,
   };
   const hasEffect = study.metrics.some((metric) => {
-    const other = compare(pairsOf(metric, own, best), { ...criteria, better: "less" });
+    const other = compareFigures(metricOf(metric), own, best, { ...criteria, better: "less" });
     return other.verdict === "better" || other.verdict === "worse";
   });
   return unproven.length === 0 || hasEffect
@@ -440,7 +431,24 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
   const open = unprovenLimits(study, own).find((metric) => study.limits[metric] !== 0);
   return open === undefined
     ? { standing: "measured", reason, keepsLimits: true }
-    : { standing: "undecided", reason: `${within(open)}, but not significantly` };
+    : {
+        standing: "undecided",
+        reason: `${within(open)}, but ${lackOfRequests(open, own) ?? "not significantly"}`,
+      };
+}
+
+/** Says so if a percentile has no upper bound because the configuration has made too few requests. */
+function lackOfRequests(metric: string, { readings }: Figured): string | undefined {
+  const { percentile } = metricOf(metric);
+  if (percentile === undefined || readings.some(({ latencies }) => !latencies)) return undefined;
+  const { requests } = new PooledLatencies(
+    readings.flatMap(({ latencies }) => latencies ?? []),
+    kindOf(metric),
+  );
+  const fewest = fewestRequests(percentile);
+  return requests < fewest
+    ? `${requests} requests are too few for that percentile, which takes ${fewest}; raise the rate, the duration or the seeds`
+    : undefined;
 }
 
 /** The limited metrics whose intervals reach beyond their limits. */

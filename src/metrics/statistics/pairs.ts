@@ -1,5 +1,6 @@
 /** Pairs the runs of two sides, so that neither the plan nor the drawn faults make a difference within a pair. */
 import { groupBy } from "../../../core/history/group.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import type { Pair } from "./ratio.ts";
 
 export interface Pairable {
@@ -36,14 +37,10 @@ export function valuesOf(metric: string, trials: readonly Pairable[]): ReadonlyM
   );
 }
 
-/**
- * Scales each pair to a sum of 1, so that neither a slow test nor one long outage outweighs the other pairs. Tests draw
- * the same faults from the same seed, so all pairs of one seed count as one. Values are raised to `least`, which is above 0.
- */
-export function sharesBySeed(pairs: readonly Paired[], least: number): Pair[] {
-  const shareOf = ({ a, b }: Paired): number => 1 / (1 + Math.max(a, least) / Math.max(b, least));
-  return [...groupBy(pairs, ({ seed }) => seed).values()].map((same) => {
-    const share = same.reduce((sum, pair) => sum + shareOf(pair), 0) / same.length;
-    return [share, 1 - share];
-  });
+/** The sums of B and of A for each seed. Tests draw the same faults from one seed, so its pairs count as one. */
+export function sumsBySeed(pairs: readonly Paired[]): Pair[] {
+  return [...groupBy(pairs, ({ seed }) => seed).values()].map((same) => [
+    sumOf(same.map(({ b }) => b)),
+    sumOf(same.map(({ a }) => a)),
+  ]);
 }

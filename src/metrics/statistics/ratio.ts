@@ -1,12 +1,12 @@
 /**
  * Compares two configurations that ran with the same seeds, by the ratio of their means. The ratio's interval is a
  * confidence sequence: it holds for all numbers of seeds at once, so a caller may look after every seed, and stop at the
- * first verdict.
+ * first verdict. Studies, nights and comparisons all decide by this interval.
  */
 
 import { z } from "zod";
 import { numberOr } from "../../../core/result/schemas.ts";
-import { Interval, sumOf } from "../../../core/statistics.ts";
+import { Interval, meanOf, sumOf } from "../../../core/statistics.ts";
 import type { Metric, Sample } from "../metric.ts";
 import { fewestPairs, LEVEL, normalTail } from "./paired.ts";
 
@@ -14,7 +14,7 @@ export const Comparison = z
   .object({
     /** `equivalent` if the whole interval is within the margin; else `better` or `worse` if it excludes 1. */
     verdict: z.enum(["better", "worse", "equivalent", "undecided"]),
-    /** This configuration's mean, divided by the other's. Not a number if both are 0. */
+    /** This configuration's figure, divided by the other's. Not a number if both are 0. */
     ratio: Interval,
     /** The interval's confidence level. With too few seeds it is lower than a verdict needs. */
     confidence: z.number(),
@@ -42,6 +42,7 @@ export type Pair = readonly [own: number, other: number];
 
 /** The runs of one configuration. */
 interface Runs {
+  readonly figures: { readonly [metric: string]: Interval };
   readonly readings: readonly {
     readonly seed: number;
     readonly samples: { readonly [metric: string]: Sample };
@@ -49,7 +50,7 @@ interface Runs {
 }
 
 /** A pair for each seed that both have run. A seed without data for both gives a pair of zeros. */
-export function pairsOf(metric: string, own: Runs, other: Runs): readonly Pair[] {
+function pairsOf(metric: string, own: Runs, other: Runs): readonly Pair[] {
   const values = new Map(other.readings.map(({ seed, samples }) => [seed, samples[metric]?.value]));
   return own.readings
     .filter(({ seed }) => values.has(seed))
@@ -57,6 +58,43 @@ export function pairsOf(metric: string, own: Runs, other: Runs): readonly Pair[]
       const [a, b] = [samples[metric]?.value, values.get(seed)];
       return a === undefined || b === undefined ? [0, 0] : [a, b];
     });
+}
+
+/** Compares two configurations of a study by the figures that the study shows, which come from all their runs. */
+export function compareFigures(metric: Metric, own: Runs, other: Runs, criteria: Criteria): Comparison {
+  const [mine, theirs] = [own, other].map(({ readings }) =>
+    readings.flatMap(({ samples }) => samples[metric.name]?.value ?? []),
+  ) as [number[], number[]];
+  const shown = shownRatio(metric, own.figures[metric.name], other.figures[metric.name]);
+  const pairs = pairsOf(metric.name, own, other);
+  if (shown === undefined || own.readings.length === other.readings.length)
+    return compare(pairs, criteria, shown);
+  // A rare event in a seed that only one side has run must weigh as much as it would in a pair.
+  const [myMean = 0, theirMean = 0] = [meanOf(mine), meanOf(theirs)];
+  const { ratio } = compare(
+    own.readings.length > other.readings.length
+      ? mine.map((value) => [value, theirMean])
+      : theirs.map((value) => [myMean, value]),
+    criteria,
+  );
+  return compare(pairs, criteria, hull(shown, ratio));
+}
+
+/** The ratio of two figures. It is unbounded where a percentile is, for lack of requests. */
+export function shownRatio(
+  { percentile }: { readonly percentile?: number | undefined },
+  own?: Interval,
+  other?: Interval,
+): Interval | undefined {
+  const value = (own?.value ?? Number.NaN) / (other?.value ?? Number.NaN);
+  if (Number.isNaN(value)) return undefined;
+  const isOpen = (figure?: Interval): boolean => percentile !== undefined && figure?.high === Infinity;
+  return { value, low: isOpen(other) ? 0 : value, high: isOpen(own) ? Infinity : value };
+}
+
+/** The first interval, widened until it holds the second. */
+function hull({ value, low, high }: Interval, other: Omit<Interval, "value">): Interval {
+  return { value, low: Math.min(low, other.low), high: Math.max(high, other.high) };
 }
 
 /**
@@ -75,23 +113,35 @@ export function fewestSeeds(configurations: number): number {
 /** A forecast of more seeds than this is given as Infinity. */
 const MOST_FORECAST = 1e6;
 
-/** `all` has a pair for each seed. A pair of zeros says nothing about the ratio. */
-export function compare(all: readonly Pair[], criteria: Criteria): Comparison {
+/**
+ * `all` has a pair for each seed. A pair of zeros says nothing about the ratio. If the reader sees another ratio than that
+ * of the pairs' means, pass it as `shown`. The result is then that ratio, and its interval covers both.
+ */
+export function compare(all: readonly Pair[], criteria: Criteria, shown?: Interval): Comparison {
   const { tests = testsAmong(criteria.configurations), looksOnce = false } = criteria;
   const pairs = all.filter(([own, other]) => own + other > 0);
   const n = pairs.length;
   if (n === 0)
     return { verdict: "undecided", ratio: { value: Number.NaN, low: 0, high: Infinity }, confidence: 1 };
-  const intervalAt = fieller(pairs);
+  const intervalAt = withWorstPairTwice(pairs);
+  const asShown = (paired: Interval): Interval => {
+    if (shown === undefined) return paired;
+    const { value } = shown;
+    const factor = value / paired.value;
+    const moved =
+      factor > 0 && factor < Infinity ? { low: factor * paired.low, high: factor * paired.high } : paired;
+    return hull(hull({ value, low: value, high: value }, paired), moved);
+  };
   const intervalAfter = (count: number): Interval =>
-    intervalAt((criticalValue(count, LEVEL / tests, looksOnce) * n) / count);
+    asShown(intervalAt(criticalValue(count, LEVEL / tests, looksOnce) / count));
   // Fewer pairs may all point one way by coincidence, however little they vary.
   const fewest = fewestPairs(tests);
   const singles = pairs.map(([own, other]) => own / other);
-  const ratio = {
-    ...intervalAfter(n),
-    ...(n < fewest && { low: Math.min(...singles), high: Math.max(...singles) }),
-  };
+  const ofPairs =
+    n < fewest
+      ? asShown({ value: ratioOf(pairs), low: Math.min(...singles), high: Math.max(...singles) })
+      : intervalAfter(n);
+  const ratio = hull(ofPairs, shown ?? ofPairs);
   const confidence = 1 - (n < fewest ? 2 / (1 << n) : LEVEL / tests);
   const verdict = n < fewest ? "undecided" : verdictOf(ratio, criteria);
   if (verdict !== "undecided") return { verdict, ratio, confidence };
@@ -117,11 +167,39 @@ function verdictOf({ value, low, high }: Interval, criteria: Criteria): Comparis
  * means with unknown variance, with c = 1). For one look, it approximates Student's quantile (Wallace, Bounds on normal
  * approximations to Student's and the chi-square distributions, 1959).
  */
-function criticalValue(n: number, level: number, looksOnce: boolean): number {
+export function criticalValue(n: number, level: number, looksOnce: boolean): number {
+  // Wallace's formula is far off for two values, where Student's distribution is Cauchy's.
+  if (looksOnce && n === 2) return 2 - (Math.PI * level * Math.PI * level) / 2;
   const z = normalTail(level / 2);
   return looksOnce
     ? n * (1 - Math.exp((-z * z) / (n - 1.5)))
     : (n + 1) * (1 - Math.exp((2 * Math.log(level) - Math.log(n + 1)) / n));
+}
+
+function ratioOf(pairs: readonly Pair[]): number {
+  return sumOf(pairs.map(([own]) => own)) / sumOf(pairs.map(([, other]) => other));
+}
+
+/**
+ * A sample of skewed figures that has too few slow runs also has too small a variance, so a plain t-test is surest where
+ * it is most wrong. Each end of the interval therefore counts the pair that lies furthest towards that end twice. The
+ * result takes the critical value per pair.
+ */
+function withWorstPairTwice(pairs: readonly Pair[]): (critical: number) => Interval {
+  const value = ratioOf(pairs);
+  const excess = ([own, other]: Pair): number => (value === Infinity ? own : own - value * other);
+  const [lower, upper] = [-1, 1].map((sign) =>
+    fieller([
+      ...pairs,
+      pairs.reduce((worst, pair) => (sign * (excess(pair) - excess(worst)) > 0 ? pair : worst)),
+    ]),
+  ) as [ReturnType<typeof fieller>, ReturnType<typeof fieller>];
+  const count = pairs.length + 1;
+  return (critical) => ({
+    value,
+    low: Math.min(value, lower(critical * count).low),
+    high: Math.max(value, upper(critical * count).high),
+  });
 }
 
 /** The ratios r around the measured ratio for which the test accepts the differences own - r * other (Fieller, 1954). */

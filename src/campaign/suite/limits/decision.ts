@@ -1,10 +1,10 @@
 /** Decides whether one metric of one test has kept its limit. Nights, `--against` and `compare` all decide here. */
-import { meanOf, pValue, sumOf } from "../../../../core/statistics.ts";
+import { type Interval, meanOf, pValue } from "../../../../core/statistics.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
 import { fewestPairs } from "../../../metrics/statistics/paired.ts";
-import { type Paired, paired, sharesBySeed } from "../../../metrics/statistics/pairs.ts";
-import { compare } from "../../../metrics/statistics/ratio.ts";
+import { type Paired, paired, sumsBySeed } from "../../../metrics/statistics/pairs.ts";
+import { compare, type Pair } from "../../../metrics/statistics/ratio.ts";
 import { COMPARED, type ComparedMetric } from "../../../metrics/table.ts";
 import type { Measurement } from "../readings.ts";
 import type { Obstacle } from "./trend.ts";
@@ -26,9 +26,11 @@ export interface Criteria {
 
 export type Decision =
   /** `absent`: the test does not measure the metric, as a test without elections measures no failover. */
-  | { readonly result: "held" | "absent" }
-  /** The typical values of both sides. */
-  | { readonly result: "broken"; readonly before: number; readonly after: number }
+  | { readonly result: "absent" }
+  /** `seeds` is the number of seeds that both sides have run. */
+  | { readonly result: "held"; readonly seeds: number }
+  /** `before` and `after` are the means of both sides. */
+  | { readonly result: "broken"; readonly seeds: number; readonly before: number; readonly after: number }
   | Open;
 
 export interface Open {
@@ -46,22 +48,29 @@ export const RARE = 0.005;
 /** A test does not measure a metric if so many runs lack it, or if fewer than a `share` of `many` runs have it. */
 const INCIDENTAL = { none: 12, share: 0.1, many: 30 };
 
-/** How B compares with A. The interval `likely` has no correction for rivals or for repeated looks. */
+/** How the mean of B compares with that of A. The interval `likely` has no correction for rivals or for repeated looks. */
 export function changeIn(
   { least }: ComparedMetric,
   pairs: readonly Paired[],
   { margin, rivals, looksOnce }: Pick<Criteria, "margin" | "rivals" | "looksOnce">,
 ) {
-  const shares = sharesBySeed(pairs, least);
+  const sums = sumsBySeed(pairs);
   const criteria = { better: "less", margin, configurations: 2, ignoresSmallDifferences: true } as const;
-  const { verdict, ratio, confidence } = compare(shares, { ...criteria, tests: rivals, looksOnce });
+  const { verdict, ratio, confidence } = compare(sums, { ...criteria, tests: rivals, looksOnce });
+  const likelyOf = (some: readonly Pair[]): Interval =>
+    compare(some, { ...criteria, tests: 1, looksOnce: true }).ratio;
+  const likely = likelyOf(sums);
   const isLarge = Math.abs(meanOf(pairs.map(({ a, b }) => b - a)) ?? least) >= least;
+  const isNegligible = (): boolean =>
+    !isLarge && likelyOf(sumsBySeed(pairs.map((pair) => ({ ...pair, a: pair.a + least })))).high <= 1;
   return {
-    shares,
+    sums,
     ratio,
     confidence,
     isLarge,
-    likely: compare(shares, { ...criteria, tests: 1, looksOnce: true }).ratio,
+    likely,
+    /** Whether B is shown to be at most this factor times A, or to exceed A by less than the metric's least difference. */
+    staysWithin: (factor: number): boolean => likely.high <= factor || isNegligible(),
     isSlower: verdict === "worse" && isLarge,
     isBetter: verdict === "better" && isLarge,
   };
@@ -88,14 +97,15 @@ export function decide(
       return open("not measured", `no run of ${sides[side]} has passed`, false, side);
   if (isIncidental(count.a, isFinal) && isIncidental(count.b, isFinal)) return { result: "absent" };
   const pairs = paired(metric.name, runs.a, runs.b);
-  const { shares, ratio, likely, isLarge, isSlower } = changeIn(metric, pairs, criteria);
+  const { ratio, likely, isSlower, staysWithin } = changeIn(metric, pairs, criteria);
+  const seeds = Math.min(count.a.tries, count.b.tries);
   const bound = 1 + limit / 100;
   // A lower bound of B can prove that the limit is broken, and one of A that it has held, but never the opposite.
   const [isCutInA, isCutInB] = [count.a, count.b].map(({ bounds, times }) => isMostlyBounds(bounds, times));
   const isProven = isSlower && (isFinal ? ratio.value : likely.low) > bound;
   if (isProven && !isCutInA) {
-    const before = typical(pairs.map(({ a }) => Math.max(a, metric.least)));
-    return { result: "broken", before, after: before * ratio.value };
+    const [before = 0, after = 0] = [meanOf(pairs.map(({ a }) => a)), meanOf(pairs.map(({ b }) => b))];
+    return { result: "broken", seeds, before, after };
   }
   if (isCutInB || isProven) {
     const side = isCutInB ? "b" : "a";
@@ -111,12 +121,13 @@ export function decide(
     const side = count.b.times === 0 || isRarer ? "b" : "a";
     return open("not measured", why, count[side].tries < INCIDENTAL.many, side);
   }
-  // The test weighs all seeds alike, so it overlooks a few very slow runs, which the plain means show.
-  const ofMeans = sumOf(pairs.map(({ b }) => b)) / sumOf(pairs.map(({ a }) => Math.max(a, metric.least)));
-  const isWithin = shares.length >= fewestPairs(1) && (!isLarge || Math.max(likely.high, ofMeans) <= bound);
-  if (isWithin || behavesAlike(runs)) return { result: "held" };
-  const change = Math.round(100 * (Math.max(ratio.value, ofMeans) - 1));
-  const why = `it has changed by ${change > 0 ? "+" : ""}${change}%, but ${counted(shares.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
+  if ((pairs.length >= fewestPairs(1) && staysWithin(bound)) || behavesAlike(runs))
+    return { result: "held", seeds };
+  const change = Math.round(100 * (ratio.value - 1));
+  const amount = Number.isFinite(change)
+    ? `has changed by ${change > 0 ? "+" : ""}${change}%`
+    : "was 0 before";
+  const why = `its mean ${amount}, but ${counted(pairs.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
   return open("too few runs", why, true);
 }
 
@@ -142,9 +153,4 @@ export function countIn({ name }: ComparedMetric, runs: readonly Measurement[]) 
 export function isIncidental({ times, tries }: ReturnType<typeof countIn>, isFinal: boolean): boolean {
   if (times === 0) return isFinal || tries >= INCIDENTAL.none;
   return tries >= INCIDENTAL.many && times < INCIDENTAL.share * tries;
-}
-
-/** Times differ by factors, so their mean is geometric. */
-function typical(values: readonly number[]): number {
-  return Math.exp(meanOf(values.map(Math.log)) ?? Number.NaN);
 }

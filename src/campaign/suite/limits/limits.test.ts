@@ -1,11 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../../core/runtime/random.ts";
-import { builtins } from "../../../registry.ts";
 import { cellsOf, parseSuite } from "../suite.ts";
-import { limitsOn, requireMeasurable } from "./declared.ts";
-import { Evidence } from "./evidence.ts";
+import { requireMeasurable } from "./declared.ts";
 import { counterparts, outlinesOf } from "./matching.ts";
-import { Measuring, REFERENCE_FIGURES } from "./measuring.ts";
+import { drawnNight } from "./testing/drawn.ts";
 
 const suiteOf = (matrices, fields = {}) => parseSuite({ name: "s", matrices, ...fields }, "test");
 
@@ -48,8 +46,6 @@ it.each([
 
 describe("a limit of 20% on a test with two seeds", () => {
   const suite = suiteOf([{ name: "m", seeds: 2 }], { maxSlowdown: { failover: 20 } });
-  const [cell] = cellsOf(suite, () => {});
-  const limits = limitsOn(cell, suite);
 
   /** A version of a store, whose failover takes 0.5 to 1.5 times `mean`. Versions with another `change` draw other times. */
   const store =
@@ -58,44 +54,7 @@ describe("a limit of 20% on a test with two seeds", () => {
       figures: { failover: mean * (0.5 + seededRandom(seed).fork(change).below(1000) / 1000) },
       ...more,
     });
-  const trialsOf = (version, { first, seeds }) =>
-    Array.from({ length: seeds }, (_, i) => ({
-      cell: "m",
-      seed: first + i,
-      status: "valid",
-      ...version(first + i),
-    }));
-
-  async function night(reference, tonight, stored = {}) {
-    const runs = { reference: 0, tonight: 0 };
-    const checkout = {
-      keyOf: () => "key",
-      async run(_, [batch]) {
-        runs.reference += batch.seeds;
-        return {
-          trials: trialsOf(reference, batch),
-          methods: { failover: 3 },
-          refused: new Map(),
-          seconds: 0,
-        };
-      },
-    };
-    const runCells = async ([{ seeds }]) => {
-      runs.tonight += seeds.length;
-      return trialsOf(tonight, { first: seeds.first, seeds: seeds.length });
-    };
-    const earlier = [{ outcome: () => REFERENCE_FIGURES.schema.parse(stored) }];
-    const evidenceOf = () => new Evidence(cell, [], { project: builtins });
-    const measuring = new Measuring([], earlier, { runCells, evidenceOf, limits: 1, seconds: Infinity });
-    const check = { cell, limits, source: { checkout }, decisions: new Map() };
-    await measuring.decide([check]);
-    return {
-      ...check.decisions.get(limits[0]),
-      runs,
-      stored: measuring.figuresOfCommits,
-      failures: measuring.failures,
-    };
-  }
+  const night = (...given) => drawnNight(suite, ...given);
 
   it.each([
     [1, "held"],
@@ -110,11 +69,20 @@ describe("a limit of 20% on a test with two seeds", () => {
     },
   );
 
-  it("holds after the first round if the behaviour has not changed", async () => {
+  it("holds if the behaviour has not changed, once a rare slow run would have shown", async () => {
     expect(await night(store("a"), store("a"))).toMatchObject({
       result: "held",
-      runs: { reference: 12, tonight: 12 },
+      runs: { reference: 36, tonight: 36 },
     });
+  });
+
+  it("still holds if the time ends while the night looks for rare slow runs", async () => {
+    expect(await night(store("a"), store("a"), {}, 20)).toMatchObject({ result: "held", seeds: 12 });
+  });
+
+  it("does not hold if the first slow run comes after the first round", async () => {
+    const stalling = (seed) => store("a", seed > 30 && seed % 8 === 0 ? 20 : 1)(seed);
+    expect(await night(store("a"), stalling)).toMatchObject({ result: "broken" });
   });
 
   it("has the same result whatever earlier nights have stored", async () => {
@@ -135,12 +103,7 @@ describe("a limit of 20% on a test with two seeds", () => {
     ["lower bounds tonight", store("a"), store("a", 1, { lowerBounds: ["failover"] }), "lower bound"],
     ["lower bounds before", store("a", 1, { lowerBounds: ["failover"] }), store("a", 3), "lower bound"],
     ["failovers that never end", store("a"), () => ({ figures: {} }), "not measured"],
-    [
-      "a few very slow runs",
-      store("a"),
-      (seed) => store("a", seed % 12 === 0 ? 26 : 1)(seed),
-      "too few runs",
-    ],
+    ["one very slow run", store("a"), (seed) => store("a", seed === 5 ? 100 : 1)(seed), "too few runs"],
   ])("does not hold with %s", async (_, reference, tonight, obstacle) => {
     expect(await night(reference, tonight)).toMatchObject({ result: "open", obstacle });
   });

@@ -7,11 +7,12 @@
  */
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
-import { meanOf } from "../../../../core/statistics.ts";
 import { listed } from "../../../../reports/html/format.ts";
 import { signatureOf } from "../../../findings/violation.ts";
 import { isComparable } from "../../../metrics/methods.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
+import { moments } from "../../../metrics/statistics/paired.ts";
+import { SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
 import type { CampaignFiles } from "../../../store/campaign-files.ts";
 import { canonicalJson, Measurement, measurementOf } from "../readings.ts";
 import { type Cell, isSimulated } from "../suite.ts";
@@ -147,7 +148,7 @@ export class Measuring {
   async fill(tests: readonly Pick<Check, "cell" | "limits">[]): Promise<void> {
     for (const isFirst of [true, false]) {
       const wanted = tests.map(({ cell, limits }) => {
-        const needs = limits.map((limit) => (isFirst ? 0 : runsNeeded(limit, this.runsOf(cell))));
+        const needs = limits.map((limit) => (isFirst ? 0 : runsNeeded(limit, cell, this.runsOf(cell))));
         const most = isSimulated(cell) ? SEEDS.stored : SEEDS.mostReal;
         return [cell, this.#nextSeeds(cell, Math.min(most, Math.max(SEEDS.first, ...needs)))] as const;
       });
@@ -160,21 +161,32 @@ export class Measuring {
     // The night's own runs suffice if tonight is its own reference, and they have measured the metric.
     for (const check of checks.filter(({ source }) => !source.checkout && !source.runs)) {
       const runs = this.runsOf(check.cell);
-      for (const limit of check.limits)
-        if (this.#decision(check, limit, { a: runs, b: runs }, false).result === "held")
-          check.decisions.set(limit, { result: "held" });
+      for (const limit of check.limits) {
+        const decision = this.#decision(check, limit, { a: runs, b: runs }, false);
+        if (decision.result === "held") check.decisions.set(limit, decision);
+      }
     }
     // Real clusters come last, since they would use up the time.
-    for (const isReal of [false, true])
-      for (let round = 0, open = checks.filter(({ cell }) => isSimulated(cell) !== isReal); ; round++) {
-        open = open.filter(isOpen);
-        if (open.length === 0 || this.#signal?.aborted) break;
-        await this.#playRound(open, round);
-      }
+    const simulated = checks.filter(({ cell }) => isSimulated(cell));
+    await this.#playRounds(simulated);
+    await this.#playRounds(checks.filter(({ cell }) => !isSimulated(cell)));
+    // A rare slow run on either side can reverse an early decision, so the remaining time goes to looking for such runs.
+    if (this.#secondsLeft <= 0) return;
+    const compared = simulated.filter(({ source }) => source.checkout || source.runs);
+    for (const { decisions } of compared)
+      for (const [limit, decision] of decisions)
+        if ("seeds" in decision && decision.seeds < SEEDS_FOR_RARE_EVENTS) decisions.delete(limit);
+    await this.#playRounds(compared, SEEDS_FOR_RARE_EVENTS);
   }
 
-  async #playRound(checks: readonly Check[], round: number): Promise<void> {
-    const plans = checks.map((check) => ({ check, ...this.#seedsOf(check, round) }));
+  /** Each round has at least `least` seeds. */
+  async #playRounds(checks: readonly Check[], least = 0): Promise<void> {
+    for (let round = 0; checks.some(isOpen) && !this.#signal?.aborted; round++)
+      await this.#playRound(checks.filter(isOpen), round, least);
+  }
+
+  async #playRound(checks: readonly Check[], round: number, least: number): Promise<void> {
+    const plans = checks.map((check) => ({ check, ...this.#seedsOf(check, round, least) }));
     for (const check of checks) if (check.source.checkout) this.#failIfForeign(check);
     for (const [checkout, own] of groupBy(plans, ({ check }) => check.source.checkout))
       if (checkout) await this.#runCheckout(checkout, own, round);
@@ -205,12 +217,12 @@ export class Measuring {
     if (failure) check.failure = failure;
   }
 
-  #seedsOf({ cell, source: { checkout, runs } }: Check, round: number) {
+  #seedsOf({ cell, source: { checkout, runs } }: Check, round: number, least: number) {
     const own = cell.untilBudget ? 0 : cell.seeds.length;
     const isReal = !isSimulated(cell);
     const most = Math.min(runs?.length ?? Infinity, Math.max(isReal ? SEEDS.mostReal : SEEDS.most, 2 * own));
     const doubled = Math.max(SEEDS.first, Math.min(SEEDS.own, cell.seeds.length)) * 2 ** round;
-    const count = Math.min(most, isReal && checkout ? round + 1 : doubled);
+    const count = Math.min(most, isReal && checkout ? round + 1 : Math.max(least, doubled));
     const seeds =
       isReal && checkout
         ? range(count)
@@ -375,15 +387,15 @@ function nextBatch({ id }: Cell, seeds: readonly number[], table: Table): Seeds 
 /** The sum of the normal quantiles for the interval of the test (97.5%) and for its power (99%). */
 const QUANTILES = 4.3;
 
-function runsNeeded({ metric, percent }: Limit, runs: readonly Measurement[]): number {
+function runsNeeded({ metric, percent }: Limit, cell: Cell, runs: readonly Measurement[]): number {
   const { times, tries, bounds } = countIn(metric, runs);
   if (times === 0 || isMostlyBounds(bounds, times)) return 0;
-  const logs = runs
-    .flatMap(({ figures }) => figures?.[metric.name] ?? [])
-    .map((each) => Math.log(Math.max(each, metric.least)));
-  const mean = meanOf(logs) ?? 0;
-  const variance = meanOf(logs.map((each) => (each - mean) ** 2)) ?? 0;
-  return Math.ceil((2 * variance * (QUANTILES / Math.log(1 + percent / 100)) ** 2 * tries) / times);
+  const { mean, deviation } = moments(runs.flatMap(({ figures }) => figures?.[metric.name] ?? []));
+  const allowed = Math.max(metric.least, (mean * percent) / 100);
+  // The test compares tonight with the reference times the limit's factor, which scales the reference's spread too.
+  const variance = deviation ** 2 * (1 + (1 + percent / 100) ** 2);
+  const needed = Math.ceil((variance * (QUANTILES / allowed) ** 2 * tries) / times);
+  return Math.max(needed, isSimulated(cell) ? SEEDS_FOR_RARE_EVENTS : 0);
 }
 
 function passing(runs: readonly Measurement[]): readonly Measurement[] {

@@ -2,11 +2,11 @@
 
 import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
-import { seededRandom } from "../../../../core/runtime/random.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { rankOf } from "../../../../core/statistics/rank.ts";
-import { type Interval, resampled } from "../../../../core/statistics.ts";
+import { type Interval, sumOf } from "../../../../core/statistics.ts";
 import { byLatency, type Request } from "../../../metrics/requests.ts";
+import { type Bucket, boundsOfPercentile } from "../../../metrics/statistics/percentile.ts";
 
 /** By kind of operation, a histogram of milliseconds to three digits. Null stands for the requests without a response. */
 export const Latencies = z.record(z.string(), z.array(z.tuple([z.number().nullable(), z.number()])));
@@ -26,7 +26,7 @@ export function latenciesByKind(requests: readonly Request[]): Latencies {
 /** A percentile is Infinity if it falls among the requests without a response. */
 export class PooledLatencies {
   /** Slowest first. */
-  readonly #buckets: readonly { readonly ms: number; readonly count: number; readonly run: number }[];
+  readonly #buckets: readonly Bucket[];
   /** The number of requests of each run. */
   readonly #counts: readonly number[];
 
@@ -40,21 +40,21 @@ export class PooledLatencies {
       .sort((a, b) => b.ms - a.ms || 0);
   }
 
-  /** A run counts as often as `runs` lists it. */
-  percentile(share: number, runs: readonly number[] = [...this.#counts.keys()]): number {
-    const weights = this.#counts.map(() => 0);
-    for (const run of runs) weights[run] = (weights[run] as number) + 1;
-    const total = runs.reduce((sum, run) => sum + (this.#counts[run] as number), 0);
-    let slower = total - rankOf(share, total);
-    for (const { ms, count, run } of this.#buckets) {
-      slower -= count * (weights[run] as number);
+  get requests(): number {
+    return sumOf(this.#counts);
+  }
+
+  percentile(share: number): number {
+    let slower = this.requests - rankOf(share, this.requests);
+    for (const { ms, count } of this.#buckets) {
+      slower -= count;
       if (slower <= 0) return ms;
     }
     return Number.NaN;
   }
 
-  /** Whole runs are resampled, since the requests of one run are slow together. */
+  /** The interval has no upper end if the requests are too few for the percentile. */
   interval(share: number): Interval {
-    return resampled([[...this.#counts.keys()]], ([runs]) => this.percentile(share, runs), seededRandom(0));
+    return { value: this.percentile(share), ...boundsOfPercentile(share, this.#buckets, this.#counts) };
   }
 }

@@ -1,0 +1,132 @@
+/** How often studies, nights and comparisons of commits give each answer, on outages that are drawn instead of measured. */
+import { type Random, seededRandom } from "../../../core/runtime/random.ts";
+import { drawnNight } from "../../campaign/suite/limits/testing/drawn.ts";
+import { parseSuite, type Suite } from "../../campaign/suite/suite.ts";
+import { baselineOf, changesOf } from "../../campaign/tune/baseline.ts";
+import { type Rated, rate } from "../../campaign/tune/rating.ts";
+import { race } from "../../campaign/tune/testing/synthetic.ts";
+import { isUnknown } from "../../compare/comparison.ts";
+import { compareDrawn } from "./drawn.ts";
+
+type Draw = (random: Random) => number;
+
+const normal: Draw = (random) => Math.sqrt(random.exponential(2)) * Math.cos(2 * Math.PI * random.next());
+const steady: Draw = (random) => 0.9 + 0.2 * random.next();
+
+function poisson(random: Random, mean: number): number {
+  let count = 0;
+  for (let time = random.exponential(1); time < mean; time += random.exponential(1)) count++;
+  return count;
+}
+
+/** Each kind has a mean of 1. */
+export const KINDS = {
+  "log-normal": (random) => Math.exp(normal(random) - 0.5),
+  Poisson: (random) => poisson(random, 1),
+  exponential: (random) => random.exponential(1),
+  "a tenth six times slower": (random) => (steady(random) * (random.chance(0.1) ? 6 : 1)) / 1.5,
+} satisfies { readonly [kind: string]: Draw };
+
+/** In percent. Twice this limit is what a tenth of the runs add if they are six times slower. */
+const LIMIT = 25;
+/** In percent: the margin of studies, and the limit under which a slowdown of 30% has to be found. */
+const MARGIN = 10;
+
+/** The outages of A and of B with one seed. */
+type Truth = (kind: Draw, random: Random) => readonly [a: number, b: number];
+type Answer = "worse" | "not worse" | "undecided";
+/** `limit` is in percent. */
+type Decider = (outages: (seed: number) => readonly [number, number], limit: number) => Promise<Answer>;
+
+interface Question {
+  readonly truth: Truth;
+  readonly limit: number;
+  /** The answer that is counted, and the range in which its share has to be. */
+  readonly counted: Answer;
+  readonly required: readonly [least: number, most: number];
+}
+
+/** A steady rival is the hardest, since it does not hide the skewed side's lucky seeds behind its own spread. */
+export const QUESTIONS = {
+  "equal means, rated worse": {
+    truth: (kind, random) => [kind(random), steady(random)],
+    limit: MARGIN,
+    counted: "worse",
+    required: [0, 0.05],
+  },
+  "twice the limit, not worse": {
+    truth: (kind, random) => [steady(random), (1 + (2 * LIMIT) / 100) * kind(random)],
+    limit: LIMIT,
+    counted: "not worse",
+    required: [0, 0.05],
+  },
+  "30% slower, found": {
+    truth(kind, random) {
+      const usual = kind(random);
+      return [usual * steady(random), 1.3 * usual * steady(random)];
+    },
+    limit: MARGIN,
+    counted: "worse",
+    required: [0.95, 1],
+  },
+} satisfies { readonly [name: string]: Question };
+
+function suiteOf(outage: number): Suite {
+  return parseSuite({ name: "s", maxSlowdown: { outage }, matrices: [{ name: "m", seeds: 2 }] }, "s");
+}
+
+/** A study with a goal is counted as "worse" whichever side it rates so, unless B really is worse. */
+function study(goal: string | undefined): Decider {
+  return async (outages, margin) => {
+    const [given, measured] = race(2, (i, _, seed) => ({ outage: outages(seed)[i] as number }), {
+      goal,
+      margin,
+    });
+    const rated = rate(given, measured, false, () => false);
+    const [a, b] = rated as [Rated, Rated];
+    if (baselineOf(given, rated) === undefined) {
+      if (b.standing === "worse") return "worse";
+      return b.standing === "as good" || a.standing === "as good" || a.standing === "worse"
+        ? "not worse"
+        : "undecided";
+    }
+    const verdict = changesOf(given, b, rated)[0]?.verdict ?? "undecided";
+    return verdict === "worse" || verdict === "undecided" ? verdict : "not worse";
+  };
+}
+
+export const DECIDERS = {
+  study: study("outage"),
+  "study without a goal": study(undefined),
+  async night(outages, limit) {
+    const version = (side: 0 | 1) => (seed: number) => ({ figures: { outage: outages(seed)[side] } });
+    const { result } = await drawnNight(suiteOf(limit), version(0), version(1));
+    return result === "broken" ? "worse" : result === "held" ? "not worse" : "undecided";
+  },
+  async "--against"(outages, limit) {
+    const { compared } = await compareDrawn(suiteOf(limit), (side, _, seed) => ({
+      figures: { outage: outages(seed)[side === "a" ? 0 : 1] },
+      cpuSeconds: 0.5,
+    }));
+    return compared.worse ? "worse" : isUnknown(compared) ? "undecided" : "not worse";
+  },
+} satisfies { readonly [name: string]: Decider };
+
+/** The share of `times` independent experiments that give the counted answer. */
+export async function shareOf(
+  decide: Decider,
+  question: Question,
+  kind: Draw,
+  times: number,
+): Promise<number> {
+  let count = 0;
+  for (let i = 0; i < times; i++) {
+    const [random, drawn] = [seededRandom(i), new Map<number, readonly [number, number]>()];
+    const outages = (seed: number): readonly [number, number] => {
+      if (!drawn.has(seed)) drawn.set(seed, question.truth(kind, random));
+      return drawn.get(seed) as readonly [number, number];
+    };
+    if ((await decide(outages, question.limit)) === question.counted) count++;
+  }
+  return count / times;
+}

@@ -1,0 +1,69 @@
+/** Decides the first limit of a suite's only test as a night does, with trials that are drawn instead of run. */
+
+import { METHODS } from "../../../../metrics/methods.ts";
+import { builtins } from "../../../../registry.ts";
+import type { Session } from "../../../../run/session.ts";
+import type { CampaignFiles } from "../../../../store/campaign-files.ts";
+import { type Cell, cellsOf, type Suite } from "../../suite.ts";
+import type { Trial } from "../../trial.ts";
+import type { Checkout } from "../commits.ts";
+import type { Decision } from "../decision.ts";
+import { type Limit, limitsOn } from "../declared.ts";
+import { Evidence } from "../evidence.ts";
+import { type Check, Measuring, REFERENCE_FIGURES, type RunCells } from "../measuring.ts";
+
+/** What one version of the code does with a seed. */
+export type Version = (seed: number) => Partial<Trial>;
+
+/** `stored` are the figures of the reference from an earlier night. Each run of the reference takes one of the `seconds`. */
+export async function drawnNight(
+  suite: Suite,
+  reference: Version,
+  tonight: Version,
+  stored = {},
+  seconds = Infinity,
+) {
+  const cell = cellsOf(suite, () => {})[0] as Cell;
+  const limits = limitsOn(cell, suite);
+  const runs = { reference: 0, tonight: 0 };
+  const trialsOf = (version: Version, first: number, length: number): Trial[] =>
+    Array.from(
+      { length },
+      (_, i) => ({ cell: cell.id, seed: first + i, status: "valid", ...version(first + i) }) as Trial,
+    );
+  const checkout = {
+    keyOf: () => "key",
+    async run(_: string, [{ first, seeds }]: [{ first: number; seeds: number }], left: number) {
+      const count = Math.min(seeds, left);
+      runs.reference += count;
+      return {
+        trials: trialsOf(reference, first, count),
+        methods: METHODS,
+        refused: new Map(),
+        seconds: count,
+      };
+    },
+  } as unknown as Checkout;
+  const runCells: RunCells = async (cells) =>
+    cells.flatMap(({ seeds }) => {
+      runs.tonight += seeds.length;
+      return trialsOf(tonight, seeds.first, seeds.length);
+    });
+  const earlier = [{ outcome: () => REFERENCE_FIGURES.schema.parse(stored) } as unknown as CampaignFiles];
+  const evidenceOf = () => new Evidence(cell, [], { project: builtins } as Session);
+  const measuring = new Measuring([], earlier, {
+    runCells,
+    evidenceOf,
+    limits: 1,
+    seconds,
+    signal: undefined,
+  });
+  const check = { cell, limits, source: { checkout }, decisions: new Map() } as Check;
+  await measuring.decide([check]);
+  return {
+    ...(check.decisions.get(limits[0] as Limit) as Decision),
+    runs,
+    stored: measuring.figuresOfCommits,
+    failures: measuring.failures,
+  };
+}
