@@ -99,8 +99,8 @@ it("decides a small suite within a budget that allows only one round", async () 
 
 it("adds no seeds if many tests go exactly alike on both sides", async () => {
   const steady: Store = () => ({ figures: { latency: 5 } });
-  const many = { matrices: Array.from({ length: 20 }, (_, i) => ({ name: `m${i}` })) };
+  const many = { matrices: Array.from({ length: 36 }, (_, i) => ({ name: `m${i}` })) };
   expect(await answersOf(1, steady, steady, many)).toEqual([
-    { text: expect.stringMatching(/^not worse/), cpuSeconds: expect.closeTo(18) },
+    { text: expect.stringMatching(/^not worse/), cpuSeconds: expect.closeTo(24.4) },
   ]);
 });

@@ -262,6 +262,30 @@ describe("two suites", () => {
       expect(named(compared, "median latency, ms: one")?.doubt).toContain("+200%");
     });
 
+    it("decide by the mean outage that they show, however few runs are slow", () => {
+      const side = (stalls: number[]) => ({
+        summary: suite(0),
+        trials: Array.from({ length: 50 }, (_, seed) => ({
+          ...{ ...empty, cell: "one", seed },
+          figures: { outage: stalls.includes(seed) ? 13 : 0.7 },
+        })),
+      });
+      const rules = { looksOnce: true, maxSlowdown: { outage: 50 } };
+      const compared = compareSuites(side([]), side([6, 11, 48, 49]), rules);
+      const { a, b, change, doubt } = named(compared, "mean outage during faults, s");
+      expect(change.ratio.value).toBeCloseTo(b.value / a.value);
+      expect(doubt).toContain("+141%");
+    });
+
+    it("are not unsettled by the median latency of one run that faults have covered", () => {
+      const after = trials({}, 200).map((trial, i) =>
+        i === 7 ? { ...trial, figures: { latency: 3_000 } } : trial,
+      );
+      expect(
+        named(compare(suite(0), suite(0), trials({}, 200), after), "median latency, ms").doubt,
+      ).toBeUndefined();
+    });
+
     it("compare nights that had different seeds", () => {
       const later = trials({ one: 2, two: 2 }).map((trial) => ({ ...trial, seed: 1_000 + trial.seed }));
       expect(of(trials({}), later)).toContain("worse: median latency, ms");

@@ -17,6 +17,7 @@ import { isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
 import { SEEDS_FOR_RARE_EVENTS } from "../metrics/statistics/rare.ts";
+import { isGeometric, logOf } from "../metrics/statistics/ratio.ts";
 import { COMPARED, type ComparedMetric, isWatched, possible } from "../metrics/table.ts";
 import type { Assessment, ComparedSuite, ComparedTrial, Rules } from "./assessment.ts";
 import { type Difference, LETTERS, percentOf } from "./comparison.ts";
@@ -124,18 +125,23 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const { sides = LETTERS, looksOnce, isInterim = false } = rules;
   const criteria = { margin, limit, rivals, looksOnce, isFinal: !isInterim };
   // The interval `likely` raises doubts and steers further trials, but never makes B worse.
-  const { sums, ratio, confidence, likely, staysWithin, isLarge, isSlower, isBetter } = changeIn(
-    figure,
-    pairs,
-    criteria,
-  );
+  const {
+    seeds: bySeed,
+    ratio,
+    confidence,
+    likely,
+    staysWithin,
+    isLarge,
+    isSlower,
+    isBetter,
+  } = changeIn(figure, pairs, criteria);
   // A limit that the suite states has to hold in each test, as in a night.
   const decision =
     isStated && tests.length === 1 ? decide(figure, tests[0] as Test, criteria, sides) : undefined;
   const bound = 1 + limit / 100;
   const isWorse = decision ? decision.result === "broken" : isSlower && ratio.value > bound;
   const isSuspect = isLarge && likely.low > 1 && ratio.value > 1 + margin / 100;
-  const isFew = sums.length < fewestPairs(rivals);
+  const isFew = bySeed.length < fewestPairs(rivals);
   const isUnchanged = pairs.length > 0 && tests.every(behavesAlike);
   const isThin = isWhole && !isUnchanged && !isBetter && (isFew || !staysWithin(toRuleOut));
   const [inA, inB] = [
@@ -149,7 +155,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     ),
   ];
   const isRequired = !isSecondary && (inB.times === 0 || !isIncidental(inB, false));
-  const [subject, seeds] = [subjectOf(series), counted(sums.length, "seed")];
+  const [subject, seeds] = [subjectOf(series), counted(bySeed.length, "seed")];
   const doubtOf = (): string | undefined => {
     if (decision?.result === "open") return `the limit on ${subject} was not checked: ${decision.why}`;
     if (isStated) return undefined;
@@ -163,10 +169,10 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
       return `${subject} was measured in ${inA.times} of ${inA.tries} runs of ${sides.a}, but only in ${inB.times} of ${inB.tries} runs of ${sides.b}`;
     const isNearlySure = isWhole
       ? changeIn(figure, pairs, { margin, rivals: rivals / 2, looksOnce: true }).isSlower
-      : sums.length >= GLARING.seeds && sums.every(([own, other]) => own > GLARING.factor * other);
+      : bySeed.length >= GLARING.seeds && bySeed.every(([own, other]) => own > GLARING.factor * other);
     const isDoubled =
       !figure.isOfFaults &&
-      sums.length >= (isWhole ? 1 : DOUBLED.seeds) &&
+      bySeed.length >= (isWhole ? 1 : DOUBLED.seeds) &&
       pairs.every(({ a, b }) => isMuchHigher(figure, a, b) && b > DOUBLED.factor * a);
     const isGlaring = isThin && isRequired && isLarge && ratio.value > GLARING.factor;
     if (((isSuspect && isNearlySure) || isDoubled || isGlaring) && ratio.value > bound)
@@ -189,7 +195,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     a: rules.isInterim ? "" : meanIn(figure, pairs, "a"),
     b: rules.isInterim ? "" : meanIn(figure, pairs, "b"),
     standing: isWorse ? "worse" : isSlower ? "other" : isBetter ? "better" : "same",
-    seeds: sums.length,
+    seeds: bySeed.length,
     ...(figure.percentile !== undefined && timedOutIn((side) => timedOutShare(series, side))),
     ...(isUnchanged && { isIdentical: true }),
     ...(!isFew && { change: { ratio, confidence, margin: limit } }),
@@ -239,8 +245,12 @@ function timedOutShare({ figure, tests }: Series, side: "a" | "b"): number {
   return meanOf(reached) ?? 0;
 }
 
-function meanIn({ name }: ComparedMetric, pairs: readonly Paired[], side: "a" | "b"): Interval | "" {
-  return pairs.length === 0 ? "" : possible(name, interval(pairs.map((pair) => pair[side])));
+function meanIn(metric: ComparedMetric, pairs: readonly Paired[], side: "a" | "b"): Interval | "" {
+  if (pairs.length === 0) return "";
+  const values = pairs.map((pair) => pair[side]);
+  if (!isGeometric(metric)) return possible(metric.name, interval(values));
+  const { value, low, high } = interval(values.map(logOf));
+  return { value: Math.exp(value), low: Math.exp(low), high: Math.exp(high) };
 }
 
 function partOf({ isWhole, isSecondary, tests }: Series): string[] {

@@ -11,7 +11,7 @@ import { type Methods, methodOf } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
 import { interval } from "../metrics/statistics/paired.ts";
 import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
-import { compare, type Pair, shownRatio } from "../metrics/statistics/ratio.ts";
+import { compare, isGeometric, type Pair, shownRatio } from "../metrics/statistics/ratio.ts";
 import { COMPARED, findMetric, kindOf, possible } from "../metrics/table.ts";
 import { movement, nounOf } from "../metrics/words.ts";
 import { isDeterministic } from "../registry.ts";
@@ -310,7 +310,15 @@ function changeOf(
   { margin, tests, looksOnce }: Yardstick,
 ): Assessment {
   const { name, better, unit } = metric;
-  const criteria = { better, margin, configurations: 2, tests, looksOnce, ignoresSmallDifferences: true };
+  const criteria = {
+    better,
+    margin,
+    configurations: 2,
+    tests,
+    looksOnce,
+    ignoresSmallDifferences: true,
+    isGeometric: isGeometric(metric),
+  };
   const { verdict, ratio, confidence } = compare(pairs, criteria, shownRatio(metric, after, before));
   const change = Number.isNaN(ratio.value) ? {} : { change: { ratio, confidence, margin } };
   if (verdict !== "undecided") return { standing: verdict === "equivalent" ? "same" : verdict, ...change };

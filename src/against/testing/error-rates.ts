@@ -5,7 +5,7 @@ import { parseSuite, type Suite } from "../../campaign/suite/suite.ts";
 import { baselineOf, changesOf } from "../../campaign/tune/baseline.ts";
 import { type Rated, rate } from "../../campaign/tune/rating.ts";
 import { race } from "../../campaign/tune/testing/synthetic.ts";
-import { isUnknown } from "../../compare/comparison.ts";
+import { isUnknown, rowsIn } from "../../compare/comparison.ts";
 import { compareDrawn } from "./drawn.ts";
 
 type Draw = (random: Random) => number;
@@ -34,15 +34,15 @@ const MARGIN = 10;
 
 /** The outages of A and of B with one seed. */
 type Truth = (kind: Draw, random: Random) => readonly [a: number, b: number];
-type Answer = "worse" | "not worse" | "undecided";
+type Answer = "worse" | "better" | "not worse" | "undecided";
 /** `limit` is in percent. */
 type Decider = (outages: (seed: number) => readonly [number, number], limit: number) => Promise<Answer>;
 
 interface Question {
   readonly truth: Truth;
   readonly limit: number;
-  /** The answer that is counted, and the range in which its share has to be. */
-  readonly counted: Answer;
+  /** The answers on B that are counted, and the range in which their share has to be. */
+  readonly counted: readonly Answer[];
   readonly required: readonly [least: number, most: number];
 }
 
@@ -51,13 +51,13 @@ export const QUESTIONS = {
   "equal means, rated worse": {
     truth: (kind, random) => [kind(random), steady(random)],
     limit: MARGIN,
-    counted: "worse",
+    counted: ["worse", "better"],
     required: [0, 0.05],
   },
   "twice the limit, not worse": {
     truth: (kind, random) => [steady(random), (1 + (2 * LIMIT) / 100) * kind(random)],
     limit: LIMIT,
-    counted: "not worse",
+    counted: ["not worse", "better"],
     required: [0, 0.05],
   },
   "30% slower, found": {
@@ -66,7 +66,7 @@ export const QUESTIONS = {
       return [usual * steady(random), 1.3 * usual * steady(random)];
     },
     limit: MARGIN,
-    counted: "worse",
+    counted: ["worse"],
     required: [0.95, 1],
   },
 } satisfies { readonly [name: string]: Question };
@@ -75,7 +75,6 @@ function suiteOf(outage: number): Suite {
   return parseSuite({ name: "s", maxSlowdown: { outage }, matrices: [{ name: "m", seeds: 2 }] }, "s");
 }
 
-/** A study with a goal is counted as "worse" whichever side it rates so, unless B really is worse. */
 function study(goal: string | undefined): Decider {
   return async (outages, margin) => {
     const [given, measured] = race(2, (i, _, seed) => ({ outage: outages(seed)[i] as number }), {
@@ -86,12 +85,12 @@ function study(goal: string | undefined): Decider {
     const [a, b] = rated as [Rated, Rated];
     if (baselineOf(given, rated) === undefined) {
       if (b.standing === "worse") return "worse";
-      return b.standing === "as good" || a.standing === "as good" || a.standing === "worse"
-        ? "not worse"
-        : "undecided";
+      if (a.standing === "worse") return "better";
+      return [a, b].some(({ standing }) => standing === "as good") ? "not worse" : "undecided";
     }
     const verdict = changesOf(given, b, rated)[0]?.verdict ?? "undecided";
-    return verdict === "worse" || verdict === "undecided" ? verdict : "not worse";
+    if (verdict === "equivalent" || verdict === "no worse") return "not worse";
+    return verdict === "unmeasured" ? "undecided" : verdict;
   };
 }
 
@@ -108,11 +107,12 @@ export const DECIDERS = {
       figures: { outage: outages(seed)[side === "a" ? 0 : 1] },
       cpuSeconds: 0.5,
     }));
+    if (rowsIn(compared).some(({ standing }) => standing === "better")) return "better";
     return compared.worse ? "worse" : isUnknown(compared) ? "undecided" : "not worse";
   },
 } satisfies { readonly [name: string]: Decider };
 
-/** The share of `times` independent experiments that give the counted answer. */
+/** The share of `times` independent experiments that give a counted answer. */
 export async function shareOf(
   decide: Decider,
   question: Question,
@@ -126,7 +126,7 @@ export async function shareOf(
       if (!drawn.has(seed)) drawn.set(seed, question.truth(kind, random));
       return drawn.get(seed) as readonly [number, number];
     };
-    if ((await decide(outages, question.limit)) === question.counted) count++;
+    if (question.counted.includes(await decide(outages, question.limit))) count++;
   }
   return count / times;
 }

@@ -12,7 +12,7 @@ it("drops a clear loser, and adds seeds to a close rival until that has lost too
   }));
   expect(conclusion.rated.map(({ standing }) => standing)).toEqual(["best", "worse", "worse"]);
   const [best, close, clear = 0] = seedsOf(conclusion);
-  expect(close).toBe(best);
+  expect(best).toBeGreaterThanOrEqual(close);
   expect(close).toBeGreaterThan(clear);
   expect(conclusion.scope.notTried).toEqual([]);
 });
@@ -22,7 +22,18 @@ it("takes a dropped configuration back if the leader breaks a limit with a later
     limits: { unserved: "0%" },
   });
   expect(conclusion.rated.map(({ standing }) => standing)).toEqual(["bad", "best"]);
-  expect(seedsOf(conclusion)[1]).toBe(20);
+  expect(seedsOf(conclusion)[1]).toBe(36);
+});
+
+it("does not drop a steady configuration for a rival whose first stall comes late", () => {
+  const { rated } = raced(2, (i, random, seed) => ({
+    outage: (i === 0 ? 0.7 : seed > 20 && seed % 8 === 0 ? 12 : 0.3) * (0.9 + 0.2 * random.next()),
+  }));
+  expect(rated[0].standing).toBe("best");
+  expect(rated[1].groups.outage).toMatchObject([
+    { mean: expect.closeTo(0.3, 1) },
+    { mean: expect.closeTo(12, -1) },
+  ]);
 });
 
 it("calls two goals of 0 equivalent, and lets the changes of leader break the tie", () => {

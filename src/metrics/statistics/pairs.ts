@@ -1,7 +1,8 @@
 /** Pairs the runs of two sides, so that neither the plan nor the drawn faults make a difference within a pair. */
 import { groupBy } from "../../../core/history/group.ts";
 import { sumOf } from "../../../core/statistics.ts";
-import type { Pair } from "./ratio.ts";
+import type { Metric } from "../metric.ts";
+import { isGeometric, meanFor, type Pair } from "./ratio.ts";
 
 export interface Pairable {
   readonly seed: number;
@@ -37,10 +38,15 @@ export function valuesOf(metric: string, trials: readonly Pairable[]): ReadonlyM
   );
 }
 
-/** The sums of B and of A for each seed. Tests draw the same faults from one seed, so its pairs count as one. */
-export function sumsBySeed(pairs: readonly Paired[]): Pair[] {
+/**
+ * What B and A have measured with each seed. Tests draw the same faults from one seed, so its pairs count as one. Plain
+ * values are added up, so that the ratio of all seeds is the ratio of the plain means.
+ */
+export function bySeed(metric: Metric, pairs: readonly Paired[]): Pair[] {
+  const total = (values: readonly number[]): number =>
+    isGeometric(metric) ? meanFor(metric, values) : sumOf(values);
   return [...groupBy(pairs, ({ seed }) => seed).values()].map((same) => [
-    sumOf(same.map(({ b }) => b)),
-    sumOf(same.map(({ a }) => a)),
+    total(same.map(({ b }) => b)),
+    total(same.map(({ a }) => a)),
   ]);
 }

@@ -35,6 +35,28 @@ export interface Criteria extends Pick<Metric, "better"> {
   readonly ignoresSmallDifferences?: boolean;
   /** Set if the number of seeds did not depend on what they measured. The interval is then narrower. */
   readonly looksOnce?: boolean;
+  /** Set to compare geometric means, as {@link isGeometric} asks. */
+  readonly isGeometric?: boolean;
+}
+
+/**
+ * The median latencies of several runs have a geometric mean, and all other figures a plain mean. If faults cover half of
+ * one run, its median is a hundred times the usual median, although the median of all requests hardly moves.
+ */
+export function isGeometric({ percentile }: Pick<Metric, "percentile">): boolean {
+  return percentile === 0.5;
+}
+
+/** The mean by which runs are compared in this metric. */
+export function meanFor(metric: Pick<Metric, "percentile">, values: readonly number[]): number {
+  return isGeometric(metric)
+    ? Math.exp(meanOf(values.map(logOf)) ?? Number.NaN)
+    : (meanOf(values) ?? Number.NaN);
+}
+
+/** A latency below a microsecond counts as a microsecond, so that its logarithm is finite. */
+export function logOf(ms: number): number {
+  return Math.log(Math.max(ms, 1e-3));
 }
 
 /** What two configurations measured with one seed. Neither is negative. */
@@ -61,7 +83,8 @@ function pairsOf(metric: string, own: Runs, other: Runs): readonly Pair[] {
 }
 
 /** Compares two configurations of a study by the figures that the study shows, which come from all their runs. */
-export function compareFigures(metric: Metric, own: Runs, other: Runs, criteria: Criteria): Comparison {
+export function compareFigures(metric: Metric, own: Runs, other: Runs, given: Criteria): Comparison {
+  const criteria = { ...given, isGeometric: isGeometric(metric) };
   const [mine, theirs] = [own, other].map(({ readings }) =>
     readings.flatMap(({ samples }) => samples[metric.name]?.value ?? []),
   ) as [number[], number[]];
@@ -70,7 +93,7 @@ export function compareFigures(metric: Metric, own: Runs, other: Runs, criteria:
   if (shown === undefined || own.readings.length === other.readings.length)
     return compare(pairs, criteria, shown);
   // A rare event in a seed that only one side has run must weigh as much as it would in a pair.
-  const [myMean = 0, theirMean = 0] = [meanOf(mine), meanOf(theirs)];
+  const [myMean, theirMean] = [meanFor(metric, mine), meanFor(metric, theirs)];
   const { ratio } = compare(
     own.readings.length > other.readings.length
       ? mine.map((value) => [value, theirMean])
@@ -123,7 +146,7 @@ export function compare(all: readonly Pair[], criteria: Criteria, shown?: Interv
   const n = pairs.length;
   if (n === 0)
     return { verdict: "undecided", ratio: { value: Number.NaN, low: 0, high: Infinity }, confidence: 1 };
-  const intervalAt = withWorstPairTwice(pairs);
+  const intervalAt = (criteria.isGeometric ? ofLogarithms : withWorstPairTwice)(pairs);
   const asShown = (paired: Interval): Interval => {
     if (shown === undefined) return paired;
     const { value } = shown;
@@ -139,7 +162,7 @@ export function compare(all: readonly Pair[], criteria: Criteria, shown?: Interv
   const singles = pairs.map(([own, other]) => own / other);
   const ofPairs =
     n < fewest
-      ? asShown({ value: ratioOf(pairs), low: Math.min(...singles), high: Math.max(...singles) })
+      ? asShown({ value: intervalAt(1).value, low: Math.min(...singles), high: Math.max(...singles) })
       : intervalAfter(n);
   const ratio = hull(ofPairs, shown ?? ofPairs);
   const confidence = 1 - (n < fewest ? 2 / (1 << n) : LEVEL / tests);
@@ -200,6 +223,18 @@ function withWorstPairTwice(pairs: readonly Pair[]): (critical: number) => Inter
     low: Math.min(value, lower(critical * count).low),
     high: Math.max(value, upper(critical * count).high),
   });
+}
+
+/** Fieller's interval is for positive values, and no logarithm of a ratio of latencies is below minus this offset. */
+const OFFSET = 100;
+
+/** The ratio of the geometric means. With a divisor of 1 in each pair, Fieller's interval is Student's. */
+function ofLogarithms(pairs: readonly Pair[]): (critical: number) => Interval {
+  const intervalAt = withWorstPairTwice(pairs.map(([own, other]) => [OFFSET + logOf(own) - logOf(other), 1]));
+  return (critical) => {
+    const { value, low, high } = intervalAt(critical);
+    return { value: Math.exp(value - OFFSET), low: Math.exp(low - OFFSET), high: Math.exp(high - OFFSET) };
+  };
 }
 
 /** The ratios r around the measured ratio for which the test accepts the differences own - r * other (Fieller, 1954). */

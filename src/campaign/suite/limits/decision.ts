@@ -1,10 +1,10 @@
 /** Decides whether one metric of one test has kept its limit. Nights, `--against` and `compare` all decide here. */
-import { type Interval, meanOf, pValue } from "../../../../core/statistics.ts";
+import { pValue } from "../../../../core/statistics.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
 import { fewestPairs } from "../../../metrics/statistics/paired.ts";
-import { type Paired, paired, sumsBySeed } from "../../../metrics/statistics/pairs.ts";
-import { compare, type Pair } from "../../../metrics/statistics/ratio.ts";
+import { bySeed, type Paired, paired } from "../../../metrics/statistics/pairs.ts";
+import { compare, isGeometric, meanFor } from "../../../metrics/statistics/ratio.ts";
 import { COMPARED, type ComparedMetric } from "../../../metrics/table.ts";
 import type { Measurement } from "../readings.ts";
 import type { Obstacle } from "./trend.ts";
@@ -50,21 +50,40 @@ const INCIDENTAL = { none: 12, share: 0.1, many: 30 };
 
 /** How the mean of B compares with that of A. The interval `likely` has no correction for rivals or for repeated looks. */
 export function changeIn(
-  { least }: ComparedMetric,
+  metric: ComparedMetric,
   pairs: readonly Paired[],
   { margin, rivals, looksOnce }: Pick<Criteria, "margin" | "rivals" | "looksOnce">,
 ) {
-  const sums = sumsBySeed(pairs);
-  const criteria = { better: "less", margin, configurations: 2, ignoresSmallDifferences: true } as const;
-  const { verdict, ratio, confidence } = compare(sums, { ...criteria, tests: rivals, looksOnce });
-  const likelyOf = (some: readonly Pair[]): Interval =>
-    compare(some, { ...criteria, tests: 1, looksOnce: true }).ratio;
-  const likely = likelyOf(sums);
-  const isLarge = Math.abs(meanOf(pairs.map(({ a, b }) => b - a)) ?? least) >= least;
+  const { least } = metric;
+  const meanIn = (some: readonly Paired[], side: "a" | "b"): number =>
+    meanFor(
+      metric,
+      some.map((pair) => pair[side]),
+    );
+  const compareMeans = (some: readonly Paired[], tests: number, looksOnce: boolean) => {
+    const criteria = { better: "less", margin, configurations: 2, tests, looksOnce } as const;
+    const value = meanIn(some, "b") / meanIn(some, "a");
+    return compare(
+      bySeed(metric, some),
+      { ...criteria, ignoresSmallDifferences: true, isGeometric: isGeometric(metric) },
+      { value, low: value, high: value },
+    );
+  };
+  const { verdict, ratio, confidence } = compareMeans(pairs, rivals, looksOnce);
+  const likely = compareMeans(pairs, 1, true).ratio;
+  const [before, after] = [meanIn(pairs, "a"), meanIn(pairs, "b")];
+  const isLarge = pairs.length === 0 || Math.abs(after - before) >= least;
   const isNegligible = (): boolean =>
-    !isLarge && likelyOf(sumsBySeed(pairs.map((pair) => ({ ...pair, a: pair.a + least })))).high <= 1;
+    !isLarge &&
+    compareMeans(
+      pairs.map((pair) => ({ ...pair, a: pair.a + least })),
+      1,
+      true,
+    ).ratio.high <= 1;
   return {
-    sums,
+    seeds: bySeed(metric, pairs),
+    before,
+    after,
     ratio,
     confidence,
     isLarge,
@@ -97,16 +116,13 @@ export function decide(
       return open("not measured", `no run of ${sides[side]} has passed`, false, side);
   if (isIncidental(count.a, isFinal) && isIncidental(count.b, isFinal)) return { result: "absent" };
   const pairs = paired(metric.name, runs.a, runs.b);
-  const { ratio, likely, isSlower, staysWithin } = changeIn(metric, pairs, criteria);
+  const { before, after, ratio, likely, isSlower, staysWithin } = changeIn(metric, pairs, criteria);
   const seeds = Math.min(count.a.tries, count.b.tries);
   const bound = 1 + limit / 100;
   // A lower bound of B can prove that the limit is broken, and one of A that it has held, but never the opposite.
   const [isCutInA, isCutInB] = [count.a, count.b].map(({ bounds, times }) => isMostlyBounds(bounds, times));
   const isProven = isSlower && (isFinal ? ratio.value : likely.low) > bound;
-  if (isProven && !isCutInA) {
-    const [before = 0, after = 0] = [meanOf(pairs.map(({ a }) => a)), meanOf(pairs.map(({ b }) => b))];
-    return { result: "broken", seeds, before, after };
-  }
+  if (isProven && !isCutInA) return { result: "broken", seeds, before, after };
   if (isCutInB || isProven) {
     const side = isCutInB ? "b" : "a";
     const cause =
@@ -127,7 +143,7 @@ export function decide(
   const amount = Number.isFinite(change)
     ? `has changed by ${change > 0 ? "+" : ""}${change}%`
     : "was 0 before";
-  const why = `its mean ${amount}, but ${counted(pairs.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
+  const why = `it ${amount}, but ${counted(pairs.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
   return open("too few runs", why, true);
 }
 

@@ -13,6 +13,7 @@ import { isComparable } from "../../../metrics/methods.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
 import { moments } from "../../../metrics/statistics/paired.ts";
 import { SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
+import { isGeometric, logOf } from "../../../metrics/statistics/ratio.ts";
 import type { CampaignFiles } from "../../../store/campaign-files.ts";
 import { canonicalJson, Measurement, measurementOf } from "../readings.ts";
 import { type Cell, isSimulated } from "../suite.ts";
@@ -390,11 +391,14 @@ const QUANTILES = 4.3;
 function runsNeeded({ metric, percent }: Limit, cell: Cell, runs: readonly Measurement[]): number {
   const { times, tries, bounds } = countIn(metric, runs);
   if (times === 0 || isMostlyBounds(bounds, times)) return 0;
-  const { mean, deviation } = moments(runs.flatMap(({ figures }) => figures?.[metric.name] ?? []));
-  const allowed = Math.max(metric.least, (mean * percent) / 100);
-  // The test compares tonight with the reference times the limit's factor, which scales the reference's spread too.
-  const variance = deviation ** 2 * (1 + (1 + percent / 100) ** 2);
-  const needed = Math.ceil((variance * (QUANTILES / allowed) ** 2 * tries) / times);
+  const values = runs.flatMap(({ figures }) => figures?.[metric.name] ?? []);
+  const bound = 1 + percent / 100;
+  const { mean, deviation } = moments(isGeometric(metric) ? values.map(logOf) : values);
+  // A plain mean is compared with the reference times the bound, which scales the spread of the reference too.
+  const [allowed, spreads] = isGeometric(metric)
+    ? [Math.log(bound), 2]
+    : [Math.max(metric.least, mean * (bound - 1)), 1 + bound ** 2];
+  const needed = Math.ceil((spreads * ((QUANTILES * deviation) / allowed) ** 2 * tries) / times);
   return Math.max(needed, isSimulated(cell) ? SEEDS_FOR_RARE_EVENTS : 0);
 }
 
