@@ -168,9 +168,9 @@ it("recommends twins, prints the ratio of the table's figures, and does not prai
     })),
   );
   expect(briefly(conclusion)).toMatch(
-    /Use c1 or c2.*c0 +worse: 20× the mean outage +30 s.*c1 +best +1.5 s.*c2 +best/s,
+    /Use c1 or c2.*c0 +worse: 29.1× the mean outage +30 s.*c1 +best +1.03 s.*c2 +best/s,
   );
-  expect(conclusion.answer).toContain("c0 has 20× the mean outage (seed by seed");
+  expect(conclusion.answer).toContain("c0 has 29.1× the mean outage (98.3% confidence interval 15 to");
   expect(briefly(conclusion) + conclusion.answer).not.toMatch(/undecided|1 to 1\b|is better/);
 });
 

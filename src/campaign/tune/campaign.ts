@@ -33,7 +33,7 @@ import { withLimitOnLongestOutage } from "./outages.ts";
 import { TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
 import { pageOfTuning } from "./page/page.ts";
-import { firstRound, nextRound } from "./race.ts";
+import { firstRound, leastSeeds, nextRound } from "./race.ts";
 import { decisive, hasLost, type Measurement, violationIn } from "./rating.ts";
 import { Reading } from "./reading.ts";
 import { DEFAULT_BUDGET_SECONDS, realCommand, realSeconds } from "./simulator-limits.ts";
@@ -431,7 +431,7 @@ export class Tuning
   /** How many runs the study would need, and how long one takes. */
   #shortage({ rated }: Conclusion, { seconds }: Spent): OutOfTime {
     const study = this.#study;
-    const least = study.seeds;
+    const least = leastSeeds(study, rated);
     const toDecide = rated.map(({ comparison }) => (study.addsSeeds && comparison?.seedsNeeded) || 0);
     const needed = rated.map((each, i) => {
       const own = each.standing === "best" ? Math.max(...toDecide) : (toDecide[i] as number);

@@ -144,6 +144,26 @@ describe("a conclusion", () => {
   });
 });
 
+it.each([
+  [7, undefined],
+  [200, true],
+])(
+  "says of a p99 from three runs with %i requests each that it keeps its limit: %s",
+  (requests, keepsLimits) => {
+    const study = parseStudy({ ...input, goal: undefined, limits: { "latency-p99": 200 } }, "s");
+    const readings = [0, 1, 2].map((seed) => ({
+      ...{ seed, validity: "valid", summary: "" },
+      samples: { "latency-p99": { value: 30 } },
+      latencies: { write: [[30, requests]] },
+    }));
+    const [rated] = conclude(study, [{ network: "lan", setting: "any", plan: {}, readings }]).rated;
+    expect([rated.keepsLimits, rated.reason.includes("21 requests are too few")]).toEqual([
+      keepsLimits,
+      !keepsLimits,
+    ]);
+  },
+);
+
 it("shows as many digits as such measurements bear", () => {
   expect([0, 0.01234, 1.2345, 12.345, 1_234.5, Number.POSITIVE_INFINITY].map(figure)).toEqual([
     "0",

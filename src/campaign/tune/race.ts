@@ -58,9 +58,10 @@ export function nextRound(study: Study, measured: readonly Measurement[]): numbe
  * The seeds that a configuration needs before the study recommends it. A few very slow runs can decide a mean or a tail,
  * but hardly move a median or a throughput. On real nodes, the budget would seldom hold enough runs to wait for them.
  */
-function leastSeeds(study: Study, measured: readonly Measurement[]): number {
+export function leastSeeds(study: Study, measured: readonly Pick<Measurement, "plan">[]): number {
   const deciding = decisive(study).length > 0 ? decisive(study) : study.metrics;
   const waitsForRareEvents =
+    study.addsSeeds &&
     deciding.map(metricOf).some(({ better, percentile }) => better === "less" && percentile !== 0.5) &&
     measured.every(({ plan }) => isDeterministic(plan));
   return Math.max(study.seeds, waitsForRareEvents ? SEEDS_FOR_RARE_EVENTS : 0);

@@ -230,6 +230,11 @@ export function compareBy(
 ): Comparison {
   const metric = metricOf(goal);
   const comparison = compareFigures(metric, own, best, criteriaOf(study, goal, count));
+  const lack = comparison.seedsNeeded && lackOfRequests(goal, best);
+  if (lack) {
+    const seeds = Math.ceil((best.readings.length * lack.needed) / lack.made);
+    return { ...comparison, seedsNeeded: Math.max(comparison.seedsNeeded ?? 0, seeds) };
+  }
   const isNil = (each: Figured): boolean =>
     cost(goal, each) === 0 && each.readings.length >= fewestSeeds(count);
   return metric.better === "less" && isNil(own) && isNil(best)
@@ -429,26 +434,21 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
     return { standing: "undecided", reason: `${reason}, but ${FREE_BYTES}`, obstacle: FREE_BYTES };
   // No number of runs proves that a rate is 0.
   const open = unprovenLimits(study, own).find((metric) => study.limits[metric] !== 0);
-  return open === undefined
-    ? { standing: "measured", reason, keepsLimits: true }
-    : {
-        standing: "undecided",
-        reason: `${within(open)}, but ${lackOfRequests(open, own) ?? "not significantly"}`,
-      };
+  if (open === undefined) return { standing: "measured", reason, keepsLimits: true };
+  const lack = lackOfRequests(open, own);
+  const doubt = lack
+    ? `${lack.made} requests are too few for that percentile, which takes ${lack.needed}; raise the rate, the duration or the seeds`
+    : "not significantly";
+  return { standing: "undecided", reason: `${within(open)}, but ${doubt}` };
 }
 
-/** Says so if a percentile has no upper bound because the configuration has made too few requests. */
-function lackOfRequests(metric: string, { readings }: Figured): string | undefined {
+/** For a percentile, the requests that a configuration has made and those that an upper bound takes, if it has too few. */
+function lackOfRequests(metric: string, { readings }: Figured): { made: number; needed: number } | undefined {
   const { percentile } = metricOf(metric);
   if (percentile === undefined || readings.some(({ latencies }) => !latencies)) return undefined;
-  const { requests } = new PooledLatencies(
-    readings.flatMap(({ latencies }) => latencies ?? []),
-    kindOf(metric),
-  );
-  const fewest = fewestRequests(percentile);
-  return requests < fewest
-    ? `${requests} requests are too few for that percentile, which takes ${fewest}; raise the rate, the duration or the seeds`
-    : undefined;
+  const runs = readings.map(({ latencies = {} }) => latencies);
+  const [made, needed] = [new PooledLatencies(runs, kindOf(metric)).requests, fewestRequests(percentile)];
+  return made < needed ? { made, needed } : undefined;
 }
 
 /** The limited metrics whose intervals reach beyond their limits. */

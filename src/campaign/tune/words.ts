@@ -161,8 +161,6 @@ export function compared(study: Study, comparison: Comparison, own: Figures, bes
   if (!Number.isFinite(shown * ratio.value) || isTimedOut(goal, own)) return `${named(goal, own)}${more}`;
   if (confidence < LEAST_CONFIDENCE)
     return `${named(goal, own)} (too little data for a confidence interval)${more}`;
-  // The test pairs single runs, and only of the seeds that both have run.
-  const basis = Math.abs(shown / ratio.value - 1) > 0.05 ? "seed by seed, " : "";
   const times = factor(shown) === "1" ? "about the same" : `${factor(shown)}× the`;
-  return `${times} ${nounOf(goal)} (${basis}${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)})${more}`;
+  return `${times} ${nounOf(goal)} (${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)})${more}`;
 }

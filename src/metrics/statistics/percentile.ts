@@ -16,7 +16,7 @@ export interface Bucket {
 
 const Z_SQUARED = normalTail(LEVEL / 2) * normalTail(LEVEL / 2);
 
-/** With fewer requests, even the slowest request is no upper bound of the percentile. A p99 takes 380. */
+/** With fewer requests, even the slowest request is no upper bound of the percentile. A p99 takes 381. */
 export function fewestRequests(percentile: number): number {
   return Math.ceil((Z_SQUARED * percentile) / (1 - percentile));
 }

@@ -130,6 +130,9 @@ export async function checkLimits(
   const first = alike.slice(0, NIGHTS - 1).at(-1)?.outcome;
   const untried = cells.filter(({ id, impossible }) => impossible === undefined && !ran.has(id));
   const declarations = declarationsOf(results, untried, night, references);
+  const seeds = results.flatMap(({ decision, source }) =>
+    decision.result === "held" && (source?.checkout || source?.runs) ? decision.seeds : [],
+  );
   return {
     declarations,
     failures: measuring.failures,
@@ -137,6 +140,7 @@ export async function checkLimits(
       nights: Math.min(alike.length, NIGHTS - 1),
       ...(first && { since: { started: first.started, commit: first.commit } }),
       ...figuresIn(reported, references),
+      ...(seeds.length > 0 && { fewestSeeds: Math.min(...seeds) }),
       unchecked: WATCHED.filter((figure) =>
         declarations.some(({ name, result }) => name === figure && result === "not checked"),
       ),

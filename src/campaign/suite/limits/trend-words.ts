@@ -2,6 +2,7 @@
 
 import { groupBy } from "../../../../core/history/group.ts";
 import { counted, listed, minute } from "../../../../reports/html/format.ts";
+import { missedInWords } from "../../../metrics/statistics/rare.ts";
 import { WATCHED, watchedMetric } from "../../../metrics/table.ts";
 import { measureOf } from "../../../metrics/words.ts";
 import { commitName } from "../../../store/commit.ts";
@@ -136,7 +137,7 @@ export function slowdownInWords(slowdown: Slowdown): Text {
 }
 
 export function slowdownSection(trend: Trend): Section {
-  const { slowdowns, compared, uncompared } = trend;
+  const { slowdowns, compared, uncompared, fewestSeeds } = trend;
   const rows = slowdowns.map((slowdown): Text[] => {
     const { cell, figure, before, after, between, exceeds, isReal } = slowdown;
     const effect = exceeds === undefined ? "Does not fail the night" : `Exceeds the limit of ${exceeds}%`;
@@ -162,6 +163,9 @@ export function slowdownSection(trend: Trend): Section {
     notes: [
       ...note("Compared", compared),
       ...note("Not compared", uncompared),
+      ...(fewestSeeds
+        ? [`A limit covers only what its runs have shown: ${missedInWords(fewestSeeds)}.`]
+        : []),
       ...referencesInWords(trend).map((each): Text => ["In this night, ", each]),
     ],
   };

@@ -87,6 +87,8 @@ const TrendFields = z.object({
   /** The figures that had enough runs to show a slowdown, and the other figures that tonight has measured. */
   compared: z.array(CellFigure).readonly(),
   uncompared: z.array(Uncompared).readonly(),
+  /** The fewest seeds with which a limit has held against a reference. Missing before release 0.9. */
+  fewestSeeds: z.number().exactOptional(),
   /** The figures whose `maxSlowdown` was not checked in some cell, or in any cell. */
   unchecked: z.array(z.enum(WATCHED)).readonly(),
   slowdowns: z.array(Slowdown).readonly(),

@@ -55,7 +55,7 @@ function method({ study, rated, skipped, remarks = [] }: Conclusion): Text[] {
     ...conditionsOf(rated, skipped),
     ...remarks,
     ...[...new Set([...study.metrics, ...shownMetrics(study, rated)])].map((name) => meaningOf(name, rated)),
-    `Latencies are percentiles of all requests, and other figures are means over the seeds, with 95% confidence intervals (bootstrap). Two configurations are compared seed by seed, with a paired t-test${study.addsSeeds ? " that allows for repeated looks" : ""}, and with Bonferroni's correction for the comparisons in a network. They are equivalent if the whole interval of their ratio is within ${study.margin}%. A configuration is worse if its ratio is beyond that margin and the interval excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds.`,
+    `Latencies are percentiles of all requests, and other figures are means over the seeds, with 95% confidence intervals. The ratio of two figures is tested seed by seed, with a t-test that counts the most adverse seed twice${study.addsSeeds ? " and allows for repeated looks" : ""}, and with Bonferroni's correction for the comparisons in a network. They are equivalent if the whole interval of their ratio is within ${study.margin}%. A configuration is worse if its ratio is beyond that margin and the interval excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds.`,
   ];
 }
 
