@@ -37,11 +37,11 @@ it("does not drop a steady configuration for a rival whose first stall comes lat
 });
 
 it("calls two goals of 0 equivalent, and lets the changes of leader break the tie", () => {
-  expect(raced(2, () => ({ outage: 0 })).answer).toContain("c0 is as good as c1");
-  expect(raced(2, (i) => ({ outage: 0, "leader-changes": i === 0 ? 9 : 0 })).answer).toContain("choose c1");
+  expect(raced(2, () => ({ outage: 0 })).answer).toContain("the configurations are equivalent");
+  expect(raced(2, (i) => ({ outage: 0, "leader-changes": i === 0 ? 9 : 0 })).answer).toContain("use c1");
 });
 
 it("names both of two close configurations that beat a third", () => {
   const { answer } = raced(3, (i, _, seed) => ({ outage: i === 2 ? 9 : 1 + ((i + seed) % 2) }));
-  expect(answer).toContain("choose c0 or c1, which are too close to tell apart");
+  expect(answer).toContain("use c0 or c1");
 });

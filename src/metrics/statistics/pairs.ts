@@ -1,8 +1,7 @@
 /** Pairs the runs of two sides, so that neither the plan nor the drawn faults make a difference within a pair. */
 import { groupBy } from "../../../core/history/group.ts";
-import { sumOf } from "../../../core/statistics.ts";
 import type { Metric } from "../metric.ts";
-import { isGeometric, meanFor, type Pair } from "./ratio.ts";
+import { meanFor, type Pair } from "./ratio.ts";
 
 export interface Pairable {
   readonly seed: number;
@@ -38,15 +37,17 @@ export function valuesOf(metric: string, trials: readonly Pairable[]): ReadonlyM
   );
 }
 
-/**
- * What B and A have measured with each seed. Tests draw the same faults from one seed, so its pairs count as one. Plain
- * values are added up, so that the ratio of all seeds is the ratio of the plain means.
- */
+/** The means of B and of A with each seed. Tests draw the same faults from one seed, so its pairs count as one. */
 export function bySeed(metric: Metric, pairs: readonly Paired[]): Pair[] {
-  const total = (values: readonly number[]): number =>
-    isGeometric(metric) ? meanFor(metric, values) : sumOf(values);
   return [...groupBy(pairs, ({ seed }) => seed).values()].map((same) => [
-    total(same.map(({ b }) => b)),
-    total(same.map(({ a }) => a)),
+    meanIn(metric, same, "b"),
+    meanIn(metric, same, "a"),
   ]);
+}
+
+export function meanIn(metric: Metric, pairs: readonly Paired[], side: "a" | "b"): number {
+  return meanFor(
+    metric,
+    pairs.map((pair) => pair[side]),
+  );
 }

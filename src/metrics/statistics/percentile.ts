@@ -1,7 +1,8 @@
 /**
  * The confidence interval of a percentile of all requests in several runs. A latency is in the interval if the share of
  * slower requests does not differ significantly from the percentile's share (Francisco & Fuller, 1991). The test is
- * Wilson's, with the variance raised as far as the slow requests cluster in a few runs (Korn & Graubard, 1998).
+ * Wilson's, with the variance raised as far as the slow requests cluster in a few runs (Korn & Graubard, 1998). As in
+ * `ratio.ts`, the slowest run counts twice for the upper end.
  */
 import { sumOf } from "../../../core/statistics.ts";
 import { LEVEL, normalTail } from "./paired.ts";
@@ -35,9 +36,13 @@ export function boundsOfPercentile(
   const slowerIn = counts.map(() => 0);
   let [slower, squares, products] = [0, 0, 0];
   /** Negative if significantly too few requests are slower than the current bucket, and positive if too many are. */
-  const side = (): number => {
-    const [share, excess] = [slower / total, slower - (1 - percentile) * total];
-    const spread = squares - 2 * share * products + share * share * squaredCounts;
+  const side = (countsWorstTwice: boolean): number => {
+    const share = slower / total;
+    const worst = countsWorstTwice
+      ? slowerIn.reduce((most, count, run) => Math.max(most, count - share * (counts[run] as number)), 0)
+      : 0;
+    const excess = slower + worst - (1 - percentile) * total;
+    const spread = squares - 2 * share * products + share * share * squaredCounts + worst * worst;
     const clustered =
       slower === 0 || slower === total
         ? 0
@@ -47,14 +52,14 @@ export function boundsOfPercentile(
   let [low, high, isAbove] = [0, Infinity, true];
   for (const [i, { ms, count, run }] of buckets.entries()) {
     if (isAbove && ms !== buckets[i - 1]?.ms) {
-      isAbove = side() < 0;
+      isAbove = side(true) < 0;
       if (isAbove) high = ms;
     }
     squares += count * (2 * (slowerIn[run] as number) + count);
     products += count * (counts[run] as number);
     (slowerIn[run] as number) += count;
     slower += count;
-    if (ms !== buckets[i + 1]?.ms) low = side() > 0 ? Math.max(low, ms) : 0;
+    if (ms !== buckets[i + 1]?.ms) low = side(false) > 0 ? Math.max(low, ms) : 0;
   }
   return { low, high };
 }

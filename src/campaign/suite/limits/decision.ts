@@ -3,8 +3,8 @@ import { pValue } from "../../../../core/statistics.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
 import { fewestPairs } from "../../../metrics/statistics/paired.ts";
-import { bySeed, type Paired, paired } from "../../../metrics/statistics/pairs.ts";
-import { compare, isGeometric, meanFor } from "../../../metrics/statistics/ratio.ts";
+import { bySeed, meanIn, type Paired, paired } from "../../../metrics/statistics/pairs.ts";
+import { compare, isGeometric } from "../../../metrics/statistics/ratio.ts";
 import { COMPARED, type ComparedMetric } from "../../../metrics/table.ts";
 import type { Measurement } from "../readings.ts";
 import type { Obstacle } from "./trend.ts";
@@ -55,14 +55,9 @@ export function changeIn(
   { margin, rivals, looksOnce }: Pick<Criteria, "margin" | "rivals" | "looksOnce">,
 ) {
   const { least } = metric;
-  const meanIn = (some: readonly Paired[], side: "a" | "b"): number =>
-    meanFor(
-      metric,
-      some.map((pair) => pair[side]),
-    );
   const compareMeans = (some: readonly Paired[], tests: number, looksOnce: boolean) => {
     const criteria = { better: "less", margin, configurations: 2, tests, looksOnce } as const;
-    const value = meanIn(some, "b") / meanIn(some, "a");
+    const value = meanIn(metric, some, "b") / meanIn(metric, some, "a");
     return compare(
       bySeed(metric, some),
       { ...criteria, ignoresSmallDifferences: true, isGeometric: isGeometric(metric) },
@@ -71,7 +66,7 @@ export function changeIn(
   };
   const { verdict, ratio, confidence } = compareMeans(pairs, rivals, looksOnce);
   const likely = compareMeans(pairs, 1, true).ratio;
-  const [before, after] = [meanIn(pairs, "a"), meanIn(pairs, "b")];
+  const [before, after] = [meanIn(metric, pairs, "a"), meanIn(metric, pairs, "b")];
   const isLarge = pairs.length === 0 || Math.abs(after - before) >= least;
   const isNegligible = (): boolean =>
     !isLarge &&
