@@ -75,7 +75,7 @@ describe("a study of the Raft KV", () => {
   it("is vacuous if no run reaches a snapshot", async () => {
     const base = { nodes: 3, rate: 10, duration: 5, faults: [] };
     const vary = { "raftkv.snapshotEvery": [1_000, 100_000] };
-    const expected = { code: 2, reason: "had no effect on any run" };
+    const expected = { code: 2, reason: "no snapshot was taken" };
     const { vacuous } = await tuned({ base, vary, metrics: ["latency"], goal: "latency" }, expected);
     expect(vacuous).toEqual({ settings: ["raftkv.snapshotEvery"] });
   });
