@@ -242,13 +242,15 @@ function checkDirection(
 ): void {
   const opposite = adds.filter((add) => add.input * direction < 0);
   const [done, begun] = [new Sum(opposite, acknowledged), new Sum(opposite, attempted)];
-  const doneBefore = new Map(reads.map((read) => [read, done.before(read.invokeIndex)]));
-  const begunBefore = new Map(byCompletion(reads).map((read) => [read, begun.before(read.completeIndex)]));
+  // Most counters move in only one direction, and then both sums are 0 for every read.
+  const affected = opposite.length > 0 ? reads : [];
+  const doneBefore = new Map(affected.map((read) => [read, done.before(read.invokeIndex)]));
+  const begunBefore = new Map(byCompletion(affected).map((read) => [read, begun.before(read.completeIndex)]));
   visitPrecedents(
     reads,
-    (read) => (read.output - (doneBefore.get(read) as number)) * direction,
+    (read) => (read.output - (doneBefore.get(read) ?? 0)) * direction,
     (read, earlier) => {
-      const between = Math.abs((begunBefore.get(read) as number) - (doneBefore.get(earlier) as number));
+      const between = Math.abs((begunBefore.get(read) ?? 0) - (doneBefore.get(earlier) ?? 0));
       if ((earlier.output - read.output) * direction <= between) return;
       const limit =
         opposite.length === 0

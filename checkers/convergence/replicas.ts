@@ -142,7 +142,8 @@ export class Replicas<S extends Signature> {
       sightings,
       last: [...nodes.values()].map(({ last }) => last),
     }));
-    const asked = new Set(history.client.flatMap(({ askedNode }) => askedNode ?? []));
+    const asked = new Set<NodeId>();
+    for (const { askedNode } of history.client) if (askedNode !== undefined) asked.add(askedNode);
     const nodes = [...asked].filter((node) => !removed.includes(node));
     const isRead = (node: NodeId): boolean =>
       hasAnswered.get(node) === true && keys.every(({ last }) => last.some(({ by }) => by.node === node));

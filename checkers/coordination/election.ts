@@ -123,7 +123,7 @@ class ElectionCheck {
   /** By value: the term in which it was accepted. */
   readonly #terms = new Map<number, number>();
   readonly #placed: (Interval & {
-    readonly by: Act;
+    readonly by: Act & { readonly f: string };
     readonly f: string;
     readonly least: number;
     readonly proves: number;
@@ -415,7 +415,7 @@ class ElectionCheck {
       for (const { revision, leader } of views) {
         const other = seen.get(revision);
         if (other === undefined) seen.set(revision, { leader, sight });
-        else if (described(other.leader) !== described(leader))
+        else if (!isSame(other.leader, leader))
           this.#findings.add(
             "divergent observation",
             "election: all observe the same",
@@ -459,7 +459,7 @@ class ElectionCheck {
   /** A term that is over at a revision was over when the first response named that revision. */
   #checkEnds(): void {
     const firstAt = firstToReach(
-      this.#placed.map(({ by, f, proves }) => ({ by: { ...by, f }, revision: proves, isWrite: false })),
+      this.#placed.map(({ by, proves }) => ({ by, revision: proves, isWrite: false })),
     );
     const ends = this.#floors.map(({ floor, revision, by }) => ({ begun: firstAt(revision) ?? by, floor }));
     this.#reportEnds(ends, "had seen the store reach a revision at which that term was over");
@@ -485,23 +485,31 @@ class ElectionCheck {
 
   /** All see one value for a revision of the leader's key, and one revision for a value, even if its writer got no response. */
   #checkProclamations(): void {
-    const seen = new Map<string, { readonly leader: NonNullable<Leader>; readonly sight: Sight }>();
+    const indexes = (["value", "changed"] as const).map((field) => ({
+      field,
+      seen: new Map<number, { readonly leader: Leader; readonly sight: Sight }>(),
+    }));
     for (const { sight, views } of this.#sights)
       for (const { revision, leader } of views)
-        for (const name of leader === null ? [] : [`value ${leader.value}`, `revision ${leader.changed}`]) {
-          const other = seen.get(name);
-          if (other === undefined) seen.set(name, { leader: leader as NonNullable<Leader>, sight });
-          else if (described(other.leader) !== described(leader))
+        for (const { field, seen } of indexes) {
+          if (leader === null) continue;
+          const other = seen.get(leader[field]);
+          if (other === undefined) seen.set(leader[field], { leader, sight });
+          else if (!isSame(other.leader, leader))
             this.#findings.add(
               "wrong proclamation",
               "election: leaders proclaim",
               [other.sight.completeIndex, sight.completeIndex],
               () =>
                 `${who(other.sight)} saw ${described(other.leader)}, and ${who(sight)} saw ${described(leader)}.`,
-              { term: leader?.term, value: leader?.value, revision },
+              { term: leader.term, value: leader.value, revision },
             );
         }
   }
+}
+
+function isSame(a: Leader, b: Leader): boolean {
+  return a?.term === b?.term && a?.value === b?.value && a?.changed === b?.changed;
 }
 
 function described(leader: Leader): string {

@@ -60,7 +60,14 @@ export interface LeaseCheckerOptions {
 }
 
 type Read = OperationOf<LeaseSignature, "read"> & { readonly type: "ok" };
-type Put = OperationOf<LeaseSignature, "put"> & { readonly type: "ok" };
+type AttemptedPut = OperationOf<LeaseSignature, "put">;
+type Put = AttemptedPut & { readonly type: "ok" };
+
+/** The leases whose keys a read has found, and the puts of those keys that the read cannot have seen. */
+interface Shown {
+  readonly leases: Lease[];
+  readonly impossible: AttemptedPut[];
+}
 
 interface Lease {
   readonly id: string;
@@ -107,8 +114,8 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
       const evidence = { granted: leases.size, revoked: 0, seenExpired: 0 };
       checkKeepalives(history, leases, options, findings);
       checkInspections(history, leases, options, findings);
-      checkReads(history, leases, options, findings);
-      const expiry = checkExpiry(history, leases, options, findings);
+      const shown = checkReads(history, leases, options, findings);
+      const expiry = checkExpiry(history, leases, shown, options, findings);
       for (const lease of leases.values()) {
         if (lease.revoked !== undefined) evidence.revoked++;
         else if (lease.absent !== undefined) evidence.seenExpired++;
@@ -117,7 +124,10 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
       const stamps = stampsOf(history);
       if (findings.none) checkRevisionOrder(stamps, findings);
       if (findings.none) checkEnds(leases, stamps, options, findings);
-      if (findings.none) checkOrigins(history, findings);
+      if (findings.none)
+        for (const read of history.byFunction("read"))
+          if (read.type === "ok")
+            for (const put of shown.get(read)?.impossible ?? []) reportOrigin(put, read, findings);
       const verdict = findings.verdict("lease", leases.size, "leases", { evidence });
       return expiry.addedTo(verdict, "the minimum lifetime of leases");
     },
@@ -125,11 +135,11 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
 }
 
 function stampsOf({ client }: History<LeaseSignature>): Stamp[] {
-  return client.flatMap((by) =>
-    by.type === "ok" && (by.f === "put" || by.f === "read" || by.f === "revoke")
-      ? { by, revision: by.output.revision, isWrite: by.f === "put" }
-      : [],
-  );
+  const stamps: Stamp[] = [];
+  for (const by of client)
+    if (by.type === "ok" && (by.f === "put" || by.f === "read" || by.f === "revoke"))
+      stamps.push({ by, revision: by.output.revision, isWrite: by.f === "put" });
+  return stamps;
 }
 
 /** A lease whose key is gone at a revision had ended when the first response named that revision. */
@@ -150,36 +160,36 @@ function checkEnds(
 }
 
 /** A key that is read was put by then, by a request that did not fail. */
-function checkOrigins(history: History<LeaseSignature>, findings: Findings): void {
-  const puts = new Map(history.byFunction("put").map((put) => [put.input.key, put]));
-  for (const read of history.byFunction("read")) {
-    if (read.type !== "ok") continue;
-    const { revision, leases } = read.output;
-    for (const key in leases) {
-      const put = puts.get(key);
-      if (put === undefined) continue;
-      const found = (): string =>
-        `${who(read)} found ${key} at revision ${revision}, but its put by ${who(put)}`;
-      const witness = [put.completeIndex, read.completeIndex];
-      if (put.type === "fail")
-        findings.add("aborted read", "lease: keys stay attached", witness, () => `${found()} had failed.`, {
-          key,
-          value: put.input.lease,
-        });
-      else if (put.invokeIndex > read.completeIndex || (put.output?.revision ?? 0) > revision)
-        findings.add(
-          "read from the future",
-          "lease: keys stay attached",
-          witness,
-          () => `${found()} came later.`,
-          {
-            key,
-            revision,
-            seenRevision: put.output?.revision,
-          },
-        );
-    }
-  }
+function isOrigin(put: AttemptedPut, read: Read): boolean {
+  return (
+    put.type !== "fail" &&
+    put.invokeIndex <= read.completeIndex &&
+    (put.output?.revision ?? 0) <= read.output.revision
+  );
+}
+
+function reportOrigin(put: AttemptedPut, read: Read, findings: Findings): void {
+  const { key, lease } = put.input;
+  const { revision } = read.output;
+  const found = (): string => `${who(read)} found ${key} at revision ${revision}, but its put by ${who(put)}`;
+  const witness = [put.completeIndex, read.completeIndex];
+  if (put.type === "fail")
+    findings.add("aborted read", "lease: keys stay attached", witness, () => `${found()} had failed.`, {
+      key,
+      value: lease,
+    });
+  else
+    findings.add(
+      "read from the future",
+      "lease: keys stay attached",
+      witness,
+      () => `${found()} came later.`,
+      {
+        key,
+        revision,
+        seenRevision: put.output?.revision,
+      },
+    );
 }
 
 function collectLeases(history: History<LeaseSignature>, findings: Findings): ReadonlyMap<string, Lease> {
@@ -313,6 +323,7 @@ function checkAlive(
 function checkExpiry(
   history: History<LeaseSignature>,
   leases: ReadonlyMap<string, Lease>,
+  shown: ReadonlyMap<Read, Shown>,
   { expirySlack }: LeaseCheckerOptions,
   findings: Findings,
 ): Expiry {
@@ -337,7 +348,7 @@ function checkExpiry(
     else if (look.f === "inspect" && look.output.ttl >= 0)
       alive(look.input.lease, look, "found it alive", false);
     else if (look.f === "read" && !byTerm.isStale(look))
-      for (const id of new Set(Object.values(look.output.leases)))
+      for (const { id } of shown.get(look)?.leases ?? [])
         alive(id, look, "still read its keys", true, look.input.settled);
   for (const { ttl, renewals, absent, revokeAsked } of leases.values())
     if (absent && revokeAsked > absent.read.completeIndex)
@@ -394,9 +405,9 @@ function checkReads(
   leases: ReadonlyMap<string, Lease>,
   options: LeaseCheckerOptions,
   findings: Findings,
-): void {
-  const attachedTo = new Map<string, string>();
-  for (const put of history.byFunction("put")) attachedTo.set(put.input.key, put.input.lease);
+): ReadonlyMap<Read, Shown> {
+  const shown = new Map<Read, Shown>();
+  const attempts = new Map(history.byFunction("put").map((put) => [put.input.key, put]));
   const firstHeard = firstHeardOf([...history.byFunction("read"), ...history.byFunction("put")]);
   const reads = history.byFunction("read").filter((read) => read.type === "ok");
   reads.sort((a, b) => a.output.revision - b.output.revision || a.completeIndex - b.completeIndex);
@@ -406,7 +417,7 @@ function checkReads(
   waiting.sort((a, b) => firstRevision(b) - firstRevision(a));
   let attached: Lease[] = [];
   for (const read of reads) {
-    checkPresent(read, leases, attachedTo, firstHeard, options, findings);
+    shown.set(read, checkPresent(read, leases, attempts, firstHeard, options, findings));
     const { revision, leases: present } = read.output;
     for (
       let next = waiting.at(-1);
@@ -430,6 +441,7 @@ function checkReads(
       return false;
     });
   }
+  return shown;
 }
 
 function firstRevision(lease: Lease): number {
@@ -439,14 +451,18 @@ function firstRevision(lease: Lease): number {
 function checkPresent(
   read: Read,
   leases: ReadonlyMap<string, Lease>,
-  attachedTo: ReadonlyMap<string, string>,
+  attempts: ReadonlyMap<string, AttemptedPut>,
   firstHeard: ReadonlyMap<number, Nanos>,
   options: LeaseCheckerOptions,
   findings: Findings,
-): void {
-  const { revision } = read.output;
-  for (const [key, owner] of Object.entries(read.output.leases)) {
-    const asked = attachedTo.get(key);
+): Shown {
+  const shown: Shown = { leases: [], impossible: [] };
+  const { revision, leases: owners } = read.output;
+  for (const key of Object.keys(owners)) {
+    const owner = owners[key] as string;
+    const put = attempts.get(key);
+    if (put !== undefined && !isOrigin(put, read)) shown.impossible.push(put);
+    const asked = put?.input.lease;
     if (owner !== asked)
       findings.add(
         "wrong lease",
@@ -458,6 +474,7 @@ function checkPresent(
       );
     const lease = leases.get(owner);
     if (lease === undefined) continue;
+    if (lease.present?.read !== read) shown.leases.push(lease);
     lease.present = { revision, key, read };
     if (read.input.settled)
       checkAlive(
@@ -470,6 +487,7 @@ function checkPresent(
         lease.puts.find(({ input }) => input.key === key),
       );
   }
+  return shown;
 }
 
 /** All keys of a lease go at one revision: no key is seen at or after a revision at which another was missing. */

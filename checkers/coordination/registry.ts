@@ -276,8 +276,11 @@ class RegistryCheck {
       (a: Holding, b: Holding) => a.revision - b.revision,
       (a: Holding, b: Holding) => a.by.completeTime - b.by.completeTime,
     ]) {
-      let open = [...registered];
+      let open: Entry[] = [];
+      let admitted = 0;
       for (const { revision, ids, by } of [...this.#holdings].sort(order)) {
+        while (admitted < registered.length && token(registered[admitted] as Entry) <= revision)
+          open.push(registered[admitted++] as Entry);
         const next: Entry[] = [];
         for (const entry of open)
           if (token(entry) > revision || ids.has(entry.id)) next.push(entry);

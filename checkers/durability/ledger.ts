@@ -73,7 +73,9 @@ export function registerLedger<S extends Signature>(
       const writes: Write[] = [];
       const reads: Read[] = [];
       for (const operation of history.client) {
-        const [access, key, by] = [accessOf(operation), operation.key ?? "", operation as Operation];
+        const access = accessOf(operation);
+        const key = operation.key ?? "";
+        const by = operation as Operation;
         if (access.writes !== undefined) writes.push({ key, value: access.writes, by });
         if ("reads" in access) reads.push({ key, value: access.reads, by });
       }
@@ -124,15 +126,17 @@ export function scanLedger<S extends Signature>(
   return {
     entriesOf(typed) {
       const { client } = typed as unknown as History;
-      const writes = client.flatMap((by) =>
-        by.f === "scan" ? [] : writesOf(by as Operation<S>).map(([key, value]) => ({ key, value, by })),
-      );
-      const keys = [...new Set(writes.map(({ key }) => key))];
-      const reads = client.flatMap((by) => {
-        if (by.f !== "scan") return [];
+      const writes: Write[] = [];
+      for (const by of client)
+        if (by.f !== "scan")
+          for (const [key, value] of writesOf(by as Operation<S>)) writes.push({ key, value, by });
+      const keys = new Set(writes.map(({ key }) => key as string));
+      const reads: Read[] = [];
+      for (const by of client) {
+        if (by.f !== "scan") continue;
         const found = by.output as ScanSignature["scan"]["out"] | undefined;
-        return keys.map((key) => ({ key, value: found && (found[key] ?? null), by }));
-      });
+        for (const key of keys) reads.push({ key, value: found && (found[key] ?? null), by });
+      }
       return { writes, reads };
     },
   };

@@ -4,7 +4,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Signature } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { type Durability, durability } from "./checker.ts";
-import type { Ledger, Write } from "./ledger.ts";
+import { entriesIn, type Ledger, type Write } from "./ledger.ts";
 
 const WRITTEN = "reads return written values";
 
@@ -27,7 +27,7 @@ export function scanDurability<S extends Signature>(ledger: Ledger<S>): Durabili
 
 function unwrittenIn<S extends Signature>(history: History<S>, ledger: Ledger<S>): Findings {
   const findings = new Findings();
-  const { writes, reads } = ledger.entriesOf(history);
+  const { writes, reads } = entriesIn(history, ledger);
   const byKey = new Map<unknown, Write[]>();
   for (const write of writes) listIn(byKey, write.key).push(write);
   for (const { key, value, by } of reads) {

@@ -12,9 +12,10 @@ import { listIn } from "../../core/history/group.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json, NodeId, Process, Signature } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
+import { ByValue } from "../by-value.ts";
 import { Findings } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
-import { described, identity, ORDER, STATE, show, VERSIONS } from "./mismatch.ts";
+import { described, ORDER, STATE, same, show, VERSIONS } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
 import { type DeadEnd, explainUnowned } from "./unowned.ts";
 
@@ -32,8 +33,8 @@ export interface Sight {
   readonly value?: Json;
   /** 0 if the key did not exist; missing if the response does not say. */
   readonly modRevision?: number;
-  readonly createRevision?: number;
-  readonly version?: number;
+  readonly createRevision?: number | undefined;
+  readonly version?: number | undefined;
 }
 
 /** What one operation has to say. */
@@ -70,6 +71,16 @@ interface Version {
   readonly by: Reply;
 }
 
+/** What is known of one value of one key. */
+interface Origin {
+  /** The operation that wrote, or tried to write, the value. */
+  writer: Reply | undefined;
+  /** Whether a script has written the value more than once, so that it names no revision. */
+  isRepeated: boolean;
+  /** The revision of the change, where it is known. */
+  revision: number | undefined;
+}
+
 /** A key as some reply shows it. */
 interface Shown {
   readonly key: string;
@@ -101,7 +112,7 @@ function repliesOf<S extends Signature>(
   translate: (operation: Operation<S>) => Evidence,
 ): Reply[] {
   const replies: Reply[] = [];
-  for (const operation of history.operations()) {
+  for (const operation of history.client) {
     const { f, type, process, node, invokeIndex, completeIndex } = operation;
     const { linearizable, revision, changes, sees, guard } = translate(operation);
     replies.push({
@@ -127,12 +138,7 @@ class RevisionCheck {
   readonly #answered: readonly Answered[];
   /** Acknowledged writes by revision. */
   readonly #writes = new Map<number, Answered>();
-  /** By key and value: who wrote, or tried to write, it. */
-  readonly #writers = new Map<string, Reply>();
-  /** The keys and values that a script has written more than once, so that they name no revision. */
-  readonly #repeated = new Set<string>();
-  /** By key and value: the revision of the change, where it is known. */
-  readonly #placed = new Map<string, number>();
+  readonly #origins = new ByValue<Origin>();
   /** By key: changes known from acknowledgements and from reads, by revision. */
   readonly #versions = new Map<string, Version[]>();
   /** Keys that an operation of unknown outcome may have deleted. */
@@ -274,28 +280,39 @@ class RevisionCheck {
       for (const { key, value } of reply.changes) {
         if (reply.type === "ok" && reply.revision !== undefined)
           listIn(this.#versions, key).push({ revision: reply.revision, value, by: reply });
-        if (value !== null) this.#noteWriter(identity(key, value), reply);
+        if (value !== null) this.#noteWriter(this.#originOf(key, value), reply);
         else if (reply.type === "info") this.#maybeDeleted.add(key);
       }
     }
     for (const reply of this.#answered)
-      for (const { key, at, modRevision, value } of reply.sees)
-        if (modRevision !== undefined && modRevision > 0 && modRevision <= at)
-          listIn(this.#versions, key).push({ revision: modRevision, value, by: reply });
+      for (const { key, at, modRevision, value } of reply.sees) {
+        if (modRevision === undefined || modRevision <= 0 || modRevision > at) continue;
+        const versions = listIn(this.#versions, key);
+        const last = versions.at(-1);
+        // Most reads only repeat what the previous read has shown.
+        if (last?.revision === modRevision && last.value === value && reply.changes.length === 0) continue;
+        versions.push({ revision: modRevision, value, by: reply });
+      }
     for (const [key, versions] of this.#versions) {
       versions.sort((a, b) => a.revision - b.revision || eventOrder(a.by, b.by));
       const merged = this.#merged(key, versions);
       this.#versions.set(key, merged);
       for (const { value, revision } of merged)
-        if (value !== undefined && value !== null && !this.#repeated.has(identity(key, value)))
-          this.#placed.set(identity(key, value), revision);
+        if (value !== undefined && value !== null) this.#originOf(key, value).revision = revision;
     }
   }
 
-  #noteWriter(written: string, reply: Reply): void {
-    const earlier = this.#writers.get(written);
-    if (earlier === undefined || earlier.type === "fail") this.#writers.set(written, reply);
-    else if (reply.type !== "fail") this.#repeated.add(written);
+  #originOf(key: string, value: Json): Origin {
+    return this.#origins.getOrInsert(key, value, () => ({
+      writer: undefined,
+      isRepeated: false,
+      revision: undefined,
+    }));
+  }
+
+  #noteWriter(origin: Origin, reply: Reply): void {
+    if (origin.writer === undefined || origin.writer.type === "fail") origin.writer = reply;
+    else if (reply.type !== "fail") origin.isRepeated = true;
   }
 
   /** One version per revision, the acknowledged ones before those that were only seen. */
@@ -308,7 +325,7 @@ class RevisionCheck {
         continue;
       }
       if (last.value === undefined) merged[merged.length - 1] = version;
-      else if (version.value !== undefined && identity(key, last.value) !== identity(key, version.value)) {
+      else if (version.value !== undefined && !same(last.value, version.value)) {
         this.#findings.add(
           "one revision, two values",
           STATE,
@@ -369,8 +386,8 @@ class RevisionCheck {
     );
     for (const [key, versions] of this.#versions)
       for (const { revision, value = null, by } of versions) {
-        const writer = value === null ? undefined : this.#writers.get(identity(key, value));
-        if (writer?.type !== "info" || this.#repeated.has(identity(key, value))) continue;
+        const { writer, isRepeated } = this.#origins.get(key, value) ?? {};
+        if (writer?.type !== "info" || isRepeated) continue;
         const owner = this.#writes.get(revision) ?? owners.get(revision) ?? writer;
         const own = revisionsOf.get(writer) ?? revision;
         owners.set(revision, writer);
@@ -472,10 +489,10 @@ class RevisionCheck {
   }
 
   #checkSight(reply: Answered, sight: Sight): void {
-    this.#checkOrigin(reply, sight);
     const { key, at, value } = sight;
-    const implied =
-      value === undefined ? undefined : value === null ? 0 : this.#placed.get(identity(key, value));
+    const origin = value === undefined || value === null ? undefined : this.#origins.get(key, value);
+    this.#checkOrigin(reply, sight, origin);
+    const implied = value === null ? 0 : origin?.isRepeated ? undefined : origin?.revision;
     const modRevision = sight.modRevision ?? implied;
     if (modRevision === undefined) return;
     if (modRevision > at) {
@@ -520,10 +537,10 @@ class RevisionCheck {
   }
 
   /** The value was written by somebody, who did not fail, at the revision it is shown with. */
-  #checkOrigin(reply: Answered, sight: Sight): void {
+  #checkOrigin(reply: Answered, sight: Sight, origin: Origin | undefined): void {
     const { key, value, modRevision } = sight;
     if (value === undefined || value === null) return;
-    const writer = this.#writers.get(identity(key, value));
+    const writer = origin?.writer;
     if (writer === undefined) {
       this.#findings.add(
         "value never written",
@@ -549,7 +566,7 @@ class RevisionCheck {
       return;
     }
     if (modRevision === undefined || writer.revision === undefined || writer.revision === modRevision) return;
-    if (this.#repeated.has(identity(key, value))) return;
+    if (origin?.isRepeated) return;
     this.#findings.add(
       "wrong revision",
       STATE,

@@ -6,7 +6,8 @@
 import { listIn } from "../../core/history/group.ts";
 import type { Json } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
-import { identity } from "./mismatch.ts";
+import { ByValue } from "../by-value.ts";
+import { same } from "./mismatch.ts";
 import type { Answered, Reply, Sight } from "./revisions.ts";
 
 /** The search gives up after so many steps, and so many more for each operation. */
@@ -24,7 +25,12 @@ export interface DeadEnd {
   readonly by: Answered;
 }
 
-type Entry = Required<Omit<Sight, "key" | "at">>;
+interface Entry {
+  readonly value: Json;
+  readonly modRevision: number;
+  readonly createRevision: number;
+  readonly version: number;
+}
 
 const ABSENT: Entry = { value: null, modRevision: 0, createRevision: 0, version: 0 };
 
@@ -63,7 +69,7 @@ class Search {
   readonly #sightsOf = new Map<string, Sight[]>();
   readonly #refusalsAt = new Map<number, Answered[]>();
   /** By key and value, where a response or a guard names that value: the revision of its write, if that is certain. */
-  readonly #named = new Map<string, number | undefined>();
+  readonly #named = new ByValue<number | undefined>();
   readonly #pinned = new Map<number, Reply>();
   /** By key: the changes whose revisions are certain, in the order of those revisions. */
   readonly #certain = new Map<string, { readonly revision: number; readonly value: Json }[]>();
@@ -106,23 +112,28 @@ class Search {
   }
 
   #noteValues(answered: readonly Answered[]): void {
-    const writers = new Map<string, Reply[]>();
+    // The replay asks only about the keys that have a guard, or a write of unknown outcome.
+    const keys = new Set(this.#sightsOf.keys());
+    for (const { guard } of [...answered, ...this.#unknown]) {
+      if (guard === undefined) continue;
+      keys.add(guard.key);
+      this.#named.set(guard.key, guard.value, undefined);
+    }
+    const writers = new ByValue<Reply[]>();
     for (const write of [...this.#owners.values(), ...this.#unknown])
-      for (const { key, value } of write.changes) listIn(writers, identity(key, value)).push(write);
-    for (const { guard } of [...answered, ...this.#unknown])
-      if (guard !== undefined) this.#named.set(identity(guard.key, guard.value), undefined);
+      for (const { key, value } of write.changes)
+        if (keys.has(key)) writers.getOrInsert(key, value, () => []).push(write);
     // A client may compare revisions instead of values, so a value that was written twice may rightly be refused.
     for (const by of answered)
       if (by.guard && by.changes.length === 0)
-        if ((writers.get(identity(by.guard.key, by.guard.value))?.length ?? 0) < 2)
+        if ((writers.get(by.guard.key, by.guard.value)?.length ?? 0) < 2)
           listIn(this.#refusalsAt, by.revision).push(by);
     for (const sights of this.#sightsOf.values())
       for (const { key, value = null, modRevision } of sights) {
         if (value === null || this.#owners.has(modRevision ?? 0)) continue;
-        const written = identity(key, value);
-        const [only, other] = writers.get(written) ?? [];
+        const [only, other] = writers.get(key, value) ?? [];
         const isPinned = modRevision !== undefined && only?.type === "info" && other === undefined;
-        this.#named.set(written, isPinned ? modRevision : this.#named.get(written));
+        this.#named.set(key, value, isPinned ? modRevision : this.#named.get(key, value));
         if (isPinned) this.#pinned.set(modRevision, only);
       }
   }
@@ -181,9 +192,7 @@ class Search {
       this.#steps++;
       if (this.#used.has(write) || !this.#isPossible(write) || !this.#fitsLater(write, revision)) continue;
       const kind = write.changes
-        .map(({ key, value }) =>
-          value === null || this.#named.has(identity(key, value)) ? [key, value] : [key],
-        )
+        .map(({ key, value }) => (value === null || this.#named.has(key, value) ? [key, value] : [key]))
         .map((change) => JSON.stringify([change, write.guard]))
         .join();
       if (!tried.has(kind)) yield write;
@@ -251,7 +260,7 @@ class Search {
   /** Rules a write out early, by the revision of its value and by the next response that shows its key. */
   #fitsLater({ changes }: Reply, revision: number): boolean {
     return changes.every(({ key, value }) => {
-      if ((this.#named.get(identity(key, value)) ?? revision) !== revision) return false;
+      if ((this.#named.get(key, value) ?? revision) !== revision) return false;
       const sight = this.#nextSight(key, revision);
       if (!sight?.modRevision) return true;
       if (sight.modRevision < revision) return false;
@@ -282,7 +291,7 @@ class Search {
   }
 
   #has(key: string, value: Json): boolean {
-    return isSame(this.#entryOf(key).value, value);
+    return same(this.#entryOf(key).value, value);
   }
 
   #entryOf(key: string): Entry {
@@ -302,13 +311,9 @@ function after({ createRevision, version }: Entry, value: Json, revision: number
 
 function shows(sight: Sight, entry: Entry): boolean {
   return (
-    (sight.value === undefined || isSame(sight.value, entry.value)) &&
+    (sight.value === undefined || same(sight.value, entry.value)) &&
     (sight.modRevision ?? entry.modRevision) === entry.modRevision &&
     (sight.createRevision ?? entry.createRevision) === entry.createRevision &&
     (sight.version ?? entry.version) === entry.version
   );
-}
-
-function isSame(a: Json, b: Json): boolean {
-  return a === b || (typeof a === "object" && JSON.stringify(a) === JSON.stringify(b));
 }

@@ -30,9 +30,10 @@ export const sequential: Checker<SequentialSignature> = {
       else if (found === 0) counts.sawAll++;
       else counts.sawSome++;
       const known = writes.get(read.key);
-      const parts = read.output.flatMap((value, i) => (value === null ? [] : read.output.length - i));
-      const unwritten = known && parts.find((part) => !known.has(part));
-      if (unwritten !== undefined)
+      const { length } = read.output;
+      const stray = read.output.findIndex((value, i) => value !== null && known?.has(length - i) === false);
+      const unwritten = length - stray;
+      if (stray !== -1)
         findings.add(
           "value never written",
           "sequential consistency",

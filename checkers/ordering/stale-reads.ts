@@ -3,9 +3,9 @@
  * Only null has several sources: the empty register of the beginning, and every delete.
  */
 import type { Checker } from "../../core/checker.ts";
-import { listIn } from "../../core/history/group.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
+import { ByValue } from "../by-value.ts";
 import { Findings, who } from "../findings.ts";
 
 const WRITTEN = "reads return written values";
@@ -30,10 +30,11 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
     check(history) {
       const { client } = history as unknown as History;
       const findings = new Findings();
-      const writes = new Map<string, Operation[]>();
+      const writes = new ByValue<Operation[]>();
       for (const each of client)
-        if (each.f !== "read") listIn(writes, versionOf(each.key, writtenBy(each))).push(each);
-      const sessions = new Map<string, Seen[]>();
+        if (each.f !== "read") writes.getOrInsert(each.key ?? "", writtenBy(each), () => []).push(each);
+      /** By key and process. */
+      const sessions = new ByValue<Seen[]>();
       /** By process, key and value: a compare-and-set that has shown the process that the value was replaced. */
       const refusals = new Map<string, Operation>();
       let reads = 0;
@@ -42,7 +43,7 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
         if (by.type !== "ok" || !mayHaveWorked(by)) continue;
         const isRead = by.f === "read";
         const value = isRead ? by.output : writtenBy(by);
-        const writers = writes.get(versionOf(by.key, value)) ?? [];
+        const writers = writes.get(by.key ?? "", value) ?? [];
         if (isRead) reads++;
         if (isRead && value !== null && !isExplained(by, writers, findings)) continue;
         // A script may write a value twice, which then has no place in the order.
@@ -53,8 +54,7 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
           value,
           sources: isRead ? [...(value === null ? [undefined] : []), ...possible] : [by],
         };
-        const session = sessions.get(`${by.process} ${by.key}`) ?? [];
-        sessions.set(`${by.process} ${by.key}`, session);
+        const session = sessions.getOrInsert(by.key ?? "", by.process, () => []);
         if (isRead) checkOrder(seen, session, findings);
         if (session.at(-1)?.value !== value || !isRead) session.push(seen);
       }
@@ -66,10 +66,6 @@ export function staleReads<S extends Signature>(consistency: "sequential" | "eve
       };
     },
   };
-}
-
-function versionOf(key: string | undefined, value: Json): string {
-  return `${typeof value === "number" ? value : JSON.stringify(value)} ${key}`;
 }
 
 function writtenBy({ f, input }: Operation): Json {
@@ -103,13 +99,13 @@ function isExplained(read: Operation, writers: readonly Operation[], findings: F
 /** Writes are linearizable. So if a compare-and-set is refused after the only write of its value, that value is gone. */
 function checkRefusals(
   by: Operation,
-  writes: ReadonlyMap<string, readonly Operation[]>,
+  writes: ByValue<Operation[]>,
   refusals: Map<string, Operation>,
   findings: Findings,
 ): void {
   const { f, key, process, input, output } = by;
   if (f === "cas" && output === false && Array.isArray(input) && input[0] !== null) {
-    const [write, ...others] = writes.get(versionOf(key, input[0] ?? null)) ?? [];
+    const [write, ...others] = writes.get(key ?? "", input[0] ?? null) ?? [];
     if (write?.type === "ok" && write.completeIndex < by.invokeIndex && others.length === 0)
       refusals.set(`${process} ${key} ${input[0]}`, by);
   }

@@ -34,7 +34,8 @@ interface Failed {
 }
 
 function failedIn(history: History): readonly Failed[] {
-  const failed = history.client
+  // The columns hold each text of an error once, so a history without a failed assertion needs no objects.
+  const failed = (history.columns.errors.some(namesAssertion) ? history.client : [])
     .filter(({ error }) => namesAssertion(error))
     .map((operation): Failed => {
       const { f, input, error = "", invokeIndex, completeIndex } = operation;

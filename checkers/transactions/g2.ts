@@ -22,10 +22,8 @@ export const g2: Checker<G2Signature> = {
     const attempts = new Map<string, number>();
     const first = new Map<string, Insert>();
     // An insert of unknown outcome has succeeded if the final scan shows its id.
-    const { client } = history as unknown as History;
-    const scanned = new Set(
-      client.flatMap(({ f, output }) => (f === "scan" ? Object.values(output ?? {}) : [])),
-    );
+    const scans = (history as unknown as History).byFunction("scan");
+    const scanned = new Set(scans.flatMap(({ output }) => Object.values(output ?? {})));
     for (const insert of history.byFunction("insert")) {
       const key = insert.key ?? "";
       attempts.set(key, (attempts.get(key) ?? 0) + 1);

@@ -69,14 +69,19 @@ export const NO_EVIDENCE: Evidence = { linearizable: true, revision: undefined, 
 export function evidenceOfChange(operation: Operation<ChangeSignature>): Evidence {
   if (operation.f !== "put" && operation.f !== "delete") return NO_EVIDENCE;
   const { key } = operation.input;
-  const made = { ...NO_EVIDENCE, revision: operation.output?.revision };
-  if (operation.f === "put") return { ...made, changes: [{ key, value: operation.input.value }] };
-  if (operation.output?.deleted !== false) return { ...made, changes: [{ key, value: null }] };
-  return { ...made, sees: [{ key, at: operation.output.revision, value: null, modRevision: 0 }] };
+  if (operation.f === "delete" && operation.output?.deleted === false) {
+    const { revision } = operation.output;
+    return { ...NO_EVIDENCE, revision, sees: [{ key, at: revision, value: null, modRevision: 0 }] };
+  }
+  const value = operation.f === "put" ? operation.input.value : null;
+  return { linearizable: true, revision: operation.output?.revision, changes: [{ key, value }], sees: [] };
 }
 
 /** What a copy of the whole pool, as of revision `at`, says of each key. */
 export function sightsOf({ keys }: Pool, entries: readonly Omit<Sight, "at">[], at: Revision): Sight[] {
   const held = new Map(entries.map((entry) => [entry.key, entry]));
-  return keys.map((key) => ({ key, value: null, modRevision: 0, ...held.get(key), at }));
+  return keys.map((key) => {
+    const { value = null, modRevision = 0, createRevision, version } = held.get(key) ?? {};
+    return { key, at, value, modRevision, createRevision, version };
+  });
 }
