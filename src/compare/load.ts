@@ -128,7 +128,7 @@ function loadOf(run: FinishedRun): Load {
     (asked[stretchAt(invokeTime)] as number)++;
     if (type === "ok") (succeeded[stretchAt(invokeTime)] as number)++;
   }
-  const handshakes = handshakesIn(operations, history.nemesis[0]?.invokeTime ?? Infinity);
+  const handshakes = handshakesIn(operations, history.nemesis[0]?.time ?? Infinity);
   const timed = operations.filter((each) => !handshakes.has(each));
   const sorted = sumOf(succeeded) > 0 ? ranked(timesOf(timed)) : [];
   const step = Math.max(1, sorted.length / KEPT);
