@@ -53,7 +53,7 @@ export interface Setting {
 
 /** An outage reaches back to its fault, and on to the next success, if that is no further away than this. */
 const REACH: Nanos = 500 * MILLISECOND;
-/** A single failure between two successes that are closer than this is only an error. */
+/** Failures that a success follows within this time are only errors, unless they prove an outage. */
 const BLINK: Nanos = 100 * MILLISECOND;
 /** A load has paused if it sends no request of a kind for so many of its usual intervals. */
 const PAUSE = 10;
@@ -171,8 +171,9 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
   const all = episodes.flatMap(({ signs }) => signs);
   const start = all.findIndex(({ showsBeginning }) => showsBeginning);
   const first = all[start];
-  const lasting = all.filter(
-    ({ showsLasting, miss }) => showsLasting && miss.ended >= (first?.miss.sent ?? 0),
+  const lasting = withoutLateVictims(
+    all.filter(({ showsLasting, miss }) => showsLasting && miss.ended >= (first?.miss.sent ?? 0)),
+    setting,
   );
   const last = lasting.at(-1);
   if (first === undefined || last === undefined) return undefined;
@@ -227,7 +228,8 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
   const margin = Math.min(REACH, (until - from) / 4);
   const isPartial = isAnyServed(setting.tracks, from + margin, until - margin);
   // One lost request among others that are served is no outage.
-  if (signs.length === 1 && (isPartial || outer.until - outer.from < BLINK)) return undefined;
+  if (signs.length === 1 && isPartial) return undefined;
+  if (back - from < BLINK && (signs.length === 1 || inner.until <= inner.from)) return undefined;
   if ((isPartial || until - from < REACH) && isOneSlowRequest(signs, outer, setting)) return undefined;
   const isOfAllNodes = ofMajority !== undefined;
   const isProven = isOfAllNodes && (!isPartial || isPlain(last.miss.symptom));
@@ -245,6 +247,26 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
     isOfAllNodes,
     misses,
   };
+}
+
+/**
+ * The victim of a fault goes on failing after the other nodes have come back. If a rare kind happens to go to that node,
+ * it must not prolong the outage until the kind is next sent to another node.
+ */
+function withoutLateVictims(signs: readonly Sign[], setting: Setting): readonly Sign[] {
+  const began = signs[0]?.miss.seen ?? 0;
+  // A slow request says nothing either, if its kind was served just before and just after it.
+  const telling = signs.filter(
+    ({ miss, gap }) =>
+      (gap.from <= began || gap.until - gap.from > REACH) &&
+      !victimsAt(miss.sent, miss.seen, setting).has(miss.node),
+  );
+  const last = telling.at(-1)?.miss.seen ?? Infinity;
+  const back = telling.reduce(
+    (first, { gap }) => (gap.until > last ? Math.min(first, gap.until) : first),
+    Infinity,
+  );
+  return signs.filter(({ miss }) => miss.seen < back);
 }
 
 /**

@@ -136,3 +136,15 @@ it("keeps two failovers apart, although all writes were lost in the first, and t
   const timeline = timelineOf(historyOf([...reads, ...writes], respond, faults));
   expect(lengths(timeline.failovers([7e9, 9e9]))).toEqual([2, 1]);
 });
+
+it("a rare kind that goes to the dead node does not prolong an outage that has ended", () => {
+  const reads = [
+    { at: 1, node: "n2" },
+    { at: 6.9, node: "n3" },
+    { at: 7.15, node: "n1" },
+    { at: 7.6, node: "n2" },
+  ].map((read) => ({ ...read, f: "read" }));
+  const load = [...steady(20, 0.05, NODES, ["write"]), ...reads];
+  const { outages } = withoutN1(({ at }) => (at > 5 && at < 7 ? NO_LEADER : {}), load);
+  expect(outages.map(({ length }) => length / 1e9)).toEqual([expect.closeTo(2.05, 1)]);
+});

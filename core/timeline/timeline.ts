@@ -85,9 +85,10 @@ export class Timeline {
   /** The longest outage that went on while the fault was in force. Without any, its length is 0. */
   outageOf({ from, until, doneBy }: FaultSpan): Duration {
     const next = this.faults.find((other) => other.from > doneBy)?.from ?? Infinity;
-    // What begins under a later fault is put down to that fault. A brief fault shows only after its end.
+    // What shows under a later fault is put down to that fault, even if its first request was sent before.
+    // A brief fault shows only after its end.
     const isOwn = (outage: Outage): boolean =>
-      outage.until > from && outage.from < Math.min(next, Math.max(until, doneBy + SECOND));
+      outage.until > from && outage.inner.from < next && outage.from < Math.max(until, doneBy + SECOND);
     const own = longest(this.outages.filter(isOwn));
     if (own !== undefined) return own;
     const back = Math.min(...this.tracks.map(({ served }) => served.gapAt(doneBy).until));
