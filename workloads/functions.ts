@@ -104,6 +104,7 @@ export function watchForm(key: string): FunctionForm<WatchSignature["watch"]["in
       continues: flag,
       keep: flag,
       resumes: natural.exactOptional(),
+      waited: natural.exactOptional(),
     }),
     example: { watches, lifetime: SECOND, ask: [], until: 0, continues: false, keep: false },
   };

@@ -477,8 +477,10 @@ export class CheckedWatch {
   }
 
   #checkDelay({ write }: Entry, time: Nanos): void {
-    if (write !== undefined && write.invokeIndex > this.#opened)
-      this.#reference.delays.add(Math.max(0, time - write.completeTime));
+    if (write === undefined || write.invokeIndex <= this.#opened) return;
+    const { input, invokeTime } = this.#stream.opening;
+    const waited = Math.min(input.waited ?? 0, Math.max(0, invokeTime - write.completeTime));
+    this.#reference.delays.add(Math.max(0, time - write.completeTime - waited));
   }
 
   /** Writes nobody saw must have come before this change, which was delivered. */

@@ -81,11 +81,15 @@ export type WatchSignature = {
       readonly keep: boolean;
       /** If the watches replace others whose connection broke: the index of the invocation that opened the first of those. */
       readonly resumes?: number;
+      /** For how long since that break the thread has only waited for its turn in the load. An application would not wait. */
+      readonly waited?: Nanos;
     };
     out: {
       readonly watches: readonly {
         readonly responses: readonly ObservedResponse[];
         readonly ended: string;
+        /** If clients move between nodes: when the watch ended, counted from the invocation. It may be negative. */
+        readonly endedAt?: Nanos;
         /**
          * For a store whose responses name no revision: the watch must deliver the writes that began after this time, counted
          * from the invocation. Events that are not among the responses may have replaced earlier writes.

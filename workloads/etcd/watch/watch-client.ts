@@ -64,7 +64,9 @@ export class WatchClient
     if (!request.continues) {
       this.stop();
       this.#asked = asked;
-      this.#open = request.watches.map(() => new RecordedWatch(this.runtime));
+      this.#open = request.watches.map(
+        () => new RecordedWatch(this.runtime, this.options?.clientsMove === true),
+      );
     } else if (this.#open.length === 0 || asked !== this.#asked) {
       // A script may have lost the operation that opened them, and kept one that opened others.
       this.stop();
@@ -140,6 +142,7 @@ class Recording {
     const watches = this.#watches.map((watch) => ({
       responses: watch.take(this.#began),
       ended: watch.ended,
+      ...(watch.endedAt !== undefined && { endedAt: watch.endedAt - this.#began }),
     }));
     const silent = watches.every(({ responses }) => responses.length === 0);
     // What was open before has been heard of; a watch that was never answered was never made.
@@ -160,11 +163,15 @@ class RecordedWatch {
   reached = 0;
   /** Why it ended; "" while it has not. */
   ended = "";
+  /** When the other side ended it, if its client wants to know. */
+  endedAt: Nanos | undefined;
+  readonly #notesEnd: boolean;
   /** Called after each response and at the end. */
   changed: () => void = () => undefined;
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, notesEnd: boolean) {
     this.#runtime = runtime;
+    this.#notesEnd = notesEnd;
   }
 
   open(api: KvApi, request: WatchRequest): void {
@@ -216,6 +223,7 @@ class RecordedWatch {
   #end(reason: string): void {
     if (this.ended !== "") return;
     this.ended = reason || "ended";
+    if (this.#notesEnd) this.endedAt = this.#runtime.clock.monotonic();
     this.changed();
   }
 }

@@ -71,7 +71,10 @@ type Knowledge = {
   /** Of the last delete. */
   readonly deleted: number;
   /** Operations that watch now. */
-  readonly watching: ReadonlyMap<Process, { readonly input: Watching; readonly index: number }>;
+  readonly watching: ReadonlyMap<
+    Process,
+    { readonly input: Watching; readonly index: number; readonly time: Nanos }
+  >;
   /** What each thread can go on with next. */
   readonly next: ReadonlyMap<Thread, Following>;
 };
@@ -87,6 +90,8 @@ type Following = {
   readonly isBroken: boolean;
   /** The index of the invocation since which the thread has been following these keys. */
   readonly since: number;
+  /** The time from which the thread's wait to resume them counts. */
+  readonly waitsFrom: Nanos;
 };
 
 export const watch: WorkloadFactory<KvApi> = {
@@ -145,10 +150,10 @@ export const watch: WorkloadFactory<KvApi> = {
         },
       }),
       generator: stateful<WatchSignature, Knowledge>(ignorant, {
-        draw(knowledge, thread, random) {
+        draw(knowledge, thread, random, { time }) {
           const watches = concurrency === 1 ? random.chance(parsed.watchers) : thread >= writers;
           return watches
-            ? drawWatch(knowledge, thread, random, { ...parsed, oldest, clientsMove })
+            ? drawWatch(knowledge, thread, random, time, { ...parsed, oldest, clientsMove })
             : drawWrite(knowledge, random, parsed);
         },
         learn: (knowledge, event, context) => learn(knowledge, event, context.thread(event.process)),
@@ -234,7 +239,13 @@ function compactionRevision({ head, compacted, deleted }: Knowledge, random: Ran
  */
 type WatchOptions = Options & { readonly oldest: number; readonly clientsMove: boolean };
 
-function drawWatch(knowledge: Knowledge, thread: Thread, random: Random, options: WatchOptions): Next {
+function drawWatch(
+  knowledge: Knowledge,
+  thread: Thread,
+  random: Random,
+  time: Nanos,
+  options: WatchOptions,
+): Next {
   const span = random.chance(0.5) ? options.maxLifetimeMs : options.minLifetimeMs * 4;
   const most = Math.min(options.maxLifetimeMs, span);
   const lifetime = Math.round(
@@ -255,7 +266,12 @@ function drawWatch(knowledge: Knowledge, thread: Thread, random: Random, options
   ask.sort((a, b) => a - b);
   const value: Watching = { watches, lifetime, ask, until: 0, continues, keep: random.chance(options.kept) };
   return {
-    call: { f: "watch", value: resumes ? { ...value, resumes: following.since } : value },
+    call: {
+      f: "watch",
+      value: resumes
+        ? { ...value, resumes: following.since, waited: Math.max(0, time - following.waitsFrom) }
+        : value,
+    },
     memory: knowledge,
   };
 }
@@ -301,7 +317,11 @@ function learn(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thread):
     if (event.f !== "watch") return knowledge;
     return {
       ...knowledge,
-      watching: new Map(knowledge.watching).set(event.process, { input: event.value, index: event.index }),
+      watching: new Map(knowledge.watching).set(event.process, {
+        input: event.value,
+        index: event.index,
+        time: event.time,
+      }),
     };
   }
   if (event.f === "watch") return learnWatch(knowledge, event, thread);
@@ -318,7 +338,7 @@ function learn(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thread):
 function learnWatch(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thread): Knowledge {
   const invoked = knowledge.watching.get(event.process);
   if (invoked === undefined || event.f !== "watch") return knowledge;
-  const { input, index } = invoked;
+  const { input, index, time } = invoked;
   const watching = new Map(knowledge.watching);
   watching.delete(event.process);
   const outcomes = event.type === "ok" ? event.value.watches : [];
@@ -333,7 +353,11 @@ function learnWatch(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thr
   const open = input.keep && outcomes.some(({ ended }) => ended === "");
   const isBroken = event.type !== "ok" || outcomes.some(({ ended }) => ended !== "" && ended !== COMPACTED);
   const since = before?.since ?? input.resumes ?? index;
-  const next = new Map(knowledge.next).set(thread, { watches: input.watches, starts, open, isBroken, since });
+  const ends = outcomes.flatMap(({ endedAt }) => (endedAt === undefined ? [] : time + endedAt));
+  // An attempt to resume that has failed leaves the earlier waits to the next attempt.
+  const waitsFrom = event.type === "ok" ? Math.min(event.time, ...ends) : event.time - (input.waited ?? 0);
+  const following = { watches: input.watches, starts, open, isBroken, since, waitsFrom };
+  const next = new Map(knowledge.next).set(thread, following);
   return { ...knowledge, watching, compacted, next };
 }
 
