@@ -33,6 +33,10 @@ export interface Options {
    * is the cost of a fault, which also rises when a harmless fault becomes harmful. A comparison of commits needs that.
    */
   readonly skipsHarmlessFaults?: boolean;
+  /** The planned length of the load. Rates then leave out the time in which the run only waits for its last responses. */
+  readonly duration?: Nanos;
+  /** Set in a search for the capacity. An overloaded system also serves the repeated attempts of a request, which count. */
+  readonly countsEveryAttempt?: boolean;
 }
 
 export class Measured {
@@ -64,6 +68,12 @@ export class Measured {
 
   get timeline(): Timeline {
     return timelineOf(this.run.history);
+  }
+
+  /** When the clients stopped sending. The load ends later, since its last requests may hang until their timeout. */
+  get sentUntil(): Nanos {
+    const planned = this.from + (this.options.duration ?? Infinity);
+    return Math.min(this.until, Math.max(planned, this.operations.at(-1)?.invokeTime ?? 0));
   }
 
   /** The requests that were due under load. A load that was cut short has no later ones. */
@@ -109,7 +119,7 @@ export class Measured {
     const { timeline } = this;
     const next = timeline.faults.find(({ from }) => from > fault.doneBy)?.from ?? Infinity;
     const end = Math.min(next, fault.until + AFTERMATH);
-    const later = timeline.outages.filter(({ from }) => from >= fault.until && from < end);
+    const later = timeline.outages.filter(({ inner }) => inner.from >= fault.until && inner.from < end);
     return longest([timeline.outageOf(fault), ...later]) as Duration;
   }
 

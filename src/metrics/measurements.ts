@@ -9,7 +9,7 @@ import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
 import { sumOf } from "../../core/statistics.ts";
 import { type Percentile, percentileOf, ranked, type Timed } from "../../core/timeline/latency.ts";
-import { type Duration, isPrecise } from "../../core/timeline/outages.ts";
+import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
 import { byLatency, initialLatency, type Request } from "./requests.ts";
@@ -19,6 +19,8 @@ const HOUR: Nanos = 3_600 * SECOND;
 export const AFTERMATH: Nanos = 20 * SECOND;
 /** A system that serves this share of the offered load in time has kept up. */
 const KEPT_UP = 0.9;
+/** So much of an outage may lie after the last failed request without making the figure rough. */
+const UNSEEN_SHARE = 0.05;
 
 /** How many of these times there are per hour without faults. */
 export function rateWithoutFaults(
@@ -50,11 +52,24 @@ export function meanDuration(durations: readonly Duration[]): Sample | undefined
   };
 }
 
+/** The mean of some outages. It is rough if no client was free when one of them may have ended. */
+export function meanOfOutages(
+  { requests }: Measured,
+  outages: readonly (Duration | Outage)[],
+): Sample | undefined {
+  const hasUnseenEnd = (outage: Duration | Outage): boolean =>
+    "inner" in outage &&
+    outage.until - outage.inner.until > UNSEEN_SHARE * outage.length &&
+    requests.some(({ due, waited }) => waited > 0 && due < outage.until && due + waited > outage.inner.until);
+  const mean = meanDuration(outages);
+  return mean && outages.some(hasUnseenEnd) ? { ...mean, isRough: true } : mean;
+}
+
 /** The mean of the outages that faults have caused. An outage that spans several faults counts once. */
 export function meanOutage(measured: Measured): Sample | undefined {
   const all = measured.faults.map((fault) => measured.outageOf(fault));
   const interruptions = new Set(all.filter(({ length }) => length > 0));
-  return meanDuration(interruptions.size > 0 ? [...interruptions] : all);
+  return meanOfOutages(measured, interruptions.size > 0 ? [...interruptions] : all);
 }
 
 /** The mean over the faults, in which a harmless fault counts as 0. */
@@ -108,16 +123,40 @@ function withFailuresAsTimeout(requests: readonly Request[], share: number): Per
  * latency after the load begins, so the last ones that count come as long after its end.
  */
 export function throughput(measured: Measured, requests: readonly Request[]): Sample | undefined {
-  const { run, faults, from, until } = measured;
-  const served = requests.filter(({ outcome }) => outcome === "served");
-  if (run.arrivals === undefined)
-    return until > from ? { value: served.length / ((until - from) / SECOND) } : undefined;
-  const lead = initialLatency(measured.requests, faults[0]?.from);
-  const inTime = served.filter(({ due, latency, deadline }) => due + latency <= deadline + lead).length;
-  const seconds = sumOf(run.arrivals.map((each) => each.until - each.from)) / SECOND;
+  const { run, faults, from, sentUntil, operations, options } = measured;
+  const lead = run.arrivals
+    ? initialLatency(measured.requests, faults[0]?.from)
+    : timeToFirstSuccess(measured);
+  const loads = run.arrivals ?? [{ from, until: sentUntil }];
+  const seconds = sumOf(loads.map((each) => each.until - each.from)) / SECOND;
+  if (seconds <= 0) return undefined;
+  const inTime = requests.filter(
+    ({ outcome, due, latency, deadline }) =>
+      outcome === "served" && due + latency <= Math.min(deadline, run.arrivals ? Infinity : sentUntil) + lead,
+  ).length;
   const offered = requests.filter(({ outcome }) => outcome !== "misdirected").length;
-  const isLowerBound = inTime > 0 && inTime >= KEPT_UP * offered;
-  return { value: inTime / seconds, ...(isLowerBound && { isLowerBound }) };
+  if (run.arrivals !== undefined && inTime > 0 && inTime >= KEPT_UP * offered)
+    return { value: inTime / seconds, isLowerBound: true };
+  if (!options.countsEveryAttempt) return { value: inTime / seconds };
+  const kinds = new Set(requests.map(({ f }) => f));
+  const attempts = operations.filter(
+    ({ type, f, invokeTime, completeTime }) =>
+      type === "ok" &&
+      kinds.has(f) &&
+      loads.some(
+        (load) => invokeTime >= load.from && invokeTime < load.until && completeTime <= load.until + lead,
+      ),
+  );
+  return { value: attempts.length / seconds };
+}
+
+/** It includes the time to connect. It is 0 if a fault came first. */
+function timeToFirstSuccess({ operations, from, until, faults }: Measured): Nanos {
+  const first = operations.reduce(
+    (time, each) => (each.type === "ok" ? Math.min(time, each.completeTime) : time),
+    until,
+  );
+  return first < (faults[0]?.from ?? until) ? first - from : 0;
 }
 
 /** Milliseconds from the acknowledgement of a write until a watch delivered it. */
@@ -131,7 +170,7 @@ export function watchLag(measured: Measured, percentile: "p50" | "p99"): Sample 
 }
 
 /** How many watches per hour the store ended, because it had compacted the revisions that they needed. */
-export function watchesCompacted({ operations, run, from, until }: Measured): Sample | undefined {
+export function watchesCompacted({ operations, run, from, until, sentUntil }: Measured): Sample | undefined {
   if (!operations.some(({ f }) => f === "watch" || f === "look")) return undefined;
   const watches = operations.flatMap(({ f, output }) =>
     f === "watch" ? ((output as Partial<WatchSignature["watch"]["out"]> | undefined)?.watches ?? []) : [],
@@ -143,7 +182,7 @@ export function watchesCompacted({ operations, run, from, until }: Measured): Sa
   const noted = notesIn(run.trace).filter(
     (note) => note.did === "unwatch" && note.why === "compacted" && note.time >= from && note.time < until,
   );
-  return perHour(recorded.length + noted.length, until - from);
+  return perHour(recorded.length + noted.length, sentUntil - from);
 }
 
 /** The functions that grant or renew a lease, and return its TTL in seconds. */

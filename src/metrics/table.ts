@@ -1,6 +1,7 @@
 /**
  * The table of metrics, which nights, studies and comparisons read. To add a metric, add its record here: every study can
- * then ask for the metric, and with `compared.isWatched` a suite's `maxSlowdown` can limit it.
+ * then ask for the metric, and with `compared.isWatched` a suite's `maxSlowdown` can limit it. Each metric also
+ * needs a calibration in tests/laws/testing/known-answers.
  */
 
 import { overstayIn } from "../../checkers/coordination/expiry.ts";
@@ -11,6 +12,7 @@ import {
   latency,
   leasesLost,
   meanDuration,
+  meanOfOutages,
   meanOutage,
   outagePerFault,
   perHour,
@@ -120,8 +122,10 @@ const TABLE = {
     isMaximum: true,
     method: 1,
     awaits: "outage",
-    measure: ({ timeline: { longestOutage } }) =>
-      longestOutage ? meanDuration([longestOutage]) : { value: 0 },
+    measure(measured) {
+      const { longestOutage } = measured.timeline;
+      return longestOutage ? meanOfOutages(measured, [longestOutage]) : { value: 0 };
+    },
   },
   recovery: {
     unit: "s",
@@ -159,7 +163,7 @@ const TABLE = {
     unit: "/s",
     summary: "successful operations; without a fixed rate, the most that the system serves within the limits",
     better: "more",
-    method: 1,
+    method: 2,
     ofRequests: true,
     measure: throughput,
   },
@@ -212,7 +216,7 @@ const TABLE = {
     unit: "ms",
     summary: "p99 time from an acknowledged write to its watch event",
     better: "less",
-    method: 1,
+    method: 2,
     ofSessions: true,
     measure: (measured) => watchLag(measured, "p99"),
   },
@@ -245,12 +249,12 @@ const TABLE = {
     unit: "/h",
     summary: "leases that expired while their owner was still renewing them",
     better: "less",
-    method: 1,
+    method: 2,
     ofSessions: true,
     obstacle: withoutOperation("keepalive"),
-    measure: ({ operations, from, until }) =>
+    measure: ({ operations, from, sentUntil }) =>
       operations.some(({ f }) => f === "keepalive")
-        ? perHour(leasesLost(operations), until - from)
+        ? perHour(leasesLost(operations), sentUntil - from)
         : undefined,
   },
   "lease-overstay": {

@@ -73,7 +73,8 @@ function maximumOf(metric: string, readings: readonly Reading[]): Estimate | und
   const samples = readings.flatMap(({ samples }) => samples[metric] ?? []);
   const values = samples.map(({ value }) => value);
   const [least, most] = [Math.min(...values), Math.max(...values)];
-  const high = values.length < 2 ? Infinity : least + (most - least) * 20 ** (1 / (values.length - 1));
+  const high =
+    values.length < 2 ? Infinity : least + (most - least) * Math.exp(-Math.log(0.05) / (values.length - 1));
   return [{ value: most, low: most, high }, samples.some(({ isLowerBound }) => isLowerBound)];
 }
 

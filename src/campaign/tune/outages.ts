@@ -5,8 +5,9 @@ import { groupBy } from "../../../core/history/group.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { playOf } from "../../../core/script/play.ts";
-import { median } from "../../../core/statistics.ts";
+import { median, pValue, sumOf } from "../../../core/statistics.ts";
 import type { Measured } from "../../metrics/measured.ts";
+import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 
 const Subject = z.object({
@@ -70,7 +71,21 @@ export function outagesByFault(all: readonly InjectionOutage[]): FaultOutages[] 
         ...(same.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
       };
     })
-    .sort((a, b) => (a.entry ?? Infinity) - (b.entry ?? Infinity) || a.fault.localeCompare(b.fault));
+    .sort((a, b) => (a.entry ?? Infinity) - (b.entry ?? Infinity) || (a.fault < b.fault ? -1 : 1));
+}
+
+/** Below this p-value, one configuration is taken to have more outages than another. */
+const MORE_OUTAGES = 0.01;
+
+/** Whether faults interrupt `own` more often than `other`, and for longer in all. Short extra outages lower a mean. */
+export function hasMoreOutages(own: readonly Reading[], other: readonly Reading[]): boolean {
+  const [more, fewer] = [tallyOf(own), tallyOf(other)];
+  return more.seconds / more.tries > fewer.seconds / fewer.tries && pValue(fewer, more) < MORE_OUTAGES;
+}
+
+function tallyOf(readings: readonly Reading[]): Record<"times" | "tries" | "seconds", number> {
+  const all = readings.flatMap(({ outages = [] }) => outages.map(({ seconds }) => seconds));
+  return { times: all.filter((seconds) => seconds > 0).length, tries: all.length, seconds: sumOf(all) };
 }
 
 /**
@@ -86,7 +101,7 @@ export function withLimitOnLongestOutage(study: Study): Study {
   return {
     ...study,
     ...(study.goal !== undefined && { goal: renamed(study.goal) }),
-    limits: { ...(isLimited && { "longest-outage": longest }), ...limits },
+    limits: { ...limits, ...(isLimited && { "longest-outage": longest }) },
     metrics: [...new Set([...study.metrics.map(renamed), ...(isLimited ? ["longest-outage"] : [])])],
   };
 }

@@ -27,7 +27,7 @@ import { commonest, ErrorCount } from "./load/errors.ts";
 import { PooledLatencies } from "./load/latencies.ts";
 import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
-import { FaultOutages, outagesByFault } from "./outages.ts";
+import { FaultOutages, hasMoreOutages, outagesByFault } from "./outages.ts";
 import { Reading } from "./reading.ts";
 import { Server } from "./server.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
@@ -251,7 +251,10 @@ function cost(metric: string, { figures }: Figures): number {
 
 function standingsBy(goal: string, study: Study, all: readonly Figured[]): Rating[] {
   const within = all.filter((each) => flaw(study, each) === undefined);
-  const flaws = all.map((each) => flaw(study, each) ?? gainByFailing(goal, study, each, within));
+  const flaws = all.map(
+    (each) =>
+      flaw(study, each) ?? gainByFailing(goal, study, each, within) ?? gainByMoreOutages(goal, each, within),
+  );
   const sound = all.filter((_, i) => flaws[i] === undefined);
   const order = [...withLeaderChanges([goal]), ...study.metrics];
   const [best] = sound.toSorted(
@@ -304,6 +307,17 @@ function gainByFailing(
   const [more, fewer] = [own, other].map((each) => figure(100 * failing(each)));
   const reason = `it fails ${more}% of its requests, against ${fewer}% for ${other.setting}; if that is acceptable, set a limit on unserved`;
   return { standing: "doubtful", reason };
+}
+
+/** The mean outage leaves harmless faults out, so a configuration can lower it by turning those into short outages. */
+function gainByMoreOutages(goal: string, own: Figured, others: readonly Figured[]): Rating | undefined {
+  if (goal !== "outage" && goal !== "mean-outage") return undefined;
+  const bound = 1 + MARGIN.simulated / 100;
+  const other = others.find(
+    (each) => cost(goal, own) < bound * cost(goal, each) && hasMoreOutages(own.readings, each.readings),
+  );
+  const reason = `more faults interrupt it than ${other?.setting}, and it is down for longer in all`;
+  return other && { standing: "doubtful", reason };
 }
 
 /** Only a configuration with a flaw can be better than the best, and the flaw then gives its standing. */

@@ -141,11 +141,15 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     () => busy?.stop(),
   );
   const { validity, summary, assertions, outOfMemory } = run.result;
+  const hasFaults = plan.faults.some((fault) => !weather.includes(fault));
   const measured = new Measured(run, {
     networkFaults: weather,
     failuresAsTimeout: plan.timeout * SECOND,
     excusesMisdirected: plan.clientFailover !== false,
     skipsHarmlessFaults: true,
+    duration: plan.duration * SECOND,
+    // Under faults, attempts are repeated because of the faults, and not because of an overload.
+    countsEveryAttempt: capacity !== undefined && !hasFaults,
   });
   // A comparison of two studies checks some metrics whatever the studies have asked for.
   const always = withLeaderChanges(COMPARED.map(({ name }) => name));
@@ -192,7 +196,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
       return sample.value <= limit && sample.isLowerBound !== true;
     }),
     ceiling: (["violation", "size", "tester"] as const).find((name) => ceilings[name]),
-    hasFaults: plan.faults.some((fault) => !weather.includes(fault)),
+    hasFaults,
   };
 }
 

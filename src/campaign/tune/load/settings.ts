@@ -6,6 +6,8 @@ import { type Registry, systemOf, workloadOf } from "../../../registry.ts";
 
 /** Each thread has a connection, and a stock SQL database takes only about 100. */
 const MAX_THREADS = { withDatabase: 50, other: 300 };
+/** Until the clients have given up on every node, a request that hangs is also attempted at another node. */
+const ATTEMPTS_IN_OUTAGE = 1.5;
 
 /**
  * In these workloads each thread is a contender, an owner or a watcher. More threads would ask another question, and no
@@ -30,7 +32,8 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
   const { services, clients } = systemOf(plan, registry);
   const most =
     services !== undefined || "transaction" in clients ? MAX_THREADS.withDatabase : MAX_THREADS.other;
-  const threads = Math.max(concurrency, Math.min(most, concurrency + Math.ceil(rate * timeout)));
+  const hanging = Math.ceil(rate * timeout * (awaits === undefined ? 1 : ATTEMPTS_IN_OUTAGE));
+  const threads = Math.max(concurrency, Math.min(most, concurrency + hanging));
   const isSteady = rate > 0 && script === undefined && plan.arrivalProcess !== "random";
   // Clients that have left a node cannot see when that node has recovered.
   const movesSessions =
