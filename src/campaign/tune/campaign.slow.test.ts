@@ -75,6 +75,15 @@ it("varies a field of a scheduled fault, and names the system", async () => {
   expect(answer).toContain("The study measured tiny.");
 });
 
+it.each([
+  ["value.latency", 'the fault disk-slow has no parameter "latency"'],
+  ["latencyMs", "write faultSchedule.0.value.latencyMs"],
+])("refuses to vary the field %s, which the fault would ignore", async (field, message) => {
+  const base = { faultSchedule: [{ at: 0, fault: "disk-slow", target: "all", value: { latencyMs: 1 } }] };
+  const vary = { [`faultSchedule.0.${field}`]: [10, 200] };
+  await expect(tune({ ...study, base, vary }, options("ignored"))).rejects.toThrow(message);
+});
+
 it("has its runs, a page and a sufficient budget if the time runs out, and does not pass", async () => {
   const conclusion = await tune(
     { ...study, vary: { rate: [5, 10] }, seeds: 10_000 },

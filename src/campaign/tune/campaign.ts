@@ -48,6 +48,7 @@ import {
 } from "./study.ts";
 import { type TuneTask, tuneTrial } from "./trial.ts";
 import { UnfinishedStudy, violationSentence, withoutFigures } from "./unfinished.ts";
+import { requireFaultFields } from "./varied-faults.ts";
 
 /** `budget` is in seconds. The `overrides` are in the study's base already, and are kept to be named in the result. */
 export type TuneSettings = {
@@ -104,6 +105,7 @@ export function tuneSettings(
 
 /** The last step before a new study starts, after all overrides. Throws UsageError. */
 export function runnableSettings(settings: TuneSettings, session: Session): TuneSettings {
+  requireFaultFields(settings.study, session.project);
   const skipped = impossibleIn(settings.study, (study) =>
     candidatesIn({ ...settings, study }, session, (plan) => requireRunnable(plan, session.project)),
   );

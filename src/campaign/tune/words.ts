@@ -69,13 +69,6 @@ export function isBeyondLimit({ limits }: Study, metric: string, { figures }: Fi
   return metricOf(metric).better === "less" ? excess > 0 : excess < 0;
 }
 
-/** "the limit of 2 % on unserved requests", or "the limits" if there are several. */
-export function limitsInWords(limits: readonly (readonly [metric: string, limit: number])[]): string {
-  const [only] = limits;
-  if (only === undefined || limits.length > 1) return "the limits";
-  return `the limit of ${limitText(...only)} on ${eventsOf(only[0])}`;
-}
-
 /** How many configurations of a kind an answer names. */
 const RIVALS = 3;
 

@@ -23,8 +23,8 @@ export function variesConditions(study: Study): boolean {
 }
 
 /** What a configuration and the study's base set, by path. Each field of a scheduled fault has a path of its own. */
-export function fieldsOf({ base, settings }: Study, setting: string): ReadonlyMap<string, Json> {
-  const fields = withScheduleByPath(byPath([base, settings[setting] ?? {}]));
+export function fieldsOf({ name, base, settings }: Study, setting: string): ReadonlyMap<string, Json> {
+  const fields = withScheduleByPath(byPath([base, settings[setting] ?? {}], name));
   return new Map(Object.entries(fields as Study["base"]));
 }
 

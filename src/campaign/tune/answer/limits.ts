@@ -6,7 +6,7 @@ import { SPELLINGS } from "../../../settings/spellings.ts";
 import { mentionOf, namesOf, shortPath, withShortNames } from "../labels.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { eventsOf, few, isBeyondLimit, limitsInWords, limitText, subjectOf, valueText } from "../words.ts";
+import { eventsOf, few, isBeyondLimit, limitText, subjectOf, valueText } from "../words.ts";
 import { fieldsOf, isCondition, variesConditions } from "./conditions.ts";
 import type { ByLimits, LimitDecision } from "./decision.ts";
 import { type Answer, type Context, contrast } from "./phrases.ts";
@@ -46,25 +46,26 @@ export function answerByLimits(decision: LimitDecision, { study, all }: Context)
 }
 
 function headlineOf(study: Study, { kept, broken, open }: ByLimits, count: number): string {
-  const limit = limitsInWords(Object.entries(study.limits));
   const names = (some: readonly Rated[]): string =>
     count > 1 && some.length === count ? "every configuration" : namesOf(study, some, "and");
   if (kept.length === 1 && !variesConditions(study)) return `Use ${names(kept)}: ${claimOf(study)}`;
   if (kept.length > 0) return `With ${names(kept)}, ${claimOf(study)}`;
-  if (open.length > 0) return `Undecided: the runs do not show with which configuration ${claimOf(study)}`;
+  if (open.length > 0) return `Undecided: the runs do not show whether ${claimOf(study, true)} with ${namesOf(study, open, "or")}`;
   if (broken.length === 0) return "No configuration can be recommended";
-  const verb = Object.keys(study.limits).length > 1 ? "a limit is" : `${limit} is`;
-  return `With ${names(broken)}, ${verb} broken`;
+  const [[metric, limit] = ["", 0], ...others] = Object.entries(study.limits);
+  if (others.length > 0) return `With ${names(broken)}, a limit is broken`;
+  const side = metricOf(metric).better === "less" ? "above" : "below";
+  return `With ${names(broken)}, the ${subjectOf(metric)} is ${side} the limit of ${limitText(metric, limit)}`;
 }
 
 /** What it means to keep the limits, such as "the median latency stays under 100 ms". */
-function claimOf({ limits }: Study, isBeforeContrast = false): string {
+function claimOf({ limits }: Study, inPresentTense = false): string {
   const [[metric, limit] = ["", 0], ...others] = Object.entries(limits);
   if (others.length > 0) return "all limits hold";
   const { better, unit } = metricOf(metric);
   const isTime = unit === "s" || unit === "ms";
   if (limit === 0 && better === "less" && !isTime)
-    return isBeforeContrast
+    return inPresentTense
       ? `the number of ${eventsOf(metric)} stays at 0`
       : `there were no ${eventsOf(metric)}`;
   const side = better === "more" ? "at or above" : isTime && limit > 0 ? "under" : "at or below";

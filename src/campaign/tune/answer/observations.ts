@@ -26,12 +26,13 @@ function ownSettings({ server }: Rated, rated: readonly Rated[]): string {
 
 /** How to set up the server for the `choice`. Without a choice, the sentence translates the name of one configuration. */
 export function inServerTerms(study: Study, rated: readonly Rated[], choice: Rated | undefined): string[] {
-  const own = choice ?? rated.find((each) => !hasLost(each) && ownSettings(each, rated) !== "");
+  const translated = rated.filter((each) => ownSettings(each, rated) !== "");
+  const own = choice ?? translated.find((each) => !hasLost(each)) ?? translated[0];
   const settings = own && ownSettings(own, rated);
   if (own === undefined || !settings) return [];
   const system = own.server?.system;
   return [
-    choice ? `Run ${system} with ${settings}.` : `${mentionOf(study, own)} runs ${system} with ${settings}.`,
+    choice ? `Run ${system} with ${settings}.` : `For ${system}, ${mentionOf(study, own)} means ${settings}.`,
   ];
 }
 
