@@ -47,9 +47,7 @@ export function drawService(sheet: Sheet, service: Service): void {
   const kind = service.kinds[view.kind] as Kind;
   const { bins, summary } = binsIn(model, kind, { from: view.from, until: view.from + view.span });
   if (served.height > 0) drawServed(sheet, service, kind, bins);
-  const quantiles = view.hasQuantiles
-    ? QUANTILES.map(({ name }, i): Key => [`━ ${name}`, `q${i}`])
-    : [];
+  const quantiles = view.hasQuantiles ? QUANTILES.map(({ name }, i): Key => [`━ ${name}`, `q${i}`]) : [];
   const caption = summary
     ? `all requests, in steps of ${lasting((model.data.until * 1e3) / (summary.levels[0]?.length ?? 1))}`
     : "each request, at the time when it was sent";

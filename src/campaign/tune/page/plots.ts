@@ -1,5 +1,6 @@
 /** Chooses the plots that explain a study's answer. Each compares the configurations of one network. */
 import { groupBy } from "../../../../core/history/group.ts";
+import { playOf } from "../../../../core/script/play.ts";
 import { capital, counted } from "../../../../reports/html/format.ts";
 import {
   type Axis,
@@ -173,7 +174,8 @@ function timeline(curve: "servedAroundFault" | "latencyAroundFault", all: readon
 /** The starts of faults up to `end` seconds after the first, if they are the same in every run. */
 function scheduledFaults(all: readonly Plotted[], end: number): Rule[] {
   const schedules = all.map(({ plan, faults = [] }): Rule[] => {
-    const steps = (plan.faultSchedule ?? []).toSorted((a, b) => a.at - b.at);
+    const play = playOf(plan);
+    const steps = ((play.kind === "load" && play.schedule) || []).toSorted((a, b) => a.at - b.at);
     if (steps.some(({ fault, optional }) => optional || !faults.includes(fault))) return [];
     return [...groupBy(steps, ({ at }) => at)]
       .filter(([at]) => at - (steps[0]?.at ?? 0) <= end)
