@@ -50,7 +50,8 @@ function headlineOf(study: Study, { kept, broken, open }: ByLimits, count: numbe
     count > 1 && some.length === count ? "every configuration" : namesOf(study, some, "and");
   if (kept.length === 1 && !variesConditions(study)) return `Use ${names(kept)}: ${claimOf(study)}`;
   if (kept.length > 0) return `With ${names(kept)}, ${claimOf(study)}`;
-  if (open.length > 0) return `Undecided: the runs do not show whether ${claimOf(study, true)} with ${namesOf(study, open, "or")}`;
+  if (open.length > 0)
+    return `Undecided: the runs do not show whether ${claimOf(study, true)} with ${namesOf(study, open, "or")}`;
   if (broken.length === 0) return "No configuration can be recommended";
   const [[metric, limit] = ["", 0], ...others] = Object.entries(study.limits);
   if (others.length > 0) return `With ${names(broken)}, a limit is broken`;
