@@ -92,6 +92,7 @@ const OUT_OF_REACH: { readonly [why: string]: readonly string[] } = {
     ...["simulation.describe", "simulation.fields", "simulation.correlate", "simulation.isRequest"],
   ],
   "is called only after a failure": ["logs.expectedExit", "shrinking.faults", "clientDefaults"],
+  "is called only by a study": ["serverTerms"],
   "has a test of its own, below": ["explain"],
   "has the rows of its parts": ["clients", "workloads", "places"],
 };

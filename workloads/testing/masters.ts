@@ -123,7 +123,10 @@ const LAGGING: { readonly [kind: string]: PlanInput } = {
   log: { workload: "log" },
   "list-append": { workload: "append", workloadOptions: { consistency: "read-committed", maxOps: 1 } },
   "rw-register": { workload: "wr", workloadOptions: { consistency: "read-committed", maxOps: 1 } },
-  transaction: { workload: "isolation", workloadOptions: { phenomena: ["dirty write"], allow: ["dirty write"] } },
+  transaction: {
+    workload: "isolation",
+    workloadOptions: { phenomena: ["dirty write"], allow: ["dirty write"] },
+  },
 };
 
 /** Runs the workload for a kind of client at a level that lets reads lag, or else the workload that is `defined`. */
