@@ -53,6 +53,8 @@ export type LeaseSignature = {
 };
 
 export interface LeaseCheckerOptions {
+  /** The revision of the empty store. It is not known for the history of another tool. */
+  readonly firstRevision?: number;
   /** How much earlier than guaranteed a lease may expire: for servers whose clocks run fast. */
   readonly clockSlack: Nanos;
   /** How much later than its ttl a lease must have gone. Elections start leases afresh. */
@@ -122,7 +124,7 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
         checkTogether(lease, findings);
       }
       const stamps = stampsOf(history);
-      if (findings.none) checkRevisionOrder(stamps, findings);
+      if (findings.none) checkRevisionOrder(stamps, findings, options.firstRevision);
       if (findings.none) checkEnds(leases, stamps, options, findings);
       if (findings.none)
         for (const read of history.byFunction("read"))

@@ -55,6 +55,8 @@ export type RegistrySignature = {
 };
 
 export interface RegistryOptions {
+  /** The revision of the empty store. It is not known for the history of another tool. */
+  readonly firstRevision?: number;
   /** How much earlier than guaranteed a lease may expire: for servers whose clocks run fast. */
   readonly clockSlack: Nanos;
   /** How much later than its ttl an entry must have gone. Elections start leases afresh. */
@@ -125,7 +127,7 @@ class RegistryCheck {
     for (const entry of this.#entries.values()) this.#checkEntry(entry);
     this.#expiry = this.#checkExpiry(history);
     const stamps = stampsOf(history);
-    if (this.#findings.none) checkRevisionOrder(stamps, this.#findings);
+    if (this.#findings.none) checkRevisionOrder(stamps, this.#findings, options.firstRevision);
     if (!this.#findings.none) return;
     // An entry that is gone at a revision was gone when the first response named that revision.
     const firstAt = firstToReach(stamps);
@@ -188,6 +190,7 @@ class RegistryCheck {
   #collectClaims(by: Look): void {
     const { revision } = by.output;
     const ids = new Set(by.output.ids);
+    if (ids.size < by.output.ids.length) this.#reportDuplicate(by);
     this.#holdings.push({ revision, ids, by });
     for (const id of ids) this.#claimThere(id, revision, by);
     if (by.f === "list") return;
@@ -212,6 +215,17 @@ class RegistryCheck {
     }
     for (const id of held) this.#claimThere(id, reached, by);
     this.#holdings.push({ revision: reached, ids: held, by });
+  }
+
+  #reportDuplicate(by: Look): void {
+    const id = by.output.ids.toSorted((a, b) => a - b).find((each, i, ids) => each === ids[i + 1]);
+    this.#findings.add(
+      "wrong answer",
+      "registry: all see the same",
+      [by.completeIndex],
+      () => `The list that ${who(by)} received names instance ${id} twice.`,
+      { instance: id, revision: by.output.revision },
+    );
   }
 
   #reportDisorder(by: Look, revision: number, earlierRevision: number): void {

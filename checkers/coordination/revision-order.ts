@@ -16,8 +16,21 @@ export interface Stamp {
   readonly reached?: number;
 }
 
-/** No response is older than one that had arrived before its request, and each write has a new revision of its own. */
-export function checkRevisionOrder(stamps: readonly Stamp[], findings: Findings): void {
+/**
+ * No response is older than one that had arrived before its request, and each write has a new revision of its own.
+ * `first` is the revision of the empty store, if that is known.
+ */
+export function checkRevisionOrder(stamps: readonly Stamp[], findings: Findings, first = -Infinity): void {
+  for (const { by, revision, isWrite } of stamps)
+    if (revision - Number(isWrite) < first)
+      findings.add(
+        isWrite ? "revision did not grow" : "stale read",
+        GUARANTEE,
+        [by.invokeIndex, by.completeIndex],
+        () =>
+          `The ${by.f} of ${who(by)} returned revision ${revision}, although the store has revision ${first} before its first write.`,
+        { revision },
+      );
   visitPrecedents(
     stamps.map((stamp) => ({
       stamp,

@@ -8,7 +8,8 @@
 import type { Checker } from "../../core/checker.ts";
 import { Findings } from "../findings.ts";
 import { checkCompaction } from "./compaction.ts";
-import { checkOrder } from "./order.ts";
+import { described, FITTING } from "./mismatch.ts";
+import { checkOrder, eventsOf } from "./order.ts";
 import { checkRefused } from "./refused.ts";
 import { crossCheck } from "./sample.ts";
 import { search } from "./search.ts";
@@ -22,10 +23,14 @@ export function etcdChecker(first = 1): Checker<EtcdSignature> {
     check(history, budget) {
       const findings = new Findings();
       const timeline = new Timeline(history, first);
-      // If the nodes have diverged, further anomalies follow from that and are not reported.
-      const atomic = checkRefused(timeline, findings);
-      const deadlines = atomic ? checkOrder(timeline, findings) : undefined;
-      if (atomic) checkCompaction(timeline, findings);
+      for (const { record, misfit } of timeline.misfits)
+        findings.add("wrong answer", FITTING, eventsOf(record), () => `${described(record)} ${misfit}.`, {
+          revision: record.output?.revision,
+        });
+      // If a response is unreadable or the nodes have diverged, further anomalies follow from that and are not reported.
+      const isReplayable = findings.none && checkRefused(timeline, findings);
+      const deadlines = isReplayable ? checkOrder(timeline, findings) : undefined;
+      if (isReplayable) checkCompaction(timeline, findings);
       const { doubt, filled } =
         deadlines === undefined
           ? { doubt: undefined, filled: 0 }

@@ -148,22 +148,8 @@ export class Execution {
   #transact(txn: EtcdTxn, reported: EtcdTxnResult | undefined): void {
     const succeeded = this.#outcomes[this.#next++] as boolean;
     const branch = ((reported?.succeeded ?? succeeded) ? txn.success : txn.failure) ?? [];
-    if (reported !== undefined && reported.results.length !== branch.length)
-      this.#found(
-        "wrong answer",
-        FITTING,
-        () => `has ${reported.results.length} results to ${branch.length} requests`,
-      );
     branch.forEach((operation, i) => {
       const result = reported?.results[i];
-      if (result !== undefined && result.kind !== operation.kind) {
-        this.#found(
-          "wrong answer",
-          FITTING,
-          () => `has the result of a ${result.kind} to a ${operation.kind}`,
-        );
-        return;
-      }
       switch (operation.kind) {
         case "range":
           // What was asked at a revision is compared with the state of that revision, elsewhere.

@@ -21,6 +21,7 @@ import {
   type EtcdSignature,
   type EtcdTxn,
   hasChanged,
+  misfitOf,
   partsOf,
 } from "./signature.ts";
 
@@ -77,6 +78,8 @@ export class Timeline {
   readonly watches: Watching[] = [];
   /** Transactions that were refused. */
   readonly refused: Transaction[] = [];
+  /** Responses that do not fit their transactions. They are not among the replies, whose results are read by kind. */
+  readonly misfits: { readonly record: Transaction; readonly misfit: string }[] = [];
 
   constructor(history: History<EtcdSignature>, first: number) {
     this.history = history;
@@ -141,6 +144,13 @@ export class Timeline {
     if (record.f === "compact") {
       this.last = Math.max(this.last, record.input);
       return;
+    }
+    if (record.f === "txn") {
+      const misfit = misfitOf(record.input, record.output);
+      if (misfit !== undefined) {
+        this.misfits.push({ record, misfit });
+        return;
+      }
     }
     const { revision } = record.output;
     this.last = Math.max(this.last, revision);

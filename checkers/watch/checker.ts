@@ -135,6 +135,8 @@ function check(
     if (watch.compacted) counts.compacted++;
     behind ??= watch.behind;
   }
+  // A key that outlives its delete may only be the consequence of another anomaly.
+  if (findings.none) log.checkSurvivors();
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
   const silences = silencesOf(history, streams, longestSilence, findings);
   const evidence = { ...counts, changes: log.entries.length, delay: reference.delays.quantiles };

@@ -7,6 +7,7 @@
  */
 import { listIn } from "../../core/history/group.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
+import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
 import { Keyspace, type Ranks } from "../keyspace.ts";
 import { visitPrecedents } from "../precedence.ts";
@@ -109,6 +110,32 @@ export class EventLog {
     return this.#revisions.get(revision)?.find((entry) => entry.key === key);
   }
 
+  /** After an acknowledged delete, none of its keys exists, including those that its response does not name. */
+  checkSurvivors(): void {
+    for (const f of ["delete", "txn"] as const)
+      for (const write of this.#history.byFunction(f)) {
+        if (write.type !== "ok") continue;
+        const ranges =
+          write.f === "delete" ? [write.input] : write.input.changes.filter(({ type }) => type === "delete");
+        for (const { low, high } of ranges.map((range) => this.keyspace.ranks(range)))
+          for (let rank = low; rank < high; rank++) this.#checkGone(this.#byKey[rank] as Entry[], write);
+      }
+  }
+
+  #checkGone(changes: readonly Entry[], write: AcknowledgedWrite): void {
+    const { revision } = write.output;
+    const last = changes[lowerBound(changes, (entry) => entry.revision <= revision) - 1];
+    if (last?.type !== "put" || last.write === write || this.#mayBeDeleted(last.key)) return;
+    this.#findings.add(
+      "lost write",
+      "linearizability of writes",
+      [proof(last), write.completeIndex],
+      () =>
+        `A delete of ${who(write)} was acknowledged at revision ${revision} without deleting ${last.key}, although that key had existed since revision ${last.revision}, ${witnessOf(last)}.`,
+      { key: last.key, revision },
+    );
+  }
+
   #addWrites(): void {
     const writes: AcknowledgedWrite[] = [];
     for (const f of ["put", "delete", "txn"] as const)
@@ -138,7 +165,10 @@ export class EventLog {
       writes,
       (write) => write.output.revision,
       (later, earlier) => {
-        if (later.output.revision >= earlier.output.revision) return;
+        const growth = later.output.revision - earlier.output.revision;
+        if (growth > 0) return;
+        // A write that changes nothing repeats the revision. Two changes at one revision have been reported above.
+        if (growth === 0 && (effects(later).length === 0 || effects(earlier).length > 0)) return;
         this.#findings.add(
           "revision did not grow",
           "linearizability of writes",

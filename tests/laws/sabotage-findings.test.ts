@@ -191,6 +191,54 @@ it.each([
       registered(1, 3),
     ],
   ],
+  ["registry", "revision did not grow", 2, 1, (revision) => [registered(0, revision)]],
+  [
+    "registry",
+    "wrong answer",
+    [0],
+    [0, 0],
+    (ids) => [registered(0, 2), [1, "list", { settled: false }, { revision: 2, term: 1, ids }]],
+  ],
+  ["lease", "revision did not grow", 2, 1, (revision) => [GRANT, leased("a", revision)]],
+  [
+    "watch",
+    "revision did not grow",
+    [["a"], []],
+    [[], ["a"]],
+    (results) => [
+      [0, "put", { key: "a", value: "1" }, { revision: 2 }],
+      ...results.map((deleted) => [0, "delete", { key: "a", end: "" }, { revision: 3, deleted }]),
+    ],
+  ],
+  [
+    "watch",
+    "lost write",
+    INFO,
+    FAIL,
+    (outcome) => [
+      [0, "put", { key: "a", value: "1" }, { revision: 2 }],
+      [1, "delete", { key: "a", end: "" }, outcome],
+      [0, "delete", { key: "a", end: "b" }, { revision: 3, deleted: [] }],
+    ],
+  ],
+  ...["txn", "put", "delete"].map((wrong) => [
+    "kv",
+    "wrong answer",
+    "range",
+    wrong,
+    (kind) => [
+      [
+        0,
+        "txn",
+        { success: [{ kind: "txn", success: [{ kind: "range", key: "a" }] }] },
+        {
+          revision: 1,
+          succeeded: true,
+          results: [{ kind: "txn", succeeded: true, results: [{ kind, entries: [], count: 0 }] }],
+        },
+      ],
+    ],
+  ]),
   [
     "config",
     "version without an update",

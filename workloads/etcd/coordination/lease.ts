@@ -67,7 +67,10 @@ export const lease: WorkloadFactory<KvApi> = {
         sleep(maxTtl * SECOND + expirySlack + clockSlack),
         finalReads({ f: "read", value: { settled: true } }),
       ),
-      checkers: [leaseChecker({ clockSlack, expirySlack }), revisionDurability("put", "read")],
+      checkers: [
+        leaseChecker({ clockSlack, expirySlack, firstRevision: 1 }),
+        revisionDurability("put", "read"),
+      ],
       open: (api) => ({
         invoke: {
           grant: ({ ttl, lease: id = "0" }) =>

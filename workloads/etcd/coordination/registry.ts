@@ -88,7 +88,10 @@ export const registry: WorkloadFactory<KvApi> = {
         sleep(parsed.maxTtl * SECOND + expirySlack + clockSlack),
         finalReads({ f: "list", value: { settled: true } }),
       ),
-      checkers: [registryChecker({ clockSlack, expirySlack }), revisionDurability("register", "list")],
+      checkers: [
+        registryChecker({ clockSlack, expirySlack, firstRevision: 1 }),
+        revisionDurability("register", "list"),
+      ],
       open: (api, _process, runtime) => new RegistryClient(api, runtime, { ...parsed, entries }),
     });
   },

@@ -19,7 +19,7 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   convergence: ["checkers/convergence/checker.ts"],
   linearizable: ["checkers/linearizable/explanation.ts", "checkers/models/mutex.ts"],
   revisions: ["checkers/etcd/revisions.ts"],
-  etcd: ["order", "mismatch", "execution", "leases", "replay", "compaction", "refused"].map(
+  etcd: ["order", "mismatch", "execution", "leases", "replay", "compaction", "refused", "checker"].map(
     (file) => `checkers/etcd/${file}.ts`,
   ),
   watch: ["comparison", "log", "silence"].map((file) => `checkers/watch/${file}.ts`),

@@ -108,7 +108,7 @@ const registry: Oracle = {
     const listed = (revision: number, ids: readonly number[]): Step<Store> =>
       shownAt(revision, (entries) =>
         match(
-          [...new Set(ids)].map((id) => ({ key: String(id) })),
+          ids.map((id) => ({ key: String(id) })),
           entries,
         ),
       );
@@ -129,7 +129,7 @@ const registry: Oracle = {
       let { ids } = each.output;
       const steps = [listed(each.output.revision, ids)];
       for (const { revision, id, present } of each.f === "follow" ? each.output.changes : []) {
-        ids = present ? [...ids, id] : ids.filter((other) => other !== id);
+        ids = present ? [...new Set([...ids, id])] : ids.filter((other) => other !== id);
         steps.push(listed(revision, ids));
       }
       return [during(each, ...steps)];
