@@ -30,6 +30,14 @@ export class Delays {
     return Object.fromEntries(quantiles.map((share) => [share, this.#at(Math.floor(share * this.#count))]));
   }
 
+  /** How often each delay occurred, shortest first. The delays that share the last bucket count as the greatest. */
+  get histogram(): [milliseconds: number, count: number][] {
+    const buckets: [number, number][] = [];
+    for (const [milliseconds, count] of this.#counts.subarray(0, this.#greatest + 1).entries())
+      if (count > 0) buckets.push([milliseconds < LONGEST ? milliseconds : this.#greatest, count]);
+    return buckets;
+  }
+
   /** The delay of this position among all of them, sorted. */
   #at(position: number): number {
     let before = 0;

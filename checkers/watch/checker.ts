@@ -139,7 +139,8 @@ function check(
   if (findings.none) log.checkSurvivors();
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
   const silences = silencesOf(history, streams, longestSilence, findings);
-  const evidence = { ...counts, changes: log.entries.length, delay: reference.delays.quantiles };
+  const { quantiles: delay, histogram: delays } = reference.delays;
+  const evidence = { ...counts, changes: log.entries.length, delay, delays };
   const nothing = counts.events === 0 ? "no watch delivered an event" : undefined;
   return findings.verdict("watch", counts.watches, "watches", {
     doubt: nothing ?? behind,

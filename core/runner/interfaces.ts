@@ -16,6 +16,7 @@ import type { Omissions } from "../scope.ts";
 import type { Workload } from "../workload.ts";
 import type { Arrivals } from "./arrivals.ts";
 import type { Ending, EndingScene } from "./ending.ts";
+import type { NodeReader } from "./faults/node-probes.ts";
 import type { Mover, MoverFactory } from "./mover.ts";
 import type { OngoingRun } from "./ongoing-run.ts";
 import type { StageFactory } from "./stage.ts";
@@ -121,7 +122,7 @@ export interface Test<Api> {
    *
    * @hidden
    */
-  isServingAgain?(plan: Plan, history: History): boolean;
+  isServingAgain?(plan: Plan, history: History, hasUnservedProbe?: boolean): boolean;
   /**
    * Makes the runs that this one builds on, such as one without faults, unless this thread has them.
    *
@@ -142,6 +143,12 @@ export interface Test<Api> {
    * @hidden
    */
   mover?(...given: Parameters<MoverFactory<Api>>): Mover<Api>;
+  /**
+   * Set if the recovery of each node is measured by probes, since the workload's clients cannot show it.
+   *
+   * @hidden
+   */
+  readerOf?(api: Api): NodeReader;
   /**
    * Compares a case with serial runs, once its own cluster has stopped.
    *

@@ -22,6 +22,7 @@ import { Driver } from "./driver.ts";
 import type { EndingScene } from "./ending.ts";
 import { CallEvents } from "./faults/calls.ts";
 import { Injectors } from "./faults/injectors.ts";
+import { NodeProbes } from "./faults/node-probes.ts";
 import { Ownership } from "./faults/ownership.ts";
 import type { Test } from "./interfaces.ts";
 import { membersAmong } from "./members.ts";
@@ -50,6 +51,7 @@ export class Recording<Api> {
   readonly #test: Test<Api>;
   readonly #stage: Stage<Api>;
   readonly #mover: Mover<Api> | undefined;
+  #probes: NodeProbes | undefined;
   /** The position of the node that thread 0 talks to. */
   #firstNode = 0;
 
@@ -109,24 +111,42 @@ export class Recording<Api> {
 
   /** Whether the clients of the random load connect before it, or move between nodes during it. */
   get preparesClients(): boolean {
-    return isOpenLoop(this.#test.plan) || this.#mover !== undefined;
+    return isOpenLoop(this.#test.plan) || this.#mover !== undefined || this.#test.readerOf !== undefined;
+  }
+
+  get hasUnservedProbe(): boolean {
+    return this.#probes?.isAnyUnserved === true;
   }
 
   /** Lets the clients behave like those of an application, until `releaseClients`. It takes at most the plan's timeout. */
   prepareClients(): Promise<void> {
     return new Promise((resolve, reject) => {
       const timer = this.#stage.runtime.timer(Math.round(this.#test.plan.timeout * SECOND), resolve);
-      Promise.all([this.driver.keepConnected(), this.#mover?.start()]).then(() => {
+      Promise.all([this.driver.keepConnected(), this.#mover?.start(), this.#startProbes()]).then(() => {
         timer.cancel();
         resolve();
       }, reject);
     });
   }
 
+  #startProbes(): Promise<void> | undefined {
+    const [{ readerOf }, { cluster, runtime }] = [this.#test, this.#stage];
+    if (readerOf === undefined || this.#probes !== undefined) return undefined;
+    const readers = new Map(this.nodes.map((node) => [node, readerOf(cluster.api(node))]));
+    this.#probes = new NodeProbes(readers, () => membersAmong(this.nodes, cluster), runtime);
+    return this.#probes.start();
+  }
+
+  #stopMoverAndProbes(): void {
+    this.#mover?.stop();
+    this.#probes?.close();
+    this.#probes = undefined;
+  }
+
   /** The recovery and the final reads address single nodes, so each client goes back to its own node. */
   releaseClients(): void {
     this.driver.leaveConnections();
-    this.#mover?.stop();
+    this.#stopMoverAndProbes();
   }
 
   moveClientsTo(firstNode: number): void {
@@ -197,6 +217,6 @@ export class Recording<Api> {
   close(): void {
     this.isClosed = true;
     this.driver.close();
-    this.#mover?.stop();
+    this.#stopMoverAndProbes();
   }
 }

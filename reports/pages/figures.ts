@@ -1,4 +1,4 @@
-/** The figures of a run: the tiles of its first screen, and the panel "Operations". The panel covers the whole history. */
+/** The figures of a run: the tiles of its first screen, and the panel "Operations". The counts cover the whole history. */
 
 import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
@@ -6,7 +6,9 @@ import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { endOfLoad } from "../../core/result/finished-run.ts";
 import { hitsOf, injectionsOf } from "../../core/result.ts";
-import { percentileOf, ranked, timesOf } from "../../core/timeline/latency.ts";
+import { isOpenLoop } from "../../core/runner/arrivals.ts";
+import { faultsInForce } from "../../core/timeline/in-force.ts";
+import { handshakesIn, percentileOf, ranked, timesOf } from "../../core/timeline/latency.ts";
 import { longestOutageIn } from "../../core/timeline/summary.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -21,6 +23,10 @@ import { QUANTILES } from "../viewer/bins.ts";
 import { successionsIn } from "../viewer/leaders.ts";
 
 const OUTCOMES = ["ok", "fail", "info"] as const;
+const OF_STEADY_LOAD =
+  "A study or a night times each request from when it was due until its last attempt, so its latencies can be higher. The latencies here are those of single attempts during the load, from when they were sent.";
+const OF_OTHER_LOAD =
+  "The latencies are those of the load, without the handshake in the first request of each client, unless the run is too short to do without those requests.";
 
 /** A history that is not Faultline's own has no record of which faults took effect. */
 export function runTiles(run: FinishedRun, scene: Scene, isOwn: boolean): Html {
@@ -61,12 +67,18 @@ function leaderTile(run: FinishedRun, scene: Scene): Tile | undefined {
   return countTile(changes.length, "change", ` of leader during the load${doubt}`);
 }
 
-/** These are the latencies that a night has for the run, so they are those of the load. */
-function latencyTile(run: FinishedRun): Tile | undefined {
+/** The operations from which a night takes the latencies of the run: those of the load, without handshakes. */
+function timedIn(run: FinishedRun): History["client"] {
   const [from, until] = [run.result?.phases.load ?? 0, endOfLoad(run) ?? Infinity];
-  const [median, , p99] = latenciesOf(
-    run.history.client.filter(({ invokeTime }) => invokeTime >= from && invokeTime < until),
-  );
+  const load = run.history.client.filter(({ invokeTime }) => invokeTime >= from && invokeTime < until);
+  if (isOpenLoop(run.plan)) return load;
+  const fault = faultsInForce(run).find((each) => each.from >= from && each.refused === undefined);
+  const handshakes = handshakesIn(load, fault?.from ?? Infinity);
+  return load.filter((each) => !handshakes.has(each));
+}
+
+function latencyTile(run: FinishedRun): Tile | undefined {
+  const [median, , p99] = latenciesOf(timedIn(run));
   return median && p99 && { value: median.content, label: `median latency, p99 ${p99.content}` };
 }
 
@@ -90,14 +102,16 @@ function latenciesOf(operations: History["client"]): { readonly value: Nanos; re
   );
 }
 
-export function operationsPanel({ history }: FinishedRun): Panel | undefined {
+export function operationsPanel(run: FinishedRun): Panel | undefined {
+  const { history, plan } = run;
   if (history.client.length === 0) return undefined;
   const quantiles = hasTimes(history) ? QUANTILES.map(({ name }) => name) : [];
+  const timed = groupBy(timedIn(run), ({ f }) => f);
   const rows = [...groupBy(history.client, ({ f }) => f)].map(([f, own]) => {
     const counts = OUTCOMES.map((outcome) =>
       own.reduce((sum, { type }) => sum + Number(type === outcome), 0),
     );
-    const latencies = latenciesOf(own);
+    const latencies = latenciesOf(timed.get(f) ?? own);
     const cells = quantiles.map((_, i) => latencies[i] ?? { value: undefined, content: undefined });
     return { cells: [shortened(f, 80), ...counts, ...cells] };
   });
@@ -108,7 +122,7 @@ export function operationsPanel({ history }: FinishedRun): Panel | undefined {
   return panel("operations", "Operations", [
     list({ name: "operations", columns, rows }),
     quantiles.length > 0
-      ? html`<p class="muted">The latencies include failures that were slower than the median success. The sign ≥ marks an operation that got no response.</p>`
+      ? html`<p class="muted">${isOpenLoop(plan) ? OF_STEADY_LOAD : OF_OTHER_LOAD} They include failures that were slower than the median success. The sign ≥ marks an operation that got no response.</p>`
       : undefined,
   ]);
 }

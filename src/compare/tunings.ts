@@ -11,7 +11,7 @@ import { type Methods, methodOf } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
 import { interval } from "../metrics/statistics/paired.ts";
 import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
-import { compare, isGeometric, type Pair, shownRatio } from "../metrics/statistics/ratio.ts";
+import { compare, criteriaFor, type Pair, shownRatio } from "../metrics/statistics/ratio.ts";
 import { COMPARED, findMetric, kindOf, possible } from "../metrics/table.ts";
 import { movement, nounOf } from "../metrics/words.ts";
 import { isDeterministic } from "../registry.ts";
@@ -212,7 +212,15 @@ function besideGoal(
   const [low, high] = better === "less" ? [before.value, after.value] : [after.value, before.value];
   if (high <= low * (1 + margin / 100) || high - low < (figure?.least ?? 0)) return {};
   const pairs = pairsOf(name, a, b);
-  const criteria = { better, margin, configurations: 2, tests: tests * COMPARED.length, looksOnce };
+  const isMaximum = findMetric(name)?.isMaximum;
+  const criteria = {
+    better,
+    margin,
+    configurations: 2,
+    tests: tests * COMPARED.length,
+    looksOnce,
+    isMaximum,
+  };
   const isLarge = figure ? isMuchHigher(figure, low, high) : high > LARGE * low;
   const isConsistent = pairs.every(([own, other]) => (better === "less" ? own > other : own < other));
   const isPlain = isLarge && isConsistent && pairs.length >= FEWEST_APART && areApart(before, after);
@@ -286,7 +294,7 @@ function assessed(metric: Metric, a: Rated, b: Rated, yardstick: Yardstick): Ass
       ? { standing: "other", doubt: `B has no data for ${name}` }
       : {};
   if (before === undefined) return {};
-  const byGoal = isGoal ? changeOf(metric, before, after, pairsOf(name, a, b), yardstick) : {};
+  const byGoal = isGoal ? changeOf(metric, [a, b], before, after, yardstick) : {};
   if (limit === undefined) return byGoal;
   const isBeyond = ({ low, high }: Interval): boolean => (better === "less" ? low > limit : high < limit);
   const isCrossed = isBeyond(before) !== isBeyond(after) && byGoal.standing !== "worse";
@@ -304,12 +312,13 @@ function pairsOf(metric: string, a: Rated, b: Rated): readonly Pair[] {
 /** Pairs show a smaller change than means do, which decide only if their intervals are apart. */
 function changeOf(
   metric: Metric,
+  [a, b]: readonly [Rated, Rated],
   before: Interval,
   after: Interval,
-  pairs: readonly Pair[],
   { margin, tests, looksOnce }: Yardstick,
 ): Assessment {
   const { name, better, unit } = metric;
+  const pairs = pairsOf(name, a, b);
   const criteria = {
     better,
     margin,
@@ -317,15 +326,30 @@ function changeOf(
     tests,
     looksOnce,
     ignoresSmallDifferences: true,
-    isGeometric: isGeometric(metric),
+    ...criteriaFor(metric, b, a),
   };
   const { verdict, ratio, confidence } = compare(pairs, criteria, shownRatio(metric, after, before));
   const change = Number.isNaN(ratio.value) ? {} : { change: { ratio, confidence, margin } };
   if (verdict !== "undecided") return { standing: verdict === "equivalent" ? "same" : verdict, ...change };
   const [least, most] = [Math.min(before.value, after.value), Math.max(before.value, after.value)];
+  const { alsoHolds: downtime, isMaximum } = criteria;
+  if (
+    downtime !== undefined &&
+    downtime > 1 + margin / 100 &&
+    after.value <= before.value * (1 + margin / 100)
+  )
+    return {
+      standing: "other",
+      ...change,
+      doubt: "more faults interrupt B than A, and B is down for longer in all",
+    };
   if (most <= least * (1 + margin / 100)) return { standing: "same", ...change };
   const standing: Standing = (after.value < before.value ? "less" : "more") === better ? "better" : "worse";
-  if (areApart(before, after)) return { standing, ...change };
+  // The interval of a maximum knows nothing of rare runs, so every seed has to agree with that interval.
+  const isOpposed = isMaximum
+    ? ratio.low <= 1 && ratio.high >= 1
+    : downtime !== undefined && downtime > 1 !== after.value > before.value;
+  if (areApart(before, after) && !isOpposed) return { standing, ...change };
   return {
     standing: "same",
     ...change,

@@ -10,6 +10,7 @@ import { atRank } from "../../core/statistics/rank.ts";
 import { sumOf } from "../../core/statistics.ts";
 import { type Percentile, percentileOf, ranked, type Timed } from "../../core/timeline/latency.ts";
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
+import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
 import { byLatency, initialLatency, type Request } from "./requests.ts";
@@ -41,7 +42,7 @@ export function rateWithoutFaults(
 }
 
 /** In seconds; undefined without any. The mean is a lower bound if most of its time is in durations that did not end. */
-export function meanDuration(durations: readonly Duration[]): Sample | undefined {
+function meanDuration(durations: readonly Duration[]): Sample | undefined {
   if (durations.length === 0) return undefined;
   const total = sumOf(durations.map(({ length }) => length));
   const open = sumOf(durations.map(({ length, isOpen }) => (isOpen ? length : 0)));
@@ -84,6 +85,19 @@ export function outagePerFault({ timeline, faults, incidents }: Measured): Sampl
       return joining
         .map((each) => timeline.outageOf(each))
         .reduce((longest, each) => (each.length > longest.length ? each : longest), outage);
+    }),
+  );
+}
+
+/** The mean over the faults that were healed under load. Probes of the nodes, if the run has any, replace its clients. */
+export function meanRecovery({ run, timeline, incidents, from, until }: Measured): Sample | undefined {
+  const probed = probedIn(run.trace, from);
+  return meanDuration(
+    incidents.flatMap((fault) => {
+      const ofClients = timeline.fullRecoveryOf(fault, incidents);
+      if (ofClients === undefined || probed === undefined) return ofClients ?? [];
+      const next = incidents.find((other) => other.from > fault.until)?.from ?? until;
+      return probedRecovery(probed, { from: fault.until, until: next });
     }),
   );
 }

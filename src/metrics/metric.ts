@@ -45,6 +45,8 @@ export interface Metric {
   readonly better: "less" | "more";
   /** Whether the figure of several runs is the greatest of their values, instead of their mean. */
   readonly isMaximum?: boolean;
+  /** Whether, in a study, it is a mean that leaves out the faults that interrupted nothing. */
+  readonly isMeanOfOutages?: boolean;
   readonly margin: Margin;
   /** Raise this number whenever a change of Faultline alters the metric of an unchanged system. */
   readonly method: number;
@@ -54,8 +56,8 @@ export interface Metric {
   readonly most?: number;
   /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */
   readonly ofRequests?: boolean;
-  /** Whether it measures what holders of leases or watchers experience. */
-  readonly ofSessions?: boolean;
+  /** For a percentile of the lag of watches, the share of the events that come sooner. */
+  readonly lagPercentile?: number;
   /** For a percentile of the latency, the share of the requests that are faster. */
   readonly percentile?: number;
   /** What the load of a study has to go on for, so that a client sees its end. */

@@ -11,9 +11,9 @@ import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
 import {
   latency,
   leasesLost,
-  meanDuration,
   meanOfOutages,
   meanOutage,
+  meanRecovery,
   outagePerFault,
   perHour,
   rateWithoutFaults,
@@ -93,6 +93,7 @@ const TABLE = {
     summary: "mean time from a fault until every kind of operation is served again",
     heading: "mean outage",
     better: "less",
+    isMeanOfOutages: true,
     method: 3,
     awaits: "outage",
     compared: {
@@ -110,6 +111,7 @@ const TABLE = {
     unit: "s",
     summary: "the same as `outage`, but a limit applies to the mean",
     better: "less",
+    isMeanOfOutages: true,
     method: 1,
     awaits: "outage",
     obstacle: withoutFaults,
@@ -132,11 +134,10 @@ const TABLE = {
     summary: "mean time from the end of a fault until every node serves every kind of operation",
     heading: "mean recovery",
     better: "less",
-    method: 1,
+    method: 2,
     awaits: "recovery",
     obstacle: withoutFaults,
-    measure: ({ timeline, incidents }) =>
-      meanDuration(incidents.flatMap((fault) => timeline.fullRecoveryOf(fault, incidents) ?? [])),
+    measure: meanRecovery,
   },
   unserved: {
     unit: "%",
@@ -208,8 +209,8 @@ const TABLE = {
     unit: "ms",
     summary: "median time from an acknowledged write to its watch event",
     better: "less",
-    method: 1,
-    ofSessions: true,
+    method: 2,
+    lagPercentile: 0.5,
     measure: (measured) => watchLag(measured, "p50"),
   },
   "watch-lag-p99": {
@@ -217,7 +218,7 @@ const TABLE = {
     summary: "p99 time from an acknowledged write to its watch event",
     better: "less",
     method: 2,
-    ofSessions: true,
+    lagPercentile: 0.99,
     measure: (measured) => watchLag(measured, "p99"),
   },
   "watch-errors": {
@@ -238,7 +239,6 @@ const TABLE = {
     summary: "watches that the store ended because it had compacted the revisions that they needed",
     better: "less",
     method: 1,
-    ofSessions: true,
     obstacle: ({ operations }) =>
       operations?.some((f) => f === "watch" || f === "look") === false
         ? "needs a workload with watches, such as watch or mirror; choose another workload"
@@ -250,7 +250,6 @@ const TABLE = {
     summary: "leases that expired while their owner was still renewing them",
     better: "less",
     method: 2,
-    ofSessions: true,
     obstacle: withoutOperation("keepalive"),
     measure: ({ operations, from, sentUntil }) =>
       operations.some(({ f }) => f === "keepalive")
@@ -265,7 +264,7 @@ const TABLE = {
     isMaximum: true,
     method: 1,
     compared: {
-      noun: "longest overstay of a lease",
+      noun: "longest lease overstay per run",
       shortName: "overstay",
       isWatched: true,
       // Stores look for expired leases about twice a second.

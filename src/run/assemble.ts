@@ -39,6 +39,7 @@ import { withinService } from "../../nemesis/dependency/within.ts";
 import { withPlannedLimit } from "../../nemesis/limits.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { MovingClients } from "../../systems/etcd/moving.ts";
+import { readerOf } from "../../systems/etcd/node-reader.ts";
 import { retrying } from "../../systems/etcd/retrying.ts";
 import { OWN_CLIENT } from "../../workloads/clients.ts";
 import type { ClientObserver } from "../../workloads/connection.ts";
@@ -173,6 +174,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     stages: stagesOf({ plan, store }),
     isServingAgain,
     ...(clientsMove(factory, plan) && { mover }),
+    ...(probesNodes(factory, plan) && { readerOf: (api: unknown) => readerOf(api as KvApi) }),
     nodeNames: nodeNamesOf(system, plan),
     remarks,
     requireGeneratedCalls(): void {
@@ -380,6 +382,10 @@ function allowingForScript({ script }: Plan, workload: Workload<Signature, unkno
 /** A script names the node of each call, so its clients never move. */
 function clientsMove({ hasSessions }: WorkloadFactory<unknown>, plan: Plan): boolean {
   return hasSessions === true && plan.clientFailover === true && playOf(plan).kind === "load";
+}
+
+function probesNodes({ hasSessions }: WorkloadFactory<unknown>, plan: Plan): boolean {
+  return hasSessions === true && plan.availability.awaits === "recovery" && playOf(plan).kind === "load";
 }
 
 const mover: MoverFactory<unknown> = (nodes, apiOf, runtime) =>

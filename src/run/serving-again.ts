@@ -13,7 +13,7 @@ const MIN_SERVING_TIME: Nanos = SECOND;
 const MAX_SILENCE: Nanos = 10 * SECOND;
 
 /** Whether what the plan awaits is over, in the history so far. */
-export function isServingAgain({ availability }: Plan, history: History): boolean {
+export function isServingAgain({ availability }: Plan, history: History, hasUnservedProbe = false): boolean {
   const timeline = timelineOf(history);
   if (
     availability.recovery !== undefined &&
@@ -35,7 +35,7 @@ export function isServingAgain({ availability }: Plan, history: History): boolea
     possibleOutages.every((outage) => !outage.isOpen || mayBeOfVictims(outage) || isOver(outage)) &&
     (last === undefined ||
       (last.doneBy <= settled && isAnyServed(timeline.tracks, last.doneBy, history.end))) &&
-    (!healed || !recovery || healed.until + recovery.most <= settled)
+    (!healed || !recovery || (healed.until + recovery.most <= settled && !hasUnservedProbe))
   );
 }
 

@@ -7,9 +7,16 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { operationsPanel } from "../../reports/pages/figures.ts";
 import { tune } from "../../src/campaign/from-code.ts";
+import { changesOf } from "../../src/campaign/tune/baseline.ts";
 import type { Rated } from "../../src/campaign/tune/rating.ts";
 import type { StudyInput } from "../../src/campaign/tune/study.ts";
+import { Measured } from "../../src/metrics/measured.ts";
+import { measureOf } from "../../src/metrics/words.ts";
+import { builtins } from "../../src/registry.ts";
+import { runInMemory } from "../../src/run/stored-run.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { cases } from "./testing/cases.ts";
 import { type Dice, forStories } from "./testing/drawing.ts";
 import {
@@ -18,6 +25,7 @@ import {
   type Load,
   type Truth,
 } from "./testing/known-answers/calibrations.ts";
+import type { Program } from "./testing/known-answers/program.ts";
 import { programmedStore } from "./testing/known-answers/programmed-store.ts";
 
 const store = mkdtempSync(join(tmpdir(), "faultline-known-answers-"));
@@ -125,4 +133,60 @@ it("a setting that cannot matter never wins", () =>
       const differing = goals.filter((metric) => metric in differences);
       expect([standing === "worse", differing], `${reason}: ${story}`).toEqual([false, []]);
     }
+  }));
+
+/** Makes a study of two stores, whose leaders are killed at these times. */
+function studyOfStores(programs: readonly Program[], kills: readonly number[], fields: Partial<StudyInput>) {
+  const systems = programs.map((program, i) => programmedStore(program, true, `toy${i}`));
+  const faultSchedule = kills.map((at) => ({ at, fault: "kill", target: "leader", duration: 0.5 }));
+  return tune(
+    {
+      name: "known",
+      question: "?",
+      networks: ["0.01ms"],
+      base: { faultSchedule, duration: Math.max(...kills) + 1, rate: 20, timeout: 1 },
+      settings: Object.fromEntries(systems.map(({ name }) => [name, { system: name }])),
+      ...fields,
+    },
+    { config: { systems }, store, jobs: 1, onEvent() {} },
+  );
+}
+
+it("the longest outage decides as a goal, also if the means of the runs have the opposite order", () =>
+  forStories(cases({ quick: 1, long: 3 }), "maxima", async (dice) => {
+    const steady = { latencyMs: 5, failoversMs: [dice.oneOf([1_500, 1_700])] };
+    const erratic = { latencyMs: 5, failoversMs: [400], withOddSeeds: { failoversMs: [2_200] } };
+    const fields = { metrics: ["longest-outage"], goal: "longest-outage", seeds: 14 };
+    const { rated } = await studyOfStores([steady, erratic], [0.5], fields);
+    expect(rated.map(({ standing }) => standing)).toEqual(["best", "worse"]);
+    expect(rated[1].comparison?.ratio.value).toBeCloseTo(2_200 / steady.failoversMs[0], 0.7);
+  }));
+
+it("a store does not get a better mean outage by adding a short outage", () =>
+  forStories(cases({ quick: 1, long: 3 }), "added outages", async (dice) => {
+    const long = dice.oneOf([1_000, 1_300]);
+    const programs = [0, dice.oneOf([400, 600])].map((ms) => ({ latencyMs: 5, failoversMs: [long, ms] }));
+    const { study, rated } = await studyOfStores(programs, [0.5, 2.5], { metrics: ["outage"], seeds: 7 });
+    const [sound, flawed] = rated.map(({ figures }) => figures.outage.value);
+    expect(flawed).toBeLessThan(sound);
+    expect(changesOf(study, rated[1], rated).map(({ verdict }) => verdict)).toEqual(["undecided"]);
+  }));
+
+it("a run's report has the latencies of a night, which leave out handshakes", () =>
+  forStories(cases({ quick: 2, long: 6 }), "reports", async (dice) => {
+    const program = { latencyMs: dice.oneOf([5, 20]), connectMs: dice.oneOf([100, 300]) };
+    const plan = {
+      system: "toy",
+      workloadOptions: { reads: 0 },
+      duration: 3,
+      rate: 30,
+      concurrency: 6,
+      network: { latencyMs: 0.005 },
+    };
+    const run = await runInMemory(plan, { ...builtins, systems: [programmedStore(program, true)] });
+    const { value } = new Measured(run).samples(["latency-p99"])["latency-p99"];
+    const table = JSON.stringify(operationsPanel({ ...run, plan: parsePlan(plan) }));
+    expect(errorOf("latency-p99", value, [program.latencyMs])).toEqual([]);
+    expect(table).toContain(measureOf("latency-p99", value));
+    expect(table).not.toMatch(/\b\d{3} ms/);
   }));

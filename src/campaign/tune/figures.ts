@@ -32,7 +32,10 @@ export function figuresOf(
     const own = readings.filter(({ samples }) => metric in samples);
     if (own.length === 0) continue;
     const [estimate, isLowerBound] =
-      maximumOf(metric, own) ?? percentileOf(metric, own) ?? estimatedMean(metric, own, isNeeded(metric));
+      maximumOf(metric, own) ??
+      percentileOf(metric, own) ??
+      lagOf(metric, own) ??
+      estimatedMean(metric, own, isNeeded(metric));
     figures[metric] = estimate;
     if (isLowerBound) lowerBounds.push(metric);
   }
@@ -87,6 +90,13 @@ function percentileOf(metric: string, readings: readonly Reading[]): Estimate | 
   if (Number.isFinite(value)) return [known, false];
   const timeout = 1_000 * (readings[0]?.load?.timeout ?? 0);
   return [{ value: timeout, low: Math.min(low, timeout), high }, true];
+}
+
+function lagOf(metric: string, readings: readonly Reading[]): Estimate | undefined {
+  const { lagPercentile } = metricOf(metric);
+  const all = readings.flatMap(({ watchLags }) => (watchLags?.event?.length ? [watchLags] : []));
+  if (lagPercentile === undefined || all.length < readings.length) return undefined;
+  return [new PooledLatencies(all).interval(lagPercentile), false];
 }
 
 /** Undefined if an earlier release made some of the runs, and kept only their percentiles. */

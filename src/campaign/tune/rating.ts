@@ -311,7 +311,7 @@ function gainByFailing(
 
 /** The mean outage leaves harmless faults out, so a configuration can lower it by turning those into short outages. */
 function gainByMoreOutages(goal: string, own: Figured, others: readonly Figured[]): Rating | undefined {
-  if (goal !== "outage" && goal !== "mean-outage") return undefined;
+  if (!metricOf(goal).isMeanOfOutages) return undefined;
   const bound = 1 + MARGIN.simulated / 100;
   const other = others.find(
     (each) => cost(goal, own) < bound * cost(goal, each) && hasMoreOutages(own.readings, each.readings),

@@ -42,6 +42,8 @@ export const Reading = z
     /** Both are missing in the runs of earlier releases. */
     latencies: Latencies.exactOptional(),
     errors: z.array(ErrorCount).readonly().exactOptional(),
+    /** The lags of the run's watch events. Missing before release 0.9, and if the study does not ask for them. */
+    watchLags: Latencies.exactOptional(),
     curves: Curves.exactOptional(),
     /** If the load was raised in steps: the step that gave the capacity or a violation, and what ended the search early. */
     capacity: z.object({ load: StepLoad, ceiling: Ceiling.optional() }).readonly().exactOptional(),

@@ -22,7 +22,7 @@ import { fingerprintOf, joinFingerprints } from "./effect.ts";
 import { withLeaderChanges } from "./figures.ts";
 import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
-import { latenciesByKind } from "./load/latencies.ts";
+import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
 import { type Curve, curvesOf, loadFiguresOf } from "./load/profile.ts";
 import { exercisesIn, mergeExercises } from "./mechanisms.ts";
 import { outagesOfRun } from "./outages.ts";
@@ -169,6 +169,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     faults: run.result.faults.map(faultCountOf),
     load: loadFiguresOf(measured, plan),
     latencies: latenciesByKind(measured.requests),
+    ...(wanted.some((name) => metricOf(name).lagPercentile) && { watchLags: watchLagsOf(measured) }),
     errors: errorsOf(measured.unserved()),
     curves: curvesOf(measured, plan),
     mechanisms: exercisesIn(measured, plan, systemOf(plan, context.project)),

@@ -29,6 +29,7 @@ export function withoutFigures({
   curves: __,
   fingerprint: ___,
   latencies: _latencies,
+  watchLags: _watchLags,
   errors: _errors,
   outages: _outages,
   ...reading

@@ -8,6 +8,7 @@ import { z } from "zod";
 import { numberOr } from "../../../core/result/schemas.ts";
 import { Interval, meanOf, sumOf } from "../../../core/statistics.ts";
 import type { Metric, Sample } from "../metric.ts";
+import { ratioOfMaxima } from "./maxima.ts";
 import { fewestPairs, LEVEL, normalTail } from "./paired.ts";
 
 export const Comparison = z
@@ -37,6 +38,10 @@ export interface Criteria extends Pick<Metric, "better"> {
   readonly looksOnce?: boolean;
   /** Set to compare geometric means, as {@link isGeometric} asks. */
   readonly isGeometric?: boolean;
+  /** Set to compare the greatest values instead of means. */
+  readonly isMaximum?: boolean | undefined;
+  /** Another ratio that the interval must hold, so that no verdict contradicts that ratio. */
+  readonly alsoHolds?: number | undefined;
 }
 
 /**
@@ -68,6 +73,7 @@ interface Runs {
   readonly readings: readonly {
     readonly seed: number;
     readonly samples: { readonly [metric: string]: Sample };
+    readonly outages?: readonly { readonly seconds: number }[];
   }[];
 }
 
@@ -82,15 +88,34 @@ function pairsOf(metric: string, own: Runs, other: Runs): readonly Pair[] {
     });
 }
 
+/**
+ * How the figures of two configurations of studies are compared. A mean that leaves out harmless faults falls if such a
+ * fault begins to cause a short outage. The time without service per fault can only rise then, so that time has a veto.
+ */
+export function criteriaFor(
+  metric: Metric,
+  own: Pick<Runs, "readings">,
+  other: Pick<Runs, "readings">,
+): Pick<Criteria, "isGeometric" | "isMaximum" | "alsoHolds"> {
+  const downtime = ({ readings }: Pick<Runs, "readings">): number =>
+    meanOf(readings.flatMap(({ outages = [] }) => outages.map(({ seconds }) => seconds))) ?? Number.NaN;
+  const ratio = metric.isMeanOfOutages ? downtime(own) / downtime(other) : Number.NaN;
+  return {
+    isGeometric: isGeometric(metric),
+    isMaximum: metric.isMaximum,
+    alsoHolds: Number.isNaN(ratio) ? undefined : ratio,
+  };
+}
+
 /** Compares two configurations of a study by the figures that the study shows, which come from all their runs. */
 export function compareFigures(metric: Metric, own: Runs, other: Runs, given: Criteria): Comparison {
-  const criteria = { ...given, isGeometric: isGeometric(metric) };
+  const criteria = { ...given, ...criteriaFor(metric, own, other) };
   const [mine, theirs] = [own, other].map(({ readings }) =>
     readings.flatMap(({ samples }) => samples[metric.name]?.value ?? []),
   ) as [number[], number[]];
   const shown = shownRatio(metric, own.figures[metric.name], other.figures[metric.name]);
   const pairs = pairsOf(metric.name, own, other);
-  if (shown === undefined || own.readings.length === other.readings.length)
+  if (shown === undefined || metric.isMaximum || own.readings.length === other.readings.length)
     return compare(pairs, criteria, shown);
   // A rare event in a seed that only one side has run must weigh as much as it would in a pair.
   const [myMean, theirMean] = [meanFor(metric, mine), meanFor(metric, theirs)];
@@ -105,13 +130,14 @@ export function compareFigures(metric: Metric, own: Runs, other: Runs, given: Cr
 
 /** The ratio of two figures. It is unbounded where a percentile is, for lack of requests. */
 export function shownRatio(
-  { percentile }: { readonly percentile?: number | undefined },
+  { percentile, lagPercentile }: Partial<Record<"percentile" | "lagPercentile", number | undefined>>,
   own?: Interval,
   other?: Interval,
 ): Interval | undefined {
   const value = (own?.value ?? Number.NaN) / (other?.value ?? Number.NaN);
   if (Number.isNaN(value)) return undefined;
-  const isOpen = (figure?: Interval): boolean => percentile !== undefined && figure?.high === Infinity;
+  const isOpen = (figure?: Interval): boolean =>
+    (percentile ?? lagPercentile) !== undefined && figure?.high === Infinity;
   return { value, low: isOpen(other) ? 0 : value, high: isOpen(own) ? Infinity : value };
 }
 
@@ -141,6 +167,29 @@ const MOST_FORECAST = 1e6;
  * of the pairs' means, pass it as `shown`. The result is then that ratio, and its interval covers both.
  */
 export function compare(all: readonly Pair[], criteria: Criteria, shown?: Interval): Comparison {
+  const comparison = (criteria.isMaximum ? byMaxima : byMeans)(all, criteria, shown);
+  const { alsoHolds } = criteria;
+  if (alsoHolds === undefined) return comparison;
+  const ratio = hull(comparison.ratio, { low: alsoHolds, high: alsoHolds });
+  return comparison.verdict === "undecided" || verdictOf(ratio, criteria) === comparison.verdict
+    ? { ...comparison, ratio }
+    : { ...comparison, ratio, verdict: "undecided", seedsNeeded: Infinity };
+}
+
+function byMaxima(all: readonly Pair[], criteria: Criteria, shown?: Interval): Comparison {
+  const { tests = testsAmong(criteria.configurations), looksOnce = false } = criteria;
+  const pairs = all.filter(([own, other]) => own + other > 0);
+  const [n, fewest] = [pairs.length, fewestPairs(tests)];
+  if (n === 0) return byMeans(all, criteria, shown);
+  const { ratio: ofPairs, pairsNeeded } = ratioOfMaxima(pairs, fewest, looksOnce);
+  const ratio = hull(shown ?? ofPairs, ofPairs);
+  const confidence = 1 - (n < fewest ? 2 / (1 << n) : LEVEL / tests);
+  const verdict = n < fewest ? "undecided" : verdictOf(ratio, criteria);
+  const seedsNeeded = Math.ceil((pairsNeeded * all.length) / n);
+  return { verdict, ratio, confidence, ...(verdict === "undecided" && { seedsNeeded }) };
+}
+
+function byMeans(all: readonly Pair[], criteria: Criteria, shown?: Interval): Comparison {
   const { tests = testsAmong(criteria.configurations), looksOnce = false } = criteria;
   const pairs = all.filter(([own, other]) => own + other > 0);
   const n = pairs.length;

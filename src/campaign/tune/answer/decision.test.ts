@@ -116,8 +116,12 @@ it("shows the outage of each fault, two groups of runs, and how rare a missed ev
   const base = {
     faultSchedule: [1, 4].map((at) => ({ at, fault: "kill", target: at > 1 ? "leader" : "follower" })),
   };
-  const outages = (_plan, seed) => ({
-    outages: [0, seed === 0 ? 2.5 : 1.5].map((seconds, entry) => ({ fault: "kill", entry, seconds })),
+  const outages = ({ nodes }, seed) => ({
+    outages: [0, nodes === 5 ? 9 : seed === 0 ? 2.5 : 1.5].map((seconds, entry) => ({
+      fault: "kill",
+      entry,
+      seconds,
+    })),
   });
   const text = printed({ goal, base, vary: { nodes: [3, 5] } }, [[1, 1, 1, 4], 9], outages);
   expect(text).toMatch(/of a follower at 1 s +of the leader at 4 s\n +nodes=3 +none +1.5 s \(2.5 s\)/);

@@ -5,6 +5,7 @@ import { groupBy } from "../../../../core/history/group.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { rankOf } from "../../../../core/statistics/rank.ts";
 import { type Interval, sumOf } from "../../../../core/statistics.ts";
+import type { Measured } from "../../../metrics/measured.ts";
 import { byLatency, type Request } from "../../../metrics/requests.ts";
 import { type Bucket, boundsOfPercentile } from "../../../metrics/statistics/percentile.ts";
 
@@ -21,6 +22,10 @@ export function latenciesByKind(requests: readonly Request[]): Latencies {
       [...groupBy(own, bucketOf)].map(([bucket, { length }]) => [bucket, length]),
     ]),
   );
+}
+
+export function watchLagsOf(measured: Measured): Latencies {
+  return { event: (measured.evidence("watch")?.delays ?? []) as [number, number][] };
 }
 
 /** A percentile is Infinity if it falls among the requests without a response. */

@@ -35,11 +35,7 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
   const hanging = Math.ceil(rate * timeout * (awaits === undefined ? 1 : ATTEMPTS_IN_OUTAGE));
   const threads = Math.max(concurrency, Math.min(most, concurrency + hanging));
   const isSteady = rate > 0 && script === undefined && plan.arrivalProcess !== "random";
-  // Clients that have left a node cannot see when that node has recovered.
-  const movesSessions =
-    workloadOf(parsed, registry).hasSessions === true &&
-    script === undefined &&
-    (awaits !== "recovery" || metrics.some((name) => metricOf(name).ofSessions));
+  const movesSessions = workloadOf(parsed, registry).hasSessions === true && script === undefined;
   return {
     ...(movesSessions && { clientFailover: true }),
     ...(isSteady && !WORKLOADS_OF_SESSIONS.includes(workload) && { clientFailover: true }),

@@ -175,6 +175,17 @@ export const calibrations: readonly Calibration[] = [
     };
   }),
 
+  calibration("an outage in every second run", ["outage", "longest-outage"], (dice) => {
+    const length = dice.oneOf([1, 2]);
+    const program = { latencyMs: 5, failoversMs: [0], withOddSeeds: { failoversMs: [1_000 * length] } };
+    return {
+      program,
+      plan: { faultSchedule: [{ at: 0.5, fault: "kill", target: "leader", duration: length + 0.5 }] },
+      least: { duration: 2, rate: 20 },
+      truths: ({ rate }) => ({ outage: [length / 2, 2 / rate], "longest-outage": [length, 2 / rate] }),
+    };
+  }),
+
   calibration("a slow restart", ["recovery", "longest-outage"], (dice) => {
     const restartMs = dice.oneOf([1_000, 2_500]);
     return {
@@ -183,6 +194,23 @@ export const calibrations: readonly Calibration[] = [
       plan: { faultSchedule: [{ at: 0.5, fault: "kill", target: "follower", duration: 1 }] },
       least: { duration: 2, rate: 20 },
       truths: ({ rate }) => ({ recovery: [restartMs / 1_000, 3 / rate], "longest-outage": [0] }),
+    };
+  }),
+
+  calibration("a slow restart under sessions", ["recovery"], (dice) => {
+    const restartMs = dice.oneOf([0, 1_000, 2_500]);
+    const program = { ...connections(dice), restartMs };
+    // A probe may have to connect again, and the probes come every 50 ms.
+    const resolution = 0.05 + (program.connectMs + program.latencyMs) / 1_000;
+    return {
+      program,
+      plan: {
+        workload: dice.oneOf(["lock", "election", "registry", "watch"]),
+        ...(dice.oneIn(4) && { clientFailover: false }),
+        faultSchedule: [{ at: 0.5, fault: "kill", target: dice.oneOf(["leader", "follower"]), duration: 1 }],
+      },
+      least: { duration: 2, rate: 10 },
+      truths: () => ({ recovery: [restartMs / 1_000, resolution] }),
     };
   }),
 
@@ -233,7 +261,7 @@ export const calibrations: readonly Calibration[] = [
     const overstayMs = dice.oneOf([0, 1_000, 3_000]);
     const workloadOptions = { minTtl: 1, maxTtl: 1, crashes: 1, renewals: 1 };
     return {
-      program: { ...connections(dice), overstayMs },
+      program: { ...connections(dice), overstayMs, withOddSeeds: dice.oneIn(2) ? { overstayMs: 0 } : {} },
       plan: { workload: "registry", workloadOptions, ...follower(dice, 2) },
       least: { duration: 7, rate: 20 },
       truths: () => ({ "lease-overstay": [overstayMs / 1_000, overstayMs && 0.1] }),
@@ -242,8 +270,10 @@ export const calibrations: readonly Calibration[] = [
 
   calibration("late watch events", ["watch-lag", "watch-lag-p99"], (dice) => {
     const watchLagMs = dice.oneOf([10, 50, 200]);
-    const slowWatchMs = watchLagMs + dice.oneOf([0, 100]);
-    const program = { ...connections(dice), watchLagMs, slowWatchEvery: 15, slowWatchMs };
+    const slowWatchMs = watchLagMs + dice.oneOf([0, 100, 100]);
+    // The slow events of every second run are still more than one in a hundred of all events.
+    const withOddSeeds = dice.oneIn(2) ? { slowWatchMs: watchLagMs } : {};
+    const program = { ...connections(dice), watchLagMs, slowWatchEvery: 15, slowWatchMs, withOddSeeds };
     const faults = follower(dice, 1);
     // A watcher that moves may have to connect again before it gets its backlog.
     const moveMs = "faultSchedule" in faults ? program.connectMs + program.latencyMs : 0;

@@ -34,6 +34,8 @@ export interface Program {
   /** One in so many watch events is wrong in this way. */
   readonly watchErrorEvery?: number;
   readonly watchError?: "missing" | "repeated";
+  /** What is different in every second run. */
+  readonly withOddSeeds?: Partial<Program>;
 }
 
 export function isNth(count: number, every: number | undefined): boolean {

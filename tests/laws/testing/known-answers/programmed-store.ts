@@ -30,8 +30,8 @@ import { COUNTER, ProgrammedData } from "./programmed-data.ts";
 
 type Link = Connection<ClientMessage | ServerMessage>;
 
-/** The system `toy`. With `hasOwnClient`, it has only the small client of a counter, as a user's system would. */
-export function programmedStore(program: Program, hasOwnClient = false): SystemDefinition {
+/** With `hasOwnClient`, it has only the small client of a counter, as a user's system would. */
+export function programmedStore(program: Program, hasOwnClient = false, name = "toy"): SystemDefinition {
   const etcd = (context: ClientContext): KvApi => {
     const { runtime, node, timeout } = context;
     return connect(slowToConnect(context, program.connectMs), runtime, node, { timeout, bug: "" });
@@ -46,7 +46,7 @@ export function programmedStore(program: Program, hasOwnClient = false): SystemD
     };
   };
   return defineSystem({
-    name: "toy",
+    name,
     defaults: { nodes: 3, faults: [], workload: hasOwnClient ? "counter" : "set" },
     node() {},
     async ready(context) {
@@ -55,7 +55,8 @@ export function programmedStore(program: Program, hasOwnClient = false): SystemD
     },
     simulation: {
       attach(simulation) {
-        const cluster = new Cluster(simulation, program);
+        const isOdd = (simulation.plan.seed ?? 0) % 2 === 1;
+        const cluster = new Cluster(simulation, { ...program, ...(isOdd && program.withOddSeeds) });
         return { node: (runtime) => cluster.start(runtime) };
       },
     },
