@@ -270,10 +270,8 @@ export const calibrations: readonly Calibration[] = [
 
   calibration("late watch events", ["watch-lag", "watch-lag-p99"], (dice) => {
     const watchLagMs = dice.oneOf([10, 50, 200]);
-    const slowWatchMs = watchLagMs + dice.oneOf([0, 100, 100]);
-    // The slow events of every second run are still more than one in a hundred of all events.
-    const withOddSeeds = dice.oneIn(2) ? { slowWatchMs: watchLagMs } : {};
-    const program = { ...connections(dice), watchLagMs, slowWatchEvery: 15, slowWatchMs, withOddSeeds };
+    const slowWatchMs = watchLagMs + dice.oneOf([0, 100]);
+    const program = { ...connections(dice), watchLagMs, slowWatchEvery: 15, slowWatchMs };
     const faults = follower(dice, 1);
     // A watcher that moves may have to connect again before it gets its backlog.
     const moveMs = "faultSchedule" in faults ? program.connectMs + program.latencyMs : 0;
@@ -282,6 +280,16 @@ export const calibrations: readonly Calibration[] = [
       plan: { workload: "watch", ...faults },
       least: { duration: 3, rate: 20 },
       truths: () => ({ "watch-lag": [watchLagMs], "watch-lag-p99": [slowWatchMs, moveMs] }),
+    };
+  }),
+
+  calibration("late events in every second run", ["watch-lag-p99"], (dice) => {
+    const watchLagMs = dice.oneOf([100, 200]);
+    return {
+      program: { ...connections(dice), watchLagMs: 10, withOddSeeds: { watchLagMs } },
+      plan: { workload: "watch" },
+      least: { duration: 2, rate: 20 },
+      truths: () => ({ "watch-lag-p99": [watchLagMs] }),
     };
   }),
 
