@@ -286,6 +286,12 @@ export interface WorkloadSwarm {
   readonly weight?: number;
   /** Replaces `weight` in hunts on real nodes. */
   readonly realWeight?: number;
+  /**
+   * The fewest nodes on which the workload can reach a verdict. A hunt draws a smaller cluster only if it has no choice.
+   *
+   * @hidden
+   */
+  readonly leastNodes?: number;
 }
 
 /** Tells the shrinker how a workload's operations get simpler. Without hints, it only removes whole operations. */

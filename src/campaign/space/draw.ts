@@ -97,7 +97,7 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
     (plan, [service, sizes]) => withReplicas(plan, service, pick(`replicas of ${service}`, sizes)),
     space.fixed,
   );
-  const nodes = (fixed.services && fixed.nodes) ?? pick("nodes", space.nodes);
+  const nodes = (fixed.services && fixed.nodes) ?? pick("nodes", sizesFor(space, workload));
   const faults = chooser.faults(nodes).map(({ name }) => name);
   const { rates, mostOperations, intervals, mostFaults = Number.POSITIVE_INFINITY } = loadOf(space);
   const rate = fixed.rate ?? pick("rate", rates.values, rates.weights);
@@ -141,6 +141,12 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
   const hasPrograms = deterministic && !simulatedBackend.runs(system);
   const timed = hasPrograms ? { ...slowed(plan, chooser, fixed), ...drawClock(chooser, space) } : plan;
   return { ...(isBuiltIn ? plan : failingOnErrors(timed, fixed)), [system.name]: { ...drawn, ...given } };
+}
+
+function sizesFor({ nodes, registry }: Space, { name }: WorkloadChoice): readonly number[] {
+  const least = registry.workloads.find((each) => each.name === name)?.swarm?.leastNodes ?? 1;
+  const sizes = nodes.filter((size) => size >= least);
+  return sizes.length > 0 ? sizes : nodes;
 }
 
 /**

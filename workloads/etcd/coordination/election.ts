@@ -20,6 +20,7 @@ import * as shared from "../options.ts";
 import { type Follows, withWatchProbe } from "../watch/probe.ts";
 import { ElectionClient } from "./election-client.ts";
 import { electionFunctions } from "./functions.ts";
+import { thinning } from "./thinning.ts";
 
 const Options = z.strictObject({
   ...shared.waitingOptions,
@@ -60,10 +61,13 @@ export const election: WorkloadFactory<KvApi> = {
     return withWatchProbe(FOLLOWS, {
       name: "election",
       functions: electionFunctions,
-      generator: eachThread(
-        stateful<ElectionSignature, Turn>(
-          { values: 0, left: undefined, due: 0 },
-          turns(parsed, concurrency, clientsMove),
+      generator: thinning(
+        { f: "campaign" },
+        eachThread(
+          stateful<ElectionSignature, Turn>(
+            { values: 0, left: undefined, due: 0 },
+            turns(parsed, concurrency, clientsMove),
+          ),
         ),
       ),
       final: finalReads(OBSERVE),

@@ -31,6 +31,7 @@ import * as shared from "../options.ts";
 import { createdAt, KvClient, sendRead, txn } from "../requests.ts";
 import { lockFunctions } from "./functions.ts";
 import { abandon, abandoningIfUnknown, grantKept } from "./kept-lease.ts";
+import { thinning } from "./thinning.ts";
 
 const Options = z.strictObject({
   ...shared.waitingOptions,
@@ -98,7 +99,10 @@ export const lock: WorkloadFactory<KvApi> = {
     return untyped<LockSignature, KvApi>({
       name: "lock",
       functions: lockFunctions,
-      generator: eachThread(stateful<LockSignature, Turn>({ holding: false }, turns(parsed, clientsMove))),
+      generator: thinning(
+        { f: "acquire", patient: acquire },
+        eachThread(stateful<LockSignature, Turn>({ holding: false }, turns(parsed, clientsMove))),
+      ),
       // Whatever became of its owners, somebody can have the lock again, and let go of it.
       final: phases<LockSignature>(
         eachThread(once(RELEASE)),

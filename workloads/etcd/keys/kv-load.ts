@@ -12,6 +12,7 @@ import type { OpGenerator } from "../../../core/generator/generator.ts";
 import type { Call, Op } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { stateful } from "../../stateful.ts";
+import { type Misses, missesAfter, revisionToCompact } from "./compacting.ts";
 
 /** Shares of what is asked for, by name. */
 export interface KvWeights {
@@ -48,9 +49,10 @@ interface Memory {
   readonly leases: readonly string[];
   /** For each key, its last change as far as a read has shown it. */
   readonly seen: ReadonlyMap<string, EtcdEntry>;
+  readonly misses: Misses;
 }
 
-const NOTHING: Memory = { value: 1, lease: 1, revision: 1, leases: [], seen: new Map() };
+const NOTHING: Memory = { value: 1, lease: 1, revision: 1, leases: [], seen: new Map(), misses: 0 };
 const LEASES = 4;
 
 /** `weights` are not all 0. */
@@ -72,7 +74,8 @@ function learn(memory: Memory, event: Op<EtcdSignature>): Memory {
       return { ...memory, leases: [...new Set([...leases, event.value])].slice(-LEASES) };
     if (event.f === "revoke") return { ...memory, leases: leases.filter((lease) => lease !== event.value) };
   }
-  if (event.type !== "ok" || event.f === "compact" || event.f === "watch") return memory;
+  if (event.f === "compact") return { ...memory, misses: missesAfter(memory.misses, event.type) };
+  if (event.type !== "ok" || event.f === "watch") return memory;
   const { revision } = event.value;
   const seen = event.f === "range" ? withNews(memory.seen, event.value.entries) : memory.seen;
   if (revision <= memory.revision && seen === memory.seen) return memory;
@@ -155,9 +158,14 @@ class Draw {
         return this.#memory.leases.length === 0
           ? { f: "grant", value: String(this.lease++) }
           : { f: "revoke", value: this.#random.pick(this.#memory.leases) };
-      case "compact":
+      case "compact": {
+        const { revision, misses } = this.#memory;
         // A little beyond the head at times: that must be refused.
-        return { f: "compact", value: Math.max(1, this.#memory.revision + 2 - this.#random.below(20)) };
+        return {
+          f: "compact",
+          value: revisionToCompact(revision + 2 - this.#random.below(20), revision, misses),
+        };
+      }
     }
   }
 

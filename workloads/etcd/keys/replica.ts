@@ -18,6 +18,7 @@ import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { revisionOf, sendRead, sendWrite, txn } from "../requests.ts";
 import { withScan } from "../scan.ts";
+import { type Misses, missesAfter, revisionToCompact } from "./compacting.ts";
 
 const Options = z.strictObject({
   keys: int(1, 1_000).default(10).describe("keys in the pool"),
@@ -33,20 +34,28 @@ const PREFIX = "replica/";
 const ATTEMPTS = 20;
 const PATIENCE = 200 * MILLISECOND;
 
-type Memory = { readonly values: number; readonly head: number; readonly compacted: number };
+type Memory = {
+  readonly values: number;
+  readonly head: number;
+  readonly compacted: number;
+  readonly misses: Misses;
+};
 
 export const replica: WorkloadFactory<KvApi> = {
   name: "replica",
   summary: "writes keys and reads a hash of each node's data: nodes at the same revision have the same hash",
   narrow: { every: 1 },
   revisions: ["revision", "at"],
-  swarm: { weight: 0.5, options: { keys: [2, 10, 50], every: [1, 10] } },
+  swarm: { weight: 0.5, leastNodes: 2, options: { keys: [2, 10, 50], every: [1, 10] } },
   create({ options }) {
     const parsed = parseOptions("replica", Options, options);
     const workload: Workload<ReplicaSignature, KvApi> = {
       name: "replica",
       functions,
-      generator: stateful<ReplicaSignature, Memory>({ values: 0, head: 1, compacted: 0 }, traffic(parsed)),
+      generator: stateful<ReplicaSignature, Memory>(
+        { values: 0, head: 1, compacted: 0, misses: 0 },
+        traffic(parsed),
+      ),
       final: eachThread(
         stateful<ReplicaSignature, Last>({ head: 0, done: false, attempts: 0, due: 0 }, lastHash),
       ),
@@ -96,7 +105,7 @@ function traffic({ keys, hashes, every }: Options): Behaviour<ReplicaSignature, 
       const draw = random.below(100);
       if (draw < 15) return { call: { f: "delete", value: { key } }, memory };
       if (draw < 18) {
-        const revision = Math.max(1, head - random.below(30));
+        const revision = revisionToCompact(head - random.below(30), head, memory.misses);
         return { call: { f: "compact", value: { revision } }, memory };
       }
       const after = { ...memory, values: values + 1 };
@@ -106,12 +115,12 @@ function traffic({ keys, hashes, every }: Options): Behaviour<ReplicaSignature, 
       return { call: { f: "txn", value: { key, value, at } }, memory: after };
     },
     learn(memory, event) {
+      if (event.f === "compact") return { ...memory, misses: missesAfter(memory.misses, event.type) };
       if (event.type !== "ok") return memory;
       if (event.f === "hash") {
         const compacted = Math.max(memory.compacted, event.value.compactRevision);
         return { ...memory, compacted };
       }
-      if (event.f === "compact") return memory;
       return { ...memory, head: Math.max(memory.head, event.value.revision) };
     },
   };

@@ -9,7 +9,7 @@ import { int, share } from "../../../core/plan/bounds.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { natural } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
-import { stateful } from "../../stateful.ts";
+import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { sendRead, sendWrite, txn } from "../requests.ts";
 import { withScan } from "../scan.ts";
@@ -40,17 +40,7 @@ export const longFork: WorkloadFactory<KvApi> = {
           example: Array.from({ length: group }, (_, key) => ["r", key, null]),
         },
       }),
-      generator: stateful<LongForkSignature, number>(0, {
-        draw: (next, _thread, random) => {
-          if (!random.chance(reads))
-            return { call: { f: "write", value: [["w", next, 1]] }, memory: next + 1 };
-          // The group being written, or the one before, whose last writes may still be under way.
-          const current = Math.floor(next / group);
-          const first = Math.max(0, random.fork("group").chance(0.7) ? current : current - 1) * group;
-          const keys = Array.from({ length: group }, (_, i) => first + i);
-          return { call: { f: "read", value: keys.map((key) => ["r", key, null]) }, memory: next };
-        },
-      }),
+      generator: stateful<LongForkSignature, Memory>({ next: 0, pending: [] }, traffic(group, reads)),
       checkers: [longForkChecker],
       open: (api) => ({
         invoke: {
@@ -76,6 +66,33 @@ export const longFork: WorkloadFactory<KvApi> = {
     );
   },
 };
+
+/** `next` is the next key to write, and `pending` has the keys whose writes are under way, in ascending order. */
+type Memory = { readonly next: number; readonly pending: readonly number[] };
+
+function traffic(group: number, reads: number): Behaviour<LongForkSignature, Memory> {
+  return {
+    draw(memory, _thread, random) {
+      const { next, pending } = memory;
+      if (!random.chance(reads)) {
+        const after = { next: next + 1, pending: [...pending, next] };
+        return { call: { f: "write", value: [["w", next, 1]] }, memory: after };
+      }
+      const [current, oldest] = [Math.floor(next / group), Math.floor((pending[0] ?? next) / group)];
+      const draw = random.fork("group");
+      // A fork shows in a group whose writes are just taking effect. If writes are slow, that may be an older group.
+      const age = oldest < current - 1 ? draw.between(0, current - oldest) : Number(!draw.chance(0.7));
+      const first = Math.max(0, current - age) * group;
+      const keys = Array.from({ length: group }, (_, i) => first + i);
+      return { call: { f: "read", value: keys.map((key) => ["r", key, null]) }, memory };
+    },
+    learn(memory, event) {
+      if (event.f !== "write" || event.type === "invoke") return memory;
+      const [write] = event.value as LongForkSignature["write"]["in"];
+      return { ...memory, pending: memory.pending.filter((key) => key !== write?.[1]) };
+    },
+  };
+}
 
 function name(key: number | string): string {
   return `long-fork/${key}`;
