@@ -5,7 +5,6 @@
 import type { Checker } from "../../core/checker.ts";
 import type { History, Operation, OperationOf } from "../../core/history/history.ts";
 import type { Json, Process } from "../../core/history/op.ts";
-import { CONVERGENCE } from "../convergence/checker.ts";
 import type { Replicas } from "../convergence/replicas.ts";
 import type { Ledger } from "../durability/ledger.ts";
 import { Findings, who } from "../findings.ts";
@@ -104,30 +103,6 @@ export function wholeLog(replicas: Replicas<ConsumerSignature>): Checker<Consume
         : lacked[0] &&
           `the final polls of ${who(lacked[0].read)} lack the message ${lacked[0].send.input[0][2]}, but ${replicas.whyUndecided(history)}`;
       return findings.verdict("whole-log", sends.length, "acknowledged messages", { doubt });
-    },
-  };
-}
-
-/**
- * For a log whose polls may lag for any time, the final polls prove neither a loss nor a divergence. A gap, or two
- * messages at one offset, is for the checkers `kafka` and `offsets`.
- */
-export function withUnboundedLag(checker: Checker<ConsumerSignature>): Checker<ConsumerSignature> {
-  if (!["whole-log", CONVERGENCE].includes(checker.name)) return checker;
-  return {
-    ...checker,
-    check(history, budget) {
-      const verdict = checker.check(history, budget);
-      if (verdict.validity !== "invalid") return verdict;
-      const reason =
-        "the final polls of some node lack a message, which may be lost or only late, since this log guarantees no recency; if the nodes need longer, raise workloadOptions.settleMs";
-      return {
-        checker: verdict.checker,
-        validity: "unknown",
-        reason,
-        checked: verdict.checked,
-        anomalies: [],
-      };
     },
   };
 }

@@ -7,7 +7,6 @@ import {
   type Offsets,
   offsetsChecker,
 } from "../../checkers/collections/offsets.ts";
-import { withUnboundedLag } from "../../checkers/collections/whole-log.ts";
 import { omitting } from "../../checkers/omitting.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Handlers } from "../../core/client.ts";
@@ -45,8 +44,10 @@ const DRAINED = 8;
 export const kafka = maelstromWorkload(
   { name: "kafka", summary: "logs with offsets: no message is lost, skipped or moved" },
   kafkaOptions,
-  (options, { nodes }): Load<ConsumerSignature> => {
-    const { checkers, ...finalPolls } = comparingLogs(
+  (options, { nodes }): Load<ConsumerSignature> => ({
+    functions: () => consumerFunctions("0", word),
+    generator: sendsAndPolls(options.keys, options.writesPerKey),
+    ...comparingLogs(
       patienceOf(options.settleMs),
       (keys) => onEachNode(nodes, drainOf(keys)),
       (wholeLog) => [
@@ -55,15 +56,9 @@ export const kafka = maelstromWorkload(
         omitting(wholeLog, POLL_LAG),
       ],
       true,
-    );
-    return {
-      functions: () => consumerFunctions("0", word),
-      generator: sendsAndPolls(options.keys, options.writesPerKey),
-      ...finalPolls,
-      checkers: checkers.map(withUnboundedLag),
-      handlers: consumer,
-    };
-  },
+    ),
+    handlers: consumer,
+  }),
 );
 
 interface Memory {
