@@ -23,6 +23,12 @@ const json: z.ZodType<Json> = z.json() as z.ZodType<Json>;
 
 export const NetworkOptions = z.strictObject({
   latencyMs: between(0, 10_000).default(1).describe("mean one-way latency between two nodes"),
+  steady: z
+    .boolean()
+    .optional()
+    .describe(
+      "every link has the latency `latencyMs`, with 1% jitter; otherwise links differ, and a few messages are very late",
+    ),
   loss: share.default(0).describe("probability that a packet is lost"),
   duplicate: share.default(0).describe("probability that a packet is duplicated"),
   codec: inert(z.boolean()).default(false).describe("send every message through its wire format"),

@@ -20,6 +20,7 @@ import type { SimulatedDisk } from "./files/disk.ts";
 import { MessageLog } from "./message-log.ts";
 import { crash } from "./models/async-nodes.ts";
 import { Brake } from "./network/brake.ts";
+import { latencyProfile } from "./network/link.ts";
 import { CLIENTS, SimulatedNetwork } from "./network/network.ts";
 import { SimulatedRaft } from "./raft.ts";
 import { attachService, type SimulatedService } from "./services.ts";
@@ -94,9 +95,8 @@ export class Machines implements Simulation {
     this.#programs = new Set(services.filter(isOwn).flatMap(({ nodes }) => nodes));
     this.regions = regionsOf(plan, this.nodes);
     const late = (delay: Nanos): void => this.calm.late(delay);
-    const mean = plan.network.latencyMs * MILLISECOND;
     this.links = new SimulatedNetwork(world, {
-      latency: { mean, jitter: mean / 3, tailProbability: 0.001, tail: 20 * mean },
+      latency: latencyProfile(plan.network.latencyMs, plan.network.steady),
       distance: (from, to) => Math.round((this.regions?.roundTrip(from, to) ?? 0) / 2),
       loss: plan.network.loss,
       duplicate: plan.network.duplicate,

@@ -114,6 +114,24 @@ it.each(calibrations)("a study recovers the programmed values: $name", ({ name, 
   }),
 );
 
+it("the median and the p99 latency recover the round trip of a study's network", () =>
+  forStories(cases({ quick: 2, long: 6 }), "round trips", async (dice) => {
+    const roundTripMs = dice.oneOf([10, 100, 200]);
+    const program = { latencyMs: 5 };
+    const plan = { workloadOptions: { reads: 0 } };
+    const network = dice.oneIn(2)
+      ? { networks: [`${roundTripMs}ms`], base: { system: "toy", faults: [], ...plan } }
+      : {
+          networks: ["lan"],
+          base: { system: "toy", faults: [], ...plan, "network.latencyMs": roundTripMs / 2 },
+        };
+    const metrics = ["latency", "latency-p99"];
+    const load = { duration: 5, rate: 40, timeout: 3, concurrency: 24 };
+    const [{ figures }] = await study({ program } as Experiment, [load], { ...network, metrics, seeds: 2 });
+    const truth = roundTripMs + program.latencyMs;
+    expect(metrics.flatMap((metric) => errorOf(metric, figures[metric].value, [truth]))).toEqual([]);
+  }));
+
 it("a setting that cannot matter never wins", () =>
   forStories(cases({ quick: 2, long: 10 }), "irrelevant settings", async (dice) => {
     const { metrics, draw } = dice.oneOf(calibrations);

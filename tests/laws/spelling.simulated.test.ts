@@ -192,7 +192,12 @@ const ENTRANCES: { readonly [name: string]: Entrance } = {
     );
     return [
       candidates.map(({ plan }) => plan),
-      [[fixed("network.latencyMs", 5), fixed("network.loss", 0.02)], a, b, set],
+      [
+        [fixed("network.latencyMs", 5), fixed("network.loss", 0.02), fixed("network.steady", true)],
+        a,
+        b,
+        set,
+      ],
     ];
   },
   "a scenario, its forms and --set"([a, b, c, d], context) {

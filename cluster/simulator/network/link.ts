@@ -16,6 +16,8 @@ import type { EventHandler, Lane } from "../world/agenda.ts";
 export interface LatencyProfile {
   /** Mean of the bases of all pairs; a pair's own base lies between half and one and a half of it. */
   readonly mean: Nanos;
+  /** Whether the base of every pair is the mean itself. */
+  readonly isUniform?: boolean;
   readonly jitter: Nanos;
   readonly tailProbability: number;
   readonly tail: Nanos;
@@ -27,6 +29,15 @@ export const LOCAL_AREA: LatencyProfile = {
   tailProbability: 0.001,
   tail: 20 * MILLISECOND,
 };
+
+/** A steady network imitates a healthy real one. Any other network is harsh, so that runs meet rare orders of messages. */
+export function latencyProfile(latencyMs: number, isSteady = false): LatencyProfile {
+  const mean = latencyMs * MILLISECOND;
+  // Without any jitter, nodes with equal timers could stay in lockstep forever, which real nodes do not.
+  return isSteady
+    ? { mean, isUniform: true, jitter: mean / 100, tailProbability: 0, tail: 0 }
+    : { mean, jitter: mean / 3, tailProbability: 0.001, tail: 20 * mean };
+}
 
 export interface NetworkConditions {
   readonly latency: LatencyProfile;
@@ -87,8 +98,9 @@ export class Link<Q extends Queue = Queue> {
     this.#conditions = conditions;
     this.#random = random;
     this.#chaos = random.fork("chaos");
-    const { mean } = conditions.latency;
-    const local = from === to ? MICROSECOND : Math.round(mean / 2 + random.fork("base").next() * mean);
+    const { mean, isUniform } = conditions.latency;
+    const local =
+      from === to ? MICROSECOND : Math.round(isUniform ? mean : mean / 2 + random.fork("base").next() * mean);
     this.#base = local + (conditions.distance?.(from, to) ?? 0);
   }
 

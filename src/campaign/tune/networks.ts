@@ -1,7 +1,11 @@
 /** The networks that a study compares configurations in. */
 
+import { isDeepStrictEqual } from "node:util";
+import { latencyProfile } from "../../../cluster/simulator/network/link.ts";
 import { longestRoundTripMs, type RegionOptions, regionNames } from "../../../core/plan/regions.ts";
-import type { PlanInput } from "../../../core/plan.ts";
+import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
+import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import { isDeterministic } from "../../registry.ts";
 
 export interface Network {
   readonly name: string;
@@ -22,12 +26,13 @@ function uniform(name: string, summary: string, roundTripMs: number, loss?: numb
 }
 
 function regional(name: string, regions: RegionOptions): Network {
-  const summary = `regions ${regionNames(regions).join(", ")}, up to ${longestRoundTripMs({ regions })} ms apart`;
-  return { name, summary, settings: { regions }, networkFaults: [] };
+  return { name, summary: regionWords([regions]), settings: { regions }, networkFaults: [] };
 }
 
+const LAN_ROUND_TRIP_MS = 0.5;
+
 export const networks: readonly Network[] = [
-  uniform("lan", "0.5 ms round trip", 0.5),
+  uniform("lan", `${LAN_ROUND_TRIP_MS} ms round trip`, LAN_ROUND_TRIP_MS),
   uniform("10ms", "within a region", 10),
   uniform("100ms", "across a continent", 100),
   uniform("300ms", "around the world", 300),
@@ -61,4 +66,76 @@ export function networksOf(study: {
       : [];
   });
   return [...named, ...roundTrips];
+}
+
+/**
+ * Makes the simulated network steady for all configurations in one network, if the study has chosen a latency for any
+ * of them. The simulator's jitter and rare delays grow with its latency, whereas a real link is no noisier for being long.
+ */
+export function steadied<Candidate extends { readonly network: string; readonly plan: PlanInput }>(
+  candidates: readonly Candidate[],
+): readonly Candidate[] {
+  const lanMs = LAN_ROUND_TRIP_MS / 2;
+  const isChosen = candidates.some(({ plan }) => (plan.network?.latencyMs ?? lanMs) !== lanMs);
+  return candidates.map((candidate) => {
+    const { plan, network } = candidate;
+    // A stored script may depend on the timing of the network in which it was found.
+    const isReplay = network === "lan" && plan.script !== undefined;
+    return isChosen && !isReplay && isDeterministic(plan)
+      ? { ...candidate, plan: { ...plan, network: { steady: true, ...plan.network } } }
+      : candidate;
+  });
+}
+
+/** Describes the network that these plans have, such as "40 ms round trip, 1% jitter". */
+export function networkOfPlans(plans: readonly PlanInput[]): string {
+  const simulated = plans.filter((plan) => isDeterministic(plan));
+  const real = plans.filter((plan) => !isDeterministic(plan));
+  const kinds = [
+    simulatedWords(simulated.filter(({ network }) => network?.steady)),
+    simulatedWords(simulated.filter(({ network }) => !network?.steady)),
+    ...real.map(realWords),
+  ];
+  return [...new Set(kinds.flat())].join("; or ");
+}
+
+/** The plans are all steady, or none of them is. */
+function simulatedWords(plans: readonly PlanInput[]): string[] {
+  if (plans.length === 0) return [];
+  const defaults = NetworkOptions.parse({});
+  const values = (field: "latencyMs" | "loss" | "duplicate"): number[] =>
+    plans.map(({ network }) => network?.[field] ?? defaults[field]);
+  const share = (field: "loss" | "duplicate", noun: string): string[] =>
+    values(field).some((value) => value > 0) ? [`${range(values(field), 100)}% ${noun}`] : [];
+  const regions = plans.flatMap((plan) => plan.regions ?? []);
+  const tails = values("latencyMs").map((ms) => latencyProfile(ms).tail / MILLISECOND);
+  const noise = plans[0]?.network?.steady
+    ? "1% jitter"
+    : `jitter and rare delays of about ${range(tails)} ms`;
+  const parts = [
+    `${regions.length > 0 ? `${regionWords(regions)}, plus ` : ""}${range(values("latencyMs"), 2)} ms round trip`,
+    ...share("loss", "packet loss"),
+    ...share("duplicate", "duplicated packets"),
+    ...(tails.some((ms) => ms > 0) ? [noise] : []),
+  ];
+  return [parts.join(", ")];
+}
+
+function realWords({ regions }: PlanInput): string {
+  if (regions === undefined) return "the real network, without added latency";
+  const roundTripMs = longestRoundTripMs({ regions });
+  return isDeepStrictEqual(regions, uniformRegions(regions.nodes.length, roundTripMs))
+    ? `${roundTripMs} ms round trip`
+    : regionWords([regions]);
+}
+
+function regionWords(all: readonly RegionOptions[]): string {
+  const longest = Math.max(...all.map((regions) => longestRoundTripMs({ regions })));
+  return `regions ${[...new Set(all.flatMap(regionNames))].join(", ")}, up to ${longest} ms apart`;
+}
+
+/** Returns "20" or "20 to 80", after multiplying the values by `factor`. */
+function range(values: readonly number[], factor = 1): string {
+  const ends = [Math.min(...values), Math.max(...values)].map((end) => Number((factor * end).toPrecision(6)));
+  return [...new Set(ends)].join(" to ");
 }

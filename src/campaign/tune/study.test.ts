@@ -31,7 +31,7 @@ describe("a study", () => {
       plan: {
         nodes: 3,
         faults: ["kill", "flapping"],
-        network: { latencyMs: 5 },
+        network: { latencyMs: 5, steady: true },
         raftkv: { tickMs: 50, preVote: false },
       },
     });
@@ -74,7 +74,10 @@ describe("a study", () => {
   });
 
   it("takes any round trip, and limits with units", () => {
-    expect(candidates({ ...study, networks: ["40ms"] })[0]?.plan.network).toEqual({ latencyMs: 20 });
+    expect(candidates({ ...study, networks: ["40ms"] })[0]?.plan.network).toEqual({
+      latencyMs: 20,
+      steady: true,
+    });
     const limits = { outage: "50ms", latency: "1.1 s", unserved: "20%", "false-elections": "12/day" };
     expect(Object.values(parseStudy({ ...study, limits }, "s").limits)).toEqual([0.05, 1_100, 20, 0.5]);
   });

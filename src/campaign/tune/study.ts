@@ -12,7 +12,7 @@ import { isDeterministic } from "../../registry.ts";
 import { requireFewCells } from "../../settings/limits.ts";
 import { FolderName } from "../../settings/names.ts";
 import { type Complete, planOf } from "../../settings/spellings.ts";
-import { type Network, networksOf, uniformRegions } from "./networks.ts";
+import { type Network, networksOf, steadied, uniformRegions } from "./networks.ts";
 import { limitOf } from "./units.ts";
 
 const metricNames = metrics.map(({ name }) => name);
@@ -162,7 +162,7 @@ export function candidatesOf(
       networkFaults,
       realRoundTripMs,
     } = networksOf(study).find((each) => each.name === name) as Network;
-    return Object.entries(study.settings).map(([setting, paths]): Candidate => {
+    const candidates = Object.entries(study.settings).map(([setting, paths]): Candidate => {
       const source = `${study.name}, ${setting}`;
       let plan = planOf([shared, study.base, paths], source, complete);
       if ("seed" in plan) throw new UsageError(`${source}: seed: a study sets it; use "first" and "seeds"`);
@@ -210,6 +210,7 @@ export function candidatesOf(
         ...(isRamped && { ramp: { hasFixedClients } }),
       };
     });
+    return steadied(candidates);
   });
 }
 

@@ -13,7 +13,7 @@ import { outageTables, worstOutage } from "../answer/outages.ts";
 import type { Answer } from "../answer/phrases.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { fullNameOf, nameOf, withShortNames } from "../labels.ts";
-import { networksOf } from "../networks.ts";
+import { networkOfPlans, networksOf } from "../networks.ts";
 import { flagsOf, overridesNote } from "../overrides.ts";
 import { isUnchecked, type Rated, violationIn } from "../rating.ts";
 import { explanationsOf, faultsOf, observationsOf, skippedIn } from "../remarks.ts";
@@ -143,17 +143,18 @@ function originOf({ study, rated }: Conclusion): string[] {
   return [
     ...(systems === "" ? [capital(where)] : [systems, where]),
     `${counted(readings.length, "run")}${isSafe ? ", all valid" : ""}`,
-    ...(study.networks.length > 1 ? [] : study.networks.map((name) => networkWords(study, rated, name))),
+    ...study.networks.map(
+      (name, _, { length }) => `${length > 1 ? `${name}: ` : ""}${networkWords(study, rated, name)}`,
+    ),
     ...(faults === undefined ? [] : [faults === "" ? "no faults" : `faults: ${faults}`]),
   ];
 }
 
 export function networkWords(study: Study, rated: readonly Rated[], network: string): string {
-  const own = rated.filter((each) => each.network === network);
-  if (own.every(({ plan }) => !isDeterministic(plan) && plan.regions === undefined))
-    return "the real network, without added latency";
-  if (/^\d+ms$/.test(network)) return `${Number.parseInt(network, 10)} ms round trip`;
-  return networksOf(study).find(({ name }) => name === network)?.summary ?? network;
+  const plans = rated.filter((each) => each.network === network).map(({ plan }) => plan);
+  const named = networksOf(study).find(({ name }) => name === network);
+  if (plans.length === 0) return "no runs";
+  return [networkOfPlans(plans), ...(named?.networkFaults ?? []).map((fault) => `${fault} links`)].join(", ");
 }
 
 export function wasInterrupted({ scope }: Conclusion): boolean {
