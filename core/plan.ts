@@ -590,8 +590,8 @@ const TYPES: { readonly [expected: string]: string } = {
 };
 
 /** The names of the settings at `path`. */
-function fieldsAt(schema: z.ZodType, path: readonly PropertyKey[]): readonly string[] {
-  let at: unknown = schema;
+export function fieldsAt(schema: unknown, path: readonly PropertyKey[]): readonly string[] {
+  let at = bare(schema);
   for (const name of path) {
     if (at instanceof z.ZodArray) at = bare(at.element);
     else at = at instanceof z.ZodObject ? bare(at.shape[String(name)]) : undefined;
@@ -608,11 +608,16 @@ function bare(schema: unknown): unknown {
 
 /** Suggests what was meant by `name`: the names that are one or two typos away, or else all of them. */
 export function suggestion(name: string, names: readonly string[]): string {
-  // A long name may have two typos, and a short one may have one. Another digit is not a typo: n9 is not n1.
-  const slips = name.length > 3 ? 2 : 1;
-  const close = names.filter((candidate) => !/\d$/.test(name) && distance(candidate, name) <= slips);
+  const close = nearNames(name, names);
   if (close.length > 0) return `did you mean ${close.join(" or ")}?`;
   return names.length === 1 ? `there is only ${names[0]}` : `there are ${names.join(", ")}`;
+}
+
+/** The names that are one or two typos away from `name`. */
+export function nearNames(name: string, names: readonly string[]): string[] {
+  // A long name may have two typos, and a short one may have one. Another digit is not a typo: n9 is not n1.
+  const slips = name.length > 3 ? 2 : 1;
+  return names.filter((candidate) => !/\d$/.test(name) && distance(candidate, name) <= slips);
 }
 
 /** The Levenshtein distance, ignoring case. */

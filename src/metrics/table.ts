@@ -73,7 +73,7 @@ const TABLE = {
   failover: {
     unit: "s",
     summary: "median time without service while a majority was there and elected a new leader",
-    heading: "typical failover",
+    heading: "mean failover",
     better: "less",
     method: 3,
     awaits: "outage",

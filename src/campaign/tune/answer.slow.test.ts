@@ -33,7 +33,7 @@ describe("limits without a goal", () => {
     const text = printed({ limits, vary: { link: ["1Gbit/s", "1Mbit/s", "5Mbit/s"] } }, [4, 900, 40]);
     expect(text).toContain("With link=1Mbit/s, the median latency is 900 ms.");
     expect(text).toContain(
-      "Use link=5Mbit/s or more: the median latency stays under 100 ms, but not with 1Mbit/s",
+      "Use link=5Mbit/s or 1Gbit/s: the median latency stays under 100 ms, but not with 1Mbit/s",
     );
     expect(text).toMatch(/5Mbit\/s +within the limits +40 ms/);
     expect(text).not.toContain("cannot answer");
@@ -42,7 +42,7 @@ describe("limits without a goal", () => {
   it("have a threshold for each value of another setting, unless the verdict changes twice", () => {
     const { answer } = concluded({ limits, vary: { a: [3, 5], b: [1, 2, 3] } }, [1, 1, 200, 200, 1, 200]);
     expect(answer.match(/With a=\d, use.*?\./g)).toEqual([
-      "With a=3, use b=2 or less: the median latency stays under 100 ms, but not with 3.",
+      "With a=3, use b=2 or 1: the median latency stays under 100 ms, but not with 3.",
     ]);
   });
 

@@ -24,6 +24,7 @@ import { withMeasuredLoad } from "../measured-load.ts";
 import { publish } from "../output/files.ts";
 import type { Tally } from "../progress.ts";
 import type { OutOfTime } from "./answer/out-of-time.ts";
+import { requireApplicable } from "./applicable.ts";
 import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
 import { idleInStudy } from "./idle.ts";
@@ -33,7 +34,7 @@ import { withLimitOnLongestOutage } from "./outages.ts";
 import { TUNINGS } from "./output.ts";
 import type { Overrides } from "./overrides.ts";
 import { pageOfTuning } from "./page/page.ts";
-import { firstRound, leastSeeds, nextRound } from "./race.ts";
+import { firstRound, isSettled, leastSeeds, nextRound } from "./race.ts";
 import { decisive, hasLost, type Measurement, violationIn } from "./rating.ts";
 import { Reading } from "./reading.ts";
 import { DEFAULT_BUDGET_SECONDS, realCommand, realSeconds } from "./simulator-limits.ts";
@@ -106,6 +107,7 @@ export function tuneSettings(
 /** The last step before a new study starts, after all overrides. Throws UsageError. */
 export function runnableSettings(settings: TuneSettings, session: Session): TuneSettings {
   requireFaultFields(settings.study, session.project);
+  requireApplicable(settings.study, session.project);
   const skipped = impossibleIn(settings.study, (study) =>
     candidatesIn({ ...settings, study }, session, (plan) => requireRunnable(plan, session.project)),
   );
@@ -378,6 +380,15 @@ export class Tuning
       ...finished.map(({ readings, planned }) => (readings.length < planned ? readings.length : Infinity)),
     );
     const isUnrated = seeds < 2;
+    // A search for events that no run has shown is meant to last until the budget ends.
+    const isSearching =
+      this.#earlierSeeds.length > 0 &&
+      !(this.#session && isInterrupted(this.#session)) &&
+      seeds < Infinity &&
+      isSettled(
+        this.#study,
+        finished.map((each, i) => ({ ...each, readings: each.readings.slice(0, this.#earlierSeeds[i]) })),
+      );
     const inOrder = [...this.results].sort(([a], [b]) => a - b);
     const measured = finished.map((candidate, i) => {
       const readings = candidate.readings.slice(
@@ -390,7 +401,7 @@ export class Tuning
         own.findIndex(({ scope }) => requiredIn(scope).length > 0),
       ]);
       const late = own.filter((_, at) => at >= readings.length && firsts.has(at)).map(withoutFigures);
-      return { ...candidate, readings: [...readings, ...late] };
+      return { ...candidate, readings: [...readings, ...late], ...(isSearching && { planned: 0 }) };
     });
     if (isUnrated && (this.#session === undefined || isInterrupted(this.#session))) {
       const violations = measured.flatMap((each) => {
@@ -417,7 +428,7 @@ export class Tuning
       network,
       seconds: this.#seconds[i] ?? 0,
     }));
-    const isOutOfTime = seeds < Infinity && !isInterrupted(this.#session);
+    const isOutOfTime = seeds < Infinity && !isSearching && !isInterrupted(this.#session);
     const outOfTime = isOutOfTime && {
       ...this.#shortage(conclusion, spent),
       ...(isUnrated && { isUnrated }),

@@ -15,7 +15,7 @@ import { OutOfTime, UNRATED } from "./answer/out-of-time.ts";
 import { compactedWatchesIn } from "./compacted-watches.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import { overriddenNetworks } from "./idle.ts";
-import { Skipped } from "./impossible.ts";
+import { isAlone, Skipped } from "./impossible.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
 import { type Measurement, Rated, rate, violationIn, withLimitsChecked } from "./rating.ts";
 import { conditionsOf, remarksOn } from "./remarks.ts";
@@ -115,9 +115,10 @@ export function conclude(
   isUnrated = false,
 ): Conclusion {
   const ineffective = isUnrated ? undefined : ineffectiveSettings(study, measured);
+  const asked = isAlone(study, skipped) ? { ...study, goal: undefined } : study;
   const rated = study.networks.flatMap((network) => {
     const all = measured.filter((each) => each.network === network);
-    return isUnrated ? all.map((each) => unrated(study, each)) : rate(study, all, ineffective !== undefined);
+    return isUnrated ? all.map((each) => unrated(study, each)) : rate(asked, all, ineffective !== undefined);
   });
   const isUnexplained = ineffective?.length && untestedAmong(ineffective, rated).length === 0;
   const reason =
@@ -136,7 +137,7 @@ export function conclude(
     : isUnrated
       ? inFull(UNRATED)
       : [
-          ...study.networks.flatMap((each) => answerIn(study, rated, each)),
+          ...study.networks.flatMap((each) => answerIn(study, rated, each, skipped)),
           ...groupsIn(study, rated),
           ...missedEvents(rated),
         ];
@@ -174,14 +175,14 @@ function unrated(study: Study, own: Measurement): Rated {
   return rated as Rated;
 }
 
-function answerIn(study: Study, rated: readonly Rated[], network: string): string[] {
+function answerIn(study: Study, rated: readonly Rated[], network: string, skipped: Skipped): string[] {
   const broken = rated.filter((each) => each.network === network && violationIn(each));
   const names = few(
     broken.map(({ setting }) => setting),
     "",
   ).join("; ");
   return [
-    ...fullAnswerIn({ study, rated }, network),
+    ...fullAnswerIn({ study, rated, skipped }, network),
     ...(names === "" ? [] : [`Broke a guarantee: ${names}.`]),
   ];
 }

@@ -42,3 +42,8 @@ export function withoutSkipped(study: Study, skipped: Skipped = []): Study {
   );
   return { ...study, settings: Object.fromEntries(kept) };
 }
+
+/** Whether a study that was to compare configurations has only one left. Such a study recommends nothing. */
+export function isAlone({ settings }: Study, skipped: Skipped = []): boolean {
+  return skipped.length > 0 && Object.keys(settings).length === 1;
+}

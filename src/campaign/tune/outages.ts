@@ -7,6 +7,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { playOf } from "../../../core/script/play.ts";
 import { median, pValue, sumOf } from "../../../core/statistics.ts";
 import type { Measured } from "../../metrics/measured.ts";
+import { ownOutageOf } from "../../metrics/shared-outages.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 
@@ -45,7 +46,7 @@ export function outagesOfRun(measured: Measured, plan: Plan): InjectionOutage[] 
   return measured.attemptedFaults.flatMap((span) => {
     const [entry] = entries.get(span.fault)?.shift() ?? [];
     if (!measured.faults.includes(span)) return [];
-    const { length, isOpen } = measured.outageOf(span);
+    const { length, isOpen } = ownOutageOf(measured, span);
     return {
       fault: span.fault,
       ...(entry !== undefined && { entry }),

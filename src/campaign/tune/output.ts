@@ -6,6 +6,7 @@ import { verdictTest } from "../output/junit.ts";
 import { type Summary, span, type TestCase } from "../output/summary.ts";
 import { MORE_TIME } from "../scope.ts";
 import { Conclusion, upgraded } from "./conclusion.ts";
+import { isAlone } from "./impossible.ts";
 import { detailsOf } from "./page/details.ts";
 import { overviewOf, repeatWord, wasInterrupted } from "./page/overview.ts";
 import { asksForLimits, isOpen, isUnchecked, type Rated, violationIn } from "./rating.ts";
@@ -43,6 +44,7 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
     times?.find((each) => each.setting === setting && each.network === network)?.seconds ?? 0;
   const isAnswered =
     !confirmation?.isIncomplete &&
+    !isAlone(study, conclusion.skipped) &&
     rated.every(({ incomplete }) => incomplete === undefined) &&
     (study.goal === undefined
       ? !rated.some(isUnchecked) && rated.some(({ standing }) => standing !== "bad")

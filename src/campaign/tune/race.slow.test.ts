@@ -22,7 +22,8 @@ it("takes a dropped configuration back if the leader breaks a limit with a later
     limits: { unserved: "0%" },
   });
   expect(conclusion.rated.map(({ standing }) => standing)).toEqual(["bad", "best"]);
-  expect(seedsOf(conclusion)[1]).toBe(36);
+  // The winner rests on a limit of 0, so it gets more than the usual 36 seeds.
+  expect(seedsOf(conclusion)[1]).toBe(100);
 });
 
 it("does not drop a steady configuration for a rival whose first stall comes late", () => {

@@ -16,6 +16,7 @@ import {
   isClose,
   isOpen,
   isUnchecked,
+  isUnseen,
   type Measurement,
   type Rated,
   rate,
@@ -33,8 +34,13 @@ export function firstRound({ addsSeeds, seeds, settings }: Study): number {
   return addsSeeds ? fewestSeeds(Object.keys(settings).length) : seeds;
 }
 
+/** Whether the study has its answer, so that further runs only look for events that no run has shown. */
+export function isSettled(study: Study, measured: readonly Measurement[]): boolean {
+  return nextRound(study, measured, false).every((seeds, i) => seeds === measured[i]?.readings.length);
+}
+
 /** How many seeds each configuration should have after the next round. The study is over if none gets more. */
-export function nextRound(study: Study, measured: readonly Measurement[]): number[] {
+export function nextRound(study: Study, measured: readonly Measurement[], seeksUnseen = true): number[] {
   const seeds = measured.map(({ readings }) => readings.length);
   if (!study.addsSeeds) return seeds;
   const least = leastSeeds(study, measured);
@@ -48,7 +54,7 @@ export function nextRound(study: Study, measured: readonly Measurement[]): numbe
       false,
       (metric) => metric in study.limits,
     );
-    const wanted = seedsWanted(study, rated, least);
+    const wanted = seedsWanted(study, rated, least, seeksUnseen);
     for (const [i, each] of own.entries()) seeds[measured.indexOf(each)] = wanted[i] as number;
   }
   return seeds;
@@ -67,7 +73,7 @@ export function leastSeeds(study: Study, measured: readonly Pick<Measurement, "p
   return Math.max(study.seeds, waitsForRareEvents ? SEEDS_FOR_RARE_EVENTS : 0);
 }
 
-function seedsWanted(study: Study, rated: readonly Rated[], least: number): number[] {
+function seedsWanted(study: Study, rated: readonly Rated[], least: number, seeksUnseen: boolean): number[] {
   const seedsOf = ({ readings }: Rated): number => readings.length;
   const baseline = baselineOf(study, rated);
   const mayBeWorse = (each: Rated): boolean => {
@@ -83,6 +89,7 @@ function seedsWanted(study: Study, rated: readonly Rated[], least: number): numb
   const isUnsettled = (each: Rated): boolean => {
     const { standing, comparison, obstacle, incomplete } = each;
     if (standing === "bad" || incomplete || isUnchecked(each)) return false;
+    if (seeksUnseen && restsOnUnseen(study, each)) return true;
     if (asksForLimits(study) && (seedsOf(each) < least || needsSeedsForLimits(study, each))) return true;
     if (baseline !== undefined) return seedsOf(each) < least || mayBeWorse(each);
     if (study.goal === undefined || comparison?.verdict === "worse") return false;
@@ -106,6 +113,15 @@ function seedsWanted(study: Study, rated: readonly Rated[], least: number): numb
   return rated.map((each) => Math.max(seedsOf(each), runs(each) ? next : 0));
 }
 
+/** A limit that is too strict to be proven gets as many runs as any looser limit could, or it would look better kept. */
+function restsOnUnseen(study: Study, own: Rated): boolean {
+  const open = unprovenLimits(study, own);
+  const isAsked =
+    asksForLimits(study) || (own.standing === "best" && open.some((metric) => study.limits[metric] === 0));
+  const isRate = open.some((metric) => own.figures[metric]?.high !== 0);
+  return isAsked && isUnseen(study, own) && (isRate || own.readings.length < FUTILE.seeds);
+}
+
 /** It could take days of runs to prove a limit on events that no run has shown, so the answer only mentions that. */
 function mayCrossLimit({ limits }: Study, { figures }: Rated): boolean {
   return Object.entries(limits).some(([metric, limit]) => {
@@ -122,7 +138,7 @@ function needsSeedsForLimits(study: Study, own: Rated): boolean {
     unprovenLimits(study, own).some((metric) => {
       const [known, limit] = [own.figures[metric], study.limits[metric] as number];
       if (known === undefined || limit < known.low || limit > known.high) return false;
-      if (known.value === 0) return known.high * seeds <= limit * MOST_SEEDS;
+      if (known.value === 0) return limit > 0 && known.high * seeds <= limit * MOST_SEEDS;
       return seeds < FUTILE.seeds || Math.abs(known.value / limit - 1) > study.margin / 100;
     })
   );

@@ -446,13 +446,14 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
   const reason = metrics.map(within).join("; ");
   if (all.some((other) => freeSizes([own, other]).length > 0))
     return { standing: "undecided", reason: `${reason}, but ${FREE_BYTES}`, obstacle: FREE_BYTES };
-  // No number of runs proves that a rate is 0.
-  const open = unprovenLimits(study, own).find((metric) => study.limits[metric] !== 0);
+  const [open] = unprovenLimits(study, own);
   if (open === undefined) return { standing: "measured", reason, keepsLimits: true };
   const lack = lackOfRequests(open, own);
   const doubt = lack
     ? `${lack.made} requests are too few for that percentile, which takes ${lack.needed}; raise the rate, the duration or the seeds`
-    : "not significantly";
+    : own.figures[open]?.value === 0
+      ? "the runs cannot rule out rare events"
+      : "not significantly";
   return { standing: "undecided", reason: `${within(open)}, but ${doubt}` };
 }
 
@@ -465,12 +466,23 @@ function lackOfRequests(metric: string, { readings }: Figured): { made: number; 
   return made < needed ? { made, needed } : undefined;
 }
 
-/** The limited metrics whose intervals reach beyond their limits. */
+/** The limited metrics whose intervals reach beyond their limits. No number of runs proves a maximum of 0. */
 export function unprovenLimits({ limits }: Study, { figures }: Figures): string[] {
   return Object.entries(limits).flatMap(([metric, limit]) => {
     const { low = 0, high = Infinity } = figures[metric] ?? {};
-    return (metricOf(metric).better === "less" ? high <= limit : low >= limit) ? [] : metric;
+    return (metricOf(metric).better === "less" ? high <= limit && limit > 0 : low >= limit) ? [] : metric;
   });
+}
+
+/** Whether its limits are unproven only because they are on events that none of its runs has shown. */
+export function isUnseen(study: Study, own: Rated): boolean {
+  const open = unprovenLimits(study, own);
+  return (
+    !["bad", "doubtful"].includes(own.standing) &&
+    own.obstacle !== FREE_BYTES &&
+    open.length > 0 &&
+    open.every((metric) => own.figures[metric]?.value === 0 && metricOf(metric).better === "less")
+  );
 }
 
 /** The goal and the limited metrics. */

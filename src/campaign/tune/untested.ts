@@ -3,7 +3,7 @@ import { groupBy } from "../../../core/history/group.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { MECHANISMS } from "./mechanisms.ts";
 import type { Rated } from "./rating.ts";
-import { few } from "./words.ts";
+import { few, figure } from "./words.ts";
 
 export interface Untested {
   readonly settings: readonly string[];
@@ -45,4 +45,13 @@ export function untestedSentences(untested: readonly Untested[]): string[] {
       ? `With ${listed(few(only, ""))}, ${absence}, so ${only.length === 1 ? "its" : "their"} figures lack that cost. ${remedy}.`
       : `The runs have not tested ${listed(settings)}, because ${absence}. ${remedy}.`,
   );
+}
+
+/** The words before the command for real nodes. Those give no answer either while a value is out of a run's reach. */
+export function stepToRealNodes(rated: readonly Rated[]): string {
+  const missed = [...new Set(untestedIn(rated).flatMap(({ only }) => only))];
+  if (missed.length === 0) return "To run the study on real nodes: ";
+  const load = rated[0]?.load;
+  const size = load ? ` of about ${figure(load.requests)} requests` : "";
+  return `To get an answer, replace ${listed(few(missed, ""))} with a value that a run${size} reaches, and run the study on real nodes: `;
 }

@@ -3,7 +3,8 @@
 import { sumOf } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
 import type { Conclusion } from "../conclusion.ts";
-import { axesOf, mentionOf, shortPath } from "../labels.ts";
+import { isAlone } from "../impossible.ts";
+import { axesOf, mentionOf, namesOf, shortPath } from "../labels.ts";
 import { isUnchecked, leading, type Rated, ranked, violationIn } from "../rating.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
@@ -17,10 +18,15 @@ import { answerByLimits } from "./limits.ts";
 import type { Answer, Context } from "./phrases.ts";
 
 /** The parts of a conclusion on which an answer rests. */
-type Results = Pick<Conclusion, "study" | "rated" | "times" | "confirmation">;
+type Results = Pick<Conclusion, "study" | "rated" | "times" | "confirmation" | "skipped">;
 
-export function answerFor({ study, rated, times, confirmation }: Results, network: string): Answer {
+export function answerFor({ study, rated, times, confirmation, skipped }: Results, network: string): Answer {
   const all = rated.filter((each) => each.network === network);
+  if (isAlone(study, skipped))
+    return {
+      headline: `No answer: only ${namesOf(study, all, "and")} could run, so nothing was compared`,
+      notes: [range(study, all), "Replace the skipped configurations with configurations that can run."],
+    };
   const secondsPerSeed =
     times && sumOf(times.map(({ seconds }, i) => seconds / (rated[i]?.readings.length || 1)));
   const decision = decide(study, all, confirmation?.contradicted?.includes(network));
@@ -46,6 +52,7 @@ function worded(decision: Decision, context: Context): Answer {
       return { ...answerByBaseline(context), details: [range(study, all), ...effects] };
     }
     case "threshold":
+    case "unseen":
     case "limits": {
       const answer = answerByLimits(decision, context);
       if (study.goal === undefined) return answer;

@@ -71,12 +71,12 @@ describe("a study of a condition", () => {
   };
 
   it.each([
-    [byPath, "up to a disk latency of 10 ms, but not at 200 ms"],
-    [byName, "up to a disk latency of 10 ms, but not at 200 ms"],
-    [pauses, "up to a pause duration of 0.5 s, but not at 3 s"],
+    [byPath, "at a disk latency of 10 ms, but not at 200 ms"],
+    [byName, "at a disk latency of 10 ms, but not at 200 ms"],
+    [pauses, "at a pause duration of 0.5 s, but not at 3 s"],
     [
       { vary: { bandwidthLimit: ["1Mbit/s", "1Gbit/s"] } },
-      "down to a bandwidth limit of 1Gbit/s, but not at 1Mbit/s",
+      "at a bandwidth limit of 1Gbit/s, but not at 1Mbit/s",
     ],
   ])("has a threshold as its answer, for %j", (fields, words) => {
     expect(printed({ ...fields, limits }, [3, 1])).toContain(`The mean outage stays under 2 s ${words}`);
@@ -145,4 +145,47 @@ it("fits a table of many metrics into 100 columns, with counts beside the rates"
   expect(table.filter((line) => line.startsWith("  500ms")).join()).toMatch(
     /best +1 s +40 in 40 runs \(1\/h\).*, {2}500ms .*40 in 40 million events +40$/,
   );
+});
+
+it("speaks only of values that were tested", () => {
+  expect(printed({ vary, limits }, [3, 1, 1])).toContain("Use timeout=1s or 500ms: ");
+  expect(printed({ vary, limits }, [3, 1, 3])).toContain("Use timeout=500ms: ");
+  expect(printed({ vary: { rate: [10, 20, 30] }, limits }, [1, 1, 3])).toContain(
+    "at a rate of 10 requests a second to 20",
+  );
+});
+
+it.each([{ goal }, { limits }])(
+  "recommends nothing if only one configuration could run, with %j",
+  (question) => {
+    const { study, rated } = concluded({ vary: { nodes: [3] }, ...question }, [1]);
+    const conclusion = conclude(study, rated, false, undefined, undefined, [
+      { setting: "nodes=0", reason: "no" },
+    ]);
+    expect(summaryOfTuning(conclusion)).toMatchObject({
+      exitCode: 2,
+      headline: expect.stringMatching(/^No answer/),
+    });
+    expect([...lines(conclusion), conclusion.answer].join("\n")).not.toMatch(/\buse\b|--set|best/i);
+  },
+);
+
+it("names the value to replace before it sends the reader to real nodes", () => {
+  const setting = "raftkv.snapshotEvery";
+  const fields = { goal: "latency", metrics: ["latency"], vary: { [setting]: [10, 1e5] } };
+  const conclusion = concluded(fields, [2, 2], ({ raftkv }) => ({
+    mechanisms: [{ setting, mechanism: "snapshots", hasRun: raftkv.snapshotEvery === 10 }],
+  }));
+  const text = lines({ ...conclusion, beyondSimulator: { reason: "", command: "COMMAND" } }).join("\n");
+  expect(text).toMatch(/To get an answer, replace snapshotEvery=100000 with .* real nodes: COMMAND/);
+});
+
+it("translates a configuration that the headline names", () => {
+  const withServer = (plan) => ({ server: serverOf(parsePlan(plan), builtins) });
+  const text = printed(
+    { goal, seeds: 2, vary: { "raftkv.electionTicks": [10, 20, 100] } },
+    [5, 2, 1],
+    withServer,
+  );
+  expect(text).toMatch(/Undecided: .*electionTicks=100.*\n.*electionTicks=100 means/);
 });

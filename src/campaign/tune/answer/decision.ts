@@ -6,6 +6,7 @@ import {
   isClose,
   isOpen,
   isTwin,
+  isUnseen,
   type Rated,
   ranked,
   unprovenLimits,
@@ -33,6 +34,8 @@ export type ByLimits = Readonly<Record<"kept" | "broken" | "open", readonly Rate
 
 export type LimitDecision =
   | ({ readonly kind: "threshold"; readonly threshold: Threshold } & ByLimits)
+  /** No limit is proven, but the `unseen` configurations have shown none of the events that the limits are about. */
+  | ({ readonly kind: "unseen"; readonly unseen: readonly Rated[] } & ByLimits)
   | ({ readonly kind: "limits" } & ByLimits);
 
 /** A study without a goal or limits chooses nothing, and compares each configuration with its `baseline`. */
@@ -48,7 +51,7 @@ export function decide(study: Study, all: readonly Rated[], isContradicted = fal
   const { goal } = study;
   const best = all.find(({ standing }) => standing === "best");
   if (isContradicted && best) return { kind: "contradicted", best };
-  const hasKeeper = all.some(({ keepsLimits }) => keepsLimits);
+  const hasKeeper = all.some((each) => each.keepsLimits || isUnseen(study, each));
   if (isAboutLimits(study) && (goal === undefined || hasKeeper)) return decideByLimits(study, all);
   return goal === undefined ? { kind: "baseline" } : decideByGoal(goal, study, all);
 }
@@ -62,6 +65,9 @@ function decideByLimits(study: Study, all: readonly Rated[]): LimitDecision {
   const [kept = [], broken = [], open = []] = [true, false, undefined].map((wanted) =>
     all.filter((each) => each.keepsLimits === wanted && isSound(each)),
   );
+  const unseen = [...kept, ...open].filter((each) => isUnseen(study, each));
+  if (unseen.length > 0 && kept.every((each) => unseen.includes(each)))
+    return { kind: "unseen", unseen, kept: [], broken, open: open.filter((each) => !unseen.includes(each)) };
   const threshold = thresholdsOf(study, all).find(({ others }) => others === "");
   return threshold
     ? { kind: "threshold", threshold, kept, broken, open }

@@ -12,6 +12,7 @@ import { compared, few, figure, limitText, measure, subjectOf } from "../words.t
 import { variesConditions } from "./conditions.ts";
 import { type GoalDecision, metricsWhere } from "./decision.ts";
 import { type Answer, type Context, contrast, effortToDecide, versus } from "./phrases.ts";
+import { zeroLimitClause } from "./unseen.ts";
 
 export function answerByGoal(decision: GoalDecision, context: Context): Answer {
   const { study, all } = context;
@@ -39,7 +40,8 @@ export function answerByGoal(decision: GoalDecision, context: Context): Answer {
     .filter(({ standing }) => standing === "worse")
     .flatMap((each) => otherMetrics(each, best));
   const { chosen } = decision;
-  return { headline: headlineOf(decision, context), chosen, notes: costs.slice(0, 1), caveats, details };
+  const headline = `${headlineOf(decision, context)}${zeroLimitClause(study, chosen)}`;
+  return { headline, chosen, notes: costs.slice(0, 1), caveats, details };
 }
 
 function headlineOf(decision: Extract<GoalDecision, { chosen: unknown }>, { study, all }: Context): string {
@@ -163,8 +165,9 @@ function longTail({ goal = "", limits }: Study, best: Rated, all: readonly Rated
 
 /** The limits that the mean keeps, but not its whole interval. */
 function doubtsAboutLimits(study: Study, best: Rated): readonly string[] {
-  return unprovenLimits(study, best).map((metric) => {
+  return unprovenLimits(study, best).flatMap((metric) => {
     const { low, high } = best.figures[metric] as Interval;
+    if (high === 0) return [];
     return `${best.setting} may still break the limit of ${limitText(metric, study.limits[metric] as number)} for ${metric} (95% confidence interval ${figure(low)} to ${figure(high)}).`;
   });
 }

@@ -4,13 +4,14 @@ import { metricOf } from "../../../metrics/table.ts";
 import { scheduledField } from "../../../settings/scheduled-faults.ts";
 import { SPELLINGS } from "../../../settings/spellings.ts";
 import { mentionOf, namesOf, shortPath, withShortNames } from "../labels.ts";
-import type { Rated } from "../rating.ts";
+import { type Rated, unprovenLimits } from "../rating.ts";
 import type { Study } from "../study.ts";
 import { eventsOf, few, isBeyondLimit, limitText, subjectOf, valueText } from "../words.ts";
 import { fieldsOf, isCondition, variesConditions } from "./conditions.ts";
-import type { ByLimits, LimitDecision } from "./decision.ts";
+import type { LimitDecision } from "./decision.ts";
 import { type Answer, type Context, contrast } from "./phrases.ts";
 import { type Threshold, thresholdsOf, valueIn } from "./thresholds.ts";
+import { unseenInWords } from "./unseen.ts";
 
 export function answerByLimits(decision: LimitDecision, { study, all }: Context): Answer {
   const { kept, broken, open } = decision;
@@ -28,7 +29,9 @@ export function answerByLimits(decision: LimitDecision, { study, all }: Context)
     const { threshold } = decision;
     return { headline: thresholdInWords(study, threshold), ...choice([threshold.kept]), caveats, details };
   }
-  const thresholds = thresholdsOf(study, all).map((each) => `${thresholdInWords(study, each)}.`);
+  const thresholds = (kept.length > 0 ? thresholdsOf(study, all) : []).map(
+    (each) => `${thresholdInWords(study, each)}.`,
+  );
   const breaches = broken.map((each) => {
     const beyond = Object.keys(study.limits).filter((metric) => isBeyondLimit(study, metric, each));
     return figuresIn(study, each, beyond);
@@ -45,13 +48,23 @@ export function answerByLimits(decision: LimitDecision, { study, all }: Context)
   };
 }
 
-function headlineOf(study: Study, { kept, broken, open }: ByLimits, count: number): string {
+function headlineOf(study: Study, decision: LimitDecision, count: number): string {
+  const { kept, broken, open } = decision;
   const names = (some: readonly Rated[]): string =>
     count > 1 && some.length === count ? "every configuration" : namesOf(study, some, "and");
+  if (decision.kind === "unseen") {
+    const verb = broken.length === 1 ? "breaks" : "break";
+    const breach = broken.length > 0 ? `; ${names(broken)} ${verb} a limit` : "";
+    const { unseen } = decision;
+    const hasOthers = unseen.every(
+      (each) => unprovenLimits(study, each).length < Object.keys(study.limits).length,
+    );
+    return `With ${names(unseen)}, ${unseenInWords(study, unseen)}${hasOthers ? ", and the other limits hold" : ""}${breach}`;
+  }
   if (kept.length === 1 && !variesConditions(study)) return `Use ${names(kept)}: ${claimOf(study)}`;
   if (kept.length > 0) return `With ${names(kept)}, ${claimOf(study)}`;
   if (open.length > 0)
-    return `Undecided: the runs do not show whether ${claimOf(study, true)} with ${namesOf(study, open, "or")}`;
+    return `Undecided: the runs do not show whether ${claimOf(study)} with ${namesOf(study, open, "or")}`;
   if (broken.length === 0) return "No configuration can be recommended";
   const [[metric, limit] = ["", 0], ...others] = Object.entries(study.limits);
   if (others.length > 0) return `With ${names(broken)}, a limit is broken`;
@@ -60,15 +73,12 @@ function headlineOf(study: Study, { kept, broken, open }: ByLimits, count: numbe
 }
 
 /** What it means to keep the limits, such as "the median latency stays under 100 ms". */
-function claimOf({ limits }: Study, inPresentTense = false): string {
+function claimOf({ limits }: Study): string {
   const [[metric, limit] = ["", 0], ...others] = Object.entries(limits);
   if (others.length > 0) return "all limits hold";
   const { better, unit } = metricOf(metric);
   const isTime = unit === "s" || unit === "ms";
-  if (limit === 0 && better === "less" && !isTime)
-    return inPresentTense
-      ? `the number of ${eventsOf(metric)} stays at 0`
-      : `there were no ${eventsOf(metric)}`;
+  if (limit === 0 && better === "less" && !isTime) return `the number of ${eventsOf(metric)} stays at 0`;
   const side = better === "more" ? "at or above" : isTime && limit > 0 ? "under" : "at or below";
   return `the ${subjectOf(metric)} stays ${side} ${limitText(metric, limit)}`;
 }
@@ -79,16 +89,20 @@ function figuresIn(study: Study, own: Rated, metrics: readonly string[]): string
   return `With ${mentionOf(study, own)}, ${listed(clauses) || own.reason}.`;
 }
 
-function thresholdInWords(study: Study, { others, path, kept, broken, side }: Threshold): string {
+function thresholdInWords(study: Study, { others, path, kept, broken, keepers }: Threshold): string {
   const start = others === "" ? "" : `with ${withShortNames(study, others)}, `;
   if (isCondition(path)) {
-    const [good, bad] = [kept, broken].map((each) => amountInWords(study, path, each));
-    const reach = `${side === "less" ? "up" : "down"} to ${conditionInWords(study, path, kept)} of ${good}`;
-    return capital(`${start}${claimOf(study, true)} ${reach}, but not at ${bad}`);
+    const [mildest, good, bad] = [keepers.at(-1) ?? kept, kept, broken].map((each) =>
+      amountInWords(study, path, each),
+    );
+    const reach = `at ${conditionInWords(study, path, kept)} of ${keepers.length > 1 ? `${mildest} to ` : ""}${good}`;
+    return capital(`${start}${claimOf(study)} ${reach}, but not at ${bad}`);
   }
-  const [good, bad] = [kept, broken].map(({ setting }) => valueText(fieldsOf(study, setting).get(path)));
-  const advice = `${start}use ${shortPath(study, path)}=${good} or ${side}`;
-  return capital(`${advice}: ${claimOf(study, true)}, but not with ${bad}`);
+  const [bad, ...good] = [broken, ...keepers].map(({ setting }) =>
+    valueText(fieldsOf(study, setting).get(path)),
+  );
+  const values = [good.slice(0, -1).join(", "), good.at(-1)].filter(Boolean).join(" or ");
+  return capital(`${start}use ${shortPath(study, path)}=${values}: ${claimOf(study)}, but not with ${bad}`);
 }
 
 /** "a disk latency" for the `latencyMs` of a scheduled `disk-slow`, or "a value size" for `valueSize`. */

@@ -3,12 +3,13 @@ import { groupBy } from "../../../../core/history/group.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { changesOf, isUndecided } from "../baseline.ts";
 import { namesOf } from "../labels.ts";
-import type { Rated } from "../rating.ts";
+import { isUnseen, type Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
 import { subjectOf } from "../words.ts";
 import { variesConditions } from "./conditions.ts";
 import { isAboutLimits } from "./decision.ts";
 import type { Answer } from "./phrases.ts";
+import { unseenInWords, zeroLimitClause } from "./unseen.ts";
 
 /** The answer of a study with several networks, each of which has one of the `answers`. */
 export function acrossNetworks(study: Study, rated: readonly Rated[], answers: readonly Answer[]): Answer {
@@ -20,8 +21,15 @@ export function acrossNetworks(study: Study, rated: readonly Rated[], answers: r
       ({ network, setting }) =>
         network === study.networks[0] && rated.every((each) => each.setting !== setting || holds(each)),
     );
+  const inAllNetworks = (some: readonly Rated[]): Rated[] =>
+    rated.filter((each) => some.some(({ setting }) => setting === each.setting));
   if (isAboutLimits(study)) {
-    const keepers = everywhere(({ keepsLimits }) => keepsLimits);
+    const keepers = everywhere((each) => each.keepsLimits && !isUnseen(study, each));
+    const unseen = everywhere((each) => each.keepsLimits || isUnseen(study, each));
+    if (keepers.length === 0 && unseen.length > 0)
+      return {
+        headline: `In every network, with ${namesOf(study, unseen, "and")}, ${unseenInWords(study, inAllNetworks(unseen))}`,
+      };
     return {
       headline:
         keepers.length === 0
@@ -49,7 +57,7 @@ export function acrossNetworks(study: Study, rated: readonly Rated[], answers: r
     return {
       headline: variesConditions(study)
         ? `In every network, the ${subjectOf(study.goal)} is best with ${names}`
-        : `Use ${names} in every network`,
+        : `Use ${names} in every network${zeroLimitClause(study, inAllNetworks(chosen))}`,
       chosen,
     };
   const { length } = answers.filter((each) => each.chosen);

@@ -24,9 +24,16 @@ function ownSettings({ server }: Rated, rated: readonly Rated[]): string {
   return listed(server?.settings.filter(differs) ?? []);
 }
 
-/** How to set up the server for the `choice`. Without a choice, the sentence translates the name of one configuration. */
-export function inServerTerms(study: Study, rated: readonly Rated[], choice: Rated | undefined): string[] {
-  const translated = rated.filter((each) => ownSettings(each, rated) !== "");
+/** How to set up the server for the `choice`. Without a choice, the sentence translates a name in the headline, if that has any. */
+export function inServerTerms(
+  study: Study,
+  rated: readonly Rated[],
+  choice: Rated | undefined,
+  headline: string,
+): string[] {
+  const words = (text: string): string => ` ${text.replace(/[,:;] /g, " ")} `;
+  const named = rated.filter((each) => words(headline).includes(words(mentionOf(study, each))));
+  const translated = (named.length > 0 ? named : rated).filter((each) => ownSettings(each, rated) !== "");
   const own = choice ?? translated.find((each) => !hasLost(each)) ?? translated[0];
   const settings = own && ownSettings(own, rated);
   if (own === undefined || !settings) return [];

@@ -15,8 +15,8 @@ export interface Threshold {
   /** The last configuration that keeps the limits, and the first that breaks them. */
   readonly kept: Rated;
   readonly broken: Rated;
-  /** On which side of `kept` all values that were tried keep the limits. */
-  readonly side: "more" | "less";
+  /** All configurations that keep the limits, beginning with `kept`. Nothing is known of values beyond the last. */
+  readonly keepers: readonly Rated[];
 }
 
 /**
@@ -44,7 +44,7 @@ export function thresholdsOf(study: Study, all: readonly Rated[]): Threshold[] {
       const keepers = sorted.filter(({ keepsLimits }) => keepsLimits);
       const [kept, broken] = [keepers.at(-1), sorted.find(({ keepsLimits }) => keepsLimits === false)];
       return kept && broken && kept === sorted[keepers.length - 1]
-        ? { others, path, kept, broken, side }
+        ? { others, path, kept, broken, keepers: keepers.toReversed() }
         : [];
     });
   });

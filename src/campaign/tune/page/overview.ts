@@ -18,6 +18,7 @@ import { flagsOf, overridesNote } from "../overrides.ts";
 import { isUnchecked, type Rated, violationIn } from "../rating.ts";
 import { explanationsOf, faultsOf, observationsOf, skippedIn } from "../remarks.ts";
 import type { Study } from "../study.ts";
+import { stepToRealNodes } from "../untested.ts";
 import { few } from "../words.ts";
 import { coloursOf, confirmationTables, type Group, networkTable } from "./tables.ts";
 
@@ -88,7 +89,7 @@ export function overviewOf(conclusion: Conclusion): Overview {
     notes: [
       ...(unanswered || isRefuted
         ? []
-        : [...inServerTerms(study, rated, advised), ...worstOutage(study, choice)]),
+        : [...inServerTerms(study, rated, advised, whole.headline), ...worstOutage(study, choice)]),
       ...[...sentences("notes"), ...skippedIn(conclusion.skipped)].map(short),
       ...(isConfirmed(conclusion) ? confirmed : []),
       ...overridesNote(overrides),
@@ -187,12 +188,12 @@ function gapsIn(conclusion: Conclusion): string[] {
   ];
 }
 
-function simulatorLines({ beyondSimulator, confirmation }: Conclusion): Text[] {
+function simulatorLines({ study, rated, beyondSimulator, confirmation }: Conclusion): Text[] {
   if (beyondSimulator === undefined) return [];
   const { reason, command } = beyondSimulator;
   return command === undefined || confirmation
     ? [reason]
-    : [reason, ["To run the study on real nodes: ", span("code", command)]];
+    : [reason, [withShortNames(study, stepToRealNodes(rated)), span("code", command)]];
 }
 
 export function violationLines(rated: Rated, study: Study): Text[] {

@@ -6,14 +6,14 @@ import { rateOfNothing } from "../../../metrics/statistics/paired.ts";
 import { kindOf, metricOf } from "../../../metrics/table.ts";
 import { headingOf } from "../../../metrics/words.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
-import { isAboutLimits } from "../answer/decision.ts";
+import { decide, isAboutLimits } from "../answer/decision.ts";
 import { baselineOf, changesOf, isUndecided } from "../baseline.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { differingPaths, valuesOf } from "../effect.ts";
 import { withLeaderChanges } from "../figures.ts";
 import { coordinatesOf, fullNameOf, nameOf, withShortNames } from "../labels.ts";
 import { flagsOf } from "../overrides.ts";
-import { isUnchecked, label, leading, type Rated, ranked, violationIn } from "../rating.ts";
+import { isUnchecked, isUnseen, label, leading, type Rated, ranked, violationIn } from "../rating.ts";
 import type { Study } from "../study.ts";
 import {
   compared,
@@ -127,8 +127,10 @@ function resultOf(conclusion: Conclusion, own: Rated, { all, chosen }: Group): T
     return span("unknown", "undecided");
   const { goal } = study;
   const best = all.find(({ standing }) => standing === "best");
-  if (isAboutLimits(study) && (goal === undefined || all.some(({ keepsLimits }) => keepsLimits)))
+  if ("kept" in decide(study, all)) {
+    if (isUnseen(study, own)) return span("unknown", "none seen");
     return own.keepsLimits ? span("valid", "within the limits") : span("unknown", "undecided");
+  }
   if (goal === undefined || best === undefined) return againstBaseline(study, own, all);
   if (own.standing === "worse") return `worse${byHowMuch(goal, own, best)}`;
   if (chosen.includes(own)) return span("valid", "best");

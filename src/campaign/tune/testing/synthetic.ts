@@ -1,5 +1,6 @@
 /** A study that decides by itself, on figures that are drawn instead of measured. */
 import { type Random, seededRandom } from "../../../../core/runtime/random.ts";
+import { metricOf } from "../../../metrics/table.ts";
 import { firstRound, nextRound } from "../race.ts";
 import type { Measurement } from "../rating.ts";
 import type { Reading } from "../reading.ts";
@@ -7,6 +8,7 @@ import { parseStudy, type Study, type StudyInput } from "../study.ts";
 
 type Draw = (configuration: number, random: Random, seed: number) => { readonly [metric: string]: number };
 
+const RUN_HOURS = 0.01;
 /** It stands for the budget. */
 const MOST_SEEDS = 100;
 
@@ -22,7 +24,12 @@ export function race(count: number, draw: Draw, fields: Partial<StudyInput> = {}
       seed,
       validity: "valid",
       summary: "",
-      samples: Object.fromEntries(values.map(([metric, value]) => [metric, { value }])),
+      samples: Object.fromEntries(
+        values.map(([metric, value]) => [
+          metric,
+          { value, ...(metricOf(metric).unit === "/h" && { exposure: RUN_HOURS }) },
+        ]),
+      ),
     };
   };
   for (let seeds: number[] = Array(count).fill(firstRound(study)); ; ) {

@@ -1,0 +1,45 @@
+import { expect, it } from "vitest";
+import { conclude } from "../conclusion.ts";
+import { summaryOfTuning } from "../output.ts";
+import { isSettled } from "../race.ts";
+import { race } from "../testing/synthetic.ts";
+
+/** The first configuration has events in every other run, and the second has none. A run lasts 36 s. */
+function raced(metric, limit, fields = {}) {
+  const draw = (i, _, seed) => ({ [metric]: i === 0 ? 100 * (seed % 2) : 0, outage: 1 + i });
+  return race(2, draw, { goal: undefined, metrics: [metric], limits: { [metric]: limit }, ...fields });
+}
+
+it.each(["false-elections", "leader-changes"])("a stricter limit on %s never looks better kept", (metric) => {
+  const [strict, ...looser] = [0, 0.001, 1, 8].map((limit) => conclude(...raced(metric, limit)).rated[1]);
+  expect(strict.keepsLimits).toBeUndefined();
+  expect(looser.at(-1).keepsLimits).toBe(true);
+  for (const { readings } of looser) expect(strict.readings.length).toBeGreaterThanOrEqual(readings.length);
+});
+
+it.each([
+  [
+    "false-elections",
+    {},
+    "With c1, the runs showed no false elections in 360 s, which only rules out more than 36.9 an hour; c0 breaks a limit",
+  ],
+  [
+    "leader-changes",
+    {},
+    "no leader changes in 10 runs, which only rules out that over 30.8% of all runs have any",
+  ],
+  [
+    "false-elections",
+    { goal: "outage" },
+    "; the runs showed no false elections in 360 s, which only rules out",
+  ],
+])("the headline says what a limit of 0 on %s rests on, with %j", (metric, fields, words) => {
+  const { headline, exitCode } = summaryOfTuning(conclude(...raced(metric, 0, { seeds: 10, ...fields })));
+  expect(headline).toContain(words);
+  expect(exitCode).toBe(0);
+});
+
+it("a study that only looks for unseen events has its answer, wherever the budget ends", () => {
+  expect(isSettled(...raced("false-elections", 0))).toBe(true);
+  expect(isSettled(...raced("false-elections", 1))).toBe(false);
+});

@@ -1,0 +1,40 @@
+/** What a study says of events that no run has shown. No number of runs proves that such an event never happens. */
+import { sumOf } from "../../../../core/statistics.ts";
+import { amount, counted, listed } from "../../../../reports/html/format.ts";
+import { missedShare } from "../../../metrics/statistics/rare.ts";
+import { metricOf } from "../../../metrics/table.ts";
+import { type Rated, unprovenLimits } from "../rating.ts";
+import type { Study } from "../study.ts";
+import { eventsOf, figure } from "../words.ts";
+
+/** "the runs showed no false elections in 122 s, which only rules out more than 109 an hour", by the weakest evidence. */
+export function unseenInWords(study: Study, some: readonly Rated[]): string {
+  const metrics = new Set(
+    some.flatMap((each) => unprovenLimits(study, each).filter((metric) => each.figures[metric]?.value === 0)),
+  );
+  return `the runs showed ${listed([...metrics].map((metric) => evidenceOf(metric, some)))}`;
+}
+
+/** What a recommendation of these configurations must add if it rests on a limit of 0. It may be empty. */
+export function zeroLimitClause(study: Study, some: readonly Rated[]): string {
+  const limits = Object.fromEntries(Object.entries(study.limits).filter(([, limit]) => limit === 0));
+  const strict = { ...study, limits };
+  const isOpen = some.some((each) => unprovenLimits(strict, each).length > 0);
+  return isOpen ? `; ${unseenInWords(strict, some)}` : "";
+}
+
+function evidenceOf(metric: string, some: readonly Rated[]): string {
+  const { unit } = metricOf(metric);
+  const start = `no ${eventsOf(metric).replace(/^(longest|mean) /, "")} in`;
+  const samples = some.map(({ readings }) => readings.flatMap((each) => each.samples[metric] ?? []));
+  const exposure = Math.min(...samples.map((own) => sumOf(own.map((each) => each.exposure ?? 0))));
+  const most = figure(Math.max(...some.map(({ figures }) => figures[metric]?.high ?? Infinity)));
+  if (exposure > 0 && unit === "/h") {
+    const time = exposure < 1 ? `${figure(3_600 * exposure)} s` : `${figure(exposure)} h`;
+    return `${start} ${time}, which only rules out more than ${most} an hour`;
+  }
+  if (exposure > 0 && unit === "/M")
+    return `${start} ${amount(Math.round(1e6 * exposure))} events, which only rules out more than ${most} per million`;
+  const runs = Math.min(...samples.map(({ length }) => length));
+  return `${start} ${counted(runs, "run")}, which only rules out that over ${figure(100 * missedShare(runs))}% of all runs have any`;
+}

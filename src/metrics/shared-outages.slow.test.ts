@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { withStudyLoad } from "../campaign/tune/load/settings.ts";
+import { builtins } from "../registry.ts";
+import { runInMemory } from "../run/stored-run.ts";
+import { Measured } from "./measured.ts";
+import { ownOutageOf } from "./shared-outages.ts";
+
+/** The outages of the leader's kill, and of another kill that comes before the election. */
+async function outagesOf(nodes) {
+  const faultSchedule = [
+    { at: 1, fault: "kill", target: "leader", duration: 5 },
+    { at: 1.6, fault: "kill", target: "follower", duration: 4.4 },
+  ];
+  const plan = { workload: "set", nodes, rate: 20, duration: 7, seed: 1, faultSchedule };
+  const measured = new Measured(await runInMemory(withStudyLoad(plan, ["outage"], builtins), builtins));
+  return measured.faults.map((fault) => ownOutageOf(measured, fault).length / SECOND);
+}
+
+it("an outage under two kills belongs to the kill that took the majority away", async () => {
+  const [first, second] = await outagesOf(3);
+  expect(first).toBeCloseTo(0.6, 0);
+  expect(second).toBeGreaterThan(4.4);
+});
+
+it("an outage under two kills belongs to the first kill if a majority remains", async () => {
+  const [first, second] = await outagesOf(5);
+  expect(first).toBeGreaterThan(0.6);
+  expect(second).toBe(0);
+});
