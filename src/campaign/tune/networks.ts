@@ -74,6 +74,8 @@ export function networksOf(study: {
  */
 export function steadied<Candidate extends { readonly network: string; readonly plan: PlanInput }>(
   candidates: readonly Candidate[],
+  /** Whether the study itself sets `network.steady` for a configuration. */
+  isGiven: (candidate: Candidate) => boolean,
 ): readonly Candidate[] {
   const lanMs = LAN_ROUND_TRIP_MS / 2;
   const isChosen = candidates.some(({ plan }) => (plan.network?.latencyMs ?? lanMs) !== lanMs);
@@ -81,8 +83,8 @@ export function steadied<Candidate extends { readonly network: string; readonly 
     const { plan, network } = candidate;
     // A stored script may depend on the timing of the network in which it was found.
     const isReplay = network === "lan" && plan.script !== undefined;
-    return isChosen && !isReplay && isDeterministic(plan)
-      ? { ...candidate, plan: { ...plan, network: { steady: true, ...plan.network } } }
+    return isChosen && !isReplay && !isGiven(candidate) && isDeterministic(plan)
+      ? { ...candidate, plan: { ...plan, network: { ...plan.network, steady: true } } }
       : candidate;
   });
 }

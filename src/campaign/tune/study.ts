@@ -11,7 +11,7 @@ import { findMetric, isThroughput, metricOf, metrics } from "../../metrics/table
 import { isDeterministic } from "../../registry.ts";
 import { requireFewCells } from "../../settings/limits.ts";
 import { FolderName } from "../../settings/names.ts";
-import { type Complete, planOf } from "../../settings/spellings.ts";
+import { byPath, type Complete, planOf } from "../../settings/spellings.ts";
 import { type Network, networksOf, steadied, uniformRegions } from "./networks.ts";
 import { limitOf } from "./units.ts";
 
@@ -210,7 +210,10 @@ export function candidatesOf(
         ...(isRamped && { ramp: { hasFixedClients } }),
       };
     });
-    return steadied(candidates);
+    return steadied(
+      candidates,
+      ({ setting }) => "network.steady" in byPath([study.base, study.settings[setting] ?? {}]),
+    );
   });
 }
 
