@@ -174,7 +174,7 @@ it("passes a harmless change, with a suite that the commit lacks", PATIENT, asyn
   const found = await against("HEAD other.yaml", cwd);
   expect(found, found.err).toMatchObject({
     code: 0,
-    trials: { a: 24, b: 24 },
+    trials: { a: 96, b: 96 },
     remarks: [expect.stringContaining("app/other.yaml")],
   });
 });
