@@ -23,8 +23,8 @@ export function etcdChecker(first = 1): Checker<EtcdSignature> {
     check(history, budget) {
       const findings = new Findings();
       const timeline = new Timeline(history, first);
-      for (const { record, misfit } of timeline.misfits)
-        findings.add("wrong answer", FITTING, eventsOf(record), () => `${described(record)} ${misfit}.`, {
+      for (const { record, mismatch } of timeline.mismatches)
+        findings.add("wrong answer", FITTING, eventsOf(record), () => `${described(record)} ${mismatch}.`, {
           revision: record.output?.revision,
         });
       // If a response is unreadable or the nodes have diverged, further anomalies follow from that and are not reported.

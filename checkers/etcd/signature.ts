@@ -124,13 +124,13 @@ export function hasChanged(result: EtcdResult): boolean {
 }
 
 /** How a response differs from one result of the right kind for each request of its branch. Undefined if it fits. */
-export function misfitOf(txn: EtcdTxn, { succeeded, results }: EtcdTxnResult): string | undefined {
+export function mismatchOf(txn: EtcdTxn, { succeeded, results }: EtcdTxnResult): string | undefined {
   const branch = (succeeded ? txn.success : txn.failure) ?? [];
   if (results.length !== branch.length) return `has ${results.length} results to ${branch.length} requests`;
   for (const [i, request] of branch.entries()) {
     const result = results[i];
     if (result?.kind !== request.kind) return `has the result of a ${result?.kind} to a ${request.kind}`;
-    const inner = request.kind === "txn" ? misfitOf(request, result as EtcdTxnResult) : undefined;
+    const inner = request.kind === "txn" ? mismatchOf(request, result as EtcdTxnResult) : undefined;
     if (inner !== undefined) return inner;
   }
   return undefined;

@@ -21,7 +21,7 @@ import {
   type EtcdSignature,
   type EtcdTxn,
   hasChanged,
-  misfitOf,
+  mismatchOf,
   partsOf,
 } from "./signature.ts";
 
@@ -79,7 +79,7 @@ export class Timeline {
   /** Transactions that were refused. */
   readonly refused: Transaction[] = [];
   /** Responses that do not fit their transactions. They are not among the replies, whose results are read by kind. */
-  readonly misfits: { readonly record: Transaction; readonly misfit: string }[] = [];
+  readonly mismatches: { readonly record: Transaction; readonly mismatch: string }[] = [];
 
   constructor(history: History<EtcdSignature>, first: number) {
     this.history = history;
@@ -146,9 +146,9 @@ export class Timeline {
       return;
     }
     if (record.f === "txn") {
-      const misfit = misfitOf(record.input, record.output);
-      if (misfit !== undefined) {
-        this.misfits.push({ record, misfit });
+      const mismatch = mismatchOf(record.input, record.output);
+      if (mismatch !== undefined) {
+        this.mismatches.push({ record, mismatch });
         return;
       }
     }

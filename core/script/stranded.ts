@@ -10,6 +10,7 @@ import { SECOND, seconds } from "../runtime/runtime.ts";
 import type { Omission } from "../scope.ts";
 import type { Damage } from "./damage.ts";
 import { formOf } from "./functions.ts";
+import { playOf } from "./play.ts";
 import type { Scene } from "./scene.ts";
 import { nameOfStep } from "./step-scope.ts";
 import type { Step } from "./steps.ts";
@@ -45,9 +46,13 @@ export class StrandedCalls {
     this.#sleep = sleep;
   }
 
+  get #steps(): readonly Step[] {
+    const play = playOf(this.#scene.plan);
+    return play.kind === "steps" ? play.steps : [];
+  }
+
   add(step: Step, node: NodeId, completion: Promise<Op>): void {
-    const { plan, now } = this.#scene;
-    const call = { position: plan.scriptSteps?.indexOf(step) ?? -1, node, began: now(), completion };
+    const call = { position: this.#steps.indexOf(step), node, began: this.#scene.now(), completion };
     this.#all.push(call);
     this.#pending.add(call);
     // The step that waits for the call reports its error.
@@ -92,7 +97,7 @@ export class StrandedCalls {
   /** The overtaken steps that still count, since a script may want a call to overlap the next step. */
   get omissions(): Omission[] {
     return [...this.#overtaken].flatMap((position) => {
-      const step = this.#scene.plan.scriptSteps?.[position];
+      const step = this.#steps[position];
       if (step === undefined || this.missed.some((each) => each.step === position)) return [];
       return {
         what: `${nameOfStep({ path: `script.${position}`, step })} before the next step`,

@@ -5,6 +5,7 @@ import { latencyProfile } from "../../../cluster/simulator/network/link.ts";
 import { longestRoundTripMs, type RegionOptions, regionNames } from "../../../core/plan/regions.ts";
 import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import { playOf } from "../../../core/script/play.ts";
 import { isDeterministic } from "../../registry.ts";
 
 export interface Network {
@@ -82,7 +83,7 @@ export function steadied<Candidate extends { readonly network: string; readonly 
   return candidates.map((candidate) => {
     const { plan, network } = candidate;
     // A stored script may depend on the timing of the network in which it was found.
-    const isReplay = network === "lan" && plan.script !== undefined;
+    const isReplay = network === "lan" && playOf(plan).kind !== "load";
     return isChosen && !isReplay && !isGiven(candidate) && isDeterministic(plan)
       ? { ...candidate, plan: { ...plan, network: { ...plan.network, steady: true } } }
       : candidate;

@@ -30,7 +30,7 @@ export type GoalDecision =
   | { readonly kind: "undecided"; readonly best: Rated; readonly rival: Rated };
 
 /** The configurations by whether they keep the limits. A configuration whose figures do not count is in no list. */
-export type ByLimits = Readonly<Record<"kept" | "broken" | "open", readonly Rated[]>>;
+type ByLimits = Readonly<Record<"kept" | "broken" | "open", readonly Rated[]>>;
 
 export type LimitDecision =
   | ({ readonly kind: "threshold"; readonly threshold: Threshold } & ByLimits)
