@@ -180,7 +180,8 @@ describe("the programs", () => {
     const ran = open(`${RELEASE}/programs`).evaluate(`await (await load("./nights.ts")).runBoth()`);
     expect(ran).toMatchObject({
       night: { done: 1, tests: [["crashes", 0]], bugs: [], slowdowns: [], method: expect.any(Number) },
-      study: [50, 100].map((ms) => [expect.stringContaining(`=${ms}`), expect.anything(), "number"]),
+      // The study has too few requests to show that a limit on the p99 is kept.
+      study: [50, 100].map((ms) => [expect.stringContaining(`=${ms}`), null, "number"]),
     });
   });
 
