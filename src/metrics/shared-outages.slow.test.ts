@@ -7,10 +7,10 @@ import { Measured } from "./measured.ts";
 import { ownOutageOf } from "./shared-outages.ts";
 
 /** The outages of the leader's kill, and of another kill that comes before the election. */
-async function outagesOf(nodes) {
+async function outagesOf(nodes, second = 1.6) {
   const faultSchedule = [
     { at: 1, fault: "kill", target: "leader", duration: 5 },
-    { at: 1.6, fault: "kill", target: "follower", duration: 4.4 },
+    { at: second, fault: "kill", target: "follower", duration: 4.4 },
   ];
   const plan = { workload: "set", nodes, rate: 20, duration: 7, seed: 1, faultSchedule };
   const measured = new Measured(await runInMemory(withStudyLoad(plan, ["outage"], builtins), builtins));
@@ -27,4 +27,10 @@ it("an outage under two kills belongs to the first kill if a majority remains", 
   const [first, second] = await outagesOf(5);
   expect(first).toBeGreaterThan(0.6);
   expect(second).toBe(0);
+});
+
+it("an outage under two simultaneous kills belongs to both", async () => {
+  const [first, second] = await outagesOf(5, 1);
+  expect(first).toBeGreaterThan(0.6);
+  expect(second).toBe(first);
 });

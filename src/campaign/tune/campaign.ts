@@ -37,6 +37,7 @@ import { pageOfTuning } from "./page/page.ts";
 import { firstRound, isSettled, leastSeeds, nextRound } from "./race.ts";
 import { decisive, hasLost, type Measurement, violationIn } from "./rating.ts";
 import { Reading } from "./reading.ts";
+import { requireOwnFlags } from "./server.ts";
 import { DEFAULT_BUDGET_SECONDS, realCommand, realSeconds } from "./simulator-limits.ts";
 import {
   type Candidate,
@@ -112,6 +113,8 @@ export function runnableSettings(settings: TuneSettings, session: Session): Tune
     candidatesIn({ ...settings, study }, session, (plan) => requireRunnable(plan, session.project)),
   );
   const study = withoutSkipped(settings.study, skipped);
+  const plans = candidatesIn({ ...settings, study }, session, () => {}).map(({ plan }) => plan);
+  requireOwnFlags(study.name, plans, session.project);
   if (!study.addsSeeds || (session.shard?.count ?? 1) === 1) return { ...settings, study, skipped };
   const message = `a shard cannot see which configurations lose, so each runs ${study.seeds} seeds; --trials sets that number`;
   session.notify({ kind: "warning", message });

@@ -1,7 +1,10 @@
 /** What a study has measured, in the words of the server's operator. */
 import { z } from "zod";
-import type { Plan } from "../../../core/plan.ts";
+import { groupBy } from "../../../core/history/group.ts";
+import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { optionsOf } from "../../../core/system.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { parsePlan } from "../../../systems/plan.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 
 export const Server = z
@@ -20,4 +23,20 @@ export function serverOf(plan: Plan, project: Registry): Server {
   const { version, settings = [] } = system.serverTerms?.(optionsOf(system, plan), plan) ?? {};
   const isKnown = version !== undefined && plan.nodeVersions === undefined;
   return { system: system.name, ...(isKnown && { version: String(version) }), settings };
+}
+
+/** Throws UsageError if the configurations give a flag different values, and a later flag overrides that difference. */
+export function requireOwnFlags(name: string, plans: readonly PlanInput[], project: Registry): void {
+  const all = plans.map((plan) => {
+    const line = serverOf(parsePlan(plan), project).settings.join(" ");
+    return groupBy([...line.matchAll(/(--[\w-]+)[= ](?!--)(\S+)/g)], ([, flag]) => flag as string);
+  });
+  for (const flag of new Set(all.flatMap((flags) => [...flags.keys()]))) {
+    const values = all.map((flags) => (flags.get(flag) ?? []).map(([, , value]) => value));
+    const [last, ...others] = new Set(values.map((each) => each.at(-1)));
+    if (others.length === 0 && new Set(values.map(String)).size > 1)
+      throw new UsageError(
+        `${name}: ${flag}=${last} overrides the setting that the study varies, so every configuration would run with that value; remove ${flag} from the server's flags`,
+      );
+  }
 }
