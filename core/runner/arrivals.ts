@@ -24,6 +24,8 @@ export interface Arrivals {
   readonly sent: ReadonlyMap<number, Nanos>;
   /** With `clientFailover`: by the index of a later attempt's invocation, the index of its request's first invocation. */
   readonly retries?: ReadonlyMap<number, number>;
+  /** The indexes of the invocations that were due while all clients of their node were busy. */
+  readonly queued?: ReadonlySet<number>;
   /** The times of the requests that found no free client in time. */
   readonly unsent: readonly Nanos[];
   /** How often the workload had no request to make, as when a client holds a lock. */
@@ -56,6 +58,9 @@ export class ArrivalQueues {
   /** For each queue, the number of its oldest request. */
   readonly #heads: number[];
   readonly #isRefusing: boolean[];
+  /** For each queue, the last time at which a request was due and no client was free. */
+  readonly #busyAt = new Map<number, Nanos>();
+  readonly #queued = new Set<number>();
   readonly #sentAt = new Map<Thread, Nanos>();
   readonly #sent = new Map<number, Nanos>();
   readonly #unsent: Nanos[] = [];
@@ -84,6 +89,7 @@ export class ArrivalQueues {
       from,
       until,
       sent: this.#sent,
+      queued: this.#queued,
       unsent,
       heldBack: this.#heldBack,
       ...(this.failover && { retries: this.failover.retries }),
@@ -124,6 +130,11 @@ export class ArrivalQueues {
     return among.filter((thread) => thread % this.#heads.length === queue);
   }
 
+  /** The request is due, and none of the threads that may send it is free. */
+  noteBusy(request: number, now: Nanos): void {
+    this.#busyAt.set(request % this.#heads.length, now);
+  }
+
   /** The workload has no use for the request, nor for the others of its queue that are due. */
   holdBack(request: number, now: Nanos): void {
     this.#advance(
@@ -151,6 +162,8 @@ export class ArrivalQueues {
     } else if (request !== undefined) {
       this.failover?.begin(event, thread, request < this.#count ? this.dueTime(request) + this.#timeout : 0);
       this.#sentAt.set(thread, event.time);
+      const busyAt = this.#busyAt.get(request % this.#heads.length) ?? -Infinity;
+      if (this.dueTime(request) <= busyAt) this.#queued.add(event.index);
       this.#advance(
         request,
         (each) => each <= request,
@@ -210,7 +223,10 @@ class Paced extends Wrapper<Signature, ArrivalQueues, number | OpenRequest | und
       const due = queues.dueTime(request);
       if (due > time) return { kind: "wait", until: due, rest: this };
       const senders = queues.sendersOf(request, free);
-      if (senders.length === 0) continue;
+      if (senders.length === 0) {
+        queues.noteBusy(request, time);
+        continue;
+      }
       const isReady = (step: Step): boolean => step.kind === "op" && step.at <= time;
       // Threads may have different roles, so those of other nodes may have work when this node's have none.
       let step = this.inner.next(restricted(context, "queue", threads, senders));

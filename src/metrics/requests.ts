@@ -22,8 +22,10 @@ import { symptomOf } from "../../core/timeline/symptoms.ts";
 export interface Request {
   readonly f: string;
   readonly due: Nanos;
-  /** How long it waited for a free client. */
+  /** From `due` until it was sent. */
   readonly waited: Nanos;
+  /** Set if it waited although a client was free, because the tester itself was late. */
+  readonly isLate?: boolean;
   /** From `due` until its response. It is at least the timeout if the request was lost. */
   readonly latency: Nanos;
   /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. */
@@ -88,11 +90,14 @@ export function requestsOf(
       return handshakes.has(each) ? { ...request, hasHandshake: true } : request;
     });
   }
-  return arrivals.flatMap(({ sent, unsent, retries, until: deadline }) => {
+  return arrivals.flatMap(({ sent, queued, unsent, retries, until: deadline }) => {
     const later = groupBy(operations, ({ invokeIndex }) => retries?.get(invokeIndex));
     const made = operations.flatMap((operation) => {
       const due = sent.get(operation.invokeIndex);
-      return due === undefined ? [] : requestOf(operation, due, deadline, later.get(operation.invokeIndex));
+      if (due === undefined) return [];
+      const request = requestOf(operation, due, deadline, later.get(operation.invokeIndex));
+      const isLate = isReal && request.waited > 0 && !queued?.has(operation.invokeIndex);
+      return isLate ? { ...request, isLate } : request;
     });
     // The workload never drew these requests, so they get the same mix of kinds as the others.
     const dropped = unsent.map((due, i): Request => {

@@ -171,14 +171,15 @@ function onUnserved(rated: readonly Rated[]): string | false {
 }
 
 function onLatency(rated: readonly Rated[]): Remarks {
-  type Share = "lost" | "rejected" | "misdirected" | "waited" | "heldBack";
+  type Share = "lost" | "rejected" | "misdirected" | "waited" | "late" | "heldBack";
   const loads = rated.flatMap(({ load }) => load ?? []);
-  const most = (name: Share | "timeout"): number => Math.max(0, ...loads.map((load) => load[name]));
+  const most = (name: Share | "timeout"): number => Math.max(0, ...loads.map((load) => load[name] ?? 0));
   const share = (name: Share): string => {
     const worst = rated.find(({ load }) => load?.[name] === most(name));
-    const isCommon = loads.every((load) => load[name] > 0.8 * most(name));
+    const isCommon = loads.every((load) => (load[name] ?? 0) > 0.8 * most(name));
     return `${isCommon ? "About" : `With ${worst?.setting},`} ${figure(100 * most(name))}% of the requests`;
   };
+  const lateMs = loads.find(({ late }) => late === most("late"))?.lateMs ?? 0;
   const explanations = [
     most("lost") > 0 &&
       `${share("lost")} failed or timed out. The percentiles count them as slower than the timeout of ${figure(most("timeout"))} s.`,
@@ -192,6 +193,8 @@ function onLatency(rated: readonly Rated[]): Remarks {
       "The requests were not due at a steady rate, so each client waited for its last response. A stall then delays only a few requests, and the latency understates it. Set a rate above 0, without a script, to measure what users feel.",
     most("waited") > 0.5 &&
       `${share("waited")} waited for a free client, and the latency includes that wait. Either the system was overloaded, or concurrency is too low for this rate.`,
+    most("late") > 0.5 &&
+      `${share("late")} were sent late by Faultline itself, by ${figure(lateMs)} ms on average, and the latency includes that delay. Use a machine with more free cores.`,
     most("heldBack") > NOTABLE_SHARE &&
       `${share("heldBack")} that the rate allows were never made, because the workload paces its own clients. A stall may therefore delay fewer requests than it would in production.`,
   ];

@@ -27,6 +27,9 @@ export const LoadFigures = z.object({
   rejected: share,
   misdirected: share,
   waited: share,
+  /** The share of the requests that the tester sent late although a client was free, and their mean delay. Missing before release 0.9. */
+  late: share.optional(),
+  lateMs: z.number().optional(),
   /** The share of the offered load for which the workload had no request. */
   heldBack: share,
 });
@@ -53,6 +56,7 @@ const REQUESTS_PER_INTERVAL = 3;
 export function loadFiguresOf({ requests, run }: Measured, plan: Plan): LoadFigures {
   const heldBack = (run.arrivals ?? []).reduce((sum, each) => sum + each.heldBack, 0);
   const count = Math.max(1, requests.length);
+  const delays = requests.flatMap(({ isLate, waited }) => (isLate ? waited / MILLISECOND : []));
   return {
     rate: plan.rate,
     clients: plan.concurrency,
@@ -62,7 +66,8 @@ export function loadFiguresOf({ requests, run }: Measured, plan: Plan): LoadFigu
     lost: shareOf(requests, "lost", "unsent"),
     rejected: shareOf(requests, "rejected"),
     misdirected: shareOf(requests, "misdirected"),
-    waited: requests.filter(({ waited }) => waited > 0).length / count,
+    waited: requests.filter(({ waited, isLate }) => waited > 0 && !isLate).length / count,
+    ...(delays.length > 0 && { late: delays.length / count, lateMs: meanOf(delays) }),
     heldBack: heldBack / (heldBack + count),
   };
 }
@@ -131,6 +136,8 @@ export function meanCurves(all: readonly Curves[]): Curves {
 export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
   const mean = (name: "requests" | "lost" | "rejected" | "misdirected" | "waited" | "heldBack"): number =>
     rounded(meanOf(all.map((each) => each[name])) ?? 0);
+  const late = meanOf(all.map(({ late = 0 }) => late)) ?? 0;
+  const delay = meanOf(all.map(({ late = 0, lateMs = 0 }) => late * lateMs)) ?? 0;
   return (
     all[0] && {
       ...all[0],
@@ -139,6 +146,7 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
       rejected: mean("rejected"),
       misdirected: mean("misdirected"),
       waited: mean("waited"),
+      ...(late > 0 && { late: rounded(late), lateMs: rounded(delay / late) }),
       heldBack: mean("heldBack"),
     }
   );
