@@ -116,7 +116,10 @@ it.each<[PlanInput, RegExp]>([
   [{ nodes: 2 }, /needs 3 nodes to reach all its regions.*--nodes 3/],
   [{ timeout: 0.5 }, /timeout: 0.5 s is too short .* 0.6 s .*--timeout 2s/],
   [{ regions: { nodes: ["all", "eu"], roundTripMs: 1 } }, /all is the name of a node or a target/],
-  [{ raftkv: { tickMs: 30 } }, /election timeout of 300 ms keeps no leader .* raftkv.tickMs=300/],
+  [
+    { raftkv: { tickMs: 30 } },
+    /election timeout of 300 ms keeps no leader .*Ticks to 100, .* raftkv.tickMs=300/,
+  ],
   [{ raftkv: { requestTimeoutMs: 500 } }, /requestTimeoutMs: 500 is too short/],
   [{ target: "uk" }, /target uk is unknown/],
 ])("refuses %j", (plan, message) => {

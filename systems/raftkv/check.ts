@@ -33,7 +33,7 @@ function requireReach({ regions }: Plan, { tickMs, electionTicks, requestTimeout
   const roundTrip = longestRoundTripMs({ regions: regions && { ...regions, clients: undefined } });
   if (electionTicks * tickMs <= roundTrip)
     throw new UsageError(
-      `raftkv: an election timeout of ${electionTicks * tickMs} ms keeps no leader across a round trip of ${roundTrip} ms; add --set raftkv.tickMs=${Math.ceil((10 * roundTrip) / electionTicks)}`,
+      `raftkv: an election timeout of ${electionTicks * tickMs} ms keeps no leader across a round trip of ${roundTrip} ms; raise raftkv.electionTicks to ${Math.ceil((10 * roundTrip) / tickMs)}, or lengthen every tick with --set raftkv.tickMs=${Math.ceil((10 * roundTrip) / electionTicks)}`,
     );
   if (requestTimeoutMs <= 2 * roundTrip)
     throw new UsageError(
