@@ -14,6 +14,7 @@ import { groupsIn, missedEvents, systemsOf } from "./answer/observations.ts";
 import { OutOfTime, UNRATED } from "./answer/out-of-time.ts";
 import { compactedWatchesIn } from "./compacted-watches.ts";
 import { ineffectiveSettings } from "./effect.ts";
+import { weakerGuaranteesIn, withCommonGuarantees } from "./guarantees.ts";
 import { overriddenNetworks } from "./idle.ts";
 import { isAlone, Skipped } from "./impossible.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
@@ -125,8 +126,12 @@ export function conclude(
     isUnexplained && freeSizes(rated).length === 0 ? ONLY_COMPUTING : whyBeyondSimulator(study, rated);
   const command = reason && realCommand(rated);
   const readings = measured.flatMap((each) => each.readings);
-  const warnings =
-    ineffective || isUnrated ? [] : [...untestedSentences(untestedIn(rated)), ...compactedWatchesIn(rated)];
+  const warnings = [
+    ...weakerGuaranteesIn(measured, rated),
+    ...(ineffective || isUnrated
+      ? []
+      : [...untestedSentences(untestedIn(rated)), ...compactedWatchesIn(rated)]),
+  ];
   const remarks = [
     ...overriddenNetworks(study).map((each) => `The setting ${each}.`),
     ...warnings,
@@ -161,7 +166,7 @@ export function conclude(
     ...(ineffective && { vacuous: { settings: ineffective } }),
     ...(reason && { beyondSimulator: { reason, ...(command && { command }) } }),
     ...(remarks.length > 0 && { remarks }),
-    scope: scopeOfStudy(study, measured, isInterrupted),
+    scope: withCommonGuarantees(scopeOfStudy(study, measured, isInterrupted), measured),
     methods: METHODS,
   };
 }

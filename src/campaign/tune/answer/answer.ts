@@ -18,9 +18,12 @@ import { answerByLimits } from "./limits.ts";
 import type { Answer, Context } from "./phrases.ts";
 
 /** The parts of a conclusion on which an answer rests. */
-type Results = Pick<Conclusion, "study" | "rated" | "times" | "confirmation" | "skipped">;
+type Results = Pick<Conclusion, "study" | "rated" | "times" | "confirmation" | "skipped" | "outOfTime">;
 
-export function answerFor({ study, rated, times, confirmation, skipped }: Results, network: string): Answer {
+export function answerFor(results: Results, network: string): Answer {
+  const { study, rated, confirmation, skipped, outOfTime } = results;
+  // A study that ran out of time names its budget in another sentence.
+  const times = outOfTime ? undefined : results.times;
   const all = rated.filter((each) => each.network === network);
   if (isAlone(study, skipped))
     return {

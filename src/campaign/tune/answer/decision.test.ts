@@ -189,3 +189,79 @@ it("translates a configuration that the headline names", () => {
   );
   expect(text).toMatch(/Undecided: .*electionTicks=100.*\n.*electionTicks=100 means/);
 });
+
+describe("configurations with different guarantees", () => {
+  const checking = (namesOf) => (plan) => ({
+    scope: {
+      checked: namesOf(plan).map((each) => ({ kind: "checker", count: 1, ...each })),
+      notCompared: [],
+      notTried: [],
+    },
+  });
+  const [linearizable, durability] = [{ what: "linearizable" }, { what: "durability" }];
+  const two = { goal, vary: { timeout: [1, 2] } };
+
+  it("says what serializable reads give up, although their runs were valid", () => {
+    const reads = { "workloadOptions.consistency": ["linearizable", "serializable"] };
+    const text = printed(
+      { goal, base: { workload: "register" }, vary: reads },
+      [3, 1],
+      checking(() => [linearizable]),
+    );
+    expect(text).toContain("consistency=serializable gives up linearizability");
+    expect(text).not.toContain("consistency=linearizable gives up");
+  });
+
+  it("lists as checked only what every configuration was checked for", () => {
+    const text = printed(
+      two,
+      [3, 1],
+      checking(({ timeout }) => (timeout === 1 ? [linearizable, durability] : [durability])),
+    );
+    expect(text).toContain("timeout=2 was not checked for linearizability");
+    expect(text).toContain("Checked: durability.");
+  });
+
+  it("names the level that each configuration was checked for", () => {
+    const level = ({ timeout }) => [
+      durability,
+      { what: "list-append", guarantees: [timeout === 1 ? "serializability" : "read committed"] },
+    ];
+    const text = printed(two, [3, 1], checking(level));
+    expect(text).toContain("timeout=2 was checked for read committed in place of serializability");
+    expect(text).toContain("Checked: durability.");
+  });
+});
+
+it("does not call configurations equivalent if one of them fails many more requests", () => {
+  const load = {
+    rate: 1,
+    clients: 1,
+    timeout: 1,
+    requests: 9,
+    isOpenLoop: true,
+    rejected: 0,
+    misdirected: 0,
+    waited: 0,
+    heldBack: 0,
+  };
+  const failing = (lost) =>
+    printed({ goal, vary: { timeout: [1, 2] } }, [1, 1], ({ timeout }) => ({
+      load: { ...load, lost: timeout === 1 ? lost : 0 },
+    }));
+  expect(failing(0.15)).toContain(
+    "less than 10%, but 15% of the requests failed or timed out with timeout=1",
+  );
+  expect(failing(0.001)).toContain("The configurations are equivalent");
+});
+
+it("advises one budget if the time ran out", () => {
+  const conclusion = concluded({ goal, vary, seeds: 2 }, [3, 1, 5]);
+  const times = conclusion.rated.map(({ setting, network }) => ({ setting, network, seconds: 100 }));
+  const budgets = (more) =>
+    lines({ ...conclusion, times, ...more })
+      .join(" ")
+      .match(/--budget \d/g);
+  expect(budgets({})).toHaveLength(1);
+  expect(budgets({ outOfTime: { done: 6, needed: 24, secondsPerRun: 50 } })).toHaveLength(1);
+});

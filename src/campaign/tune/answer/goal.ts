@@ -11,7 +11,7 @@ import type { Study } from "../study.ts";
 import { compared, few, figure, limitText, measure, subjectOf } from "../words.ts";
 import { variesConditions } from "./conditions.ts";
 import { type GoalDecision, metricsWhere } from "./decision.ts";
-import { type Answer, type Context, contrast, effortToDecide, versus } from "./phrases.ts";
+import { type Answer, type Context, contrast, effortToDecide, unequalFailures, versus } from "./phrases.ts";
 import { zeroLimitClause } from "./unseen.ts";
 
 export function answerByGoal(decision: GoalDecision, context: Context): Answer {
@@ -41,14 +41,19 @@ export function answerByGoal(decision: GoalDecision, context: Context): Answer {
     .flatMap((each) => otherMetrics(each, best));
   const { chosen } = decision;
   const headline = `${headlineOf(decision, context)}${zeroLimitClause(study, chosen)}`;
+  const failures = chosen.length < all.length && unequalFailures(study, chosen);
+  if (failures) caveats.unshift(`Among these configurations, ${failures}.`);
   return { headline, chosen, notes: costs.slice(0, 1), caveats, details };
 }
 
 function headlineOf(decision: Extract<GoalDecision, { chosen: unknown }>, { study, all }: Context): string {
   const { chosen, rival } = decision;
   const metric = decision.kind === "winner" ? decision.metric : (study.goal as string);
-  if (decision.kind === "tie" && chosen.length === all.length)
-    return `The configurations are equivalent: the ${subjectOf(metric)} differs by less than ${study.margin}%`;
+  if (decision.kind === "tie" && chosen.length === all.length) {
+    const tie = `${subjectOf(metric)} differs by less than ${study.margin}%`;
+    const failures = unequalFailures(study, chosen);
+    return failures ? `The ${tie}, but ${failures}` : `The configurations are equivalent: the ${tie}`;
+  }
   const names = namesOf(study, chosen, "or");
   if (!variesConditions(study)) return `Use ${names}: ${contrast(study, metric, chosen[0], rival)}`;
   if (rival === undefined) return `With ${names}, ${contrast(study, metric, chosen[0])}`;

@@ -8,7 +8,7 @@ import type { Study } from "../study.ts";
 import { subjectOf } from "../words.ts";
 import { variesConditions } from "./conditions.ts";
 import { isAboutLimits } from "./decision.ts";
-import type { Answer } from "./phrases.ts";
+import { type Answer, unequalFailures } from "./phrases.ts";
 import { unseenInWords, zeroLimitClause } from "./unseen.ts";
 
 /** The answer of a study with several networks, each of which has one of the `answers`. */
@@ -51,7 +51,13 @@ export function acrossNetworks(study: Study, rated: readonly Rated[], answers: r
   }
   const chosen = everywhere((own) => answers.some((each) => each.chosen?.includes(own)));
   if (chosen.length > 1 && chosen.length * answers.length === rated.length)
-    return { headline: "In every network, the configurations are equivalent" };
+    return {
+      headline: [...groupBy(rated, ({ network }) => network).values()].some((all) =>
+        unequalFailures(study, all),
+      )
+        ? `In every network, the ${subjectOf(study.goal)} is about equal, but some configurations fail more requests`
+        : "In every network, the configurations are equivalent",
+    };
   const names = namesOf(study, chosen, "or");
   if (chosen.length > 0)
     return {

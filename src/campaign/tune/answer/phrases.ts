@@ -2,7 +2,7 @@
 import { mentionOf } from "../labels.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { budgetText, measure, subjectOf } from "../words.ts";
+import { budgetText, figure, measure, subjectOf } from "../words.ts";
 
 /** The first screen has all of an answer but its details. */
 export interface Answer {
@@ -37,6 +37,18 @@ export function versus(study: Study, metric: string, own: Rated, other?: Rated):
 /** "the mean outage is 1.3 s, against 4.1 s with 30". */
 export function contrast(study: Study, metric: string, own: Rated, other?: Rated): string {
   return `the ${subjectOf(metric)} is ${versus(study, metric, own, other)}`;
+}
+
+/** Configurations are not called equivalent if their shares of failed requests differ by more than this. */
+const NOTABLE_FAILURES = 0.05;
+
+/** A clause such as "15% of the requests failed or timed out with timeout=0.5, against 0% with 5", if the shares differ notably. */
+export function unequalFailures(study: Study, some: readonly Rated[]): string | undefined {
+  const lost = ({ load }: Rated): number => load?.lost ?? 0;
+  const sorted = some.toSorted((a, b) => lost(a) - lost(b));
+  const [least, most] = [sorted[0], sorted.at(-1)];
+  if (!least || !most || lost(most) - lost(least) <= NOTABLE_FAILURES) return undefined;
+  return `${figure(100 * lost(most))}% of the requests failed or timed out with ${mentionOf(study, most)}, against ${figure(100 * lost(least))}% with ${mentionOf(study, least, most)}`;
 }
 
 /** A sentence with a leading space, or nothing if no number of `seeds` would decide. */
