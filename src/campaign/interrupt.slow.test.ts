@@ -133,7 +133,7 @@ it("concludes a study from its whole seeds, if there are two", async () => {
   expect(readFileSync(join(page, "../junit.xml"), "utf8")).toContain("<error");
   expect([rated[0]?.readings.length, scope.notTried[0]]).toEqual([
     3,
-    { what: "6 seeds", why: "interrupted" },
+    { what: "12 runs", why: "interrupted" },
   ]);
   expect(await interrupted("tune", 2, (options) => tune(study, options))).toBeUndefined();
 });

@@ -85,10 +85,11 @@ function cellOf(outages: FaultOutages | undefined): Text {
 export function worstOutage(study: Study, own: Rated | undefined): string[] {
   const [worst] = own?.outages?.toSorted((a, b) => b.longest - a.longest) ?? [];
   if (own === undefined || !worst?.longest || !asksForOutages(study)) return [];
-  const { fault, entry, typical, longest, isLowerBound } = worst;
+  const { fault, entry, typical, longest, isLowerBound, injections, interruptions } = worst;
+  const share = interruptions < injections ? ` in ${interruptions} of ${injections} cases` : "";
   const target = scheduledIn(own, entry)?.target;
   const cause = `${entry === undefined ? "a" : "the"} ${fault}${ofTargets(target ? [target] : [])}`;
   return [
-    `With ${mentionOf(study, own)}, ${cause} stops the service for ${figure(typical)} s (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s).`,
+    `With ${mentionOf(study, own)}, ${cause} stops the service for ${figure(typical)} s (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
   ];
 }
