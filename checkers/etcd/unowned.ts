@@ -200,7 +200,7 @@ class Search {
     }
   }
 
-  /** The writes that were invoked before the event. Those that a later response needs come first, and then the latest. */
+  /** The writes that were invoked before the event. The writes that a later response needs come first, then the latest. */
   *#likelyFirst(revision: number, event: number): Generator<Reply> {
     const end = lowerBound(this.#unknown, ({ invokeIndex }) => invokeIndex < event);
     const recent = this.#unknown.slice(Math.max(0, end - RECENT), end).reverse();

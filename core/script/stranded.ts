@@ -63,7 +63,7 @@ export class StrandedCalls {
   }
 
   /**
-   * The wait that a call owes to the step just before it, if there is one. Exact timing has no such wait, since the
+   * How long a call must wait for the step just before it, if at all. Exact timing has no such wait, since the
    * scripts that searches have found rely on their timing. Nor does a write to any node wait, since it follows a failover.
    */
   before(position: number, step: Step, nodes: readonly NodeId[] | undefined): Promise<unknown> | undefined {

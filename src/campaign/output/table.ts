@@ -100,7 +100,7 @@ function wordsOf(cell: Text): string[] {
   return spansOf(cell).some(({ look }) => look === "code") ? [plain(cell)] : plain(cell).split(" ");
 }
 
-/** The lines of a cell. Those of a broken cell all look like its first part. */
+/** The lines of a cell. The lines of a broken cell all look like its first part. */
 function broken(cell: Text, width: number): Text[] {
   if (widthOf(plain(cell)) <= width) return [cell];
   const lines: string[] = [];
