@@ -1,12 +1,15 @@
 /**
  * When a stall confirms a fault on an attached cluster. A node may stall for its own reasons, so the stall has to set the
  * time of the fault apart: it begins with the fault, lasts until the heal, and the rest of the run has nothing like it.
+ * One such stall can still be a coincidence, so stalls have to repeat if the victims of any injection showed no effect.
  */
 import { causesIn } from "../history/causes.ts";
-import { type FaultSpan, fields, isUnconfirmed, tookEffect } from "../history/fault-spans.ts";
+import { type FaultSpan, fields, isUnconfirmed, strings, tookEffect } from "../history/fault-spans.ts";
+import { groupBy } from "../history/group.ts";
 import type { History } from "../history/history.ts";
-import type { Nanos } from "../history/op.ts";
+import type { Json, Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import type { Period } from "./periods.ts";
 import { isPlain } from "./symptoms.ts";
 import { timelineOf } from "./timeline.ts";
 import { latestOf, nodeGapsOf } from "./tracks.ts";
@@ -21,31 +24,79 @@ export function onsetOf(injected: number, now: number): number {
   return injected + (now - injected) / 4;
 }
 
-/** The indexes of the injections without evidence. A heal records `stalledMs` if its only evidence is a stall. */
-export function unconfirmedIn(history: History, spans: readonly FaultSpan[]): Set<number> {
-  const stalledFor = ({ healed }: FaultSpan): Nanos => Number(fields(healed).stalledMs) * MILLISECOND;
-  const usual = spans.some((span) => stalledFor(span) >= 0) ? longestStallWithoutFault(history) : 0;
-  const isAlike = (span: FaultSpan): boolean =>
-    usual >= Math.max(ALIKE.least, ALIKE.share * stalledFor(span));
-  return new Set(spans.filter((span) => isUnconfirmed(span) || isAlike(span)).map(({ index }) => index));
+/** Whether the node is a victim of the start with this evidence. The victims of a cut are the nodes that lose the most links. */
+export function isTarget(node: NodeId, did: Json): boolean {
+  const { nodes, cut } = fields(did);
+  const named = nodes === undefined ? strings(cut).flatMap((link) => link.split(">")) : strings(nodes);
+  const mentions = (each: NodeId): number => named.filter((other) => other === each).length;
+  return named.every((other) => mentions(other) <= mentions(node));
 }
 
-/** The longest time for which a node that had served some kind of operation stopped doing so, without a fault. */
-function longestStallWithoutFault(history: History): Nanos {
+interface Stall extends Period {
+  readonly node: NodeId;
+}
+
+/**
+ * The indexes of the injections without evidence. A heal records `stalledMs` if its only evidence is a stall, and
+ * `offTarget` if that stall was not at a victim.
+ */
+export function unconfirmedIn(history: History, spans: readonly FaultSpan[]): Set<number> {
+  const stalledFor = ({ healed }: FaultSpan): Nanos => Number(fields(healed).stalledMs) * MILLISECOND;
+  const byStall = spans.filter((span) => stalledFor(span) >= 0);
+  const stalls = byStall.length > 0 ? stallsIn(history) : [];
+  const usual = longestWithoutFault(stalls, history);
+  const alike = byStall.filter((span) => usual >= Math.max(ALIKE.least, ALIKE.share * stalledFor(span)));
+  const unconfirmed = new Set([...spans.filter(isUnconfirmed), ...alike].map(({ index }) => index));
+  for (const [fault, doubtful] of groupBy(byStall, ({ fault }) => fault)) {
+    const own = spans.filter((span) => span.fault === fault);
+    const shown = own.filter(({ index, healed }) => fields(healed).sign && !unconfirmed.has(index)).length;
+    const missed = own.filter((span) => hasMissed(span, stalls)).length;
+    if (mayBeChance(shown, missed)) for (const { index } of doubtful) unconfirmed.add(index);
+  }
+  return unconfirmed;
+}
+
+/**
+ * Each injection is another opportunity for a coincidence, but coincidences seldom repeat. So one sign outweighs no miss,
+ * two signs outweigh three misses, and three signs eight. A majority would be too much to ask, since clients may notice
+ * a fault only when it hits the leader.
+ */
+function mayBeChance(shown: number, missed: number): boolean {
+  return shown * shown <= missed;
+}
+
+/** Whether the victims of an injection showed no effect. A victim that stalled for another reason may have hidden one. */
+function hasMissed({ healed, did, doneBy, until }: FaultSpan, stalls: readonly Stall[]): boolean {
+  const { unconfirmed, obstacle, offTarget } = fields(healed);
+  const hides = (stall: Stall): boolean =>
+    Math.min(until, stall.until) - Math.max(doneBy, stall.from) >= ALIKE.share * (until - doneBy) &&
+    isTarget(stall.node, did);
+  return Boolean(unconfirmed || obstacle || offTarget) && !stalls.some(hides);
+}
+
+/** The length of the longest stall that no fault explains. */
+function longestWithoutFault(stalls: readonly Stall[], history: History): Nanos {
+  if (stalls.length === 0) return 0;
   const causes = causesIn(history);
-  const isExplained = (from: Nanos, until: Nanos): boolean =>
-    causes({ from: from - AFTERMATH, until }).some(
+  const isExplained = ({ from }: Stall): boolean =>
+    causes({ from: from - AFTERMATH, until: from + ALIKE.least }).some(
       (span) => tookEffect(span) && (!isUnconfirmed(span) || span.until >= from),
     );
-  let longest = 0;
-  for (const { servedBy, misses: all } of timelineOf(history).tracks)
-    for (const { from, until, misses } of nodeGapsOf({
-      servedBy,
-      misses: all.filter(({ symptom }) => isPlain(symptom)),
-    })) {
-      const [{ sent }] = misses;
-      if (from > -Infinity && !isExplained(sent, sent + ALIKE.least))
-        longest = Math.max(longest, Math.min(until, latestOf(misses, "ended")) - sent);
-    }
-  return longest;
+  return stalls
+    .filter((stall) => !isExplained(stall))
+    .reduce((longest, { from, until }) => Math.max(longest, until - from), 0);
+}
+
+/** The times for which a node that had served some kind of operation stopped doing so. */
+function stallsIn(history: History): Stall[] {
+  return timelineOf(history)
+    .tracks.flatMap(({ servedBy, misses }) =>
+      nodeGapsOf({ servedBy, misses: misses.filter(({ symptom }) => isPlain(symptom)) }),
+    )
+    .filter(({ from }) => from > -Infinity)
+    .map(({ until, misses }) => ({
+      node: misses[0].node,
+      from: misses[0].sent,
+      until: Math.min(until, latestOf(misses, "ended")),
+    }));
 }

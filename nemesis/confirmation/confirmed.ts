@@ -9,6 +9,7 @@ import { faultCall } from "../../core/history/fault-call.ts";
 import { type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId, Op } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { isTarget } from "../../core/timeline/confirmation.ts";
 import { type Signs, signsIn } from "./signs.ts";
 
 interface Subject {
@@ -33,6 +34,8 @@ interface Injection {
   readonly observer: NodeObserver | undefined;
   /** The invocation of its start. */
   readonly start: Op | undefined;
+  /** The evidence of its start. */
+  readonly did: Json;
   /** The victims of a fault that halts nodes, if it names any. */
   readonly nodes: readonly NodeId[] | undefined;
   /** The effects that the fault had claimed before. */
@@ -70,7 +73,7 @@ class Confirming implements Injector {
       const named = fields(evidence).nodes;
       const nodes = this.#subject.halts && named !== undefined ? strings(named) : undefined;
       observer?.begin(nodes);
-      this.#active = { observer, start, nodes, before };
+      this.#active = { observer, start, did: evidence, nodes, before };
       return evidence;
     } catch (error) {
       observer?.close();
@@ -113,7 +116,7 @@ class Confirming implements Injector {
     if (active.signs === undefined) {
       const signs = this.#ofRequests(active);
       const probed = this.#cluster.nodes.filter((node) => signs.isAlone && !signs.serving.includes(node));
-      if (signs.sign === undefined) await active.observer?.conclude(probed);
+      if (isOffTarget(signs, active)) await active.observer?.conclude(probed);
       active.signs = withStalls(signs, active.observer);
     }
     const evidence = await heal();
@@ -122,8 +125,8 @@ class Confirming implements Injector {
     this.#active = undefined;
     if (claimed === 0) return evidence;
     const stalledMs = Math.round(active.signs.length / MILLISECOND);
-    if (sign !== undefined)
-      return { ...fields(evidence), sign, ...(!active.observer?.proof && { stalledMs }) };
+    const stall = { stalledMs, ...(isOffTarget(active.signs, active) && { offTarget: true }) };
+    if (sign !== undefined) return { ...fields(evidence), sign, ...(!active.observer?.proof && stall) };
     this.#unproven += claimed;
     const { bites: _, ...rest } = fields(evidence);
     return { ...rest, ...this.#withoutSign(active.nodes, active.signs.answering) };
@@ -144,17 +147,26 @@ class Confirming implements Injector {
   #signOf(injection: Injection): string | undefined {
     const { observer, signs } = injection;
     if (observer?.proof !== undefined || observer?.isDenied) return observer.proof;
-    return (signs ?? withStalls(this.#ofRequests(injection), observer)).sign;
+    const [sign] = (signs ?? withStalls(this.#ofRequests(injection), observer)).stalls.values();
+    return sign;
   }
 
   #ofRequests({ start, nodes }: Injection): Signs {
-    if (start === undefined) return { sign: undefined, answering: [], serving: [], length: 0, isAlone: true };
+    if (start === undefined)
+      return { stalls: new Map(), answering: [], serving: [], length: 0, isAlone: true };
     return signsIn(this.#events, faultCall(start.f).fault, start, nodes);
   }
 }
 
 /** A stall that the backend has seen is no sign if the node has served requests meanwhile. */
 function withStalls(signs: Signs, observer: NodeObserver | undefined): Signs {
-  const stall = [...(observer?.stalls() ?? [])].find(([node]) => !signs.serving.includes(node));
-  return { ...signs, sign: signs.sign ?? stall?.[1] };
+  const seen = [...(observer?.stalls() ?? [])].filter(
+    ([node]) => !signs.serving.includes(node) && !signs.stalls.has(node),
+  );
+  return { ...signs, stalls: new Map([...signs.stalls, ...seen]) };
+}
+
+/** True unless a victim of the injection has stalled. */
+function isOffTarget({ stalls }: Signs, { did }: Injection): boolean {
+  return ![...stalls.keys()].some((node) => isTarget(node, did));
 }

@@ -30,7 +30,7 @@ function signOf(parts: readonly (readonly { at: number }[])[]): string | undefin
     events,
     "partition",
     events.find(({ f }) => f === "start-partition"),
-  ).sign;
+  ).stalls.get("n1");
 }
 
 it.each([

@@ -15,8 +15,8 @@ const FAILURES = 3;
 const UNDER_WAY: Nanos = 250 * MILLISECOND;
 
 export interface Signs {
-  /** How a node has stopped serving from the onset of the fault until now, unless another fault explains that. */
-  readonly sign: string | undefined;
+  /** How each node has stopped serving from the onset of the fault until now, unless another fault explains that. */
+  readonly stalls: ReadonlyMap<NodeId, string>;
   /** The nodes that have served a request which was sent after the start had completed, and have failed none. */
   readonly answering: readonly NodeId[];
   /** The nodes that have served a request which was sent after the onset. */
@@ -65,8 +65,14 @@ export function signsIn(events: readonly Op[], fault: string, start: Op, nodes?:
     ...groupBy(own, ({ node, invocation }) => `${node} ${invocation.f}`).values(),
     ...groupBy(own, ({ node }) => node).values(),
   ];
+  const stalls = new Map<NodeId, string>();
+  for (const row of rows) {
+    const { node } = row[0] as Request;
+    const sign = stalls.get(node) ?? signIn(row, setting);
+    if (sign !== undefined) stalls.set(node, sign);
+  }
   return {
-    sign: rows.map((row) => signIn(row, setting)).find((sign) => sign !== undefined),
+    stalls,
     answering: servingSince(doneAt).filter((node) => !failing.has(node)),
     serving: servingSince(onset),
     length: now - doneAt,
