@@ -134,7 +134,7 @@ function writesRevisions({ columns: { values, input }, rows }: History): boolean
 }
 
 /** What a read found, or whether a compare-and-set did swap, without the revision beside it. */
-function unwrapped(answer: Json): Json {
+export function unwrapped(answer: Json): Json {
   if (!hasRevision(answer)) return answer;
   const { value, swapped } = answer;
   return value === undefined ? (swapped ?? answer) : value;

@@ -48,6 +48,8 @@ export interface ModelCase {
   readonly conventions: Conventions;
   readonly origin: Origin;
   readonly nilReads: number;
+  /** Whether the model starts empty only because neither `--init` nor the record of the test says how it starts. */
+  readonly isInitAssumed: boolean;
 }
 
 const TORN = "The file ends in the middle of a line: its writer died. Everything before it is checked.";
@@ -285,7 +287,13 @@ function modelCase(
         ? [`Reads of nil that are left out as unknown: ${nils}.`]
         : []),
     ],
-    model: { specification, conventions, origin, nilReads: nils },
+    model: {
+      specification,
+      conventions,
+      origin,
+      nilReads: nils,
+      isInitAssumed: (flags.init ?? input.run ?? origin.plan ?? origin.model) === undefined,
+    },
   };
 }
 

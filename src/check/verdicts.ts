@@ -15,6 +15,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import type { Case, ModelCase } from "./case.ts";
+import { initialRegisters } from "./initial-registers.ts";
 import { initialValuesIn } from "./initial-values.ts";
 import { withHelp } from "./jobs.ts";
 import type { CheckRequest } from "./request.ts";
@@ -78,15 +79,19 @@ async function checkWithin(
   let verdicts = withoutStarved(await check(given, budget), history, given.run?.trace ?? []);
   if (given.run !== undefined) verdicts = withoutExited(verdicts, given.run);
   if (model !== undefined) {
-    let verdict = verdicts[0] as Verdict;
-    if (model.origin.nil === "ambiguous" && model.nilReads > 0 && verdict.validity !== "valid") {
-      const source = sourceOf(model, { nilIsUnknown: true });
-      const [lenient] = await check(
+    const under = async (other: Partial<Conventions>): Promise<Verdict> => {
+      const source = sourceOf(model, other);
+      const [verdict] = await check(
         { ...given, source, checkers: checkersOf(source) },
         new Budget(budget.total),
       );
-      verdict = underBothMeanings(verdict, lenient as Verdict, model.nilReads);
-    }
+      return verdict as Verdict;
+    };
+    let verdict = verdicts[0] as Verdict;
+    if (isNilAmbiguous(model) && verdict.validity !== "valid")
+      verdict = underBothMeanings(verdict, await under({ nilIsUnknown: true }), model.nilReads);
+    if (model.isInitAssumed && verdict.validity === "invalid")
+      verdict = await underInitialValues(verdict, model, history, under);
     verdicts = [withDoubts(verdict, model, history)];
   }
   verdicts = withLostHost(verdicts, given.run?.trace ?? []);
@@ -157,6 +162,30 @@ function checkClaimed(
   );
 }
 
+function isNilAmbiguous({ origin, nilReads }: ModelCase): boolean {
+  return origin.nil === "ambiguous" && nilReads > 0;
+}
+
+/** `empty` is invalid. It stands unless the history suggests initial values of its registers, with which it is not invalid. */
+async function underInitialValues(
+  empty: Verdict,
+  model: ModelCase,
+  history: History,
+  under: (other: Partial<Conventions>) => Promise<Verdict>,
+): Promise<Verdict> {
+  const { specification, conventions } = model;
+  for (const nilIsUnknown of isNilAmbiguous(model) ? [false, true] : [conventions.nilIsUnknown]) {
+    const init = initialRegisters(specification.name, history, nilIsUnknown);
+    if (init === undefined) continue;
+    const { validity } = await under({ init, nilIsUnknown });
+    if (validity === "invalid") continue;
+    const flags = `--init ${quote(JSON.stringify(init))}${nilIsUnknown === conventions.nilIsUnknown ? "" : " --nil unknown"}`;
+    const reason = `the verdict depends on how the registers began: it is invalid if they were empty (--init null), and ${validity === "valid" ? "is" : "may be"} valid if they held what was first read (${flags})`;
+    return { ...empty, validity: "unknown", reason };
+  }
+  return empty;
+}
+
 /** `empty` is not valid. What is invalid without the reads of nil is invalid with them. */
 function underBothMeanings(empty: Verdict, unknown: Verdict, reads: number): Verdict {
   if (unknown.validity === "invalid") return unknown;
@@ -189,7 +218,7 @@ function recorded({ run }: Case, again: readonly Verdict[]): readonly Verdict[] 
 
 function hints(model: ModelCase, history: History, verdict: Verdict): readonly string[] {
   const { name, converging, init: shape } = model.specification;
-  const isEmpty = shape !== undefined && model.conventions.init === null && !name.endsWith("bank");
+  const isEmpty = shape !== undefined && model.isInitAssumed && !name.endsWith("bank");
   const assumption = `Model ${name} assumed an empty start. If the store had an initial value, give it with --init.`;
   if (history.columns.length > HINTS.operations) return isEmpty ? [assumption] : [];
   const under = (source: CheckerSource): Verdict | undefined =>

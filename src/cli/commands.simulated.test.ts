@@ -473,7 +473,7 @@ describe("a check", () => {
     });
     // With what is read there from the beginning, nothing but the write is wrong with it.
     writeFileSync(join(home, "test/history.edn"), stale.slice(2).join("\n"));
-    expect(faultline(["check", "test", "-m", "register"]).code).toBe(1);
+    expect(faultline(["check", "test", "-m", "register"]).code).toBe(2);
     expect(faultline(["check", "test", "-m", "register", "--init", "2"]).code).toBe(0);
   });
 

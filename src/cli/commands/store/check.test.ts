@@ -160,11 +160,40 @@ describe("--init", () => {
       const [without, given] = [await code(...words), await code(...words, "--init", JSON.stringify(init))];
       if (refuted.includes(model)) expect([without === 1, given]).toEqual([false, 1]);
       else {
-        expect([without, given]).toEqual([1, 0]);
-        expect((await faultline("check", ...words)).text).toContain("it is valid: --init ");
+        const isOpen = model.endsWith("register") && model !== "rw-register";
+        expect([without, given, await code(...words, "--init", "null")]).toEqual([isOpen ? 2 : 1, 0, 1]);
+        expect((await faultline("check", ...words)).text).toMatch(
+          isOpen ? /\(--init null\).*\(--init \S*7/ : /it is valid: --init /,
+        );
       }
     },
   );
+
+  it("is left open for each register of a transaction, and for a 0 that is also written", async () => {
+    const steps = (...list: unknown[]): Call => ["txn", list];
+    const file = fileOf(
+      steps(["w", "z", 1], ["r", "x", 5], ["r", "e", null]),
+      steps(["r", "y", 0], ["r", "z", 1]),
+      steps(["w", "y", 0]),
+    );
+    expect(await faultline("check", file, "-m", "multi-register", "--nil", "empty")).toEqual({
+      code: 2,
+      text: expect.stringContaining(`(--init '{"x":5,"y":0}')`),
+    });
+    expect(await code(fileOf(["cas", [7, 1]], ["read", null, 1]))).toBe(2);
+  });
+
+  it("is not inferred from a later or a failed write, nor against the record of a test", async () => {
+    const read = events(["read", null, 7]);
+    const failed = events(["write", 7]).map((each, i) => (i === 1 ? { ...each, type: "fail" } : each));
+    const recorded = read.map((each, i) =>
+      i === 0 ? { ...each, "faultline/origin": { model: "register" } } : each,
+    );
+    const codes = [];
+    for (const list of [read, [...read, ...events(["write", 7])], [...failed, ...read], recorded])
+      codes.push(await code(fileWith(jsonLines(list)), "-m", "register"));
+    expect(codes).toEqual([2, 1, 1, 1]);
+  });
 
   it("is named if it decides the first anomaly, and not otherwise", async () => {
     const stale: Call[] = [
