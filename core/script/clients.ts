@@ -74,14 +74,16 @@ export class Clients {
 
   /**
    * Makes the step's calls on each node. It waits only briefly for a node that a fault holds, and only the last time.
-   * During a stall it waits briefly for every node, so that later calls can overtake this one.
+   * During a stall it waits briefly for every node, so that later calls can overtake this one. The first
+   * time, a call never waits for a thread, since the whole step might then be sent only after the heal.
    */
-  async callOn(nodes: readonly NodeId[], step: Step, isLast: boolean): Promise<void> {
+  async callOn(nodes: readonly NodeId[], step: Step, isFirst = true, isLast = true): Promise<void> {
     const { rest } = this.#damage;
     const calls = nodes.flatMap((node) =>
       this.calls.of(step).map((call) => {
         const isHeld = !rest.includes(node) || this.#damage.isAlone(node);
-        const completion = this.calls.noted(step, this.#invoke(node, call), isHeld ? node : undefined);
+        const invoked = this.#invoke(node, call, isFirst ? Infinity : MOST_PENDING);
+        const completion = this.calls.noted(step, invoked, isHeld ? node : undefined);
         if (!isHeld)
           return this.#damage.hasStall ? Promise.race([completion, this.#sleep(this.patience)]) : completion;
         this.stranded.add(step, node, completion);

@@ -36,6 +36,11 @@ export function playOf({ script, scriptSteps, exploredCase, faultSchedule }: Scr
   return { kind: "load", schedule: faultSchedule as ScheduledFault[] | undefined };
 }
 
+/** The plan with other steps in place of its script by roles. */
+export function withSteps(plan: PlanInput, steps: readonly Step[]): PlanInput {
+  return { ...plan, [isByRoles(plan.script) ? "script" : "scriptSteps"]: steps };
+}
+
 /** A name for each start of a fault in a script or a schedule, if the plan has one. The plan need not be valid. */
 function startedFaults(plan: Scripts): string[] | undefined {
   const play = playOf(plan);
@@ -109,14 +114,14 @@ export function parsePlanWith<T>(schema: z.ZodType<T>, given: unknown, source: s
       const mistake = misspelling(entry);
       if (mistake !== undefined) throw new UsageError(`${source}: ${field}.${i}: ${mistake}`);
     }
-  const withSteps = (steps: unknown): T =>
+  const withScriptSteps = (steps: unknown): T =>
     parse(
       schema,
       { ...withTiming(Object(given), "varied"), script: [{ at: 0, f: CONCLUDE }], scriptSteps: steps },
       source,
     );
-  if (isByRoles(script)) return withSteps(parse(ByRoles, { script }, source).script);
-  if (script === undefined && scriptSteps !== undefined) return withSteps(scriptSteps);
+  if (isByRoles(script)) return withScriptSteps(parse(ByRoles, { script }, source).script);
+  if (script === undefined && scriptSteps !== undefined) return withScriptSteps(scriptSteps);
   // Only the first invalid call is reported: an error for each of a million calls would fill the heap.
   const calls: readonly unknown[] = Array.isArray(script) ? script : [];
   const wrong = calls.findIndex((call) => !ScriptedCall.safeParse(call).success);

@@ -244,13 +244,13 @@ export class Player {
     stranded.noteStep(position, step, nodes);
     for (let i = 0; i < times; i++) {
       const unserved = await (nodes
-        ? this.#clients.callOn(nodes, step, i === times - 1)
+        ? this.#clients.callOn(nodes, step, i === 0, i === times - 1)
         : this.#clients.callAnywhere(step));
       if (unserved === undefined && (nodes || !outages.isUnserved)) continue;
       if (unserved === undefined) break;
       if (!outages.excuse()) throw new NeverHeld(unserved);
       // The store may still take the call, which it may then never acknowledge.
-      await this.#clients.callOn([outages.standIn], step, true);
+      await this.#clients.callOn([outages.standIn], step);
       break;
     }
     // Reports order by time, and would show a fault of the same instant before the response.

@@ -39,6 +39,11 @@ export function nameOfStep({ path, step }: { readonly path: string; readonly ste
     : path;
 }
 
+/** What a run has not tested if the next step began before the response to this call. */
+export function nameOfOvertaken(position: number, step: Step): string {
+  return `${nameOfStep({ path: `script.${position}`, step })} before the next step`;
+}
+
 /** Why these runs of a script are vacuous together, with the remedy. Undefined if they are not, or if the plan has no script. */
 export function whyScriptIsVacuous(
   results: Parameters<typeof ineffectiveFaults>[0],

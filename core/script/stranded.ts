@@ -12,7 +12,7 @@ import type { Damage } from "./damage.ts";
 import { formOf } from "./functions.ts";
 import { playOf } from "./play.ts";
 import type { Scene } from "./scene.ts";
-import { nameOfStep } from "./step-scope.ts";
+import { nameOfOvertaken } from "./step-scope.ts";
 import type { Step } from "./steps.ts";
 
 /** The next call waits for this share of the timeout. A call that hangs is then still pending. */
@@ -94,13 +94,13 @@ export class StrandedCalls {
       if (!this.#damage.rest.includes(node) && processes?.state(node) !== "paused") await completion;
   }
 
-  /** The overtaken steps that still count, since a script may want a call to overlap the next step. */
+  /** The overtaken steps that still count, since a script may want a call to overlap the next step. A fix needs more: see awaited.ts. */
   get omissions(): Omission[] {
     return [...this.#overtaken].flatMap((position) => {
       const step = this.#steps[position];
       if (step === undefined || this.missed.some((each) => each.step === position)) return [];
       return {
-        what: `${nameOfStep({ path: `script.${position}`, step })} before the next step`,
+        what: nameOfOvertaken(position, step),
         why: "the next step began while a cut-off node had not responded",
         remedy: `To wait for the response, add the step { wait: ${this.#scene.plan.timeout} } after the call.`,
       };

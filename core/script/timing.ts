@@ -3,7 +3,7 @@
  * leader that is a few milliseconds old, and that has no lease yet. A pause sends no request, since traffic hides bugs.
  */
 import type { Nanos } from "../history/op.ts";
-import type { Plan } from "../plan.ts";
+import type { Plan, PlanInput } from "../plan.ts";
 import { type Random, seededRandom } from "../runtime/random.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { isCondition, type Step } from "./steps.ts";
@@ -59,7 +59,11 @@ function aimsAtBoot([first]: readonly Step[]): boolean {
 }
 
 /** Whether a pause before a step can contradict nothing that the plan says about time. */
-function isOpenBefore(position: number, steps: readonly Step[], plan: Timed): boolean {
+export function isOpenBefore(
+  position: number,
+  steps: readonly Step[],
+  plan: Pick<PlanInput, "maxFaultDuration" | "availability">,
+): boolean {
   const [step, previous, earlier] = [steps[position], steps[position - 1], steps.slice(0, position)];
   if ((step?.fault ?? step?.heal) === undefined || (previous?.f ?? previous?.until) === undefined)
     return false;
@@ -67,6 +71,6 @@ function isOpenBefore(position: number, steps: readonly Step[], plan: Timed): bo
   if (steps.slice(position).some(({ at, expect }) => at !== undefined || expect !== undefined)) return false;
   if (steps.some(isAimed) || earlier.some(({ duration = 0 }) => duration > 0)) return false;
   const { maxFaultDuration, availability } = plan;
-  const hasLimit = (maxFaultDuration ?? availability.outage ?? availability.recovery) !== undefined;
+  const hasLimit = (maxFaultDuration ?? availability?.outage ?? availability?.recovery) !== undefined;
   return !hasLimit || earlier.every(({ fault }) => fault === undefined);
 }

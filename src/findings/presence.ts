@@ -9,6 +9,7 @@ import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { classify, namesDefect } from "../../core/result/error-kinds.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { withAwaitedCalls } from "../../core/script/awaited.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { RAFT_INVARIANTS, RULES } from "../../protocols/raft/breaches.ts";
 import { reasonOf } from "../run/best-effort.ts";
@@ -120,11 +121,14 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
     ...{ state, runs, counted: passes + fresh, needed, rate },
     ...rest,
   });
-  for (let i = 0; passes + fresh < needed || fresh === 0; i++) {
+  /** The latest plan again, if its run has passed without waiting for a call. Only the run that waits can count. */
+  let awaited: PlanInput | undefined;
+  for (let i = 0; passes + fresh < needed || fresh === 0; i += awaited === undefined ? 1 : 0) {
     if (fresh > 0 && lab.isTimeUp?.()) break;
     const limit = whyLimited();
     if (limit !== undefined) return answer("unknown", { why: limit });
     const varied =
+      awaited ??
       aims.shift() ??
       variationOf(bases[i % bases.length] ?? plan, i && i + (lab.first ?? 0), lab.keepsTimings);
     const outcome = await attempt(varied, lab);
@@ -139,6 +143,8 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
       if (outcome.result.vacuous && all.length > 0) bases = all;
     }
     why = whyNoPass(outcome, varied, lab);
+    awaited = why === undefined ? withAwaitedCalls(varied, outcome.result) : undefined;
+    if (awaited !== undefined) continue;
     if (why === undefined) fresh++;
     else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh)
       return answer("unknown", { why, isMoot: missesMoment(outcome) });

@@ -5,7 +5,7 @@ import type { Json } from "../../core/history/op.ts";
 import { BRIEF_MS, Case } from "../../core/plan/case.ts";
 import { CONCLUDE, type PlanInput } from "../../core/plan.ts";
 import { secondsOfFault } from "../../core/script/limits.ts";
-import { playOf } from "../../core/script/play.ts";
+import { playOf, withSteps } from "../../core/script/play.ts";
 import type { Step } from "../../core/script/steps.ts";
 
 /** The largest factor by which a wait is stretched or shortened. */
@@ -51,7 +51,7 @@ function stretched(plan: PlanInput, factor: number): PlanInput {
         );
   if (play.kind === "calls") return ofCalls(plan, play.calls, allowed);
   const steps = play.steps.map((step) => scaled(step, allowed));
-  return { ...plan, [play.steps === plan.script ? "script" : "scriptSteps"]: steps };
+  return withSteps(plan, steps);
 }
 
 /** The first call comes no sooner, since the system has to boot before it. */
@@ -133,10 +133,21 @@ export function variationInWords(plan: PlanInput, variation: PlanInput): string 
   const [before, after] = [plan, variation].map(
     ({ exploredCase }) => exploredCase && Case.parse(exploredCase),
   );
+  const ofSteps = (field: "script" | "scriptSteps"): string[] => {
+    const [own = [], varied = []]: (readonly Entry[] | undefined)[] = [plan[field], variation[field]];
+    if (own.length === 0 || varied.length <= own.length)
+      return changes("script", plan[field], variation[field]);
+    // The further steps are waits for overtaken calls, and each comes before a fault or a heal.
+    const [kept, waits]: [Entry[], string[]] = [[], []];
+    for (const step of varied)
+      if (step.wait === undefined || own[kept.length]?.wait !== undefined) kept.push(step);
+      else waits.push(`a wait of ${step.wait} s after step ${kept.length}`);
+    return [...waits, ...changes("script", own, kept)];
+  };
   const all = [
     ...(variation.seed === plan.seed ? [] : [`seed ${variation.seed}`]),
-    ...changes("script", plan.script, variation.script),
-    ...changes("script", plan.scriptSteps, variation.scriptSteps),
+    ...ofSteps("script"),
+    ...ofSteps("scriptSteps"),
     ...changes("exploredCase", before, after),
     ...changes("timeout", plan.timeout, variation.timeout),
   ];

@@ -4,16 +4,19 @@ import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { DefiniteError } from "../../core/client.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
+import { presenceOf } from "../../src/findings/presence.ts";
+import { variationInWords } from "../../src/findings/timings.ts";
 import { projectOf } from "../../src/project/config.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 
 /** The store lives in the clients. The scripts call n1 only while it is cut off, and the slow calls are those of a step. */
-async function play(workload, steps, { delayMs = 300, isSplit = true, ...plan } = {}) {
+async function play(workload, steps, { delayMs = 300, isSplit = true, slowCalls = 1, ...plan } = {}) {
   const shared = { isHeld: false, values: new Map() };
-  let slowCalls = 1;
   const on = async ({ node, runtime }) => {
     const isSlow = node === "n1" && slowCalls-- > 0;
     await wait(runtime, (isSlow ? delayMs : 1) * MILLISECOND);
+    // The node learns of the heal while the call waits.
+    if (isSlow && shared.isHealed) return shared;
     if (isSlow && !isSplit) throw new DefiniteError("no quorum");
     return isSlow ? { isHeld: false, values: new Map() } : shared;
   };
@@ -30,7 +33,10 @@ async function play(workload, steps, { delayMs = 300, isSplit = true, ...plan } 
     },
     register: (context) => ({
       read: async (key) => (await on(context)).values.get(key) ?? null,
-      write: async (key, value) => void (await on(context)).values.set(key, value),
+      async write(key, value) {
+        (await on(context)).values.set(key, value);
+        shared.isHealed ||= key === "healed";
+      },
     }),
   };
   const system = { name: "split", node() {}, async ready() {}, clients };
@@ -85,4 +91,47 @@ it("names a call that a heal has overtaken", async () => {
       remedy: expect.stringContaining("{ wait: 1 }"),
     },
   ]);
+});
+
+it("sends a step under its fault, although many earlier calls hang at the node", async () => {
+  const steps = [{ ...REGISTER[0], times: 1_010 }, { f: "read", key: "x", on: "n1" }, { heal: "all" }];
+  const { history } = await play("register", steps, { delayMs: 5_000, slowCalls: 1_005 });
+  const heal = history.nemesis.find(({ f }) => f === "heal-partition");
+  expect(history.byFunction("read")[0].invokeIndex).toBeLessThan(heal.index);
+});
+
+/** Rechecks a stale read on the cut-off node, whose script heals the partition right after it has sent the read. */
+async function recheck(store, last = []) {
+  const script = [
+    { fault: "partition", target: "n1", optional: true },
+    { f: "write", key: "x", on: "n2" },
+    { f: "read", key: "x", on: "n1" },
+    { heal: "all" },
+    { f: "write", key: "healed", on: "n2" },
+    ...last,
+  ];
+  const plan = { script, seed: 1, timeout: 1 };
+  const presence = await presenceOf([{ plan, failed: 20, runs: 20 }], {
+    run: (varied) => play("register", [], { ...store, ...varied, scriptTiming: "exact" }),
+    shows: ({ result }) => result.validity === "invalid",
+    keepsTimings: true,
+  });
+  return { ...presence, words: presence.failing && variationInWords(plan, presence.failing) };
+}
+
+it("does not take a slower stale read for a fix", async () => {
+  expect(await recheck({})).toMatchObject({ state: "there", runs: 2, words: "a wait of 1 s after step 3" });
+});
+
+it("confirms the fix of a store whose call hangs until the heal", async () => {
+  expect(await recheck({ delayMs: 5_000 })).toMatchObject({ state: "gone", counted: 10, runs: 20 });
+});
+
+it("adds no wait that could contradict a later step", async () => {
+  const last = [{ f: "read", key: "x", on: "n2", at: 0.5 }];
+  expect(await recheck({ delayMs: 800, isSplit: false }, last)).toMatchObject({
+    state: "gone",
+    counted: 10,
+    runs: 10,
+  });
 });
