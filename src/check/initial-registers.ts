@@ -21,12 +21,15 @@ interface Access {
   readonly name?: string;
 }
 
+/** In these models all registers have one initial value, which no transaction may write. */
+const WITH_ONE_VALUE = ["rw-register", "read-committed", "read-atomic", "causal-consistency"];
+
 const ACCESSES = new Map<string, (operation: Operation) => Access[]>([
   ["register", ofRegister],
   ["cas-register", ofRegister],
   ["kv-register", ofRegister],
   ["versioned-register", ofVersionedRegister],
-  ["multi-register", ofTransaction],
+  ...["multi-register", ...WITH_ONE_VALUE].map((model) => [model, ofTransaction] as const),
 ]);
 
 /** The value for `--init`, with which the caller has to check the history. Undefined without evidence, or for another model. */
@@ -59,6 +62,8 @@ export function initialRegisters(model: string, history: History, nilIsUnknown: 
     else if (!found.has(name) && early.includes(0) && (nilIsUnknown || !early.includes(null)))
       found.set(name, 0);
   }
+  if (WITH_ONE_VALUE.includes(model))
+    return [...found.values()].find((first) => !all.some(({ isWrite, value }) => isWrite && value === first));
   return found.size === 0 || found.has(undefined) ? found.get(undefined) : Object.fromEntries(found);
 }
 

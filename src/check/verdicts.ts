@@ -91,7 +91,7 @@ async function checkWithin(
     if (isNilAmbiguous(model) && verdict.validity !== "valid")
       verdict = underBothMeanings(verdict, await under({ nilIsUnknown: true }), model.nilReads);
     if (model.isInitAssumed && verdict.validity === "invalid")
-      verdict = await underInitialValues(verdict, model, history, under);
+      verdict = await underInitialValues(verdict, model, history, budget.total, under);
     verdicts = [withDoubts(verdict, model, history)];
   }
   verdicts = withLostHost(verdicts, given.run?.trace ?? []);
@@ -171,6 +171,7 @@ async function underInitialValues(
   empty: Verdict,
   model: ModelCase,
   history: History,
+  steps: number,
   under: (other: Partial<Conventions>) => Promise<Verdict>,
 ): Promise<Verdict> {
   const { specification, conventions } = model;
@@ -183,7 +184,28 @@ async function underInitialValues(
     const reason = `the verdict depends on how the registers began: it is invalid if they were empty (--init null), and ${validity === "valid" ? "is" : "may be"} valid if they held what was first read (${flags})`;
     return { ...empty, validity: "unknown", reason };
   }
-  return empty;
+  if (!holdsKeyByKey(model, history, steps)) return empty;
+  const reason =
+    "the verdict depends on how the keys began: it is invalid if they were empty (--init null), and is valid if each held what was first read. To check that, begin the history with a write of each key's initial value";
+  return { ...empty, validity: "unknown", reason };
+}
+
+/** Whether each key is valid with an initial value of its own, which `--init` cannot express. */
+function holdsKeyByKey(model: ModelCase, history: History, steps: number): boolean {
+  const { specification, conventions } = model;
+  if (specification.init !== "any" || history.keys().length < 2) return false;
+  const parts = history.keys().map((key) => {
+    const part = history.forKey(key);
+    return { part, init: initialRegisters(specification.name, part, conventions.nilIsUnknown) ?? null };
+  });
+  const budget = new Budget(steps);
+  return (
+    parts.some(({ init }) => init !== null) &&
+    parts.every(
+      ({ part, init }) =>
+        checkAll(checkersOf(sourceOf(model, { init })), part, budget)[0]?.validity === "valid",
+    )
+  );
 }
 
 /** `empty` is not valid. What is invalid without the reads of nil is invalid with them. */

@@ -160,7 +160,7 @@ describe("--init", () => {
       const [without, given] = [await code(...words), await code(...words, "--init", JSON.stringify(init))];
       if (refuted.includes(model)) expect([without === 1, given]).toEqual([false, 1]);
       else {
-        const isOpen = model.endsWith("register") && model !== "rw-register";
+        const isOpen = model.endsWith("register") || cases[model] === transactions;
         expect([without, given, await code(...words, "--init", "null")]).toEqual([isOpen ? 2 : 1, 0, 1]);
         expect((await faultline("check", ...words)).text).toMatch(
           isOpen ? /\(--init null\).*\(--init \S*7/ : /it is valid: --init /,
@@ -181,6 +181,19 @@ describe("--init", () => {
       text: expect.stringContaining(`(--init '{"x":5,"y":0}')`),
     });
     expect(await code(fileOf(["cas", [7, 1]], ["read", null, 1]))).toBe(2);
+  });
+
+  it("is left open for keys that began with different values, unless a key is invalid all the same", async () => {
+    const keyed = (key: string, ...calls: Call[]) => events(...calls).map((each) => ({ ...each, key }));
+    const codes = [];
+    for (const last of [1, 6]) {
+      const list = [
+        ...keyed("a", ["read", null, 5]),
+        ...keyed("b", ["read", null, 6], ["write", 1], ["read", null, last]),
+      ];
+      codes.push(await code(fileWith(jsonLines(list)), "-m", "register"));
+    }
+    expect(codes).toEqual([2, 1]);
   });
 
   it("is not inferred from a later or a failed write, nor against the record of a test", async () => {
