@@ -189,6 +189,24 @@ it.each<Course>(["sharded", "interrupted", "resumed", "killed", "resumed and kil
     }),
 );
 
+it.each([2, 0])(
+  "tests the bug of a killed night under its system's new name (level of the bug: %i)",
+  (counter) =>
+    NightlyProject.open(async (project) => {
+      for (const [system, level, course, first] of [
+        ["toy", 2, "killed", UNLUCKY],
+        ["new", counter, "whole", LUCKY],
+      ] as const) {
+        project.writeCode({ system, bugs: { counter: level, set: 0 }, isRare: true });
+        project.writeSuite({
+          matrices: [{ name: "m", seeds: 2, reruns: 0, base: { system, [system]: { isCareful: false } } }],
+        });
+        const outcome = await project.night(course, { first });
+        if (course === "whole") expectVerdict(outcome, counter > 0 ? "invalid" : "valid");
+      }
+    }),
+);
+
 it.each([2, 0])("checks the real run that a killed night had under way (level of its bug: %i)", (counter) =>
   NightlyProject.open(async (project) => {
     project.writeCode({ bugs: { counter, set: 0 } });

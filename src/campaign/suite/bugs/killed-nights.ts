@@ -6,6 +6,7 @@ import { unlessThrown } from "../../../../core/attempt.ts";
 import { sumOf } from "../../../../core/statistics.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Acceptance } from "../../../findings/accepted.ts";
+import type { Project } from "../../../project/config.ts";
 import { reasonOf } from "../../../run/best-effort.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import { withDefaults } from "../../../run/resolve.ts";
@@ -19,12 +20,13 @@ import { withFigures } from "../measured-night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "../output.ts";
 import { reviewSuite } from "../review.ts";
 import { abandonedTrial } from "../scheduler.ts";
-import { type Cell, cellsOf, plansOf } from "../suite.ts";
+import { type Cell, cellsOf, plansOf, type Suite } from "../suite.ts";
 import { canonical, findingsIn, summarize, type Unreadable } from "../summary.ts";
 import { keyOf, type Trial } from "../trial.ts";
 import { keptOf } from "../trial-kind.ts";
 import { problemOfNight } from "../unreadable.ts";
 import { nightsBeside } from "./appeared.ts";
+import { heirAmong } from "./tonight.ts";
 
 /** Concludes the killed nights of the suite as if a signal had ended them. Returns those for which that fails. */
 export async function reviewKilledNights(
@@ -50,7 +52,10 @@ export async function reviewKilledNights(
       const problem = night.has(TRIALS) && !night.has(PAGE) ? problemOfNight(night) : undefined;
       if (problem !== undefined) throw new UsageError(problem);
       const opened = unlessThrown(() => SuiteDirectory.open(night.path));
-      if (opened && opened.started < tonight.started) await conclude(opened, accepted, withoutRuns);
+      if (opened && opened.started < tonight.started) {
+        const project = withFormerNames(session.project, opened.suite, tonight.suite);
+        await conclude(opened, accepted, { ...withoutRuns, project });
+      }
     } catch (error) {
       const path = slashed(relative(".", night.path));
       unreviewed.push({
@@ -61,6 +66,21 @@ export async function reviewKilledNights(
       });
     }
   return unreviewed;
+}
+
+/** The project, in which a system that has got another name since the `former` suite also has its former name. */
+function withFormerNames(project: Project, former: Suite, present: Suite): Project {
+  const testsOf = (suite: Suite) =>
+    cellsOf(suite, () => {}).map(({ id, plan }) => ({ id, system: plan.system }));
+  const [tests, systems, systemFiles] = [testsOf(present), [...project.systems], { ...project.systemFiles }];
+  for (const { id, system: name } of testsOf(former)) {
+    const heir = systems.find((each) => each.name === heirAmong(tests, id));
+    if (name === undefined || heir === undefined || systems.some((each) => each.name === name)) continue;
+    systems.push({ ...heir, name });
+    const file = systemFiles[heir.name];
+    if (file !== undefined) systemFiles[name] = file;
+  }
+  return { ...project, systems, systemFiles };
 }
 
 /** A finished night has failures without ids if its review has broken down, or if release 0.1.0 has run it. */

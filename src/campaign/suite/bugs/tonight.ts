@@ -18,12 +18,8 @@ export function bugsOfNight(
     const system = project.systems.find(({ name }) => name === plan.system)?.name;
     return (system ?? impossible === undefined) ? { id, system: system ?? systemOf(plan, project).name } : [];
   });
-  /** The system of the test that has found the bug, or the only system of the suite that has found it. */
   const heirOf = ({ suite }: FindingRecord): string | undefined =>
-    origin !== undefined && suite?.file === origin
-      ? tests.find(({ id, system }) => id === suite.cell || tests.every((each) => each.system === system))
-          ?.system
-      : undefined;
+    origin !== undefined && suite?.file === origin ? heirAmong(tests, suite.cell) : undefined;
   // If it is not clear which system has taken the place of a bug's system, the bug is not checked, and the night says so.
   const isOrphan = ({ record: { system, definedIn }, saved }: KnownBug): boolean =>
     project.systems.every(({ name }) => name !== system) &&
@@ -33,4 +29,12 @@ export function bugsOfNight(
   return bugs
     .map((bug) => ({ ...bug, record: underPresentName(bug.record, project, heirOf(bug.record)) }))
     .filter((bug) => isOrphan(bug) || tests.some(({ system }) => system === bug.record.system));
+}
+
+/** The system that has taken the place of a test's former system: that of the same test, or the suite's only system. */
+export function heirAmong(
+  tests: readonly { readonly id: string; readonly system: string | undefined }[],
+  test: string | undefined,
+): string | undefined {
+  return tests.find(({ id, system }) => id === test || tests.every((each) => each.system === system))?.system;
 }
