@@ -8,14 +8,15 @@ import { BrokenFaultError, type Fault, type Injector } from "../fault.ts";
 import type { Fields } from "../history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
+import { wait } from "../runtime/wait.ts";
 import { reviveOnce } from "./faults/revival.ts";
 import { rosterOf } from "./members.ts";
 
 export const USUAL_BOUND: Nanos = 60 * SECOND;
 /** Round trips between regions that a recovery may take on top of its bound: reconnecting, elections, catching up. */
 const ROUND_TRIPS = { bound: 60, patience: 12 };
-/** How often a heal is tried. */
-const HEALING_ROUNDS = 60;
+/** The pause after a heal that has failed grows by a second after so many tries. */
+const TRIES_PER_PAUSE = 3;
 /** How often a wait looks whether it is still worth its time. */
 const LOOK: Nanos = 250 * MILLISECOND;
 
@@ -35,6 +36,8 @@ export class Healer {
   /** A bound was missed. */
   #late = false;
   #allServe = false;
+  /** The nodes that were started for the sake of a heal. */
+  #revived: readonly NodeId[] = [];
 
   constructor(
     cluster: Cluster<unknown>,
@@ -139,16 +142,16 @@ export class Healer {
         unserving.delete(node);
       }),
     );
-    const { processes } = cluster.can;
-    const stop =
-      this.#faultyDisks && processes !== undefined ? reviveOnce(processes, nodes, runtime) : undefined;
+    const revived = this.#revived;
+    this.#revived = [];
+    const stop = this.#revive(nodes.filter((node) => !revived.includes(node)));
     let ending = await this.#within(Promise.all(ready), bound);
     if (ending === "done" && serves !== undefined && !(await serves(nodes, bound))) {
       ending = "late";
       for (const node of nodes) unserving.add(node);
     }
     const took = runtime.clock.monotonic() - from;
-    const restarted = stop?.() ?? [];
+    const restarted = [...revived, ...stop()];
     if (ending === "late") this.#late = true;
     const outcomes: { readonly [ending in Ending]: Fields } = {
       done: { recovered: took, ...(this.#limitsOutages && { firstRecovered }) },
@@ -159,23 +162,41 @@ export class Healer {
     return { bound, ...outcomes[ending], ...(restarted.length > 0 && { restarted }) };
   }
 
-  /** Heals every fault. One heal may depend on another, so those that fail are retried after the rest. */
+  /** Starts the nodes that a disk error has ended. The function returned ends that, and gives those that were started. */
+  #revive(nodes: readonly NodeId[]): () => readonly NodeId[] {
+    const { processes } = this.#cluster.can;
+    return this.#faultyDisks && processes ? reviveOnce(processes, nodes, this.#runtime) : () => [];
+  }
+
+  /**
+   * Heals every fault. One heal may depend on another, so those that fail are retried after the rest, until the pauses add
+   * up to the usual bound. A heal may also need a node that a disk error has ended, so the retries get such nodes back.
+   */
   async #healInjectors(): Promise<void> {
     let ailing = this.#injectors();
     let broken: BrokenFaultError | undefined;
-    for (let round = 1; ailing.length > 0; round++) {
-      const failed: Injector[] = [];
-      for (const injector of ailing) {
-        try {
-          await injector.heal();
-        } catch (error) {
-          if (error instanceof BrokenFaultError) broken ??= error;
-          else if (round === HEALING_ROUNDS) throw error;
-          else failed.push(injector);
+    let stop: (() => readonly NodeId[]) | undefined;
+    try {
+      for (let round = 1, paused = 0; ; round++) {
+        const failed: Injector[] = [];
+        for (const injector of ailing) {
+          try {
+            await injector.heal();
+          } catch (error) {
+            if (error instanceof BrokenFaultError) broken ??= error;
+            else if (paused >= USUAL_BOUND + this.backoff) throw error;
+            else failed.push(injector);
+          }
         }
+        ailing = failed;
+        if (ailing.length === 0) break;
+        stop ??= this.#revive(rosterOf(this.#cluster).members);
+        const pause = Math.ceil(round / TRIES_PER_PAUSE) * SECOND;
+        paused += pause;
+        await wait(this.#runtime, pause);
       }
-      ailing = failed;
-      if (ailing.length > 0) await new Promise<void>((resolve) => this.#runtime.timer(SECOND, resolve));
+    } finally {
+      this.#revived = stop?.() ?? [];
     }
     if (broken !== undefined) throw broken;
   }
