@@ -205,7 +205,8 @@ async function hunterOf(
     } as Engine<Parameters<Hunt["absorb"]>[0]>;
     hunt.start(engine);
     // Random runs fill all turns that are left over, so they cannot be deleted, but can be said to have had their share.
-    if (leftOut === "random" || (values.only ?? "random") !== "random") hunt.hunter.cost = Infinity;
+    if (leftOut === "random" || (values.only ?? "random") !== "random")
+      [hunt.hunter.cost, hunt.hunter.ledger.rounds] = [Infinity, Infinity];
     if (leftOut !== undefined && leftOut !== "random") hunt.hunter.scheduler.strategies.delete(leftOut);
     while (!took.isFound && took.cpuSeconds < budget && (took.hasServed || took.runs < MOST_DEAD_RUNS))
       await (hunt.next(engine) ??

@@ -1,6 +1,6 @@
 /** Adds up the rounds of one side, as if they were one night. */
 import { groupBy } from "../../core/history/group.ts";
-import { isMostlyUnknown } from "../campaign/hunt/summary.ts";
+import { isMostlyUnknown } from "../campaign/hunt/evidence.ts";
 import type { CellState, SuiteSummary } from "../campaign/suite/summary.ts";
 import { failuresIn, type Trial } from "../campaign/suite/trial.ts";
 import type { ComparedCell, ComparedSuite } from "../compare/assessment.ts";

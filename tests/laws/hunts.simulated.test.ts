@@ -70,7 +70,9 @@ async function expectOneSearch({ plan, inherited, seed, trials, shards }, strate
   expect(casesIn(alone.scope)).not.toEqual({});
   expect(casesIn(night.scope)).toEqual(casesIn(alone.scope));
   expect(omittedIn(night.scope)).toEqual(expect.arrayContaining(omittedIn(alone.scope)));
-  const isShort = night.scope.notTried.some(({ why }) => why.startsWith("the hunt was too short"));
+  const isShort = night.scope.notTried.some(({ why }) =>
+    /^the (hunt was too short|verdict rests on)/.test(why),
+  );
   if (alone.validity === "valid") expect(isShort).toBe(alone.rounds < 10);
   expect(night.state === "invalid").toBe(alone.validity === "invalid");
   return { alone, night };

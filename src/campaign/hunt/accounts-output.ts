@@ -24,7 +24,7 @@ export function titleOfStrategy(strategy: string): string {
 }
 
 /** The table of the strategies, the busiest first. Columns that would have only zeros are left out. */
-export function strategySection({ strategies }: Accounts): Section {
+export function strategySection({ strategies, otherCpuSeconds }: Accounts): Section {
   const ids = strategies.flatMap(({ foundFirst }) => foundFirst);
   const total = { ...totalOf(strategies), findings: ids, foundFirst: ids };
   const figure = (value: number): Text => ({ text: amount(value), value });
@@ -52,12 +52,16 @@ export function strategySection({ strategies }: Accounts): Section {
   return {
     title: "Strategies",
     from: "markdown",
-    notes: total.cpuSeconds
-      ? [span("muted", "CPU time covers only the runs, without starting, compiling and shrinking.")]
-      : [],
+    notes: total.cpuSeconds ? [span("muted", noteOnCpu(total.cpuSeconds, otherCpuSeconds))] : [],
     columns: ["How the runs were chosen", ...numeric(...Object.keys(figuresOf(total)))],
     rows: rows.length > 1 ? [...rows, [span("strong", "Total"), ...Object.values(figuresOf(total))]] : rows,
   };
+}
+
+function noteOnCpu(ofRuns: number, other: number | undefined): string {
+  return other === undefined
+    ? "CPU time covers only the runs, without starting, compiling and shrinking."
+    : `The hunt used ${lasting((ofRuns + other) * 1e9)} of CPU time in all. Beside the runs, ${lasting(other * 1e9)} went to starting, compiling, garbage collection and shrinking.`;
 }
 
 export function usesSection({ uses }: Accounts): Section {

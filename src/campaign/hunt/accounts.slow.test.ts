@@ -2,7 +2,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, vi } from "vitest";
+import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { Scope } from "../../../core/scope.ts";
 import { systemTest } from "../../../core/testing/thorough.ts";
 import { amount } from "../../../reports/html/format.ts";
@@ -22,6 +23,8 @@ const directoryOf = (name: string): string =>
 const merged = async (name: string) =>
   (await merge([join(home, name)], options(name))).outcome as HuntOutcome;
 const sum = (all: readonly { count: number }[]): number => all.reduce((total, { count }) => total + count, 0);
+/** A merge does its own shrinking, and so has other CPU time beside that of the runs. */
+const ofRuns = ({ otherCpuSeconds: _, ...accounts }: Accounts) => accounts;
 
 function expectBalanced(
   { strategies, uses }: Accounts,
@@ -55,7 +58,7 @@ it("agree with the journal after a resumption and a merge, and are left out for 
   expectAgreement(await begin("one", 3), 3);
   const resumed = await hunt({}, { ...options("one"), resume: directoryOf("one"), trials: 6 });
   expectAgreement(resumed, 6);
-  expect((await merged("one")).accounts).toEqual(resumed.accounts);
+  expect(ofRuns((await merged("one")).accounts)).toEqual(ofRuns(resumed.accounts));
 
   const journal = join(directoryOf("one"), "trials.jsonl");
   const entries = readFileSync(journal, "utf8")
@@ -73,6 +76,16 @@ it("agree with the journal after a resumption and a merge, and are left out for 
   const old = await merged("one");
   expect(old.accounts).toBeUndefined();
   expect(readFileSync(old.page, "utf8")).not.toMatch(/CPU time|how often/);
+});
+
+it("have the CPU time of the whole process, and not only that of the runs", async () => {
+  const onEvent = vi.fn();
+  const used = cpuClock();
+  const { accounts } = await hunt({ ...plan, seed: 1 }, { ...options("all"), trials: 3, onEvent });
+  const total = totalOf(accounts.strategies).cpuSeconds + accounts.otherCpuSeconds;
+  const [hunted] = onEvent.mock.calls.find(([{ kind }]) => kind === "hunted");
+  expect(total).toBeGreaterThanOrEqual(hunted.cpuSeconds - 0.001);
+  expect(total).toBeLessThanOrEqual(used());
 });
 
 it("add up over shards", async () => {
@@ -109,5 +122,5 @@ systemTest("include the scripts of a store, also after a merge", async () => {
   const total = totalOf(accounts.strategies);
   expect(journal.match(/"(outcome|result)":\{/g)).toHaveLength(runsIn(total));
   expect(total.runs.invalid).toBe(trials.invalid);
-  expect((await merged("store")).accounts).toEqual(accounts);
+  expect(ofRuns((await merged("store")).accounts)).toEqual(ofRuns(accounts));
 });

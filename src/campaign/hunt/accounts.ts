@@ -45,7 +45,15 @@ const Use = z.object({
 type Use = z.infer<typeof Use>;
 
 export const Accounts = z
-  .object({ strategies: z.array(StrategyAccount).readonly(), uses: z.array(Use).readonly() })
+  .object({
+    strategies: z.array(StrategyAccount).readonly(),
+    uses: z.array(Use).readonly(),
+    /**
+     * The CPU time of the hunt that belongs to no finished run: starting threads, compiling, collecting garbage, choosing
+     * runs and shrinking. Missing in a suite, whose tests share that work, and before release 0.9.
+     */
+    otherCpuSeconds: z.number().exactOptional(),
+  })
   .readonly();
 export type Accounts = z.infer<typeof Accounts>;
 
@@ -144,6 +152,13 @@ export function totalOf(efforts: readonly Effort[]): Effort {
 
 export function runsIn({ runs }: Pick<Effort, "runs">): number {
   return VERDICTS.reduce((sum, verdict) => sum + runs[verdict], 0);
+}
+
+/** The accounts of a hunt that has used `cpuSeconds` in all. */
+export function withAllCpu(accounts: Accounts, cpuSeconds: number): Accounts {
+  const ofRuns = totalOf(accounts.strategies).cpuSeconds;
+  if (ofRuns === undefined) return accounts;
+  return { ...accounts, otherCpuSeconds: Math.max(0, Math.round(1_000 * (cpuSeconds - ofRuns)) / 1_000) };
 }
 
 /** `shown` has the strategy of each failing run and the findings that the run showed, in the order of the runs. */

@@ -25,6 +25,7 @@ import { bootsRealClusters, LeftOut, type Space, spaceOf, WorkloadChoice } from 
 import { SPENT } from "../trial.ts";
 import { concludeHunt, type HuntEvent, type HuntOutcome } from "./conclusion.ts";
 import { SEEDS } from "./draft.ts";
+import { Forecast } from "./forecast.ts";
 import { Hunter, seedOfShard } from "./hunter.ts";
 import { Explored } from "./ledger.ts";
 import { scopeOfParts } from "./scope.ts";
@@ -185,6 +186,8 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
   /** Aborted when a real hunt has the finding that ends it. Its other trials could take minutes more. */
   readonly #found = new AbortController();
   #begun = 0;
+  /** Undefined without a budget, since the verdict of such a hunt needs no minimum of runs. */
+  #forecast: Forecast | undefined;
 
   constructor(settings: HuntSettings, session: Session<HuntEvent>, space: Space, origin: Origin) {
     const { input, trials, corpus } = settings;
@@ -237,6 +240,8 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     this.hunter.resume(this.#begun, this.#seeds);
     this.#interrupted = [...this.#open.tasks];
     if (this.#open.space === undefined) engine.record({ space: { place, workloads, leftOut, faults } });
+    const jobs = jobsIn(this.#session, this);
+    if (this.budget !== undefined) this.#forecast = new Forecast(this.hunter, this.budget, jobs);
     this.#session.notify({
       kind: "hunting",
       system: system.name,
@@ -246,7 +251,7 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
       faults,
       seed,
       recalled: this.#recalled,
-      jobs: this.#session.queue ? undefined : jobsIn(this.#session, this),
+      jobs: this.#session.queue ? undefined : jobs,
     });
   }
 
@@ -261,6 +266,8 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     const isHopeless = ledger.trials.broken === ledger.total && ledger.total >= HOPELESS;
     const isDrawn = ledger.total + this.#open.tasks.size >= (this.#planned ?? Infinity);
     if ((isFound && this.#unconfirmed.length === 0) || isHopeless || isDrawn) return undefined;
+    const estimate = this.#forecast?.news(engine.spent().seconds);
+    if (estimate !== undefined) this.#session.notify({ kind: "estimated", ...estimate });
     const task = this.#unconfirmed.shift() ?? this.hunter.next(engine);
     if (task instanceof Promise) return task;
     const trial = this.#begun + 1;

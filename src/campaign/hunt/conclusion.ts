@@ -1,12 +1,13 @@
 /** Concludes a hunt after its trials, whether it was run, resumed or merged. */
 
+import { cpuClock } from "../../../cluster/cpu-time.ts";
 import { reviewFindings, type Scope } from "../../findings/review.ts";
 import { whyUndecided } from "../../findings/words.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Spent } from "../engine.ts";
 import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
-import { withFindings } from "./accounts.ts";
+import { withAllCpu, withFindings } from "./accounts.ts";
 import type { Hunter } from "./hunter.ts";
 import type { HuntOutcome } from "./outcome.ts";
 import { detailsOfHunt, HUNTS, summaryOfHunt } from "./output.ts";
@@ -28,6 +29,8 @@ export type HuntEvent =
       /** Undefined on a queue. */
       readonly jobs: number | undefined;
     }
+  /** How long the hunt will take to have checked enough for a valid verdict, as its first runs suggest. */
+  | { readonly kind: "estimated"; readonly seconds: number; readonly budget: number }
   /** A new violation, in a hunt that keeps going or is going to shrink it. */
   | {
       readonly kind: "found";
@@ -51,6 +54,7 @@ export async function concludeHunt(
   { seconds, cpuSeconds }: Spent,
   budget: number | undefined,
 ): Promise<HuntOutcome> {
+  const reviewing = cpuClock();
   const ending = (): Ending => (isInterrupted(session) ? "interrupted" : budget);
   const summary = summarize(hunter, ending());
   session.notify({ kind: "hunted", summary, cpuSeconds, isInterrupted: isInterrupted(session) });
@@ -72,7 +76,9 @@ export async function concludeHunt(
   );
   const outcome = {
     ...rest,
-    ...(rest.accounts && { accounts: withFindings(rest.accounts, found) }),
+    ...(rest.accounts && {
+      accounts: withAllCpu(withFindings(rest.accounts, found), cpuSeconds + reviewing()),
+    }),
     ...(reason === undefined ? verdict : { validity: "unknown" as const, reason }),
     started: scope.started,
     findings,

@@ -152,7 +152,7 @@ export class Hunter {
     this.ledger.account(result, strategy);
     if (result.validity === "broken") return;
     this.unreached = unreachedInBoth(this.unreached, result.unreached ?? {});
-    if (result.validity !== "unknown") this.ledger.coverCase(result);
+    if (result.validity !== "unknown") this.ledger.coverCase(result, strategy);
   }
 
   absorb(task: HuntTask, result: HuntResult): void {

@@ -87,6 +87,8 @@ export class Ledger {
   operations = 0;
   /** The checked rounds of the trials that were decided. Most trials have one. */
   rounds = 0;
+  /** The scripts of a store that were decided, and whose faults took effect. */
+  scripts = 0;
   /** The duration of all histories together. */
   seconds = 0;
   /** For each signature with its detail, the draft of its first trial. */
@@ -161,8 +163,13 @@ export class Ledger {
       this.finders.set(this.total, strategy);
   }
 
-  coverCase({ faults, points }: Observation): void {
-    for (const each of faults) if (hitsOf(each) > 0) this.exploredFaults.add(each.fault);
+  /** Only the script of a store has a `strategy`. */
+  coverCase(result: Observation, strategy: string | undefined): void {
+    const { faults, points, counts } = result;
+    const effective = faults.filter((each) => hitsOf(each) > 0);
+    const isWhole = "isHit" in result && result.isHit === true;
+    if (strategy !== undefined && isWhole && effective.length > 0 && counts.succeeded) this.scripts++;
+    for (const { fault } of effective) this.exploredFaults.add(fault);
     for (const point of points) this.points.add(point);
   }
 

@@ -15,6 +15,7 @@ import {
   withMoreTrials,
 } from "../scope.ts";
 import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "../space/space.ts";
+import { replacedByScripts } from "./evidence.ts";
 import type { Hunter } from "./hunter.ts";
 import type { Explored } from "./ledger.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
@@ -37,6 +38,7 @@ export function scopeOfHunt(hunter: Hunter, coverage: HuntCoverage, ending: Endi
       })),
       notTried: [
         ...cutShort(ending === "interrupted" ? ["further runs"] : [], "interruption"),
+        ...(typeof ending === "number" ? replacedByScripts(ledger) : []),
         ...undrawnBy(hunter, coverage),
       ],
     },

@@ -6,13 +6,15 @@ import { describeUnmet, unmetAssertions } from "../../../core/result/assertions/
 import { byName, ScopeOrEmpty } from "../../../core/result/schemas.ts";
 import { DEFINITION } from "../../../core/runner/interfaces.ts";
 import { AssertionSummary } from "../../../core/runtime/assertions.ts";
+import { counted } from "../../../reports/html/format.ts";
 import { Finding } from "../../findings/finding.ts";
 import { ExploreCoverage } from "../explore/summary.ts";
 import { linesOf, UnreachedLines } from "../observation/unreached.ts";
 import { INTERRUPTED, whyIncomplete } from "../scope.ts";
-import { loadOf } from "../space/draw.ts";
 import { applies, LeftOut } from "../space/space.ts";
 import { Accounts, unused, withUses } from "./accounts.ts";
+import { isMostlyUnknown, roundsNeeded, SCRIPTED } from "./evidence.ts";
+import { budgetFor, secondsToVerdict } from "./forecast.ts";
 import type { Hunter } from "./hunter.ts";
 import { BrokenTrials, CheckerTally, Rerun } from "./ledger.ts";
 import { scopeOfHunt } from "./scope.ts";
@@ -94,11 +96,6 @@ export interface HuntSummary extends Readonly<z.infer<typeof HuntSummaryFields>>
 export const HuntSummary: z.ZodType<HuntSummary> = HuntSummaryFields;
 
 const GROWTH_POINTS = 100;
-/** The fewest checked rounds with which a hunt that its budget has ended is valid. */
-const ENOUGH = { simulated: 10, real: 3 };
-/** For the budget that is advised: its factor of safety, and the seconds that any hunt takes to start. */
-const MARGIN = 1.5;
-const STARTING = 4;
 
 /** What ended a hunt before its last trial: its budget in seconds, or an interruption. */
 export type Ending = number | "interrupted" | undefined;
@@ -141,39 +138,32 @@ export function verdictOf(
   if (fails) return { validity: "invalid" };
   if (hunter.ledger.trials.broken > 0) return { validity: "broken" };
   if (ending === "interrupted") return { validity: "unknown", reason: INTERRUPTED };
-  const reason = whyTooShort(hunter, ending) ?? whyUnknown(hunter, coverageOf(hunter));
+  const reason = whyTooShort(hunter, ending) ?? whyUnknown(hunter, coverageOf(hunter), ending);
   return reason === undefined ? { validity: "valid" } : { validity: "unknown", reason };
 }
 
-/** Some of the plans that a hunt draws are too short or too harsh to decide. If over three quarters are, it has shown little. */
-export function isMostlyUnknown(unknown: number, trials: number): boolean {
-  return 4 * unknown > 3 * trials;
-}
-
-/** How many checked rounds a verdict needs, if the hunt has had fewer. More time does not help trials that cannot be decided. */
-export function roundsNeeded(
-  { rounds, unknown, total }: Record<"rounds" | "unknown" | "total", number>,
-  isSimulated: boolean,
-): number | undefined {
-  const enough = ENOUGH[isSimulated ? "simulated" : "real"];
-  return rounds >= enough || isMostlyUnknown(unknown, total) ? undefined : enough;
-}
-
+/** More time does not help runs that cannot be decided. */
 function whyTooShort({ space, ledger }: Hunter, budget: number | undefined): string | undefined {
-  const { rounds, total, trials } = ledger;
-  const enough = roundsNeeded({ rounds, unknown: trials.unknown, total }, space.deterministic);
-  if (budget === undefined || enough === undefined) return undefined;
-  const load = space.deterministic ? 0 : (space.fixed.duration ?? loadOf(space).short);
-  const needed = MARGIN * enough * Math.max(load, Math.max(budget, STARTING) / Math.max(1, rounds));
-  const flag = `--budget ${needed <= 50 ? `${10 * Math.ceil(needed / 10)}s` : `${Math.ceil(needed / 60)}m`}`;
+  const { rounds, scripts, total, trials } = ledger;
+  const enough = roundsNeeded(scripts, space.deterministic);
+  // One or two undecided runs say little about a store whose scripts are decided.
+  const isHopeless = isMostlyUnknown(trials.unknown, total) && (scripts === 0 || total >= SCRIPTED.rounds);
+  if (budget === undefined || rounds >= enough || isHopeless) return undefined;
+  const flag = budgetFor(Math.max(budget, secondsToVerdict({ space, ledger }, budget)));
   const kind = ledger.explored ? "random" : "test";
+  const beside = scripts > 0 ? ` beside ${counted(scripts, "script")}` : "";
   return total === 0
     ? `the time ran out before the first ${ledger.explored ? "random " : ""}run had finished; try ${flag} or more`
-    : `the time ran out after ${rounds} of the ${enough} checked ${kind} runs that a verdict needs; use ${flag}`;
+    : `the time ran out after ${rounds} of the ${enough} checked ${kind} runs that a verdict needs${beside}; use ${flag}`;
 }
 
-function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCoverage): string | undefined {
-  if (ledger.total === 0) return "no run was finished; raise --budget";
+function whyUnknown(
+  { space, ledger }: Hunter,
+  { faults, undecided }: HuntCoverage,
+  budget: number | undefined,
+): string | undefined {
+  const more = budget === undefined ? "raise --trials" : `try ${budgetFor(2 * budget)} or more`;
+  if (ledger.total === 0) return `no run was finished; ${more}`;
   // The trials that do not call a defective function pass, and say nothing about what that function was to test.
   const defect = [...ledger.workloads.values()]
     .flatMap(({ scope }) => scope.notCompared)
@@ -186,7 +176,7 @@ function whyUnknown({ space, ledger }: Hunter, { faults, undecided }: HuntCovera
   if (isMostlyUnknown(ledger.trials.unknown, ledger.total))
     return `only ${decided} of ${ledger.total} runs reached a verdict; choose gentler faults with --faults, or raise --duration`;
   if (faults.missed.length > 0 && (space.namedFaults || faults.covered.length === 0))
-    return `${space.namedFaults ? `${faults.missed.join(", ")} never` : "no fault"} took effect; raise --budget`;
+    return `${space.namedFaults ? `${faults.missed.join(", ")} never` : "no fault"} took effect; ${more}`;
   return undefined;
 }
 

@@ -41,6 +41,15 @@ it("says on the first screen that a hunt was too short, and what to raise", () =
   expect(remedies(50, 5, 5)).toEqual([]);
 });
 
+it("counts the scripts of all shards as a hunt does, and says how few random runs there were", () => {
+  const trials = [1, 2].map((checkedRounds) =>
+    searched(checkedRounds, { checkedRounds, checkedScripts: 11 }),
+  );
+  const hunt = { id: "a", matrix: "m", plan: {}, seeds: { length: 50 } };
+  const { notTried } = caveatsOf(scopeOfSuite([], new Map([["a", trials]]), false, [hunt])).decisive;
+  expect(notTried.map(({ what }) => what)).toEqual(['more than 3 runs under random load in the test "a"']);
+});
+
 const untriedIn = (...trials) => scopeOfCell(trials).notTried.map(({ what }) => what);
 
 it("lists the lines that no shard has reached", () => {

@@ -7,9 +7,9 @@ import { mergeScopes, type Omission, routine, type Scope } from "../../../core/s
 import { sumOf } from "../../../core/statistics.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { EXPLORING, withUses } from "../hunt/accounts.ts";
+import { isMostlyUnknown, replacedByScripts, roundsNeeded } from "../hunt/evidence.ts";
 import { hasDrawnScripts, scopeOfParts, unreachedCode } from "../hunt/scope.ts";
 import { DRAWN_SCRIPTS } from "../hunt/strategies/exploring.ts";
-import { roundsNeeded } from "../hunt/summary.ts";
 import { linesOf, unreachedInBoth } from "../observation/unreached.ts";
 import {
   amount,
@@ -83,8 +83,9 @@ function tooShort(hunt: Cell, trials: readonly Trial[]): Omission[] {
   const count = (wanted: Trial["status"]): number => trials.filter(({ status }) => status === wanted).length;
   // A sitting that was killed has stated no rounds, but each of its valid trials had one.
   const rounds = Math.max(sumOf(stated), count("valid"));
-  const needed = roundsNeeded({ rounds, unknown: count("unknown"), total: trials.length }, isSimulated(hunt));
-  if (stated.length === 0 || needed === undefined) return [];
+  const scripts = sumOf(searchesIn(trials).map(({ checkedScripts = 0 }) => checkedScripts));
+  const needed = roundsNeeded(scripts, isSimulated(hunt));
+  if (stated.length === 0 || isMostlyUnknown(count("unknown"), trials.length)) return [];
   // The night's count of runs includes the cases, which a verdict does not count.
   const run = isSimulated(hunt) ? "random run" : "run";
   const hasSeedsLeft = trials.length < hunt.seeds.length;
@@ -92,6 +93,8 @@ function tooShort(hunt: Cell, trials: readonly Trial[]): Omission[] {
     ...(hasSeedsLeft ? [MORE_TIME] : []),
     ...(hasSeedsLeft && hunt.seeds.length >= needed ? [] : [`Give the matrix ${hunt.matrix} more seeds.`]),
   ];
+  if (rounds >= needed)
+    return replacedByScripts({ rounds, scripts }, steps.join(" "), ` in ${nameOfTest(hunt.id)}`);
   return omitted(
     [`${counted(needed - rounds, `more ${run}`)} of ${nameOfTest(hunt.id)}`],
     `the hunt was too short, since \`faultline hunt\` needs ${needed} checked ${run}s within its budget to call a system valid`,

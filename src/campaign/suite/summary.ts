@@ -14,7 +14,7 @@ import { Methods } from "../../metrics/methods.ts";
 import { variationIn } from "../../scenarios/words.ts";
 import { Commit } from "../../store/commit.ts";
 import { Accounts, withFindings } from "../hunt/accounts.ts";
-import { isMostlyUnknown } from "../hunt/summary.ts";
+import { isMostlyUnknown } from "../hunt/evidence.ts";
 import { whyIncomplete } from "../scope.ts";
 import { accountsOf } from "./accounts.ts";
 import { declarationOf, passesOf, ScriptPasses, shortfallsIn } from "./bugs/results.ts";

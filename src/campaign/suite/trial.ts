@@ -79,9 +79,10 @@ export const TrialFields = z.object({
   missed: z.array(OmissionSchema).readonly().exactOptional(),
   /** Beside `search`: what its cases have reached, of the things that another shard may list as not tried. */
   reached: z.array(z.string()).readonly().exactOptional(),
-  /** Beside `search`: the code that the search has not reached, and how many rounds it has checked. */
+  /** Beside `search`: the code that the search has not reached, and how many rounds and scripts it has checked. */
   unreached: Unreached.exactOptional(),
   checkedRounds: z.number().exactOptional(),
+  checkedScripts: z.number().exactOptional(),
   /** For a single run of a hunt: its strategy, its workload and its CPU time. Missing before release 0.8. */
   strategy: z.string().exactOptional(),
   workload: z.string().exactOptional(),

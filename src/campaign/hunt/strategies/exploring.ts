@@ -13,6 +13,7 @@ import { type CaseSource, caseSourceOf, type FinishedCase } from "../../explore/
 import { workOf } from "../../observation/cost.ts";
 import { amount, HUNT_ENDED, MORE_TIME, omitted } from "../../scope.ts";
 import type { Space } from "../../space/space.ts";
+import { SCRIPTED } from "../evidence.ts";
 import type { Hunter, Limits } from "../hunter.ts";
 import type { Explored } from "../ledger.ts";
 import { isLater, LaterCases } from "./later-cases.ts";
@@ -25,6 +26,11 @@ import type { Proposal, Strategy, Turn } from "./strategy.ts";
 const LEAST = { runs: 10, cases: 10 };
 /** At most so many trials of a program with watches come before exploring. */
 const OPENING = 4;
+/**
+ * The rounds that a verdict needs go before further scripts once this share of the budget is spent, so a hunt with enough
+ * time keeps its order. A store whose random runs stay undecided gets only so many of them in that way.
+ */
+const VERDICT = { after: 1 / 2, mostTrials: 2 * SCRIPTED.rounds };
 
 /**
  * The work of a store's scripts for each unit of work of its random runs. Most scripts aim at elections and logs.
@@ -108,8 +114,8 @@ export class Exploring implements Strategy {
     return false;
   }
 
-  propose({ engine }: Turn, work: number): Proposal | undefined {
-    if (engine === undefined) return undefined;
+  propose({ engine, number }: Turn, work: number): Proposal | undefined {
+    if (engine === undefined || this.#isRoundDue(number, engine.spent().seconds)) return undefined;
     const { ledger, space, cost } = this.#hunter;
     const [explorer, later, most, seconds] = [this.#explorer, this.#later, this.#most, work * this.#budget];
     const known = (): string[] => ledger.sightings.all.map(({ violation }) => kindOf(violation));
@@ -127,6 +133,14 @@ export class Exploring implements Strategy {
       (scripts?.order.hasHeadStart ?? isAffordable) && engine.spent().seconds < this.#began + seconds;
     const isBehind = scripts !== undefined && this.#cost <= scriptsPerTrial(space, scripts) * cost;
     return isOpening || isBehind ? explorer.next(engine, known()) : undefined;
+  }
+
+  /** Whether the time is getting short, and only the rounds that no script can replace are missing for a verdict. */
+  #isRoundDue(number: number, seconds: number): boolean {
+    const { rounds, scripts, total } = this.#hunter.ledger;
+    const running = number - 1 - total;
+    const isMissing = rounds + running < SCRIPTED.rounds && number <= VERDICT.mostTrials;
+    return isMissing && scripts >= SCRIPTED.scripts && seconds >= VERDICT.after * this.#budget;
   }
 
   absorbCase(entry: CaseEntry): FinishedCase | undefined {

@@ -113,6 +113,7 @@ export class HuntedCell {
       reached: hunter.ledger.explored?.reached ?? [],
       unreached: hunter.unreached,
       checkedRounds: hunter.ledger.rounds,
+      checkedScripts: hunter.ledger.scripts,
       ...(cases.accounts && { accounts: cases.accounts }),
       ...(runs > 0 && { runs: runs + 1 }),
       operations: trial.operations + total.operations,

@@ -1,6 +1,6 @@
 /** `faultline hunt`: any violation in any system, or a planted bug where it is known to show. */
 
-import { stdout } from "node:process";
+import { stderr, stdout } from "node:process";
 import { Command, Option } from "commander";
 import pc from "picocolors";
 import { UsageError } from "../../../../core/usage-error.ts";
@@ -8,6 +8,7 @@ import { counted } from "../../../../reports/html/format.ts";
 import { AIMED_SEEDS, aimedAt } from "../../../campaign/aimed-hunt.ts";
 import { type HuntSettings, hunts } from "../../../campaign/hunt/campaign.ts";
 import type { HuntEvent, HuntOutcome } from "../../../campaign/hunt/conclusion.ts";
+import { forecastLine } from "../../../campaign/hunt/forecast.ts";
 import { factsOfHunt, figuresOfHunt, rerunLines, summaryOfHunt } from "../../../campaign/hunt/output.ts";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
 import { huntingPlan } from "../../../campaign/zoo/hunt.ts";
@@ -217,7 +218,8 @@ export function showHunt(event: HuntEvent): void {
       `hunting in ${system} (${place})${bug ? ` with the planted bug ${printable(bug)}` : ""}: ${counted(workloads.length, "workload")}, ` +
         `${counted(faults.length, "fault")}, ${event.jobs === undefined ? "on a queue" : counted(event.jobs, "job")}, seed ${seed}${recalled > 0 ? `, ${counted(recalled, "plan")} in the corpus` : ""}\n`,
     );
-  } else if (event.kind === "found") {
+  } else if (event.kind === "estimated") stderr.write(`${forecastLine(event)}\n`);
+  else if (event.kind === "found") {
     const { seconds, signatures, report = "" } = event;
     stdout.write(
       `found after ${Math.round(seconds)} s: ${pc.red(printable(namesOf(signatures, report, project()).join("; ")))}  ${report}\n`,
