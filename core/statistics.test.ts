@@ -6,6 +6,10 @@ import { systemTest } from "./testing/thorough.ts";
 
 const upTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i + 1);
 
+it("a median lies midway between the two values in the middle", () => {
+  expect([[0, 4], [9, 1, 2, 4], [9, 1, 2], [7], []].map(median)).toEqual([2, 3, 2, 7, Number.NaN]);
+});
+
 describe("an estimate", () => {
   // The ranks are those of the usual tables for a sign test at 5 %.
   it.each([

@@ -21,8 +21,15 @@ export const Interval = z
   .readonly();
 export type Interval = z.infer<typeof Interval>;
 
-/** For an even number of values, returns the lower of the two in the middle; for none, NaN. */
+/** For an even number of values, returns the mean of the two in the middle; for none, NaN. */
 export function median(values: readonly number[]): number {
+  const sorted = values.toSorted((a, b) => a - b);
+  const [lower = Number.NaN, upper = lower] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
+  return (lower + upper) / 2;
+}
+
+/** The lower of the two values in the middle. A heuristic takes this median, since one outlier of two cannot raise it. */
+export function lowerMedian(values: readonly number[]): number {
   return quantile(values, 0.5);
 }
 

@@ -4,7 +4,7 @@
  */
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
-import { median } from "../statistics.ts";
+import { lowerMedian } from "../statistics.ts";
 import { partitionPoint } from "./periods.ts";
 import { patienceFor } from "./tracks.ts";
 
@@ -32,7 +32,7 @@ export function caughtUpAt(history: History, node: NodeId, healed: Nanos, recove
       .slice(0, LATER.most)
       .map((each) => each.ended - each.sent);
     if (later.length < LATER.least) continue;
-    const usual = median(later);
+    const usual = lowerMedian(later);
     if (ended - sent <= Math.max(CLEARLY_SLOWER * usual, ...later)) prompt = Math.max(prompt, usual);
     // After a longer wait, some request would have hung.
     else if (usual > CLEARLY_SLOWER * prompt && ended <= recovered + 2 * patienceFor(usual))

@@ -7,7 +7,7 @@ import { listIn } from "../history/group.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND } from "../runtime/runtime.ts";
-import { median } from "../statistics.ts";
+import { lowerMedian } from "../statistics.ts";
 import { Moments, type Period, periodAt } from "./periods.ts";
 import { type Symptom, symptomOf } from "./symptoms.ts";
 
@@ -67,7 +67,7 @@ export function tracksOf(history: History, load: readonly Period[], calm: readon
   for (const row of history.rows) rowsByKind[columns.f[row] as number]?.push(row);
   const kinds = rowsByKind.filter(({ length }) => length > 0);
   const latencies = kinds.map((rows) => usualLatency(columns, rows, load, calm));
-  const ofOthers = median(latencies.filter((latency) => latency !== undefined)) || 0;
+  const ofOthers = lowerMedian(latencies.filter((latency) => latency !== undefined)) || 0;
   return kinds.map((rows, i) => trackOf(history, rows, load, latencies[i] ?? ofOthers));
 }
 
@@ -158,7 +158,7 @@ function usualLatency(
   );
   const medians = [undisturbed, sample.length >= LATENCY_SAMPLES.least ? sample : []]
     .filter(({ length }) => length > 0)
-    .map((some) => median(some.map((row) => (completeTime[row] as Nanos) - (invokeTime[row] as Nanos))));
+    .map((some) => lowerMedian(some.map((row) => (completeTime[row] as Nanos) - (invokeTime[row] as Nanos))));
   return medians.length > 0 ? Math.min(...medians) : undefined;
 }
 

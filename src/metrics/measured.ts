@@ -6,7 +6,7 @@ import type { Json, Nanos } from "../../core/history/op.ts";
 import { endOfLoad } from "../../core/result/finished-run.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
-import type { Duration } from "../../core/timeline/outages.ts";
+import type { Duration, Outage } from "../../core/timeline/outages.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { LIMITS } from "../../nemesis/limits.ts";
 import { type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
@@ -116,11 +116,16 @@ export class Measured {
 
   /** The longest outage under the fault or after its heal, as when a node that comes back unseats the leader. */
   outageOf(fault: FaultSpan): Duration {
+    const later = this.outagesAfter(fault).filter(({ inner }) => inner.from >= fault.until);
+    return longest([this.timeline.outageOf(fault), ...later]) as Duration;
+  }
+
+  /** The outages that began under the fault or soon after its heal, and before the next fault. */
+  outagesAfter(fault: FaultSpan): readonly Outage[] {
     const { timeline } = this;
     const next = timeline.faults.find(({ from }) => from > fault.doneBy)?.from ?? Infinity;
     const end = Math.min(next, fault.until + AFTERMATH);
-    const later = timeline.outages.filter(({ inner }) => inner.from >= fault.until && inner.from < end);
-    return longest([timeline.outageOf(fault), ...later]) as Duration;
+    return timeline.outages.filter(({ inner }) => inner.from >= fault.from && inner.from < end);
   }
 
   /** The length of each failover. */

@@ -2,9 +2,11 @@
 
 import type { WatchSignature } from "../../checkers/watch/signature.ts";
 import { notesIn } from "../../core/cluster/client-notes.ts";
+import { groupBy } from "../../core/history/group.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { TIMED_OUT } from "../../core/result/error-kinds.ts";
+import { hasTimedOut } from "../../core/runner/arrivals.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
 import { sumOf } from "../../core/statistics.ts";
@@ -20,6 +22,11 @@ const HOUR: Nanos = 3_600 * SECOND;
 export const AFTERMATH: Nanos = 20 * SECOND;
 /** A system that serves this share of the offered load in time has kept up. */
 const KEPT_UP = 0.9;
+/**
+ * A queue that outgrows the timeout first gives a quarter of the successes a latency in the last quarter of the timeout.
+ * A dead node causes timeouts too, but leaves the successes fast. Fewer timeouts change no throughput much.
+ */
+const CONGESTED = { timedOut: 0.05, slowSuccesses: 0.15, slowFrom: 0.75 };
 /** So much of an outage may lie after the last failed request without making the figure rough. */
 const UNSEEN_SHARE = 0.05;
 
@@ -151,8 +158,13 @@ export function throughput(measured: Measured, requests: readonly Request[]): Sa
   const offered = requests.filter(({ outcome }) => outcome !== "misdirected").length;
   if (run.arrivals !== undefined && inTime > 0 && inTime >= KEPT_UP * offered)
     return { value: inTime / seconds, isLowerBound: true };
-  if (!options.countsEveryAttempt) return { value: inTime / seconds };
   const kinds = new Set(requests.map(({ f }) => f));
+  // Clients that never pause are meant to show a capacity. At a fixed rate, the figure is what users get of that rate.
+  const congestion = isCongested(measured, kinds) && {
+    isCongested: true,
+    ...(run.arrivals === undefined && { isLowerBound: true }),
+  };
+  if (!options.countsEveryAttempt) return { value: inTime / seconds, ...congestion };
   const attempts = operations.filter(
     ({ type, f, invokeTime, completeTime }) =>
       type === "ok" &&
@@ -162,6 +174,22 @@ export function throughput(measured: Measured, requests: readonly Request[]): Sa
       ),
   );
   return { value: attempts.length / seconds };
+}
+
+/** Whether one of these kinds of operation has queued until its requests timed out. */
+function isCongested({ operations, options }: Measured, kinds: ReadonlySet<string>): boolean {
+  const { failuresAsTimeout: timeout = Infinity } = options;
+  const elapsed = ({ invokeTime, completeTime }: Operation): Nanos => completeTime - invokeTime;
+  return [...groupBy(operations, ({ f }) => f)].some(([f, own]) => {
+    const served = own.filter(({ type }) => type === "ok");
+    const slow = served.filter((each) => elapsed(each) >= CONGESTED.slowFrom * timeout);
+    const timedOut = own.filter((each) => each.type !== "ok" && hasTimedOut(elapsed(each), timeout));
+    return (
+      kinds.has(f) &&
+      timedOut.length > CONGESTED.timedOut * own.length &&
+      slow.length >= CONGESTED.slowSuccesses * served.length
+    );
+  });
 }
 
 /** It includes the time to connect. It is 0 if a fault came first. */

@@ -12,8 +12,10 @@ export const Sample = z
     exposure: z.number().exactOptional(),
     /** Set if no client was asking when an outage ended, so that the value may be far off. */
     isRough: z.boolean().exactOptional(),
-    /** Set if the true value may be far higher: a latency at a timeout, an outage that did not end, or a throughput that kept up. */
+    /** Set if the true value may be far higher: a latency at a timeout, an outage that did not end, or a throughput that is no capacity. */
     isLowerBound: z.boolean().exactOptional(),
+    /** Set for a throughput if requests queued until they timed out, so that the system may have done far more work. */
+    isCongested: z.boolean().exactOptional(),
   })
   .readonly();
 export type Sample = z.infer<typeof Sample>;

@@ -23,10 +23,11 @@ it("an outage under two kills belongs to the kill that took the majority away", 
   expect(second).toBeGreaterThan(4.4);
 });
 
-it("an outage under two kills belongs to the first kill if a majority remains", async () => {
+it("an outage under two kills belongs to the first kill if a majority remains, and its rest to the second", async () => {
   const [first, second] = await outagesOf(5);
   expect(first).toBeGreaterThan(0.6);
-  expect(second).toBe(0);
+  expect(second).toBeGreaterThan(0);
+  expect(first - second).toBeCloseTo(0.6, 0);
 });
 
 it("an outage under two simultaneous kills belongs to both", async () => {

@@ -11,6 +11,7 @@ import { operationsPanel } from "../../reports/pages/figures.ts";
 import { tune } from "../../src/campaign/from-code.ts";
 import { changesOf } from "../../src/campaign/tune/baseline.ts";
 import type { Rated } from "../../src/campaign/tune/rating.ts";
+import { remarksOn } from "../../src/campaign/tune/remarks.ts";
 import type { StudyInput } from "../../src/campaign/tune/study.ts";
 import { Measured } from "../../src/metrics/measured.ts";
 import { measureOf } from "../../src/metrics/words.ts";
@@ -79,8 +80,13 @@ function isExcused({ mayLackClients }: Experiment, load: Load, { readings }: Rat
   return mayLackClients?.(load) === true && samples.some(({ isRough }) => isRough);
 }
 
-function errorOf(name: string, value: number, [truth, resolution = 0]: Truth): string[] {
-  const isClose = Math.abs(value - truth) <= TOLERANCE * truth + resolution;
+function errorOf(
+  name: string,
+  value: number,
+  [truth, resolution = 0]: Truth,
+  isLowerBound = false,
+): string[] {
+  const isClose = (isLowerBound ? value - truth : Math.abs(value - truth)) <= TOLERANCE * truth + resolution;
   return isClose ? [] : [`${name} is ${value}, and not ${truth}`];
 }
 
@@ -92,10 +98,11 @@ it.each(calibrations)("a study recovers the programmed values: $name", ({ name, 
     const limits = limit ? { [limit.metric]: limit.value } : {};
     for (const [i, own] of (await study(experiment, loads, { metrics, limits, seeds: 2 })).entries()) {
       if (isExcused(experiment, loads[i], own)) continue;
+      const isBound = experiment.mayOverload?.(loads[i]) && own.lowerBounds?.includes("throughput");
       const truths = Object.entries(experiment.truths(loads[i]));
       const [[, [, resolution]]] = truths;
       const errors = [
-        ...truths.flatMap(([metric, truth]) => errorOf(metric, own.figures[metric]?.value, truth)),
+        ...truths.flatMap(([metric, truth]) => errorOf(metric, own.figures[metric]?.value, truth, isBound)),
         ...outages.flatMap((truth, entry) =>
           ["typical", "longest"].flatMap((figure) =>
             errorOf(`the ${figure} outage of fault ${entry}`, own.outages?.[entry]?.[figure], [
@@ -131,6 +138,31 @@ it("the median and the p99 latency recover the round trip of a study's network",
     const truth = roundTripMs + program.latencyMs;
     expect(metrics.flatMap((metric) => errorOf(metric, figures[metric].value, [truth]))).toEqual([]);
   }));
+
+it.each([{}, { faultSchedule: [{ at: 2, fault: "pause", target: "follower" }] }])(
+  "a queue that outlasts the timeout is not taken for a low capacity: %j",
+  async (plan) => {
+    const program = { latencyMs: 40, capacity: 30 };
+    const experiment = { program, plan } as Experiment;
+    const loads = [
+      { concurrency: 12, rate: 0 },
+      { concurrency: 52, rate: 0 },
+      { concurrency: 200, rate: 90 },
+    ].map((load) => ({ ...load, duration: 6, timeout: 1 }));
+    const metrics = ["throughput"];
+    const rated = await study(experiment, loads, { metrics, goal: "throughput", seeds: 2 });
+    const [calm, congested, offered] = rated;
+    expect(errorOf("throughput", calm.figures.throughput.value, [program.capacity, 1])).toEqual([]);
+    expect(calm.lowerBounds).toBeUndefined();
+    expect(congested.figures.throughput.value).toBeLessThan(program.capacity / 2);
+    expect(congested.lowerBounds).toContain("throughput");
+    expect(congested.standing).toBeOneOf(["undecided", "doubtful"]);
+    expect(congested.obstacle).toContain("capacity is unknown");
+    expect(remarksOn({ metrics, limits: {} }, rated, []).join()).toContain(
+      `With ${congested.setting} and ${offered.setting}, requests waited until they timed out`,
+    );
+  },
+);
 
 it("a setting that cannot matter never wins", () =>
   forStories(cases({ quick: 2, long: 10 }), "irrelevant settings", async (dice) => {
@@ -188,6 +220,30 @@ it("a store does not get a better mean outage by adding a short outage", () =>
     const [sound, flawed] = rated.map(({ figures }) => figures.outage.value);
     expect(flawed).toBeLessThan(sound);
     expect(changesOf(study, rated[1], rated).map(({ verdict }) => verdict)).toEqual(["undecided"]);
+  }));
+
+it("a fault under which the service was down is never shown as harmless", () =>
+  forStories(cases({ quick: 2, long: 6 }), "overlapping faults", async (dice) => {
+    const [length, delay] = [dice.oneOf([2, 3]), dice.oneOf([0.5, 1.2])];
+    const faultSchedule = [
+      { at: 0.5, fault: "pause", target: "follower", duration: 6 },
+      { at: 2, fault: "kill", target: "leader", duration: 4 },
+      { at: 2 + delay, fault: "kill", target: "follower", duration: 0.3 },
+    ];
+    const program = { latencyMs: 5, failoversMs: [1_000 * length] };
+    const experiment = { program, plan: { nodes: 7, faultSchedule } } as Experiment;
+    const fields = { metrics: ["outage"], limits: { outage: 0.9 * length }, seeds: 2 };
+    const [{ outages, keepsLimits }] = await study(
+      experiment,
+      [{ duration: 7, rate: 40, timeout: 1 }],
+      fields,
+    );
+    expect(outages[0]).toMatchObject({ longest: 0, isShared: true });
+    expect([
+      ...errorOf("the first kill's outage", outages[1].typical, [length, 0.1]),
+      ...errorOf("the second kill's outage", outages[2].typical, [length - delay, 0.1]),
+    ]).toEqual([]);
+    expect(keepsLimits).toBe(false);
   }));
 
 it("a run's report has the latencies of a night, which leave out handshakes", () =>

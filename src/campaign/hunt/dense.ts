@@ -5,7 +5,7 @@ import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import type { Fault } from "../../../core/fault.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import { median } from "../../../core/statistics.ts";
+import { lowerMedian } from "../../../core/statistics.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { isOutage } from "../../search/dense/outages.ts";
 import { type DenseOptions, densePlan } from "../../search/dense/plan.ts";
@@ -98,7 +98,9 @@ export class FailoverEstimate {
   get ratio(): number {
     const guess = USUAL_RATIO * (1 << this.#doublings);
     // A light load with overlapping outages measures roughly, so the guess counts as one more measurement.
-    return median(this.#space.deterministic || !this.isMeasured ? [guess, ...this.#ratios] : this.#ratios);
+    return lowerMedian(
+      this.#space.deterministic || !this.isMeasured ? [guess, ...this.#ratios] : this.#ratios,
+    );
   }
 
   absorb(plan: PlanInput, { failoverSeconds, elections, hasInferredLeader }: Observation): void {

@@ -6,7 +6,7 @@
 import type { Fault } from "../../../core/fault.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import type { Random } from "../../../core/runtime/random.ts";
-import { median } from "../../../core/statistics.ts";
+import { lowerMedian } from "../../../core/statistics.ts";
 import type { Allowance, Cost } from "../observation/cost.ts";
 import type { Size } from "./draft.ts";
 
@@ -106,9 +106,9 @@ export class Sizer {
     const warm = preferring(this.#samples, ({ isCold }) => !isCold);
     const undisturbed = preferring(warm, ({ restarts }) => restarts === 0);
     return {
-      boot: median(warm.map(({ boot }) => boot)),
-      operation: Math.max(0.0001, median(undisturbed.map(perOperation))),
-      end: median(warm.map(({ end }) => end)),
+      boot: lowerMedian(warm.map(({ boot }) => boot)),
+      operation: Math.max(0.0001, lowerMedian(undisturbed.map(perOperation))),
+      end: lowerMedian(warm.map(({ end }) => end)),
     };
   }
 }

@@ -7,7 +7,7 @@ import { RunResultFields } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { isInferred } from "../../../core/runner/store/leaders.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import { median } from "../../../core/statistics.ts";
+import { lowerMedian } from "../../../core/statistics.ts";
 import { timelineOf } from "../../../core/timeline/timeline.ts";
 import { leadersOf } from "../../../reports/explain/leadership.ts";
 import { resultOf, TrialResultFields } from "../trial.ts";
@@ -91,5 +91,8 @@ export function failoversIn(run: Run): { elections: number; failoverSeconds?: nu
     .map(({ from }) => from)
     .filter((time) => time > (timeline.faults[0]?.from ?? Infinity));
   const lengths = timeline.failovers(elections).map(({ length }) => length / SECOND);
-  return { elections: elections.length, ...(lengths.length > 0 && { failoverSeconds: median(lengths) }) };
+  return {
+    elections: elections.length,
+    ...(lengths.length > 0 && { failoverSeconds: lowerMedian(lengths) }),
+  };
 }

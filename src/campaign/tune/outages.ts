@@ -8,6 +8,7 @@ import { playOf } from "../../../core/script/play.ts";
 import { median, pValue, sumOf } from "../../../core/statistics.ts";
 import type { Measured } from "../../metrics/measured.ts";
 import { ownOutageOf } from "../../metrics/shared-outages.ts";
+import { downtimeOf } from "../../metrics/statistics/ratio.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 
@@ -17,6 +18,8 @@ const Subject = z.object({
   entry: z.number().exactOptional(),
   /** Set if the load ended before an outage did. */
   isLowerBound: z.boolean().exactOptional(),
+  /** Set if the service was down under the fault, in an outage whose whole length is listed under another fault. */
+  isShared: z.boolean().exactOptional(),
 });
 
 /** One injection of a fault in one run. `seconds` is 0 if the fault did not interrupt the service. */
@@ -46,12 +49,13 @@ export function outagesOfRun(measured: Measured, plan: Plan): InjectionOutage[] 
   return measured.attemptedFaults.flatMap((span) => {
     const [entry] = entries.get(span.fault)?.shift() ?? [];
     if (!measured.faults.includes(span)) return [];
-    const { length, isOpen } = ownOutageOf(measured, span);
+    const { length, isOpen, isShared } = ownOutageOf(measured, span);
     return {
       fault: span.fault,
       ...(entry !== undefined && { entry }),
       seconds: length / SECOND,
       ...(isOpen && { isLowerBound: true }),
+      ...(isShared && { isShared }),
     };
   });
 }
@@ -70,6 +74,7 @@ export function outagesByFault(all: readonly InjectionOutage[]): FaultOutages[] 
         typical: lengths.length > 0 ? median(lengths) : 0,
         longest: lengths.reduce((most, each) => Math.max(most, each), 0),
         ...(same.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
+        ...(same.some(({ isShared }) => isShared) && { isShared: true }),
       };
     })
     .sort((a, b) => (a.entry ?? Infinity) - (b.entry ?? Infinity) || (a.fault < b.fault ? -1 : 1));
@@ -85,7 +90,7 @@ export function hasMoreOutages(own: readonly Reading[], other: readonly Reading[
 }
 
 function tallyOf(readings: readonly Reading[]): Record<"times" | "tries" | "seconds", number> {
-  const all = readings.flatMap(({ outages = [] }) => outages.map(({ seconds }) => seconds));
+  const all = readings.flatMap(({ outages = [] }) => outages.map(downtimeOf));
   return { times: all.filter((seconds) => seconds > 0).length, tries: all.length, seconds: sumOf(all) };
 }
 

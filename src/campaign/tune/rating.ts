@@ -349,6 +349,8 @@ function obstacleTo(
   if (alike === seeds || (verdict === "equivalent" && 2 * alike > seeds))
     return `${SAME_RUN} with ${alike} of ${seeds} seeds, so the runs do not exercise the difference between them`;
   const [isOwnBound, isBestBound] = [own, best].map(({ lowerBounds }) => lowerBounds?.includes(goal));
+  if (isOwnBound && own.readings.some(({ samples }) => samples[goal]?.isCongested))
+    return `the requests of ${own.setting} waited until they timed out, so its capacity is unknown`;
   if (isThroughput(goal) && (isOwnBound || (isBestBound && verdict === "equivalent")))
     return own.readings.some(({ capacity }) => capacity)
       ? "the load could not be raised until they fell behind"

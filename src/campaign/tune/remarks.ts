@@ -139,8 +139,15 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Rema
     ramped.length > 0 &&
       `The throughput is the capacity: the study raised the load in steps until the system fell behind${isLimited ? " or broke a limit" : ""}.${others.length > 0 ? ` It measured ${listed(others)} at the first step, with ${ratesOf(ramped)} requests a second.` : ""}`,
   ];
+  const congested = rated
+    .filter(({ readings }) =>
+      readings.some(({ samples }) => metrics.some((name) => samples[name]?.isCongested)),
+    )
+    .map(({ setting }) => setting);
   const warnings = [
     ...ceilings,
+    congested.length > 0 &&
+      `With ${listed(few([...new Set(congested)], ""))}, requests waited until they timed out. The throughput counts only the responses that came in time, so the capacity may be far higher. Lower the concurrency or the rate, or raise the timeout.`,
     fixed.length > 0 &&
       `The rate is fixed at ${ratesOf(fixed)} requests a second, so a configuration that keeps up shows only the offered load, and not its capacity. ${advice}`,
   ];

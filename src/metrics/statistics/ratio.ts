@@ -73,8 +73,13 @@ interface Runs {
   readonly readings: readonly {
     readonly seed: number;
     readonly samples: { readonly [metric: string]: Sample };
-    readonly outages?: readonly { readonly seconds: number }[];
+    readonly outages?: readonly Parameters<typeof downtimeOf>[0][];
   }[];
+}
+
+/** What a fault adds to the time without service. A shared outage counts under the fault that has its whole length. */
+export function downtimeOf(outage: { readonly seconds: number; readonly isShared?: boolean }): number {
+  return outage.isShared ? 0 : outage.seconds;
 }
 
 /** A pair for each seed that both have run. A seed without data for both gives a pair of zeros. */
@@ -98,7 +103,7 @@ export function criteriaFor(
   other: Pick<Runs, "readings">,
 ): Pick<Criteria, "isGeometric" | "isMaximum" | "alsoHolds"> {
   const downtime = ({ readings }: Pick<Runs, "readings">): number =>
-    meanOf(readings.flatMap(({ outages = [] }) => outages.map(({ seconds }) => seconds))) ?? Number.NaN;
+    meanOf(readings.flatMap(({ outages = [] }) => outages.map(downtimeOf))) ?? Number.NaN;
   const ratio = metric.isMeanOfOutages ? downtime(own) / downtime(other) : Number.NaN;
   return {
     isGeometric: isGeometric(metric),

@@ -72,8 +72,8 @@ function titleOf({ fault, entry }: FaultOutages, rated: readonly Rated[]): strin
 
 function cellOf(outages: FaultOutages | undefined): Text {
   if (outages === undefined) return span("muted", "not injected");
-  const { typical, longest, isLowerBound, injections, interruptions } = outages;
-  if (interruptions === 0) return { text: "none", value: 0 };
+  const { typical, longest, isLowerBound, isShared, injections, interruptions } = outages;
+  if (interruptions === 0) return { text: isShared ? "only with a later fault" : "none", value: 0 };
   const share = interruptions < injections ? ` in ${interruptions} of ${injections}` : "";
   return {
     text: `${figure(typical)} s (${isLowerBound ? "over " : ""}${figure(longest)} s)${share}`,

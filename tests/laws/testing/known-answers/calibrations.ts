@@ -1,6 +1,6 @@
 /** For each metric, a program of the store under which the metric's true value is known. */
 import type { Json } from "../../../../core/history/op.ts";
-import { median, sumOf } from "../../../../core/statistics.ts";
+import { sumOf } from "../../../../core/statistics.ts";
 import type { Dice } from "../drawing.ts";
 import type { Program } from "./program.ts";
 
@@ -25,6 +25,8 @@ export interface Experiment<Metric extends string = string> {
   clients?(load: Load): number;
   /** Whether the load may need more clients than a study ever uses. The study must then say that its figures are rough. */
   mayLackClients?(load: Load): boolean;
+  /** Whether the load queues for about as long as its timeout. The study may then give only a lower bound of a capacity. */
+  mayOverload?(load: Load): boolean;
   /** Replaces the load's rate: the study raises an "open" rate itself, and 0 is as fast as possible. */
   readonly rate?: "open" | 0;
   truths(load: Load): { readonly [metric in Metric]: Truth };
@@ -63,15 +65,20 @@ function perHour(everyMs: number | undefined, seconds: number): Truth {
 }
 
 interface Deaths extends Omit<Experiment, "truths"> {
-  /** The programmed outages and their mean, in seconds. */
+  /** The programmed outages, their mean and their median, in seconds. */
   readonly lengths: readonly number[];
   readonly mean: number;
+  readonly median: number;
   resolution(load: Load): number;
 }
 
 /** Leaders die, and so do followers, which interrupts nothing. */
 function deaths(dice: Dice): Deaths {
-  const lengths = dice.oneOf([[1.5], [1, 2], [1, 2.5, 1.2]]);
+  const { lengths, median } = dice.oneOf([
+    { lengths: [1.5], median: 1.5 },
+    { lengths: [1, 2], median: 1.5 },
+    { lengths: [1, 2.5, 1.2], median: 1.2 },
+  ]);
   const harmless = Array<number>(dice.oneOf([0, 1, 1, 2, 2])).fill(0);
   const outages = dice.oneIn(2) ? [...harmless, ...lengths] : [...lengths, ...harmless];
   let end = 0.5;
@@ -99,6 +106,7 @@ function deaths(dice: Dice): Deaths {
       program.withoutLeader === "drops" && concurrency === undefined && rate * timeout > 200,
     lengths,
     mean: sumOf(lengths) / lengths.length,
+    median,
     // The first request after an outage may go to the dead node, and the second may need a new connection.
     resolution: ({ rate }) => 2 / rate + (program.latencyMs + program.connectMs) / 1_000,
   };
@@ -145,13 +153,14 @@ export const calibrations: readonly Calibration[] = [
       plan: { faultSchedule: [{ at: 2, fault: "pause", target: "follower" }] },
       least: { duration: 3, rate: 20 },
       rate: 0,
+      mayOverload: ({ concurrency = 10, timeout }) => concurrency / capacity > 0.7 * timeout,
       // The paused node never sends the responses that its clients are waiting for.
       truths: ({ concurrency = 10, duration }) => ({ throughput: [capacity, concurrency / 3 / duration] }),
     };
   }),
 
   calibration("deaths of nodes", ["outage", "longest-outage", "failover", "leader-changes"], (dice) => {
-    const { lengths, mean, resolution, ...experiment } = deaths(dice);
+    const { lengths, mean, median, resolution, ...experiment } = deaths(dice);
     const longest = Math.max(...lengths);
     const isKept = dice.oneIn(3);
     return {
@@ -160,14 +169,14 @@ export const calibrations: readonly Calibration[] = [
       truths: (load) => ({
         outage: [mean, resolution(load)],
         "longest-outage": [longest, resolution(load)],
-        failover: [median(lengths), resolution(load)],
+        failover: [median, resolution(load)],
         "leader-changes": [lengths.length],
       }),
     };
   }),
 
   calibration("deaths of nodes, with a limit on the mean", ["mean-outage"], (dice) => {
-    const { lengths: _, mean, resolution, ...experiment } = deaths(dice);
+    const { lengths: _, median: __, mean, resolution, ...experiment } = deaths(dice);
     return {
       ...experiment,
       limit: { metric: "mean-outage", value: 1.3 * mean, isKept: true },
