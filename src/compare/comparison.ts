@@ -39,6 +39,8 @@ const Difference = z
       .exactOptional(),
     /** For a suite's figure: with how many seeds both sides have measured it. */
     seeds: z.number().exactOptional(),
+    /** For a figure of a whole suite without a limit: the least rise that the seeds rule out, such as "12%" or "0.01 s". */
+    ruledOut: z.string().exactOptional(),
     /** Set if every seed has given both sides exactly the same figures, which needs no statistics. */
     isIdentical: z.boolean().exactOptional(),
     /** The limit of a tuning by which both sides were checked. */

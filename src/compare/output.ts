@@ -27,12 +27,13 @@ import {
 import { withEachFindingOnce } from "./findings.ts";
 import { headlineOf } from "./headline.ts";
 import { nextSteps } from "./next-steps.ts";
+import { ruledOutIn } from "./ruled-out.ts";
 import { withCellsAsTests } from "./suites.ts";
 import { columnOf, intervalsOf, isNotable, resultOf, tablesOf, wordsOf } from "./tables.ts";
 import { isCutOff } from "./timeouts.ts";
 
 const LEGEND =
-  '"Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows.';
+  '"Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows. A loss does not count if it is "within" the margin, "under" the least difference that matters, or "not proven" by the runs. A figure that "differs" has not decided the answer.';
 const MORE_RUNS =
   "To decide, compare many seeds: settings with faultline tune, or commits with suite --against.";
 const IDENTICAL =
@@ -115,6 +116,7 @@ function originOf({ a, b }: Comparison, sides: Sides): string[] {
 function caveatsOf(comparison: Comparison): string[] {
   const doubts = comparison.worse ? [] : doubtsIn(comparison);
   return [
+    ...ruledOutIn(comparison),
     ...doubts.slice(1, MOST_DOUBTS),
     ...(comparison.kind === "runs" && doubts.length > 0 ? [MORE_RUNS] : []),
     ...(comparison.remarks ?? []),

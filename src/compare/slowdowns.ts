@@ -13,7 +13,7 @@ import {
 } from "../campaign/suite/limits/decision.ts";
 import { hasFigures } from "../campaign/suite/trial.ts";
 import { methodOf } from "../metrics/methods.ts";
-import { isMuchHigher } from "../metrics/metric.ts";
+import { isMostlyBounds, isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
 import { SEEDS_FOR_RARE_EVENTS } from "../metrics/statistics/rare.ts";
@@ -21,6 +21,7 @@ import { isGeometric, logOf } from "../metrics/statistics/ratio.ts";
 import { COMPARED, type ComparedMetric, isWatched, possible } from "../metrics/table.ts";
 import type { Assessment, ComparedSuite, ComparedTrial, Rules } from "./assessment.ts";
 import { type Difference, LETTERS, percentOf } from "./comparison.ts";
+import { ruledOutBy } from "./ruled-out.ts";
 import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 
 /** The evidence is thin unless it rules out a slowdown by this factor. */
@@ -190,6 +191,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const isOpen = decision?.result === "open" ? decision.wantsRuns : isImprecise || isEarly;
   const weight =
     isWhole && metric === "failover" ? WEIGHTS.failover : WEIGHTS[isSuspect || doubt ? "suspect" : "open"];
+  const isBounded = !isFew && !isMostlyBounds(inB.bounds, inB.times);
   const row = (): Difference => ({
     name: nameOf(series),
     a: rules.isInterim ? "" : meanIn(figure, pairs, "a"),
@@ -199,6 +201,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
     ...(figure.percentile !== undefined && timedOutIn((side) => timedOutShare(series, side))),
     ...(isUnchanged && { isIdentical: true }),
     ...(!isFew && { change: { ratio, confidence, margin: limit } }),
+    ...(isWhole && !isStated && !isUnchanged && isBounded && ruledOutBy(figure, likely.high, staysWithin(0))),
     ...(doubt && { doubt }),
   });
   const isDeclared = isStated

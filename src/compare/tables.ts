@@ -16,6 +16,7 @@ import {
   type Value,
 } from "./comparison.ts";
 import { namesOfFindings } from "./findings.ts";
+import { whyTolerated } from "./ruled-out.ts";
 import { SETTINGS } from "./settings.ts";
 import { isCutOff, lowerBoundOf } from "./timeouts.ts";
 
@@ -155,5 +156,7 @@ export function resultOf(row: Titled): Span | undefined {
   if (isCutOff(row) && !isNotable(row) && !isIdentical) return span("unknown", "not measurable");
   if (seeds && standing === "other") return span("unknown", "slower");
   if (isNew) return span("invalid", "new");
+  const excuse = isNotable(row) ? undefined : whyTolerated(row);
+  if (excuse) return span("muted", excuse);
   return doubt === undefined || standing === "worse" ? STANDINGS[standing] : UNDECIDED;
 }
