@@ -89,7 +89,7 @@ describe("the matrix", () => {
       mostly: 2,
       mostlySeen: 1,
       medianCpuSeconds: 4,
-      medianFaults: 1,
+      medianFaults: 2,
       medianOperations: 4,
     });
   });
