@@ -13,8 +13,10 @@ import { between, int, positive, share } from "./plan/bounds.ts";
 import { Case } from "./plan/case.ts";
 import { declaredFields, type Facts, marks, ROLES, seconds, setting, spelled } from "./plan/facts.ts";
 import { inert } from "./plan/inert.ts";
+import { marked } from "./plan/option-marks.ts";
 import { BANDWIDTH, CPU_SHARE, DATA_SIZE, VALUE_SIZE } from "./plan/quantities.ts";
 import { RegionOptions } from "./plan/regions.ts";
+import { Target } from "./plan/target.ts";
 import { MALFUNCTIONS } from "./result/error-kinds.ts";
 import { isCondition, Step, valueOfFault } from "./script/steps.ts";
 import { InvalidSetting, UsageError } from "./usage-error.ts";
@@ -169,12 +171,9 @@ export const ScheduledFault = z.strictObject({
     .describe(
       "seconds until the fault is healed; the default is the plan's `faultDuration`, and without that the fault lasts until the load ends",
     ),
-  target: z
-    .string()
-    .optional()
-    .describe(
-      "the nodes that the fault hits, or the sides of a partition; the default is the plan's `target`",
-    ),
+  target: Target.optional().describe(
+    "the nodes that the fault hits, or the sides of a partition; the default is the plan's `target`",
+  ),
   value: json
     .optional()
     .describe("the fault's parameters, as in a script; Faultline picks them at random if left out"),
@@ -301,7 +300,7 @@ export const PlanFields = declaredFields({
     "a list of faults that start at fixed times during the load, instead of at random times",
   ),
   target: setting("condition", { limitsHunt: "always", decides: "targets", needs: "ownRule" })(
-    inert(z.string()).optional(),
+    inert(Target).optional(),
     "which nodes faults hit; random by default",
   ),
   bandwidthLimit: setting("condition", { needs: "ownRule" })(
@@ -364,7 +363,16 @@ export const PlanFields = declaredFields({
     int(0, Number.MAX_SAFE_INTEGER).optional(),
     "in the simulator, a separate random seed for booting the system and for the workload's `setup`; the rest of the run uses `seed`",
   ),
-  bug: setting("name")(inert(z.string()).default(""), "a planted bug to switch on"),
+  bug: setting("name")(
+    marked(
+      {
+        givesUp: (bug) =>
+          bug !== "" && { guarantee: "correctness", risk: `the planted bug ${bug} is switched on` },
+      },
+      inert(z.string()).default(""),
+    ),
+    "a planted bug to switch on",
+  ),
   budget: setting("size")(
     spelled("number", z.number().int().positive().max(Number.MAX_SAFE_INTEGER)).default(20_000_000),
     "steps each checker may take before its verdict is unknown",
@@ -554,7 +562,8 @@ function wording(schema: z.ZodType, issue: z.core.$ZodIssue): string {
   const given = JSON.stringify(issue.input) ?? String(issue.input);
   switch (issue.code) {
     case "invalid_type":
-      return `${given} is not ${TYPES[issue.expected] ?? issue.expected}`;
+      // A schema's own message is a remedy.
+      return `${given} is not ${TYPES[issue.expected] ?? issue.expected}${issue.message.startsWith("Invalid input") ? "" : `; ${issue.message}`}`;
     case "too_small":
       if (issue.origin === "array" && issue.minimum > 1)
         return `${given} is too short; it needs ${issue.minimum} items`;

@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { Json } from "../history/op.ts";
 import { between, int } from "../plan/bounds.ts";
 import { spelled } from "../plan/facts.ts";
+import { Target } from "../plan/target.ts";
 
 const seconds = spelled("seconds", between(0, 1_000_000));
 
@@ -25,7 +26,7 @@ export const Step = z
       ),
     times: int(1, 10_000).optional().describe("how many times the call is made"),
     fault: z.string().optional().describe("a fault to inject"),
-    target: z.string().optional().describe("the nodes that the fault hits, or the sides of a partition"),
+    target: Target.optional().describe("the nodes that the fault hits, or the sides of a partition"),
     duration: seconds
       .optional()
       .describe("seconds until the fault is healed; the next steps run in the meantime"),

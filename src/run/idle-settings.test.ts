@@ -13,6 +13,18 @@ it.each<[PlanInput, RegExp]>([
   [{ faults: ["partition", "compact"], target: "one" }, /no effect on compact,/],
   [{ script: [], rate: 5 }, /^f: rate .* script/],
   [{ etcd: { electionMs: 500 } }, /^f: etcd.electionMs .* the system is raftkv/],
+  [
+    { system: "etcd", etcd: { electionMs: 500, flags: ["--election-timeout", "900"] } },
+    /^f: etcd.electionMs has no effect: etcd.flags overrides it with --election-timeout 900$/,
+  ],
+  [
+    { system: "etcd", etcd: { preVote: false, flags: ["--pre-vote", "--log-level=warn"] } },
+    /etcd.preVote .* --pre-vote$/,
+  ],
+  [
+    { system: "etcd", etcd: { leaseCheckpoints: true, flags: ["--feature-gates=LeaseCheckpoint=false"] } },
+    /etcd.leaseCheckpoints/,
+  ],
   [{ docker: { baseImage: "node" } }, /the backend is simulated/],
   [{ place: "processes", simulatedClock: { readMs: 1 } }, /the backend is processes/],
   [{ availability: { minority: 5 } }, /neither a minority test nor a script/],
@@ -52,4 +64,9 @@ it("says that an empty group removes nothing", () => {
   const layers = [layerIn("a", plan), layerIn("b", { network: {} })];
   expect(idleSettings([{ plan, layers }], builtins)).toEqual([expect.stringContaining("network.loss")]);
   expect(idleSettings([{ plan, layers: layers.toReversed() }], builtins)).toEqual([]);
+});
+
+it("does not warn of flags that agree with an option, or concern another", () => {
+  const flags = ["--election-timeout=500", "--snapshot-count=5"];
+  expect(idle({ system: "etcd", etcd: { electionMs: 500, flags } })).toEqual([]);
 });

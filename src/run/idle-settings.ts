@@ -5,6 +5,7 @@ import { kindOf } from "../../cluster/simulator/programs/launch.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Declared, Facts } from "../../core/plan/facts.ts";
 import { type Settings, settingAt } from "../../core/plan/layers.ts";
+import { overrideOf } from "../../core/plan/option-marks.ts";
 import { providedBy } from "../../core/plan/services.ts";
 import { factsOf, PlanFields, type PlanInput, statedSteps } from "../../core/plan.ts";
 import { isOpenLoop } from "../../core/runner/arrivals.ts";
@@ -17,6 +18,7 @@ import { faultsFor, isDeterministic, type Registry, workloadOf } from "../regist
 import { byPath } from "../settings/spellings.ts";
 import { checkersOfPlan } from "./assemble.ts";
 import { usesTarget, whyOverridden } from "./idle-fields.ts";
+import { groupsOfSystem } from "./option-groups.ts";
 import { type Frame, frameOf } from "./resolve.ts";
 import { storeOf } from "./stores.ts";
 
@@ -121,6 +123,9 @@ function whyIdle(path: string, subject: Subject): string | undefined {
   const { plan, input, isSearched } = subject;
   const [field = ""] = path.split(".");
   if (!(field in PlanFields.shape) && field !== plan.system) return `the system is ${plan.system}`;
+  const groups = field === plan.system || field === "services" ? groupsOfSystem(subject.system, plan) : [];
+  const [override] = groups.flatMap((group) => overrideOf(path, group) ?? []);
+  if (override !== undefined) return override;
   // A search writes scripts of its own.
   const overridden = isSearched && plan.script === undefined ? undefined : whyOverridden(field, plan);
   const { needs } = factsOf(field);

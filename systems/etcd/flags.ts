@@ -6,7 +6,7 @@ import type { EtcdOptions, EtcdServiceOptions } from "./options.ts";
 const SINCE = { catchUpEntries: "3.5.14", compactionSleepMs: "3.5.16" } as const;
 const STORES_CHECKPOINTS = "3.5.2";
 /** From this version on, experimental flags have lost their prefix, and switches among them are feature gates. */
-const GRADUATED = "3.7.0";
+export const GRADUATED = "3.7.0";
 /** Any bytes will do for the key of a test's tokens, if all nodes have the same: these they have, also in containers. */
 export const webTokens = (ttl: string): string => `jwt,sign-method=HS256,priv-key=/proc/version,ttl=${ttl}`;
 

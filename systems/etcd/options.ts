@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { int } from "../../core/plan/bounds.ts";
 import { type MechanismName, through } from "../../core/plan/mechanisms.ts";
+import { marked, RENEWED_LEASES } from "../../core/plan/option-marks.ts";
+import { checkpointsLeases, overridingFlag, weakeningsOfFlags } from "./extra-flags.ts";
 
 /** The mechanisms of the flags that operators tune. */
 const FLAGS: readonly (readonly [RegExp, MechanismName])[] = [
@@ -51,7 +53,13 @@ export const EtcdOptions = z.strictObject({
   preVote: through("campaigns", z.boolean().optional().describe("Pre-Vote")),
   leaseCheckpoints: through(
     "inherited leases",
-    z.boolean().optional().describe("the remaining TTL of leases is replicated, and from 3.5.2 persisted"),
+    marked(
+      {
+        givesUp: (isOn, { flags }: { flags: readonly string[] }) =>
+          !checkpointsLeases(isOn, flags) && RENEWED_LEASES,
+      },
+      z.boolean().optional().describe("the remaining TTL of leases is replicated, and from 3.5.2 persisted"),
+    ),
   ),
   authToken: z.enum(["simple", "jwt"]).optional().describe("the kind of tokens"),
   corruptCheckMs: through(
@@ -64,10 +72,13 @@ export const EtcdOptions = z.strictObject({
     .describe("whether clients connect by TLS; with `mutual` they need a certificate"),
   flags: through(
     mechanismsOfFlags,
-    z
-      .array(z.string())
-      .default([])
-      .describe("additional command-line arguments for etcd, as a list with one argument in each item"),
+    marked(
+      { givesUp: weakeningsOfFlags, overrides: overridingFlag },
+      z
+        .array(z.string())
+        .default([])
+        .describe("additional command-line arguments for etcd, as a list with one argument in each item"),
+    ),
   ),
 });
 export type EtcdOptions = z.infer<typeof EtcdOptions>;

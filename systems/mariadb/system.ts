@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
+import { marked } from "../../core/plan/option-marks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { defineSystem } from "../define.ts";
 import { sqlClients } from "../sql/clients.ts";
@@ -10,6 +11,7 @@ import {
   checking,
   type Guarantee,
   LEVELS,
+  LOST_UPDATES,
   READ_COMMITTED,
   READ_UNCOMMITTED,
   SERIALIZABLE,
@@ -23,10 +25,13 @@ import { mariadbTenancy } from "./tenancy.ts";
 
 const MariadbOptions = z.object({
   ...sqlOptions,
-  snapshotIsolation: z
-    .boolean()
-    .default(false)
-    .describe("`innodb_snapshot_isolation`, on any version that has it"),
+  snapshotIsolation: marked(
+    {
+      givesUp: (isOn, { isolation }: { isolation: string }) =>
+        !isOn && isolation === "repeatable-read" && LOST_UPDATES,
+    },
+    z.boolean().default(false).describe("`innodb_snapshot_isolation`, on any version that has it"),
+  ),
   ...migrationOptions,
   binary: z.string().min(1).optional().describe("the program `mariadbd`; by default Debian's, else the PATH"),
   image: z.string().min(1).default("mariadb:10.11").describe("the image in Docker"),

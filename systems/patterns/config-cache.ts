@@ -6,6 +6,7 @@
 import { z } from "zod";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
 import { noter } from "../../core/cluster/client-notes.ts";
+import { STALE_READS, weakerAt } from "../../core/plan/option-marks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { defineSystem } from "../define.ts";
 
@@ -14,7 +15,7 @@ export const configCache = defineSystem({
   summary: "a model: a configuration service whose clients may fall back to their cache",
   options: z.object({
     /** What a read returns if the service is unreachable: an error, or the cached value. */
-    fallback: z.enum(["error", "cache"]).default("error"),
+    fallback: weakerAt("cache", STALE_READS, z.enum(["error", "cache"]).default("error")),
   }),
   defaults: { nodes: 3, faults: ["partition"] },
   // The settings are not durable, so nothing here kills a node.

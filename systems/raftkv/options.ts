@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { int } from "../../core/plan/bounds.ts";
 import { through } from "../../core/plan/mechanisms.ts";
+import { RENEWED_LEASES, weakerAt } from "../../core/plan/option-marks.ts";
 import { DEFAULT_LIMITS } from "./node/options.ts";
 
 /** Settings of the built-in store in test runs. Sizes are small, so that short runs take snapshots and cut segments. */
@@ -14,14 +15,25 @@ export const RaftKvOptions = z.strictObject({
   preVote: through("campaigns", z.boolean().default(true).describe("Pre-Vote (Raft dissertation, 9.6)")),
   checkQuorum: through(
     "campaigns",
-    z.boolean().default(true).describe("a leader without a quorum steps down"),
-  ),
-  readMode: z
-    .enum(["safe", "lease"])
-    .default("safe")
-    .describe(
-      "how linearizable reads are confirmed: by a round of heartbeats, or by the leader's lease, which trusts clocks",
+    weakerAt(
+      false,
+      { guarantee: "liveness", risk: "a leader that can send but not receive prevents an election" },
+      z.boolean().default(true).describe("a leader without a quorum steps down"),
     ),
+  ),
+  readMode: weakerAt(
+    "lease",
+    {
+      guarantee: "linearizability",
+      risk: "a read may return stale data if the leader is paused or its clock is slow",
+    },
+    z
+      .enum(["safe", "lease"])
+      .default("safe")
+      .describe(
+        "how linearizable reads are confirmed: by a round of heartbeats, or by the leader's lease, which trusts clocks",
+      ),
+  ),
   snapshotEvery: through(
     "snapshots",
     int(5).default(1_000).describe("applied entries between two snapshots"),
@@ -78,7 +90,11 @@ export const RaftKvOptions = z.strictObject({
   ),
   leaseCheckpoints: through(
     "inherited leases",
-    z.boolean().default(true).describe("replicate the remaining TTL of leases"),
+    weakerAt(
+      false,
+      RENEWED_LEASES,
+      z.boolean().default(true).describe("replicate the remaining TTL of leases"),
+    ),
   ),
   leaseCheckpointMs: through(
     "inherited leases",

@@ -1,19 +1,52 @@
 /** How Redis is set up, and how its clients use it. */
 import { z } from "zod";
+import { marked, type Setup, type Weakening, weakerAt } from "../../core/plan/option-marks.ts";
 import type { Plan } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
+export type Topology = "single" | "sentinel" | "independent";
+type Connected = { readonly topology?: Topology | undefined };
+
+const LOST_IN_CRASH: { readonly [persistence: string]: string } = {
+  "aof-everysec": "a power failure may lose the writes of the last second or two",
+  rdb: "a crash loses the writes since the last snapshot",
+  stock: "a crash may lose the writes of up to an hour",
+  none: "a restart loses all data",
+};
+
+function lossOfWrites(risk: string | false | undefined): Weakening | undefined {
+  return risk ? { guarantee: "durability", risk } : undefined;
+}
+
+/** Marks a number of replicas that protects nothing if it is 0. */
+function replicasAgainst(risk: string, schema: z.ZodDefault<z.ZodNumber>): z.ZodDefault<z.ZodNumber> {
+  const givesUp = (count: number, options: Connected, plan: Setup): Weakening | undefined =>
+    lossOfWrites(count === 0 && topologyOf(plan, options) === "sentinel" && risk);
+  return marked({ givesUp }, schema);
+}
+
 export const RedisOptions = z.object({
-  topology: z
-    .enum(["single", "sentinel", "independent"])
-    .optional()
-    .describe("how nodes are connected (by default `single` for one node, and `sentinel` for more)"),
-  persistence: z
-    .enum(["aof-always", "aof-everysec", "rdb", "none", "stock"])
-    .default("aof-always")
-    .describe(
-      "how data is stored; `rdb` takes a snapshot every second, and `stock` keeps Redis's default of a snapshot after 1 to 60 minutes",
-    ),
+  topology: marked(
+    {
+      givesUp: (topology, _, plan) =>
+        lossOfWrites(
+          topologyOf(plan, { topology }) === "sentinel" && "a failover may lose acknowledged writes",
+        ),
+    },
+    z
+      .enum(["single", "sentinel", "independent"])
+      .optional()
+      .describe("how nodes are connected (by default `single` for one node, and `sentinel` for more)"),
+  ),
+  persistence: marked(
+    { givesUp: (persistence) => lossOfWrites(LOST_IN_CRASH[persistence]) },
+    z
+      .enum(["aof-always", "aof-everysec", "rdb", "none", "stock"])
+      .default("aof-always")
+      .describe(
+        "how data is stored; `rdb` takes a snapshot every second, and `stock` keeps Redis's default of a snapshot after 1 to 60 minutes",
+      ),
+  ),
   downAfterMs: z
     .number()
     .int()
@@ -21,13 +54,19 @@ export const RedisOptions = z.object({
     .max(600_000)
     .default(1_000)
     .describe("Sentinel's `down-after-milliseconds`; its `failover-timeout` is twice that"),
-  minReplicas: z.number().int().min(0).default(0).describe("`min-replicas-to-write`"),
-  wait: z
-    .number()
-    .int()
-    .min(0)
-    .default(0)
-    .describe("replicas that must confirm each write by `WAIT`; with fewer, its outcome is unknown"),
+  minReplicas: replicasAgainst(
+    "a primary that is cut off goes on accepting writes, which a failover loses",
+    z.number().int().min(0).default(0).describe("`min-replicas-to-write`"),
+  ),
+  wait: replicasAgainst(
+    "a failover loses the writes that no replica has received",
+    z
+      .number()
+      .int()
+      .min(0)
+      .default(0)
+      .describe("replicas that must confirm each write by `WAIT`; with fewer, its outcome is unknown"),
+  ),
   lockMs: z.number().int().min(10).max(60_000).default(1_000).describe("the lock's TTL"),
   pauses: z
     .number()
@@ -35,10 +74,14 @@ export const RedisOptions = z.object({
     .max(1)
     .default(0)
     .describe("share of the counter's adds that pause for twice `lockMs` before they write"),
-  fencing: z
-    .boolean()
-    .default(true)
-    .describe("the counter rejects an old fencing token, which the holder gets by `INCR`"),
+  fencing: weakerAt(
+    false,
+    { guarantee: "mutual exclusion", risk: "a client whose lock has expired may still write" },
+    z
+      .boolean()
+      .default(true)
+      .describe("the counter rejects an old fencing token, which the holder gets by `INCR`"),
+  ),
   binary: z
     .string()
     .min(1)
@@ -63,9 +106,7 @@ export function remarks({ persistence }: ServerOptions): string[] {
   ];
 }
 
-export type Topology = NonNullable<RedisOptions["topology"]>;
-
-export function topologyOf({ nodes }: Pick<Plan, "nodes">, { topology }: RedisOptions): Topology {
+export function topologyOf({ nodes }: Pick<Plan, "nodes">, { topology }: Connected): Topology {
   return topology ?? (nodes === 1 ? "single" : "sentinel");
 }
 

@@ -2,17 +2,43 @@
 import { z } from "zod";
 import type { Phenomenon } from "../../checkers/isolation/phenomena.ts";
 import type { Json } from "../../core/history/op.ts";
+import { marked } from "../../core/plan/option-marks.ts";
 
 export const LEVELS = ["read-uncommitted", "read-committed", "repeatable-read", "serializable"] as const;
 
+const WEAKER_LEVELS: { readonly [level: string]: string } = {
+  "read-uncommitted": "transactions may lose updates, and in some databases read uncommitted data",
+  "read-committed": "transactions may lose updates, and read from different snapshots",
+  "repeatable-read": "transactions may show write skew",
+};
+
+export const LOST_UPDATES = {
+  guarantee: "absence of lost updates",
+  risk: "a transaction may overwrite a change that it has not read",
+};
+
 export const sqlOptions = {
-  isolation: z.enum(LEVELS).default("serializable").describe("the isolation level"),
-  forUpdate: z
-    .boolean()
-    .optional()
-    .describe(
-      "whether the workload `bank` reads with `FOR UPDATE`; by default, it does so if the isolation level allows lost updates",
-    ),
+  isolation: marked(
+    {
+      givesUp(level) {
+        const risk = WEAKER_LEVELS[level];
+        return risk !== undefined && { guarantee: "serializability", risk };
+      },
+    },
+    z.enum(LEVELS).default("serializable").describe("the isolation level"),
+  ),
+  forUpdate: marked(
+    {
+      givesUp: (locks, { isolation }: { isolation: string }, { workload }) =>
+        workload === "bank" && locks === false && isolation.startsWith("read-") && LOST_UPDATES,
+    },
+    z
+      .boolean()
+      .optional()
+      .describe(
+        "whether the workload `bank` reads with `FOR UPDATE`; by default, it does so if the isolation level allows lost updates",
+      ),
+  ),
 };
 export type SqlOptions = z.output<z.ZodObject<typeof sqlOptions>>;
 

@@ -1,13 +1,24 @@
 /** How ZooKeeper is set up, and how its clients use it. */
 import { z } from "zod";
+import { marked, STALE_READS, UNSYNCED_WRITES, weakerAt } from "../../core/plan/option-marks.ts";
 
 export const ZooKeeperOptions = z.object({
-  read: z
-    .enum(["quorum", "sync", "local"])
-    .default("quorum")
-    .describe(
-      "what a client of the workload `register` sends before each read: a write (`quorum`), a `sync`, or nothing (`local`); ZooKeeper documents only the first way as linearizable",
-    ),
+  read: marked(
+    {
+      givesUp: (read, _, { workload }) =>
+        workload === "register" &&
+        read !== "quorum" &&
+        (read === "local"
+          ? STALE_READS
+          : { ...STALE_READS, risk: "a read after a sync may be stale while the leader changes" }),
+    },
+    z
+      .enum(["quorum", "sync", "local"])
+      .default("quorum")
+      .describe(
+        "what a client of the workload `register` sends before each read: a write (`quorum`), a `sync`, or nothing (`local`); ZooKeeper documents only the first way as linearizable",
+      ),
+  ),
   sessionTimeoutMs: z
     .number()
     .int()
@@ -24,7 +35,11 @@ export const ZooKeeperOptions = z.object({
     .default(5)
     .describe("ticks of silence until leader and follower disconnect"),
   snapCount: z.number().int().min(2).default(100_000).describe("transactions between snapshots"),
-  forceSync: z.boolean().default(true).describe("sync the log before a write is acknowledged"),
+  forceSync: weakerAt(
+    false,
+    UNSYNCED_WRITES,
+    z.boolean().default(true).describe("sync the log before a write is acknowledged"),
+  ),
   home: z.string().min(1).optional().describe("an unpacked binary release, in place of Debian's package"),
   image: z
     .string()

@@ -1,10 +1,8 @@
 /** Refuses a study whose runs would not get the settings that it names. */
 import { fieldsAt, nearNames, PlanFields, type PlanInput } from "../../../core/plan.ts";
-import { seededRandom } from "../../../core/runtime/random.ts";
-import { SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { schemasParsedBy } from "../../../workloads/options.ts";
 import { isDeterministic, type Registry, systemOf, workloadOf } from "../../registry.ts";
+import { schemasOfWorkload } from "../../run/option-groups.ts";
 import { resolve, withDefaults } from "../../run/resolve.ts";
 import { byPath, planOf } from "../../settings/spellings.ts";
 import { differingPaths, valuesOf } from "./effect.ts";
@@ -96,17 +94,8 @@ function requireKnownFields(study: Study, setting: string, plan: PlanInput, proj
 function schemasOfGroups(plan: PlanInput, project: Registry): (readonly [group: string, schema: unknown])[] {
   const system = systemOf(plan, project);
   const workload = unlessWrong(() => workloadOf(resolve(plan, project), project));
-  const ofWorkload = schemasParsedBy(() =>
-    workload?.create({
-      nodes: ["n1"],
-      concurrency: 1,
-      timeout: SECOND,
-      random: seededRandom(0),
-      options: {},
-    }),
-  );
   return [
-    ...ofWorkload.map((schema) => ["workloadOptions", schema] as const),
+    ...schemasOfWorkload(workload).map((schema) => ["workloadOptions", schema] as const),
     [system.name, system.options],
     ["disk", PlanFields.shape.disk],
     ["network", PlanFields.shape.network],

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { systemTest } from "../../../core/testing/thorough.ts";
+import { guaranteesOf } from "../../../reports/scope/guarantees.ts";
 import { type CampaignEvent, merge, tune } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
 import { plain } from "../output/table.ts";
@@ -95,6 +96,30 @@ it("has its runs, a page and a sufficient budget if the time runs out, and does 
   const { exitCode, facts } = summaryOfTuning(conclusion);
   expect(exitCode).toBe(2);
   expect(plain(facts)).toMatch(/tiny.*The time ran out after \d+ of 20000 runs.* --budget \d+[smh]/);
+});
+
+it("counts the runs that it lacks alike in its answer and its scope", async () => {
+  const racing = { ...study, vary: { rate: [5, 10] }, seeds: 5_000, addsSeeds: true, goal: "latency" };
+  const { outOfTime, scope, page } = await tune(racing, { ...options("short"), budget: 1e-9 });
+  const missing = scope.notTried.filter(({ why }) => why === "the time ran out");
+  expect(missing.map(({ what }) => Number(what.replace(/\D/g, "")))).toEqual([
+    outOfTime.needed - outOfTime.done,
+  ]);
+  expect(readFileSync(page, "utf8")).not.toContain(missing[0].what);
+});
+
+it("says what the settings of a configuration give up, although its runs were valid", async () => {
+  const base = { workload: "register", nodes: 3, faults: [], duration: 1 };
+  const reads = { ...study, base, vary: { "raftkv.readMode": ["safe", "lease"] }, seeds: 2 };
+  const { answer, scope } = await tune(reads, { store: join(home, "lease"), onEvent() {} });
+  expect(answer).toContain("readMode=lease gives up linearizability");
+  expect(guaranteesOf(scope)).toContain("durability");
+  expect(guaranteesOf(scope)).not.toContain("linearizability");
+});
+
+it("names a remedy for a list of targets", async () => {
+  const base = { faultSchedule: [{ at: 1, fault: "kill", target: ["n1", "n2"] }] };
+  await expect(tune({ ...study, base }, options("list"))).rejects.toThrow("schedule one fault for each");
 });
 
 it("does not let a goal without data hide a violation", async () => {

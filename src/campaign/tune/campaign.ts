@@ -23,7 +23,7 @@ import { type Listed, ListedTrials, listedEntry } from "../listed.ts";
 import { withMeasuredLoad } from "../measured-load.ts";
 import { publish } from "../output/files.ts";
 import type { Tally } from "../progress.ts";
-import type { OutOfTime } from "./answer/out-of-time.ts";
+import { type OutOfTime, withShortage } from "./answer/out-of-time.ts";
 import { requireApplicable } from "./applicable.ts";
 import { builtinStudies } from "./builtin.ts";
 import { type Conclusion, conclude } from "./conclusion.ts";
@@ -56,6 +56,8 @@ import { requireFaultFields } from "./varied-faults.ts";
 export type TuneSettings = {
   readonly study: Study;
   readonly budget: number;
+  /** After so many seconds, no further round looks for events that no run has shown. With a given budget, it is missing. */
+  readonly searchSeconds?: number | undefined;
   readonly overrides?: Overrides | undefined;
   /** The path of the study's file, or the name of a built-in study. */
   readonly source?: string | undefined;
@@ -75,12 +77,14 @@ export interface TuneChoices {
   readonly first?: number | undefined;
   /** The margin of equivalence in percent, in place of the study's. */
   readonly margin?: number | undefined;
-  /** Seconds after which all runs end; 600 by default. */
+  /** Seconds after which all runs end; 600 by default. If it is given, a search for unseen events may take all of them. */
   readonly budget?: number | undefined;
 }
 
 /** A study ends after so many seeds if they gave no data for its goal or for a limit. */
 const PROBING_SEEDS = 2;
+/** No number of runs proves a limit of 0, so a study without a budget of its own looks for such an event only this long. */
+const SEARCH_SECONDS = 60;
 
 /** `given` may be the name of a built-in study, or a file. Throws UsageError. */
 export function tuneSettings(
@@ -101,6 +105,7 @@ export function tuneSettings(
     study: { ...(choices.seeds === undefined ? study : withFixedSeeds(study)), seeds, first, margin },
     skipped: [],
     budget,
+    ...(choices.budget === undefined && { searchSeconds: SEARCH_SECONDS }),
     ...(typeof given === "string" && { source: given }),
   };
 }
@@ -152,7 +157,14 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
     const overrides = z.record(z.string(), z.json()).optional();
     const source = z.string().optional();
     const stored = directory.settings(
-      z.object({ study: z.unknown(), budget: z.number(), overrides, source, skipped: Skipped.optional() }),
+      z.object({
+        study: z.unknown(),
+        budget: z.number(),
+        searchSeconds: z.number().optional(),
+        overrides,
+        source,
+        skipped: Skipped.optional(),
+      }),
     );
     const study = withoutSkipped(parseStudy(stored.study, directory.path), stored.skipped);
     gate.require(plansOf(study), directory.path);
@@ -246,6 +258,8 @@ export class Tuning
   #earlierSeeds: readonly number[] = [];
   /** By the index of a candidate, the real time that its runs have taken. */
   readonly #seconds: number[] = [];
+  /** The trials that ended after the time for a search. The journal has their times, so a resumption makes the same rounds. */
+  readonly #lateTrials: number[] = [];
   readonly #running = new Set<Promise<void>>();
 
   constructor(settings: TuneSettings, candidates: readonly Candidate[], session?: Session, shard?: Shard) {
@@ -290,7 +304,8 @@ export class Tuning
     while (this.#study.addsSeeds && this.#seeds.some((count, i) => count !== this.#earlierSeeds[i])) {
       const measured = this.#measured();
       if (measured.some(({ readings, planned }) => readings.length < planned)) return;
-      [this.#earlierSeeds, this.#seeds] = [this.#seeds, nextRound(this.#study, measured)];
+      const seeksUnseen = !this.#lateTrials.some((trial) => this.isWanted(trial));
+      [this.#earlierSeeds, this.#seeds] = [this.#seeds, nextRound(this.#study, measured, seeksUnseen)];
       this.rewind();
     }
   }
@@ -330,6 +345,7 @@ export class Tuning
   override absorb(entry: Listed<Reading>): void {
     super.absorb(entry);
     const { trial, seconds, began = seconds } = entry;
+    if (seconds >= (this.#settings.searchSeconds ?? Infinity)) this.#lateTrials.push(trial);
     const candidate = trial % this.#candidates.length;
     this.#seconds[candidate] = (this.#seconds[candidate] ?? 0) + seconds - began;
     if (
@@ -383,7 +399,7 @@ export class Tuning
       ...finished.map(({ readings, planned }) => (readings.length < planned ? readings.length : Infinity)),
     );
     const isUnrated = seeds < 2;
-    // A search for events that no run has shown is meant to last until the budget ends.
+    // A search for events that no run has shown may last until the budget ends.
     const isSearching =
       this.#earlierSeeds.length > 0 &&
       !(this.#session && isInterrupted(this.#session)) &&
@@ -440,7 +456,12 @@ export class Tuning
       ...each,
       server: each.server ?? { system: systemOf(each.plan, project).name, settings: [] },
     }));
-    const whole = { ...conclusion, rated, times, ...(outOfTime && { outOfTime }) };
+    const whole = {
+      ...conclusion,
+      rated,
+      times,
+      ...(outOfTime && { outOfTime, scope: withShortage(conclusion.scope, outOfTime) }),
+    };
     return publish(TUNINGS, whole, this.#session, (each) => pageOfTuning(each, project));
   }
 

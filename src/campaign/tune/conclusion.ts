@@ -127,7 +127,7 @@ export function conclude(
   const command = reason && realCommand(rated);
   const readings = measured.flatMap((each) => each.readings);
   const warnings = [
-    ...weakerGuaranteesIn(measured, rated),
+    ...weakerGuaranteesIn(study, measured, rated),
     ...(ineffective || isUnrated
       ? []
       : [...untestedSentences(untestedIn(rated)), ...compactedWatchesIn(rated)]),
@@ -166,7 +166,7 @@ export function conclude(
     ...(ineffective && { vacuous: { settings: ineffective } }),
     ...(reason && { beyondSimulator: { reason, ...(command && { command }) } }),
     ...(remarks.length > 0 && { remarks }),
-    scope: withCommonGuarantees(scopeOfStudy(study, measured, isInterrupted), measured),
+    scope: withCommonGuarantees(scopeOfStudy(study, measured, isInterrupted), study, measured),
     methods: METHODS,
   };
 }

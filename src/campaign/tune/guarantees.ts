@@ -1,25 +1,31 @@
 /** What a study says if its configurations do not all give the same guarantees. */
+import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "../../../core/history/group.ts";
 import { type Checked, mergeScopes, type Scope } from "../../../core/scope.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { guaranteesOf } from "../../../reports/scope/guarantees.ts";
 import { byPath } from "../../settings/spellings.ts";
 import { scopeOfTrial } from "../scope.ts";
-import { type Measurement, type Rated, violationIn } from "./rating.ts";
+import { hasLost, type Measurement, type Rated, violationIn } from "./rating.ts";
+import type { Study } from "./study.ts";
+import type { GivenUp } from "./weakenings.ts";
 import { few } from "./words.ts";
 
-const STALE_READS = "gives up linearizability: a serializable read may return stale data";
-
-/** The settings that give up a guarantee. A run may pass its checks all the same, above all a run without faults. */
-const WEAKER = [
-  { path: "workloadOptions.consistency", value: "serializable", workload: "register", loss: STALE_READS },
-  { path: "workloadOptions.serializable", value: true, loss: STALE_READS },
-  {
-    path: "postgres.synchronous",
-    value: false,
-    loss: "gives up durability: a failover to the standby may lose acknowledged commits",
-  },
-];
+/**
+ * The guarantees that a configuration gives up, unless every configuration takes that loss from the study's base. Its runs
+ * may pass their checks all the same, above all runs without faults. A configuration that broke a guarantee has lost anyway.
+ */
+function lossesOf(setting: string, study: Study, measured: readonly Measurement[]): GivenUp[] {
+  const own = measured.filter((each) => each.setting === setting);
+  if (own.some(violationIn)) return [];
+  const paths = Object.keys(byPath([study.settings[setting] ?? {}]));
+  const declared = measured.flatMap(({ readings: [first] }) => (first ? [first.givenUp ?? []] : []));
+  const isOwn = (loss: GivenUp): boolean =>
+    paths.some((path) => `${path}.`.startsWith(`${loss.path}.`)) ||
+    !declared.every((others) => others.some((other) => isDeepStrictEqual(other, loss)));
+  const losses = own.flatMap(({ readings: [first] }) => first?.givenUp?.filter(isOwn) ?? []);
+  return losses.filter((loss, i) => losses.findIndex(({ guarantee }) => guarantee === loss.guarantee) === i);
+}
 
 /** For each configuration with a valid run, the guarantees that its runs were checked for. */
 function checkedFor(measured: readonly Measurement[]): (readonly [setting: string, names: string[]])[] {
@@ -30,10 +36,14 @@ function checkedFor(measured: readonly Measurement[]): (readonly [setting: strin
   });
 }
 
-/** The scope without the guarantees that only some of the configurations were checked for. */
-export function withCommonGuarantees(scope: Scope, measured: readonly Measurement[]): Scope {
+/** The scope without the guarantees that only some of the configurations were checked for, or that one gives up. */
+export function withCommonGuarantees(scope: Scope, study: Study, measured: readonly Measurement[]): Scope {
   const all = checkedFor(measured);
-  const isCommon = (name: string): boolean => all.every(([, names]) => names.includes(name));
+  const lost = all
+    .flatMap(([setting]) => lossesOf(setting, study, measured))
+    .map(({ guarantee }) => guarantee);
+  const isCommon = (name: string): boolean =>
+    !lost.includes(name) && all.every(([, names]) => names.includes(name));
   const checked = scope.checked.flatMap((each): Checked[] => {
     if (guaranteesOf({ checked: [each] }).every(isCommon)) return [each];
     const guarantees = each.guarantees?.filter(isCommon) ?? [];
@@ -42,21 +52,25 @@ export function withCommonGuarantees(scope: Scope, measured: readonly Measuremen
   return { ...scope, checked };
 }
 
-/** A sentence for each configuration that gives up a guarantee, or was not checked for one. The best configuration comes first. */
+/** A sentence for each configuration that gives up a guarantee, or was not checked for one. Those that may be chosen come first. */
 export function weakerGuaranteesIn(
+  study: Study,
   measured: readonly Measurement[],
   rated: readonly Rated[],
 ): readonly string[] {
   const all = checkedFor(measured);
-  const isBest = (name: string): number =>
-    Number(rated.some(({ setting, standing }) => setting === name && standing === "best"));
+  const rankOf = (name: string): number =>
+    Math.min(
+      ...rated.map((each) => (each.setting !== name || hasLost(each) ? 2 : each.standing === "best" ? 0 : 1)),
+    );
   const sentences = all
-    .toSorted(([a], [b]) => isBest(b) - isBest(a))
+    .toSorted(([a], [b]) => rankOf(a) - rankOf(b))
     .flatMap(([setting, names]) => {
-      const own = rated.filter((each) => each.setting === setting);
-      if (own.some(violationIn)) return [];
-      const loss = lossesOf(own).find((loss) => rated.some((other) => !lossesOf([other]).includes(loss)));
-      if (loss) return `${setting} ${loss}. Valid runs do not rule that out.`;
+      if (rated.some((each) => each.setting === setting && violationIn(each))) return [];
+      const losses = lossesOf(setting, study, measured).map(
+        ({ guarantee, risk }) => `gives up ${guarantee}: ${risk}.`,
+      );
+      if (losses.length > 0) return `${setting} ${losses.join(" It also ")} Valid runs do not rule that out.`;
       const missing = [...new Set(all.flatMap(([, others]) => others))].filter(
         (name) => !names.includes(name),
       );
@@ -67,14 +81,4 @@ export function weakerGuaranteesIn(
         : `Unlike other configurations, ${setting} was not checked for ${listed(missing)}, which it may give up.`;
     });
   return few(sentences, " configurations differ in their guarantees.");
-}
-
-function lossesOf(some: readonly Rated[]): string[] {
-  return some.flatMap(({ plan }) => {
-    const fields = byPath([plan]);
-    return WEAKER.filter(
-      ({ path, value, workload }) =>
-        fields[path] === value && (workload === undefined || workload === (plan.workload ?? workload)),
-    ).map(({ loss }) => loss);
-  });
 }

@@ -1,7 +1,7 @@
 /**
  * Racing, as in irace: a study runs in rounds, and after each round only the configurations that may still win get more
  * seeds. A round depends only on the results of the earlier rounds, so neither the number of jobs nor a resumption changes
- * the answer.
+ * the answer. Only the length of a search for events that no run has shown depends on the time.
  */
 
 import { SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";

@@ -10,6 +10,7 @@ import { Curves, LoadFigures } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { InjectionOutage } from "./outages.ts";
 import { Server } from "./server.ts";
+import { GivenUp } from "./weakenings.ts";
 
 /** One run of a candidate. The conclusion has only the scope, the load and the curves of all runs together. */
 export const Reading = z
@@ -28,6 +29,8 @@ export const Reading = z
     seed: z.number(),
     /** Only the first run of a configuration has it, and none before release 0.9. */
     server: Server.exactOptional(),
+    /** The guarantees that its settings give up. Only the first run of a configuration has them, too. */
+    givenUp: z.array(GivenUp).readonly().exactOptional(),
     /** If it is the first invalid run of its candidate, the line that names its violation. */
     headline: z.string().exactOptional(),
     /** Where the run is stored, if it is. */

@@ -196,7 +196,7 @@ function onLatency(rated: readonly Rated[]): Remarks {
       `${share("misdirected")} went to a node that was down or refused them while another node served. The latency leaves those out, since a real client would have asked the other node.`,
   ];
   const warnings = [
-    loads.some(({ isOpenLoop }) => !isOpenLoop) &&
+    loads.some(({ isOpenLoop, requests }) => !isOpenLoop && requests > 0) &&
       "The requests were not due at a steady rate, so each client waited for its last response. A stall then delays only a few requests, and the latency understates it. Set a rate above 0, without a script, to measure what users feel.",
     most("waited") > 0.5 &&
       `${share("waited")} waited for a free client, and the latency includes that wait. Either the system was overloaded, or concurrency is too low for this rate.`,

@@ -31,6 +31,7 @@ import { serverOf } from "./server.ts";
 import { isRepeatable } from "./study.ts";
 import { withoutFigures } from "./unfinished.ts";
 import { omissionsOf } from "./unreached-limits.ts";
+import { givenUpBy } from "./weakenings.ts";
 
 const CapacityTask = z.object({
   limits: z.record(z.string(), z.number()),
@@ -157,7 +158,10 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   const headline = stored && headlineOf(stored, context.project);
   const reading: Reading = {
     seed,
-    ...(isExample && { server: serverOf(plan, context.project) }),
+    ...(isExample && {
+      server: serverOf(plan, context.project),
+      givenUp: givenUpBy(plan, context.project),
+    }),
     samples,
     ...(measured.faults.length > 0 && { outages: outagesOfRun(measured, plan) }),
     validity,

@@ -130,6 +130,9 @@ export function named(metric: string, known: Sampled): string {
 /** One or two pairs of runs give less confidence than this. */
 const LEAST_CONFIDENCE = 0.75;
 
+/** An advised budget has this much room for slower runs. */
+export const RESERVE = 1.3;
+
 /** A time such as `45s` or `12m` that is at least this long, and that `--budget` accepts. */
 export function budgetText(seconds: number): string {
   if (seconds > 3 * 3_600) return `${Math.ceil(seconds / 3_600)}h`;

@@ -5,6 +5,7 @@ import { causal as causalChecker } from "../../../checkers/ordering/causal.ts";
 import { sessionGuarantees, type VersionedSignature } from "../../../checkers/ordering/session.ts";
 import type { Client } from "../../../core/client.ts";
 import { int, share } from "../../../core/plan/bounds.ts";
+import { STALE_READS, weakerAt } from "../../../core/plan/option-marks.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../durable-registers.ts";
 import { NEW_NUMBER, whole } from "../../functions.ts";
@@ -18,10 +19,14 @@ import type { Revision } from "../client/request.ts";
 const Options = z.strictObject({
   keys: int(2, 100).default(4).describe("keys in the pool"),
   reads: share.default(0.6).describe("share of the operations that read"),
-  serializable: z
-    .boolean()
-    .default(false)
-    .describe("serializable reads; the client then drops responses that are older than its session"),
+  serializable: weakerAt(
+    true,
+    STALE_READS,
+    z
+      .boolean()
+      .default(false)
+      .describe("serializable reads; the client then drops responses that are older than its session"),
+  ),
   settleMs: settleOption,
 });
 

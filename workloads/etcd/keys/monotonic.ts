@@ -10,6 +10,7 @@ import {
 } from "../../../checkers/ordering/monotonic.ts";
 import type { Call, Outcome } from "../../../core/history/op.ts";
 import { share } from "../../../core/plan/bounds.ts";
+import { STALE_READS, weakerAt } from "../../../core/plan/option-marks.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads } from "../../final-reads.ts";
 import { natural } from "../../functions.ts";
@@ -26,10 +27,14 @@ import { txn, unchanged } from "../requests.ts";
 const Options = z.strictObject({
   increments: share.default(0.5).describe("share of the operations that increment"),
   past: share.default(0.3).describe("share of the reads that are of a past revision"),
-  serializable: z
-    .boolean()
-    .default(false)
-    .describe("serializable reads, which may lag but must match the revision they name"),
+  serializable: weakerAt(
+    true,
+    STALE_READS,
+    z
+      .boolean()
+      .default(false)
+      .describe("serializable reads, which may lag but must match the revision they name"),
+  ),
   settleMs: settleOption,
 });
 

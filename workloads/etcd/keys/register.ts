@@ -5,6 +5,7 @@ import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
 import type { Client } from "../../../core/client.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/history/op.ts";
+import { STALE_READS, weakerAt } from "../../../core/plan/option-marks.ts";
 import type { Functions } from "../../../core/script/functions.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { deferred } from "../../deferred.ts";
@@ -58,10 +59,14 @@ const Options = z.strictObject({
     .enum(["value", "mod-revision"])
     .default("value")
     .describe("what a cas compares: the value, or the revision at which the client last read it"),
-  consistency: z
-    .enum(["linearizable", "serializable"])
-    .default("linearizable")
-    .describe("what a read requests; it is checked as linearizable either way"),
+  consistency: weakerAt(
+    "serializable",
+    STALE_READS,
+    z
+      .enum(["linearizable", "serializable"])
+      .default("linearizable")
+      .describe("what a read requests; it is checked as linearizable either way"),
+  ),
   shared: z
     .boolean()
     .default(false)

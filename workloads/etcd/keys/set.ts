@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { setChecker } from "../../../checkers/collections/set.ts";
 import { causalReverse } from "../../../checkers/ordering/causal-reverse.ts";
+import { STALE_READS, weakerAt } from "../../../core/plan/option-marks.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import type { SetClient } from "../../clients.ts";
 import { briefPatienceOf, settleOption } from "../../generic/consistency.ts";
@@ -13,10 +14,11 @@ import { keysUnder } from "../requests.ts";
 
 const Options = z.strictObject({
   ...setOptions,
-  serializable: z
-    .boolean()
-    .default(false)
-    .describe("serializable reads; only the final ones must then be complete"),
+  serializable: weakerAt(
+    true,
+    STALE_READS,
+    z.boolean().default(false).describe("serializable reads; only the final ones must then be complete"),
+  ),
   settleMs: settleOption,
 });
 

@@ -6,6 +6,7 @@ import {
   longFork as longForkChecker,
 } from "../../../checkers/transactions/long-fork.ts";
 import { int, share } from "../../../core/plan/bounds.ts";
+import { STALE_READS, weakerAt } from "../../../core/plan/option-marks.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { natural } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
@@ -17,7 +18,11 @@ import { withScan } from "../scan.ts";
 const Options = z.strictObject({
   group: int(2, 100).default(4).describe("keys that are read together"),
   reads: share.default(0.6).describe("share of the operations that read"),
-  serializable: z.boolean().default(true).describe("serializable reads, which may lag behind"),
+  serializable: weakerAt(
+    true,
+    STALE_READS,
+    z.boolean().default(true).describe("serializable reads, which may lag behind"),
+  ),
 });
 
 export const longFork: WorkloadFactory<KvApi> = {

@@ -21,9 +21,7 @@ import type { Answer, Context } from "./phrases.ts";
 type Results = Pick<Conclusion, "study" | "rated" | "times" | "confirmation" | "skipped" | "outOfTime">;
 
 export function answerFor(results: Results, network: string): Answer {
-  const { study, rated, confirmation, skipped, outOfTime } = results;
-  // A study that ran out of time names its budget in another sentence.
-  const times = outOfTime ? undefined : results.times;
+  const { study, rated, confirmation, skipped, times, outOfTime } = results;
   const all = rated.filter((each) => each.network === network);
   if (isAlone(study, skipped))
     return {
@@ -33,7 +31,13 @@ export function answerFor(results: Results, network: string): Answer {
   const secondsPerSeed =
     times && sumOf(times.map(({ seconds }, i) => seconds / (rated[i]?.readings.length || 1)));
   const decision = decide(study, all, confirmation?.contradicted?.includes(network));
-  const answer = worded(decision, { study, all, rated, secondsPerSeed });
+  const answer = worded(decision, {
+    study,
+    all,
+    rated,
+    secondsPerSeed,
+    isOutOfTime: outOfTime !== undefined,
+  });
   const { goal } = study;
   if (goal !== undefined) {
     const effects = axesOf(study).length > 1 ? effectsOn(goal, study, all) : [];

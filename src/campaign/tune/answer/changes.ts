@@ -7,7 +7,8 @@ import { leading, type Rated } from "../rating.ts";
 import { measure, shownRatio, subjectOf } from "../words.ts";
 import { type Answer, type Context, contrast, effortToDecide } from "./phrases.ts";
 
-export function answerByBaseline({ study, all, secondsPerSeed }: Context): Answer {
+export function answerByBaseline(context: Context): Answer {
+  const { study, all } = context;
   const baseline = baselineOf(study, all);
   const changes = all.flatMap((each) => changesOf(study, each, all));
   if (baseline === undefined || changes[0] === undefined) {
@@ -37,7 +38,7 @@ export function answerByBaseline({ study, all, secondsPerSeed }: Context): Answe
   const needed = Math.max(...open.map(({ seedsNeeded = Infinity }) => seedsNeeded));
   const caveats = [
     open.length > 0 &&
-      `The runs cannot rule out that ${namesOf(study, owners(open), "or")} is over ${study.margin}% worse in ${nouns(open)}.${effortToDecide(needed, secondsPerSeed)}`,
+      `The runs cannot rule out that ${namesOf(study, owners(open), "or")} is over ${study.margin}% worse in ${nouns(open)}.${effortToDecide(context, needed)}`,
     unmeasured.length > 0 && `The runs have not measured ${nouns(unmeasured)} well enough for a comparison.`,
   ].filter((each) => each !== false);
   const [[loss], gains] = [stated("worse"), stated("better")];

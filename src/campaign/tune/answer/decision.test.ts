@@ -9,6 +9,7 @@ import { conclude } from "../conclusion.ts";
 import { summaryOfTuning } from "../output.ts";
 import { serverOf } from "../server.ts";
 import { candidatesOf, parseStudy } from "../study.ts";
+import { givenUpBy } from "../weakenings.ts";
 import { decide } from "./decision.ts";
 
 /** Each configuration has one of the `values` in every metric and run. `more` adds fields to a run. */
@@ -55,6 +56,14 @@ it("recommends nothing if real nodes contradict the order", () => {
   const text = lines({ ...concluded({ vary, goal }, [3, 1, 5]), confirmation }).join("\n");
   expect(text).toContain("Undecided: ");
   expect(text).not.toMatch(/--set|best/);
+});
+
+it("advises more runs only together with a budget that covers them", () => {
+  const advice = (more) => lines({ ...concluded({ vary, goal, seeds: 2 }, [3, 1, 5]), ...more }).join("\n");
+  const times = [0, 1, 2].map(() => ({ seconds: 2 }));
+  const [, trials, seconds] = /--trials (\d+) --budget (\d+)s/.exec(advice({ times }));
+  expect(Number(seconds)).toBeGreaterThan(3 * trials);
+  expect(advice({ times, outOfTime: { done: 6, needed: 9, secondsPerRun: 1 } })).not.toContain("--trials");
 });
 
 describe("a study of a condition", () => {
@@ -199,17 +208,27 @@ describe("configurations with different guarantees", () => {
     },
   });
   const [linearizable, durability] = [{ what: "linearizable" }, { what: "durability" }];
+  const declared = (plan) => ({ givenUp: givenUpBy(parsePlan(plan), builtins) });
   const two = { goal, vary: { timeout: [1, 2] } };
 
   it("says what serializable reads give up, although their runs were valid", () => {
     const reads = { "workloadOptions.consistency": ["linearizable", "serializable"] };
-    const text = printed(
-      { goal, base: { workload: "register" }, vary: reads },
-      [3, 1],
-      checking(() => [linearizable]),
-    );
+    const text = printed({ goal, base: { workload: "register" }, vary: reads }, [3, 1], (plan) => ({
+      ...checking(() => [linearizable, durability])(plan),
+      ...declared(plan),
+    }));
+    expect(text).toContain("Checked: durability.");
     expect(text).toContain("consistency=serializable gives up linearizability");
     expect(text).not.toContain("consistency=linearizable gives up");
+  });
+
+  it("says nothing of a loss that the base gives to every configuration", () => {
+    const base = { workload: "register", "raftkv.readMode": "lease" };
+    const text = printed({ ...two, base }, [3, 1], (plan) => ({
+      ...checking(() => [linearizable])(plan),
+      ...declared(plan),
+    }));
+    expect(text).not.toContain("gives up");
   });
 
   it("lists as checked only what every configuration was checked for", () => {
@@ -264,4 +283,14 @@ it("advises one budget if the time ran out", () => {
       .match(/--budget \d/g);
   expect(budgets({})).toHaveLength(1);
   expect(budgets({ outOfTime: { done: 6, needed: 24, secondsPerRun: 50 } })).toHaveLength(1);
+});
+
+it("does not call the load unsteady because a configuration never started its load", () => {
+  const load = { rate: 1, clients: 1, timeout: 1, lost: 0, rejected: 0, misdirected: 0, waited: 0 };
+  const having = (requests) =>
+    printed({ goal, vary, metrics: ["latency"] }, [1, 2, 3], ({ timeout }) => ({
+      load: { ...load, heldBack: 0, isOpenLoop: timeout !== 2, requests: timeout === 2 ? requests : 9 },
+    }));
+  expect(having(9)).toContain("steady rate");
+  expect(having(0)).not.toContain("steady rate");
 });

@@ -61,12 +61,13 @@ function headlineOf(decision: Extract<GoalDecision, { chosen: unknown }>, { stud
   return `The ${subjectOf(metric)} is ${extreme} with ${names}: ${versus(study, metric, chosen[0], rival)}`;
 }
 
-function whyUndecided(best: Rated, rival: Rated, { study, secondsPerSeed }: Context): string {
+function whyUndecided(best: Rated, rival: Rated, context: Context): string {
+  const { study } = context;
   const { standing, reason, obstacle, comparison } = rival;
   if (standing === "doubtful")
     return `${mentionOf(study, rival)} may have a better ${subjectOf(study.goal as string)} than ${mentionOf(study, best)}, but cannot be recommended: ${reason}.`;
   if (obstacle) return `More runs would not help, since ${obstacle}.`;
-  return `The runs show neither a difference nor equivalence.${effortToDecide(comparison?.seedsNeeded, secondsPerSeed)}`;
+  return `The runs show neither a difference nor equivalence.${effortToDecide(context, comparison?.seedsNeeded)}`;
 }
 
 /** The first screen has other sentences for a violation, and for runs that did not go as planned. */

@@ -13,6 +13,9 @@ import { type Answer, type Context, contrast } from "./phrases.ts";
 import { type Threshold, thresholdsOf, valueIn } from "./thresholds.ts";
 import { unseenInWords } from "./unseen.ts";
 
+const LONGER_SEARCH =
+  "To rule out rarer events, ask for more runs with --trials, and for their time with --budget.";
+
 export function answerByLimits(decision: LimitDecision, { study, all }: Context): Answer {
   const { kept, broken, open } = decision;
   const caveats = few(
@@ -39,10 +42,12 @@ export function answerByLimits(decision: LimitDecision, { study, all }: Context)
   return {
     headline: headlineOf(study, decision, all.length),
     ...choice(kept),
-    notes:
-      thresholds.length > 0
+    notes: [
+      ...(thresholds.length > 0
         ? few(thresholds, " thresholds are in the full answer.")
-        : few(breaches, " configurations break a limit."),
+        : few(breaches, " configurations break a limit.")),
+      ...(decision.kind === "unseen" ? [LONGER_SEARCH] : []),
+    ],
     caveats,
     details: [...thresholds, ...details],
   };

@@ -1,7 +1,9 @@
 /** What a study says if its budget has run out. */
 import { z } from "zod";
+import type { Scope } from "../../../../core/scope.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { budgetText, figure } from "../words.ts";
+import { amount, cutShort, MORE_TIME } from "../../scope.ts";
+import { budgetText, figure, RESERVE } from "../words.ts";
 import type { Answer } from "./phrases.ts";
 
 export const OutOfTime = z
@@ -17,15 +19,18 @@ export const OutOfTime = z
   .readonly();
 export type OutOfTime = z.infer<typeof OutOfTime>;
 
-/** The named budget has this much room for slower runs. */
-const RESERVE = 1.3;
-
 export function shortageOf({ done, needed, secondsPerRun }: OutOfTime): string {
   const start = `The time ran out after ${done} of ${counted(needed, "run")}.`;
   const budget = `--budget ${budgetText(RESERVE * needed * secondsPerRun)}`;
   return done === 0
     ? `${start} Give the study ${budget}, which is enough for runs in real time.`
     : `${start} One run takes about ${figure(Number(secondsPerRun.toPrecision(2)))} s, so give at least ${budget}.`;
+}
+
+/** The scope with all runs that the study lacks, in place of those that its last round lacked. */
+export function withShortage(scope: Scope, { done, needed }: OutOfTime): Scope {
+  const others = scope.notTried.filter(({ remedy }) => remedy !== MORE_TIME);
+  return { ...scope, notTried: [...cutShort(amount(needed - done, "run"), "budget"), ...others] };
 }
 
 export const UNRATED: Answer = { headline: "No answer yet: too few runs have finished" };

@@ -2,7 +2,7 @@
 import { mentionOf } from "../labels.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { budgetText, figure, measure, subjectOf } from "../words.ts";
+import { budgetText, figure, measure, RESERVE, subjectOf } from "../words.ts";
 
 /** The first screen has all of an answer but its details. */
 export interface Answer {
@@ -26,6 +26,7 @@ export interface Context {
   readonly rated: readonly Rated[];
   /** The time that one more run of every configuration takes, if that is known. */
   readonly secondsPerSeed: number | undefined;
+  readonly isOutOfTime: boolean;
 }
 
 /** "1.3 s, against 4.1 s with 30". */
@@ -51,11 +52,14 @@ export function unequalFailures(study: Study, some: readonly Rated[]): string | 
   return `${figure(100 * lost(most))}% of the requests failed or timed out with ${mentionOf(study, most)}, against ${figure(100 * lost(least))}% with ${mentionOf(study, least, most)}`;
 }
 
-/** A sentence with a leading space, or nothing if no number of `seeds` would decide. */
-export function effortToDecide(seeds = Infinity, secondsPerSeed?: number): string {
-  if (seeds === Infinity) return "";
-  const minutes = Math.ceil((seeds * (secondsPerSeed ?? 0)) / 60);
+/** A sentence with a leading space, or nothing if no number of `seeds` would decide. A study that ran out of time first needs the budget that it names. */
+export function effortToDecide({ secondsPerSeed, isOutOfTime }: Context, seeds = Infinity): string {
+  if (seeds === Infinity || isOutOfTime) return "";
+  if (secondsPerSeed === undefined) return ` About ${seeds} runs each would decide: add --trials ${seeds}.`;
+  const minutes = Math.max(1, Math.ceil((seeds * secondsPerSeed) / 60));
+  // Even a short study names its budget, since the user may have given it less.
+  const flags = `add --trials ${seeds} --budget ${budgetText(RESERVE * 60 * minutes)}`;
   return minutes > 1
-    ? ` A decision would take about ${minutes} minutes: add --trials ${seeds} --budget ${budgetText(75 * minutes)}.`
-    : ` About ${seeds} runs each would decide: add --trials ${seeds}.`;
+    ? ` A decision would take about ${minutes} minutes: ${flags}.`
+    : ` About ${seeds} runs each would decide: ${flags}.`;
 }

@@ -14,7 +14,7 @@ import { csvRows } from "./tables.ts";
 /** Any release may have stored the conclusion. */
 export async function pageOfTuning(stored: Conclusion, project: Session["project"]): Promise<Summary> {
   const conclusion = upgraded(stored);
-  const { study, scope, vacuous } = conclusion;
+  const { study, vacuous } = conclusion;
   const [summary, overview] = [summaryOfTuning(conclusion), overviewOf(conclusion)];
   // One setting without an effect leaves the others worth plotting.
   const hasEffect = !vacuous || axesOf(study).some((path) => !vacuous.settings.includes(path));
@@ -33,7 +33,7 @@ export async function pageOfTuning(stored: Conclusion, project: Session["project
       ...sectionsOf(summary, "markdown"),
       runsSection(conclusion, (plan) => lineOfFlags(plan, { path: "" }, project)),
     ],
-    scope,
+    scope: summary.scope ?? conclusion.scope,
     csv: { name: `${study.name}.csv`, rows: csvRows(conclusion) },
   });
   return { ...summary, ...page, crumbs: ["studies", study.name] };

@@ -1,0 +1,88 @@
+/** What an option of a system, a service or a workload declares about its values, with zod's `.meta()`. */
+import { z } from "zod";
+
+/** A guarantee that a value gives up, such as "durability", and a clause that says what may happen then. */
+export interface Weakening {
+  readonly guarantee: string;
+  readonly risk: string;
+}
+
+/** The fields of a plan on which the meaning of an option may depend. */
+export interface Setup {
+  readonly nodes: number;
+  readonly workload: string;
+}
+
+interface OptionMarks<Value, Options> {
+  /** What this value gives up, although a run may pass its checks. A study warns of it. */
+  givesUp?(value: Value, options: Options, plan: Setup): Weakening | readonly Weakening[] | false | undefined;
+  /** Why this value leaves another option of its group without an effect, if it does. */
+  overrides?(value: Value, option: string, options: Options): string | undefined;
+}
+
+/** `schema.meta(marks)`, with the types of the marks. */
+export function marked<S extends z.ZodType, Options = unknown>(
+  marks: NoInfer<OptionMarks<z.output<S>, Options>>,
+  schema: S,
+): S {
+  return schema.meta({ ...marks });
+}
+
+/** Marks an option that gives up a guarantee with this one value. */
+export function weakerAt<S extends z.ZodType>(weak: NoInfer<z.output<S>>, loss: Weakening, schema: S): S {
+  return marked<S>({ givesUp: (value) => value === weak && loss }, schema);
+}
+
+export const STALE_READS: Weakening = { guarantee: "linearizability", risk: "a read may return stale data" };
+export const UNSYNCED_WRITES: Weakening = {
+  guarantee: "durability",
+  risk: "a power failure may lose acknowledged writes",
+};
+export const RENEWED_LEASES: Weakening = {
+  guarantee: "lease expiry",
+  risk: "each new leader restarts the TTL of every lease",
+};
+
+/** The parsed options of a system, a service or a workload. `prefix` begins their paths in a plan, as `etcd.` does. */
+export interface OptionGroup {
+  readonly prefix: string;
+  readonly schema: z.ZodType | undefined;
+  readonly values: unknown;
+}
+
+/** What the options of a group give up, each with the path of its option. */
+export function weakeningsIn(group: OptionGroup, plan: Setup): (Weakening & { readonly path: string })[] {
+  return optionsIn(group).flatMap(({ path, value, marks }) =>
+    [marks.givesUp?.(value, group.values, plan) || []].flat().map((each) => ({ ...each, path })),
+  );
+}
+
+/** Why the option at `path` has no effect, if another option of the group overrides it. */
+export function overrideOf(path: string, group: OptionGroup): string | undefined {
+  if (!path.startsWith(group.prefix)) return undefined;
+  for (const other of optionsIn(group)) {
+    const why = other.marks.overrides?.(other.value, path.slice(group.prefix.length), group.values);
+    if (why !== undefined) return `${other.path} overrides it with ${why}`;
+  }
+  return undefined;
+}
+
+type Marks = OptionMarks<unknown, unknown>;
+
+function optionsIn({
+  prefix,
+  schema,
+  values,
+}: OptionGroup): { path: string; value: unknown; marks: Marks }[] {
+  return Object.entries(schema instanceof z.ZodObject ? schema.shape : {}).map(([name, option]) => ({
+    path: prefix + name,
+    value: Object(values)[name],
+    marks: marksOf(option),
+  }));
+}
+
+/** A mark may come before or after `.default()` and `.optional()`. */
+function marksOf(schema: z.core.$ZodType): Marks {
+  const { def } = (schema as z.core.$ZodTypes)._zod;
+  return { ...("innerType" in def && marksOf(def.innerType)), ...(z.globalRegistry.get(schema) as Marks) };
+}
