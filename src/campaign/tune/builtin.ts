@@ -49,16 +49,18 @@ const watches: StudyInput = {
     "workloadOptions.kept": 1,
     nodes: 3,
     concurrency: 12,
-    duration: 40,
+    duration: 20,
   },
   networks: ["10ms", "100ms"],
   settings: {
     calm: { faults: [], rate: 20 },
-    "under load": { faults: [], rate: 200, concurrency: 40 },
-    partitions: { faults: ["partition"], rate: 20 },
+    // It has six watchers too, and enough writers to keep up with its rate in the slow network.
+    "under load": { faults: [], rate: 100, concurrency: 48, "workloadOptions.watchers": 0.125 },
+    // Every run has several partitions, or its p99 would be a matter of luck.
+    partitions: { faults: ["partition"], faultInterval: 3, rate: 20 },
   },
   metrics: ["watch-lag", "watch-lag-p99", "watch-errors"],
-  seeds: 8,
+  seeds: 12,
 };
 
 const failureDetectors: StudyInput = {
