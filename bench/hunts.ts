@@ -17,7 +17,9 @@
  * A part of the search stays only if it finds a bug that the others miss, or finds it much sooner. Three techniques
  * show no gain, so hunts do not use them: weighting choices by their coverage, varying the plans that added coverage,
  * and repeating the plans that passed in earlier hunts. Drawn scripts likewise leave concurrent clients, overlapping
- * outages, messages that are lost at random and crashes at arbitrary calls to the dense runs.
+ * outages, messages that are lost at random and crashes at arbitrary calls to the dense runs. Two savings are too small
+ * for a setting of plans: fewer prompted reads in drawn scripts, and fewer probes at the end of half of the random runs.
+ * In four hunts of the tutorial's bugs, each saved under 4% of the events before the find.
  *
  * Each listed script stays because of these bugs or uses:
  *
