@@ -35,9 +35,17 @@ export const partitionShapes = [
 ] as const;
 export type Shape = (typeof partitionShapes)[number];
 
+/** The shape that cuts off callers together with members of their store. Only a system of services has zones. */
+export const ZONE = "isolate-zone";
+
+/** Whether a target is that shape, alone or for a service or a node, as in "api-1:isolate-zone". */
+export function namesZone(target: string): boolean {
+  return target === ZONE || target.endsWith(`:${ZONE}`);
+}
+
 /** Whether a plan's target describes a partition, and so does not restrict the victims of other faults. */
 export function isCut(target: string): boolean {
-  return target.includes("|") || partitionShapes.some((shape) => shape === target);
+  return target.includes("|") || namesZone(target) || partitionShapes.some((shape) => shape === target);
 }
 
 /**

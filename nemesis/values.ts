@@ -11,7 +11,8 @@ import { ERRORS } from "../protocols/wire/errors/names.ts";
 import { skews } from "./clock/skew.ts";
 import { LIMITS, type PlannedLimits } from "./limits.ts";
 import { parseGrudge } from "./network/partition.ts";
-import { partitionShapes, serviceTargets, targets } from "./targets.ts";
+import { requireZone } from "./network/zone.ts";
+import { namesZone, partitionShapes, serviceTargets, targets } from "./targets.ts";
 
 /** What a value may name. */
 interface Names {
@@ -68,6 +69,7 @@ const RULES = {
   shape(value, names) {
     if (typeof value === "string" && value.includes("|"))
       return void parseGrudge(value, names.nodes, names.services);
+    if (typeof value === "string" && namesZone(value)) return void requireZone(value, names.services);
     const shapes = [...partitionShapes, "leaders"];
     const within = names.services.flatMap(({ name }) => shapes.map((shape) => `${name}:${shape}`));
     return within.includes(String(value)) || target(value, names) === undefined

@@ -1,5 +1,6 @@
 /** Finds the dependencies between services: those that are declared, or else the addresses that each program reads. */
 import { unlessThrown } from "../../core/attempt.ts";
+import type { NodeId } from "../../core/history/op.ts";
 import type { ServiceAddresses } from "../../core/plan/services.ts";
 import { suggestion } from "../../core/plan.ts";
 import { optionsOf } from "../../core/system.ts";
@@ -44,8 +45,20 @@ export function whollyKnown(
   addresses: ServiceAddresses,
 ): readonly string[] {
   if (dependencies.length === 0) return [];
-  const words = new Set(programText(service, addresses).split(/\\[nrt]|[^\w-]/));
+  const words = wordsOfProgram(service, addresses, 0);
   return dependencies.filter((name) => addresses[name]?.nodes.every(({ address }) => words.has(address)));
+}
+
+/** The nodes whose addresses the program of `node` has, in the order in which it has them. */
+export function addressedBy(service: Service, node: NodeId, addresses: ServiceAddresses): readonly NodeId[] {
+  const all = Object.values(addresses).flatMap(({ nodes }) => nodes);
+  return [...wordsOfProgram(service, addresses, service.nodes.indexOf(node))].flatMap(
+    (word) => all.find(({ address }) => address === word)?.name ?? [],
+  );
+}
+
+function wordsOfProgram(service: Service, addresses: ServiceAddresses, position: number): Set<string> {
+  return new Set(programText(service, addresses, position).split(/\\[nrt]|[^\w-]/));
 }
 
 function reaches(graph: Graph, from: string, to: string): boolean {
@@ -64,9 +77,9 @@ function addressesRead(service: Service, addresses: ServiceAddresses): Set<strin
   return read;
 }
 
-/** The program of a service's first node, as JSON. */
-export function programText(service: Sampled, services: ServiceAddresses): string {
-  return unlessThrown(() => JSON.stringify(sampleProgram(service, services, 0) ?? null), "");
+/** The program of the node at this position, as JSON. */
+export function programText(service: Sampled, services: ServiceAddresses, position = 0): string {
+  return unlessThrown(() => JSON.stringify(sampleProgram(service, services, position) ?? null), "");
 }
 
 type Sampled = Pick<Service, "definition" | "nodes" | "plan">;

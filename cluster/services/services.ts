@@ -10,7 +10,7 @@ import { type ClientContext, optionsOf, type ServiceContext } from "../../core/s
 import { UsageError } from "../../core/usage-error.ts";
 import { providedAbilities } from "./admin/provided.ts";
 import type { ServiceBase, ServiceSettings, SystemOfServices } from "./definition.ts";
-import { dependenciesOf, programText, sampleProgram, whollyKnown } from "./dependencies.ts";
+import { addressedBy, dependenciesOf, programText, sampleProgram, whollyKnown } from "./dependencies.ts";
 import { type Layout, layoutOf } from "./layout.ts";
 import { isPortFree } from "./ports.ts";
 import { respondsAt } from "./probes.ts";
@@ -140,7 +140,10 @@ function namedServices(system: SystemOfServices, plan: Plan): readonly Service[]
   const linked = plain.map((service) => {
     const dependsOn = dependencies.get(service.name) ?? [];
     const knowsAllOf = whollyKnown(service, dependsOn, addresses);
-    return withLayout({ ...service, dependsOn, knowsAllOf }, () => addresses);
+    return withLayout(
+      { ...service, dependsOn, knowsAllOf, addressedBy: (node) => addressedBy(service, node, addresses) },
+      () => addresses,
+    );
   });
   const entry = chooseEntry(linked, system);
   return linked.map((service) => (service === entry ? asEntry(service, system, plan) : service));

@@ -13,6 +13,12 @@ export interface ServiceNodes {
   readonly dependsOn: readonly string[];
   /** The services in `dependsOn` for which this service's program is given the address of every node. */
   readonly knowsAllOf?: readonly string[];
+  /**
+   * The nodes of other services whose addresses the program of `node` is given, in the order in which it gets them.
+   *
+   * @hidden
+   */
+  addressedBy?(node: NodeId): readonly NodeId[];
   /** "majority" if it serves while a minority of its nodes is broken. */
   readonly quorum?: "all" | "majority" | undefined;
   /** True if the service declares `leads`, so that Faultline can ask which of its nodes is the leader. */

@@ -282,10 +282,9 @@ export class Player {
     });
     const { rest } = this.#damage;
     const cutOff = this.#scene.nodes.filter((node) => span.did.cut !== undefined && !rest.includes(node));
-    const victims = groups?.[0] ?? [
-      ...strings(span.did.nodes ?? [span.did.victim ?? span.did.to ?? null]),
-      ...cutOff,
-    ];
+    const [zone] = Array.isArray(span.did.sides) ? span.did.sides.map(strings) : [];
+    const victims = groups?.[0] ??
+      zone ?? [...strings(span.did.nodes ?? [span.did.victim ?? span.did.to ?? null]), ...cutOff];
     this.#cast.name(step.as, victims);
     if (span.did.awaits === undefined) this.#cast.noteHit(victims);
     if (step.duration === undefined) return;

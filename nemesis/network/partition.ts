@@ -15,7 +15,16 @@ import { wait } from "../../core/runtime/wait.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { candidatesOf } from "../consensus/requests.ts";
 import { type Damage, damageLinks, spanFault } from "../spans.ts";
-import { isCut, partitionShapes, resolveTarget, restriction, type Shape } from "../targets.ts";
+import {
+  isCut,
+  namesZone,
+  partitionShapes,
+  resolveTarget,
+  restriction,
+  type Shape,
+  ZONE,
+} from "../targets.ts";
+import { sidesOfZone, zonedIn } from "./zone.ts";
 
 export type Grudge = readonly (readonly [from: NodeId, to: NodeId])[];
 
@@ -174,6 +183,31 @@ function serviceCuts(
   });
 }
 
+/** The share of the partitions that cut off a zone, in a system that has zones. */
+const OF_ZONES = 1 / 4;
+
+function drawPartition(random: Random, options: FaultOptions): string {
+  const { target = "all", services } = options;
+  const hasZones = target === "all" && zonedIn(services).stores.length > 0;
+  return hasZones && random.fork(ZONE).chance(OF_ZONES) ? ZONE : drawShape(random, options, partitionShapes);
+}
+
+/** The links that a shape cuts now, and what the history records of them. */
+interface Cut {
+  readonly pairs: Grudge;
+  readonly evidence: Fields;
+}
+
+function cutOf(shape: string, pairs: Grudge, more: Fields = {}): Cut {
+  return { pairs, evidence: { shape, ...more, cut: written(pairs) } };
+}
+
+async function resolveShape(shape: string, cluster: Cluster<unknown>, random: Random): Promise<Cut> {
+  if (!namesZone(shape)) return cutOf(shape, await cutPairs(shape, cluster, random));
+  const sides = await sidesOfZone(shape, cluster, random);
+  return cutOf(shape, cutBetween(...sides), { sides });
+}
+
 async function cutPairs(shape: string, cluster: Cluster<unknown>, random: Random): Promise<Grudge> {
   if (shape.includes("|")) return parseGrudge(shape, cluster.nodes, cluster.services);
   const [name, within = name] = shape.split(":");
@@ -214,7 +248,7 @@ export const partition: Fault = spanFault({
   needs: ["links"],
   leastNodes: 2,
   colour: "#e8a33d",
-  draw: (random, options) => ({ shape: drawShape(random, options, partitionShapes) }),
+  draw: (random, options) => ({ shape: drawPartition(random, options) }),
   begin: cutShape,
 });
 
@@ -236,17 +270,19 @@ export const oneWay: Fault = spanFault({
     if (!candidates) return cutShape(cluster, value, random);
     const victim = [random.pick(candidates)];
     const { nodes } = cluster;
-    return cut(cluster, shape, shape === "mute" ? cutTowards(victim, nodes) : cutTowards(nodes, victim));
+    return cut(
+      cluster,
+      cutOf(shape, shape === "mute" ? cutTowards(victim, nodes) : cutTowards(nodes, victim)),
+    );
   },
 });
 
 async function cutShape(cluster: Cluster<unknown>, value: Fields, random: Random): Promise<Damage> {
-  const shape = String(value.shape);
-  return cut(cluster, shape, await cutPairs(shape, cluster, random));
+  return cut(cluster, await resolveShape(String(value.shape), cluster, random));
 }
 
-async function cut(cluster: Cluster<unknown>, shape: string, pairs: Grudge): Promise<Damage> {
-  return damageLinks(cluster, pairs, { cut: true }, { shape, cut: written(pairs) });
+async function cut(cluster: Cluster<unknown>, { pairs, evidence }: Cut): Promise<Damage> {
+  return damageLinks(cluster, pairs, { cut: true }, evidence);
 }
 
 /** The interval at which the lag is polled. The wait continues as long as the lag grows. */
@@ -283,7 +319,7 @@ export const outrun: Fault = spanFault({
     const followers = others((await candidatesOf(value, cluster, random)) ?? cluster.nodes, leader);
     // If the target is the leader, its successor has to outrun it.
     const victim = followers.length > 0 ? random.pick(followers) : leader;
-    const { evidence, heal } = await cut(cluster, "isolate-one", isolate(cluster.nodes, victim));
+    const { evidence, heal } = await cut(cluster, cutOf("isolate-one", isolate(cluster.nodes, victim)));
     return {
       evidence,
       async heal() {
@@ -313,26 +349,19 @@ export const flapping: Fault = spanFault({
     periodMs: random.between(50, 1_500),
   }),
   async begin(cluster, value, random, runtime) {
-    const shape = String(value.shape);
-    const pairs = await cutPairs(shape, cluster, random);
-    return flap(cluster, runtime, shape, pairs, Number(value.periodMs));
+    const links = await resolveShape(String(value.shape), cluster, random);
+    return flap(cluster, runtime, links, Number(value.periodMs));
   },
 });
 
-function flap(
-  cluster: Cluster<unknown>,
-  runtime: Runtime,
-  shape: string,
-  pairs: Grudge,
-  periodMs: number,
-): Damage {
+function flap(cluster: Cluster<unknown>, runtime: Runtime, links: Cut, periodMs: number): Damage {
   let damage: Damage | undefined;
   let hits = 0;
   let flips = 0;
   let over = false;
   let timer: Timer | undefined;
   const flip = async (): Promise<void> => {
-    if (damage === undefined) damage = await cut(cluster, shape, pairs);
+    if (damage === undefined) damage = await cut(cluster, links);
     else {
       hits += (await damage.heal()).hits;
       damage = undefined;
@@ -347,7 +376,7 @@ function flap(
   };
   let flipping = flip().then(again, again);
   return {
-    evidence: { shape, periodMs, cut: written(pairs) },
+    evidence: { shape: String(links.evidence.shape), periodMs, ...links.evidence },
     isIneffective: () => hits === 0 && damage?.isIneffective?.() !== false,
     async heal() {
       over = true;

@@ -20,7 +20,8 @@ import { serviceForms } from "../../nemesis/dependency/store.ts";
 import { formsWithoutMembers } from "../../nemesis/disk/storage.ts";
 import { faults as builtins } from "../../nemesis/index.ts";
 import { parseGrudge } from "../../nemesis/network/partition.ts";
-import { partitionShapes, serviceTargets, targets } from "../../nemesis/targets.ts";
+import { requireZone } from "../../nemesis/network/zone.ts";
+import { namesZone, partitionShapes, serviceTargets, targets, ZONE } from "../../nemesis/targets.ts";
 import { requireValue } from "../../nemesis/values.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { lookUp } from "../registry.ts";
@@ -80,8 +81,11 @@ function requireTarget(
 ): void {
   if (target === undefined || serviceTargets(services).includes(target)) return;
   const own = [...services.map(({ name }) => name), ...nodes, ...(regions?.nodes ?? [])];
-  const names = [...targets, ...partitionShapes, ...own].map((name) => ({ name }));
+  const names = [...targets, ...partitionShapes, ...(services.length > 0 ? [ZONE] : []), ...own].map(
+    (name) => ({ name }),
+  );
   if (target.includes("|")) parseGrudge(target, nodes, services);
+  else if (namesZone(target)) requireZone(target, services);
   else lookUp("target", target, names);
 }
 

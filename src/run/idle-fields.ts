@@ -13,7 +13,7 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { playOf } from "../../core/script/play.ts";
 import type { Step } from "../../core/script/steps.ts";
 import { faults as builtins } from "../../nemesis/index.ts";
-import { partitionShapes } from "../../nemesis/targets.ts";
+import { namesZone, partitionShapes } from "../../nemesis/targets.ts";
 import { fieldsOfFault } from "../../nemesis/values.ts";
 
 /** Why a field of a valid plan has no effect beside its script, if so. */
@@ -76,7 +76,7 @@ function idleAim(
   if (fault.needs.includes("requests")) return undefined;
   if (builtins.every((each) => each.name !== name || each.isOptIn !== fault.isOptIn))
     return isObject(value ?? {}) ? undefined : "value has no effect: beside a target, it must be a map";
-  const isShape = partitionShapes.some((shape) => shape === target);
+  const isShape = namesZone(target) || partitionShapes.some((shape) => shape === target);
   if (field === "shape" || (fieldsOfFault(name).includes("target") && !isShape)) return undefined;
   const isUsed =
     value === undefined && usesTarget(fault, services, { ...plan, target: target.split(/[,|]/)[0] });

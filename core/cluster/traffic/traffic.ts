@@ -11,6 +11,13 @@ export interface Traffic {
   /** The open connections that have carried bytes, oldest first. */
   connections(): readonly WireConnection[];
   /**
+   * The nodes to which `node` has written on connections that it had dialled, the latest first. Unlike the other methods,
+   * this one also works for a fault that does not need the ability `traffic`.
+   *
+   * @hidden
+   */
+  calledBy?(node: NodeId): readonly NodeId[];
+  /**
    * Gives the names of a node a new address. Returns the nodes that had looked one up: their connections to it are
    * reset, and the old address refuses them.
    */

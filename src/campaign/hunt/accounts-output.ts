@@ -12,6 +12,7 @@ const TITLES: ReadonlyMap<string, string> = new Map([
   [EXPLORING, "One fault or race at each call"],
   ["aiming", "Targeted faults on real nodes"],
   ["failovers", "Outages that force a failover"],
+  ["zones", "Partitions that cut off a zone"],
   ["clocks", "Outages that outlast a timer or lease"],
   ["watches", "Faults that break a watch"],
   ["failures", "Plans that failed in earlier hunts"],

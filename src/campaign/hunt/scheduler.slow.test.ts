@@ -61,6 +61,15 @@ it("lengthens the partitions of each leader until they outlast its failover", ()
   expect(new Set(trials)).toEqual(new Set([...ofDb, "partition store:leaders 8", "power all 8"]));
 });
 
+it("cuts off the zone of each caller early, but only if its store is replicated", () => {
+  const trialsWith = (replicas) => {
+    const services = { store: etcd({ replicas }), api: { ...api, replicas: 2, dependsOn: ["store"] } };
+    return waitsIn(hunted({ services }, { faults: ["partition"] }, 10));
+  };
+  expect(trialsWith(3)).toEqual(["partition isolate-zone 15", "partition isolate-zone 40"]);
+  expect(trialsWith(1)).toEqual([]);
+});
+
 const store = { ...api, quorum: "majority" };
 
 it("scales the dense runs of a store by its measured failover", () => {

@@ -10,6 +10,7 @@ import { failovers } from "./strategies/failovers.ts";
 import { random } from "./strategies/random.ts";
 import { failures } from "./strategies/recalled.ts";
 import type { Finished, Proposal, Strategy, Turn } from "./strategies/strategy.ts";
+import { zones } from "./strategies/zones.ts";
 
 interface Share {
   readonly make: (hunter: Hunter) => Strategy;
@@ -29,6 +30,7 @@ const SHARES: { readonly [name: string]: Share } = {
   watches: { make: watches },
   clocks: { make: clocks, turns: [0], work: 1 / 5 },
   failovers: { make: failovers, turns: [2, 4], work: 1 / 5 },
+  zones: { make: zones, turns: [3, 5], work: 1 / 5 },
   random: { make: random },
 };
 

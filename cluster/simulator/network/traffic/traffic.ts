@@ -16,6 +16,8 @@ export class SimulatedTraffic implements Traffic {
   readonly #clientListeners = new Set<(call: WireCall) => void>();
   readonly #taps = new WeakMap<End, Wiretap>();
   readonly #callers = new Set<End["endpoint"]>();
+  /** For each caller, the nodes that it has written to, the latest last. */
+  readonly #called = new Map<NodeId, NodeId[]>();
 
   constructor(network: SimulatedNetwork) {
     this.#network = network;
@@ -38,6 +40,7 @@ export class SimulatedTraffic implements Traffic {
   written(end: End, bytes: Buffer): Buffer {
     // A process that was killed within a call may run on to the end of its turn, without any effect.
     if (!end.closed) this.onWrite?.(end, bytes);
+    if (end === end.dialler) this.#noteCall(end.endpoint.name, end.peer);
     if (this.#shared === undefined) return bytes;
     const { dialler } = end;
     const from = dialler.endpoint.name;
@@ -48,6 +51,15 @@ export class SimulatedTraffic implements Traffic {
     this.#taps.set(dialler, tap);
     if (from !== CLIENTS) this.#callers.add(dialler.endpoint);
     return tap.written(end === dialler ? "client" : "server", bytes);
+  }
+
+  #noteCall(from: NodeId, to: NodeId): void {
+    const called = this.#called.get(from) ?? [];
+    if (called.at(-1) !== to) this.#called.set(from, [...called.filter((node) => node !== to), to]);
+  }
+
+  calledBy(node: NodeId): readonly NodeId[] {
+    return this.#called.get(node)?.toReversed() ?? [];
   }
 
   /** Tells the listeners of what `written` has decoded. The bytes are sent by now, so a listener may kill the writer. */

@@ -5,6 +5,9 @@ import type { Fault } from "../../../../core/fault.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
 import { namesLeaders } from "../../../../nemesis/network/partition.ts";
+import { zonedIn } from "../../../../nemesis/network/zone.ts";
+import { ZONE } from "../../../../nemesis/targets.ts";
+import { resolveAll } from "../../../run/resolve.ts";
 import type { Observation } from "../../observation/observation.ts";
 import { drawPlan } from "../../space/draw.ts";
 import { applies, type Space, whyRefused, withMembers } from "../../space/space.ts";
@@ -56,7 +59,8 @@ export class Outlaster {
       this.eventsPerSecond = Math.min(this.eventsPerSecond, counts.events / counts.virtualSeconds);
     const ordinary = this.#ordinary;
     if (wait === undefined) this.#ordinary = { trials: ordinary.trials + 1, cost: ordinary.cost + cost };
-    else this.#spent += Math.max(0, cost - ordinary.cost / Math.max(1, ordinary.trials));
+    // The trials of zones have their own share, so they delay no others.
+    else if (target !== ZONE) this.#spent += Math.max(0, cost - ordinary.cost / Math.max(1, ordinary.trials));
     if (wait !== undefined && target === undefined) this.tried.push({ wait, fault: faults[0] });
   }
 
@@ -98,20 +102,48 @@ export function drawOutlasting(
     random,
     recalled && { draft: recalled, change: 0 },
   );
-  // A watch on a member that is cut off needs several members.
-  const sized = withMembers(space, wait === NO_WAIT && fault === "partition" ? Math.max : Math.min);
+  // A zone needs several members, and so does a watch on a member that is cut off.
+  const needsMembers = target === ZONE || (wait === NO_WAIT && fault === "partition");
+  const sized = withMembers(space, needsMembers ? Math.max : Math.min);
   const drawn = drawPlan(sized, workload, seed, chooser);
-  const plan = { ...drawn, ...timing(drawn, wait, target, space.fixed) };
+  const timed = target === ZONE ? zonesInTurn(space, drawn, wait) : timing(drawn, wait, target, space.fixed);
+  if (timed === undefined) return undefined;
+  const plan = { ...drawn, ...timed };
   const draft = { seed, workload: workload.name, faults: plan.faults ?? [], choices: chooser.choices };
   if (whyRefused(space, plan) !== undefined) return undefined;
   return { plan, draft: { ...draft, outlasts: wait, ...(target !== undefined && { target }) } };
+}
+
+function rateOfFailover(duration: number, fixed: PlanInput): number {
+  return fixed.rate ?? Math.min(FAILOVER.rate, Math.ceil(FAILOVER.mostOperations / duration));
+}
+
+/**
+ * Cuts off the zone of every caller in turn, since nothing may show which replica is active. Undefined if the plan has no
+ * zones.
+ */
+function zonesInTurn(space: Space, plan: PlanInput, wait: number): PlanInput | undefined {
+  if (whyRefused(space, plan) !== undefined) return undefined;
+  const { callers } = zonedIn(resolveAll(plan, space.registry).faultTable().services);
+  const faultSchedule = callers
+    .flatMap(({ nodes }) => nodes)
+    .map((node, i) => ({
+      at: MARGIN + i * (wait + MARGIN),
+      fault: "partition",
+      target: `${node}:${ZONE}`,
+      duration: wait,
+      optional: true,
+    }));
+  if (faultSchedule.length === 0) return undefined;
+  const duration = faultSchedule.length * (wait + MARGIN) + MARGIN / 2;
+  return { faultSchedule, duration, rate: rateOfFailover(duration, space.fixed) };
 }
 
 /** What changes in a plan with at most one fault. */
 function timing(plan: PlanInput, wait: number, target: string | undefined, fixed: PlanInput): PlanInput {
   const [duration, faultInterval] = [wait + MARGIN, fixed.faultInterval ?? MARGIN / 2];
   if (target !== undefined) {
-    const rate = fixed.rate ?? Math.min(FAILOVER.rate, Math.ceil(FAILOVER.mostOperations / duration));
+    const rate = rateOfFailover(duration, fixed);
     return { target, duration, rate, faultInterval, ...(namesLeaders(target) && { faultDuration: wait }) };
   }
   if (wait === NO_WAIT) {
