@@ -14,6 +14,7 @@ import {
   grudge,
   majoritiesRing,
   parseGrudge,
+  partition,
 } from "./partition.ts";
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, i) => `n${i + 1}`);
@@ -154,4 +155,20 @@ describe("flapping", () => {
     expect(await healed).toMatchObject({ flips: 1, bites: 1 });
     expect({ cuts, timers }).toEqual({ cuts: 1, timers: [] });
   });
+});
+
+it("records both sides of a zone's partition, and counts only what the links have dropped", async () => {
+  const links = { spoil: async () => ({ heal: async () => ({ dropped: 0 }) }) };
+  const services = [
+    { name: "store", nodes: ["store-1", "store-2"], dependsOn: [] },
+    { name: "api", nodes: ["api-1"], dependsOn: ["store"] },
+  ];
+  const cluster = { services, nodes: services.flatMap(({ nodes }) => nodes), can: { links } };
+  const injector = partition.open(cluster, { random: seededRandom(1), trace() {} });
+  expect(await injector.invoke("start-partition", { shape: "isolate-zone" })).toEqual({
+    shape: "isolate-zone",
+    sides: [["store-1", "api-1"], ["store-2"]],
+    cut: ["store-1>store-2", "api-1>store-2", "store-2>store-1", "store-2>api-1"],
+  });
+  expect(await injector.heal()).toMatchObject({ bites: 0 });
 });

@@ -62,18 +62,6 @@ it("goes by the addresses that a caller is given, where no call can be seen", as
   }
 });
 
-it("records both sides, and counts only what the links have dropped", async () => {
-  const links = { spoil: async () => ({ heal: async () => ({ dropped: 0 }) }) };
-  const services = [service("store", 2), service("api", 1, ["store"])];
-  const injector = partition.open(clusterOf(services, { links }), { random: seededRandom(1), trace() {} });
-  expect(await injector.invoke("start-partition", { shape: "isolate-zone" })).toEqual({
-    shape: "isolate-zone",
-    sides: [["store-1", "api-1"], ["store-2"]],
-    cut: ["store-1>store-2", "api-1>store-2", "store-2>store-1", "store-2>api-1"],
-  });
-  expect(await injector.heal()).toMatchObject({ bites: 0 });
-});
-
 it("is drawn only in a system with a replicated dependency, and refused in any other", () => {
   const shapesIn = (services, target = undefined) =>
     Array.from({ length: 40 }, (_, seed) => {

@@ -22,3 +22,17 @@ export function excusingAllBut(faults: readonly string[], plan: PlanInput): Plan
   );
   return faultSchedule ? { ...plan, faultSchedule } : plan;
 }
+
+/** The schedule and the duration with which a fault hits each target in turn, for `length` seconds after a `gap`. */
+export function faultsInTurn(
+  fault: string,
+  targets: readonly string[],
+  length: number,
+  gap: number,
+): PlanInput & { readonly duration: number } {
+  const entry = { fault, duration: length, optional: true };
+  return {
+    faultSchedule: targets.map((target, i) => ({ ...entry, at: gap + i * (length + gap), target })),
+    duration: targets.length * (length + gap) + gap / 2,
+  };
+}

@@ -7,6 +7,7 @@ import { seededRandom } from "../../../../core/runtime/random.ts";
 import { namesLeaders } from "../../../../nemesis/network/partition.ts";
 import { zonedIn } from "../../../../nemesis/network/zone.ts";
 import { ZONE } from "../../../../nemesis/targets.ts";
+import { faultsInTurn } from "../../../run/fault-schedule.ts";
 import { resolveAll } from "../../../run/resolve.ts";
 import type { Observation } from "../../observation/observation.ts";
 import { drawPlan } from "../../space/draw.ts";
@@ -125,18 +126,10 @@ function rateOfFailover(duration: number, fixed: PlanInput): number {
 function zonesInTurn(space: Space, plan: PlanInput, wait: number): PlanInput | undefined {
   if (whyRefused(space, plan) !== undefined) return undefined;
   const { callers } = zonedIn(resolveAll(plan, space.registry).faultTable().services);
-  const faultSchedule = callers
-    .flatMap(({ nodes }) => nodes)
-    .map((node, i) => ({
-      at: MARGIN + i * (wait + MARGIN),
-      fault: "partition",
-      target: `${node}:${ZONE}`,
-      duration: wait,
-      optional: true,
-    }));
-  if (faultSchedule.length === 0) return undefined;
-  const duration = faultSchedule.length * (wait + MARGIN) + MARGIN / 2;
-  return { faultSchedule, duration, rate: rateOfFailover(duration, space.fixed) };
+  const zones = callers.flatMap(({ nodes }) => nodes.map((node) => `${node}:${ZONE}`));
+  if (zones.length === 0) return undefined;
+  const timed = faultsInTurn("partition", zones, wait, MARGIN);
+  return { ...timed, rate: rateOfFailover(timed.duration, space.fixed) };
 }
 
 /** What changes in a plan with at most one fault. */
