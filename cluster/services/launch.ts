@@ -34,6 +34,10 @@ const Path = z.string().refine((path) => !isAbsolute(path) && !/^\.\.?(?:\/|$)/.
 export const ProgramFields = z.strictObject({
   command: Words.optional().describe("the node's program and its arguments; no shell reads them"),
   commands: z.array(Words).default([]).describe("several programs that run side by side"),
+  daemonizes: z
+    .boolean()
+    .optional()
+    .describe("true if the command starts a daemon and exits; only in the simulator"),
   prepare: z
     .array(Words)
     .default([])
@@ -186,6 +190,10 @@ export function launchOf(
   if (!rest.createDirectory && (rest.worksIn || rest.exposesLocalhost))
     throw new UsageError(
       `${what}: worksIn and exposesLocalhost need the node's directory; leave out createDirectory`,
+    );
+  if (rest.daemonizes && plan.place !== "simulated")
+    throw new UsageError(
+      `${what}: daemonizes works only with --place simulated; on ${plan.place}, let the command stay in the foreground`,
     );
   for (const [name, url] of Object.entries(rest.hosts ?? {})) {
     if (plan.place !== "simulated")

@@ -87,6 +87,11 @@ export interface Program {
    */
   readonly commands?: readonly Command[];
   /**
+   * True if the command starts a daemon and then exits, as `pg_ctl start` does. The node then lasts as long as the
+   * processes that the command has left running. It needs a Linux program in the simulator.
+   */
+  readonly daemonizes?: boolean;
+  /**
    * Commands that run before `init`, and whose result depends neither on the run nor on the directory's path, such as
    * `initdb`. On `processes` and for simulated Linux programs, a campaign runs them once and copies the result.
    */

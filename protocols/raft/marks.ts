@@ -48,6 +48,13 @@ class Mark {
   }
 }
 
+/** A part of a handshake. */
+interface Greeting {
+  /** What the message calls itself, without anything that may name a group. */
+  readonly kind: string;
+  readonly marks: ReadonlyMap<string, unknown>;
+}
+
 export class Marks {
   /** By the expression with which `ignore` reads each. */
   readonly #marks = new Map<string, Mark>();
@@ -56,15 +63,15 @@ export class Marks {
   #winning: Map<string, unknown> | undefined;
   /** The marks that have differed between two requests for votes, with their values. */
   readonly #varying = new Map<string, Set<unknown>>();
-  /** For each different handshake, the marks of its words and then those of each message. */
-  readonly #handshakes = new Map<string, readonly Map<string, unknown>[]>();
+  /** For each different handshake, its words and then each of its messages. */
+  readonly #handshakes = new Map<string, readonly Greeting[]>();
 
   add(kind: "vote" | "append", from: NodeId, to: NodeId, message: Message): void {
     const own = marksOf(message);
     const sender = message.get(kind === "vote" ? "candidateId" : "leaderId");
     if (this.#handshakes.size < MOST_VALUES) {
       const parts = marksOfHandshake(message, [from, to, sender]);
-      this.#handshakes.set(JSON.stringify(parts.map((part) => [...part])), parts);
+      this.#handshakes.set(JSON.stringify(parts.map(({ marks }) => [...marks])), parts);
     }
     for (const [name, value] of own) {
       if (typeof value === "string" && /\D/.test(value) && (value === from || value === sender))
@@ -99,9 +106,18 @@ export class Marks {
     // A message that only some connections begin with is other traffic, such as a forwarded write.
     const handshakes = [...this.#handshakes.values()];
     const length = Math.min(...handshakes.map((parts) => parts.length));
-    const all = handshakes.map((parts) => new Map(parts.slice(0, length).flatMap((part) => [...part])));
-    const [fewest] = [...new Set(all.flatMap((marks) => [...marks.keys()]))]
-      .map((name) => ({ name, values: new Set(all.map((marks) => marks.get(name))) }))
+    // Messages of different kinds, such as a greeting and a request to join, differ without naming groups.
+    const alike = new Map<string, Greeting[]>();
+    for (const parts of handshakes)
+      for (const [i, part] of parts.slice(0, length).entries())
+        alike.set(`${i} ${part.kind}`, [...(alike.get(`${i} ${part.kind}`) ?? []), part]);
+    const [fewest] = [...alike.values()]
+      .flatMap((parts) =>
+        [...new Set(parts.flatMap(({ marks }) => [...marks.keys()]))].map((name) => ({
+          name,
+          values: new Set(parts.map(({ marks }) => marks.get(name))),
+        })),
+      )
       .filter(({ values }) => values.size > 1)
       .sort((a, b) => a.values.size - b.values.size);
     return fewest && this.#groupsBy(fewest.name, fewest.values);
@@ -181,12 +197,24 @@ function marksOf({ body, route, via, fields }: Message): Map<string, unknown> {
 }
 
 /** It leaves out the names of the `nodes`, unless they are numbers, as those of groups are. */
-function marksOfHandshake({ opening, fields }: Message, nodes: readonly unknown[]): Map<string, unknown>[] {
+function marksOfHandshake({ opening, fields }: Message, nodes: readonly unknown[]): Greeting[] {
   const { words, messages } = opening.handshake;
+  const greeting = (type: unknown, marks: readonly Named[]): Greeting => ({
+    kind: typeof type === "string" && !GROUP.test(type) ? type.replace(/\d+/g, "") : "",
+    marks: new Map(marks.filter(([, value]) => !nodes.includes(value) || !/\D/.test(String(value)))),
+  });
   return [
-    words.map((word, i): Named => [`via.handshake.words[${i}]`, word]),
-    ...messages.map((each, i) => marksIn(`via.handshake.messages[${i}]`, each, fields, 1)),
-  ].map((part) => new Map(part.filter(([, value]) => !nodes.includes(value) || !/\D/.test(String(value)))));
+    greeting(
+      "",
+      words.map((word, i): Named => [`via.handshake.words[${i}]`, word]),
+    ),
+    ...messages.map((each, i) =>
+      greeting(
+        fields.get("type", each, fields.valuesOf(each), ""),
+        marksIn(`via.handshake.messages[${i}]`, each, fields, 1),
+      ),
+    ),
+  ];
 }
 
 function marksIn(path: string, object: object, fields: Fields, depth = 0): Named[] {

@@ -8,6 +8,7 @@ import { ownEtcd } from "./etcd/definition.ts";
 import { clusterOf, FEWEST_NODES, type FoundCluster, typedCommands } from "./replicated/commands.ts";
 import { replicatedStore } from "./replicated/definition.ts";
 import { clusterIn } from "./replicated/nodes.ts";
+import { observedCluster } from "./replicated/script.ts";
 
 export interface Terminal {
   say(line: string): void;
@@ -34,12 +35,24 @@ export async function recognise(
   const cluster = clusterIn(tree, kind === "store");
   const withEtcd = await projectWithEtcd(tree, cluster, kind === "store");
   if (withEtcd !== undefined) return withEtcd;
-  if (cluster?.nodes.length) return replicatedStore(tree, cluster, terminal.say);
+  const isKnown = kind === "store" || Boolean(cluster?.nodes.length);
+  const application = isKnown
+    ? undefined
+    : await applicationIn(root).catch((error: unknown) => {
+        if (error instanceof UnreadableProject || (cluster && error instanceof UsageError)) return error;
+        throw error;
+      });
+  // Where no service is found, a start script can only be meant for a store.
+  const isStore = kind === "store" || (!isKnown && (application === undefined || !tree.files.some(isSource)));
+  const isService = cluster === undefined && !(application instanceof Error) && application?.databases.length;
+  const observed = isService ? undefined : await observedCluster(tree, cluster, isStore, terminal.say);
+  if (observed && !(observed instanceof UsageError)) return replicatedStore(tree, observed, terminal.say);
+  const listed = isStore && !isKnown ? clusterIn(tree, true) : cluster;
+  if (listed?.nodes.length) return replicatedStore(tree, listed, terminal.say);
+  if (observed && isStore && (!terminal.ask || kind === undefined))
+    throw new UsageError(`${observed.message}\nCorrect that and run init again, or ${AS_STORE}`);
+  if (observed && kind === "store") terminal.say(observed.message.split("\n")[0] as string);
   if (kind === "store") return replicatedStore(tree, await askedCluster(tree, terminal), terminal.say);
-  const application = await applicationIn(root).catch((error: unknown) => {
-    if (error instanceof UnreadableProject || (cluster && error instanceof UsageError)) return error;
-    throw error;
-  });
   const isRead = !(application instanceof Error);
   // A server that keeps its state in a database is no store.
   if (cluster === undefined && isRead && application?.databases.length !== 0) return application;

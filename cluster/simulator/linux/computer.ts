@@ -47,9 +47,14 @@ export interface Neighbourhood {
   isAiming?(): boolean;
   /** Only a replay that records call sites has one. */
   recorder?(): CallRecorder | undefined;
+  /** Only the run in which `init` watches a start script has one. */
+  readonly watcher?: CallWatcher | undefined;
   /** Makes the run reject. */
   abort(error: unknown): void;
 }
+
+/** Sees the system calls of the nodes, among them all that look up a file. */
+export type CallWatcher = Pick<Computer, "beforeCall" | "onCall">;
 
 interface CallRecorder {
   requested(node: string, end: End, length: number, locate: Locate | undefined): void;
@@ -64,7 +69,7 @@ export class LinuxComputer implements Computer {
   readonly refused = new Set<string>();
   readonly hosts: string;
   readonly hostname: string;
-  readonly onCall = callLog(process.env.FAULTLINE_STRACE);
+  readonly onCall: Computer["onCall"];
   readonly beforeCall: Computer["beforeCall"];
   readonly #name: string;
   /** Only the programs of the project have lines to show. */
@@ -78,7 +83,7 @@ export class LinuxComputer implements Computer {
     name: string,
     around: Neighbourhood,
     project?: Project,
-    beforeCall?: Computer["beforeCall"],
+    beforeCall: Computer["beforeCall"] = around.watcher?.beforeCall,
     isBeside = false,
   ) {
     const { machines, wire } = around;
@@ -97,6 +102,7 @@ export class LinuxComputer implements Computer {
     this.wire = wire;
     this.hosts = ["127.0.0.1 localhost", ...names].join("\n");
     this.beforeCall = beforeCall;
+    this.onCall = around.watcher?.onCall ?? callLog(process.env.FAULTLINE_STRACE);
     const watched = beforeCall ? LOOKUPS.map((call) => SYS[call]) : [];
     const unstopped = UNSTOPPED.filter((number) => !watched.includes(number));
     const directory = directoryOf(name);
@@ -212,9 +218,21 @@ export function run(
   return started;
 }
 
+/** The processes that a command has left running as it ended, such as a daemon. `ended` gets the end of each. */
+export function adoptOrphans(command: Process, ended: (orphan: Process, end: ProgramEnd) => void): Process[] {
+  const { kernel } = command;
+  const isLeft = ({ parent }: Process): boolean =>
+    parent === command || (parent?.hasEnded === true && isLeft(parent));
+  const orphans = [...kernel.processes].filter(isLeft);
+  for (const orphan of orphans)
+    orphan.onEnd = (status) => ended(orphan, { ...endOf(status), ...crashOf(kernel, status) });
+  return orphans;
+}
+
 export function signalGroup({ kernel, pid }: Process, signal: number): void {
   kernel.guarded(() => {
-    for (const process of kernel.processes) if (process.group === pid) process.signal(signal);
+    for (const process of kernel.processes)
+      if (process.pid === pid || process.group === pid) process.signal(signal);
   });
 }
 

@@ -26,9 +26,14 @@ const LONGEST_SCRIPT = 64 * 1024;
 
 const paths = new Map<string, string>();
 
-export function environmentOf({ command, env }: Executable): Executable["env"] {
+export function environmentOf({ command, env, cwd }: Executable): Executable["env"] {
   const inherited = INHERITED.flatMap((name) => (process.env[name] ? [[name, process.env[name]]] : []));
-  return { PATH: pathFor(command), ...FIXED, ...Object.fromEntries(inherited), ...env };
+  return {
+    PATH: runsScript(command, cwd) ? pathOfScripts() : pathFor(command),
+    ...FIXED,
+    ...Object.fromEntries(inherited),
+    ...env,
+  };
 }
 
 /** The `PATH` of an image, with the tester's directories that the command needs before the standard ones. */
@@ -45,6 +50,21 @@ export function pathInImage(
     .filter((each) => !own.includes(each));
   const first = own.findIndex((each) => STANDARD.includes(each));
   return own.toSpliced(first < 0 ? own.length : first, 0, ...needed).join(":");
+}
+
+/** Whether the command names a shell script by its path, or gives one to a shell. */
+function runsScript([program = "", ...words]: readonly string[], cwd: string): boolean {
+  const given = /(^|\/)(ba|da|z)?sh$/.test(program) ? (words.join(" ").match(/[\w./+-]+/g) ?? []) : [];
+  const files = program.includes("/") ? [program, ...given] : given;
+  return files.some((file) => /\n./.test(scriptAt(resolve(cwd, file))));
+}
+
+/** A script may compute the name of a program, or call further scripts, so it keeps the tester's PATH, without what npm adds. */
+function pathOfScripts(): string {
+  const own = (process.env.PATH ?? "").split(":").filter((each) => isAbsolute(each));
+  const isOfNpm = (folder: string): boolean =>
+    folder.endsWith("/node-gyp-bin") || (folder.endsWith("/node_modules/.bin") && !statsOf(folder));
+  return [...new Set([...own.filter((each) => !isOfNpm(each)), ...STANDARD])].join(":");
 }
 
 /** The standard directories, after those of the tester's PATH that have a program which the command or its script names. */

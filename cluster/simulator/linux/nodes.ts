@@ -14,7 +14,7 @@ import type { RealSystem } from "../../services/program.ts";
 import type { Launcher, ProgramEnd } from "../launcher.ts";
 import { directoryOf } from "../network/addresses.ts";
 import { CLIENTS } from "../network/network.ts";
-import { explained, LinuxComputer, type Neighbourhood, run, signalGroup } from "./computer.ts";
+import { adoptOrphans, explained, LinuxComputer, type Neighbourhood, run, signalGroup } from "./computer.ts";
 import { pathInImage } from "./environment.ts";
 import { runsGo } from "./go/detect.ts";
 import { stallPointOf } from "./go/stall-points.ts";
@@ -100,10 +100,21 @@ export class LinuxNodes implements Launcher {
         const process = run(own.kernel, this.#executable(node, command), streams, then, install);
         return process ? [process] : [];
       };
+      const serve = (command: readonly string[]): Process[] => {
+        const handOver = (process: Process, end: ProgramEnd): void => {
+          const orphans = end.code === 0 ? adoptOrphans(process, handOver) : [];
+          own.programs = [...own.programs.filter((each) => each !== process), ...orphans];
+          if (end.code !== 0 || own.programs.length === 0) ended(end);
+        };
+        const started: Process[] = spawn(command, (end) =>
+          launch.daemonizes ? handOver(started[0] as Process, end) : ended(end),
+        );
+        return started;
+      };
       const proceed = ([command, ...rest]: readonly (readonly string[])[]): void => {
         if (command === undefined && !own.isInitialised) this.#around.machines.disk(node).writeBack();
         own.isInitialised = command === undefined;
-        if (command === undefined) own.programs = commands.flatMap((each) => spawn(each, ended));
+        if (command === undefined) own.programs = commands.flatMap(serve);
         else own.programs = spawn(command, (end) => (end.code === 0 ? proceed(rest) : ended(end)));
       };
       const restoration = own.isInitialised ? undefined : this.#restorations.get(node);

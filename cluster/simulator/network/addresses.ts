@@ -5,6 +5,7 @@ import { hostNames } from "../../../core/plan/services.ts";
 import { altered } from "../../../core/scope.ts";
 import type { Remarks } from "../world/remarks.ts";
 import { CLIENTS, type SimulatedNetwork } from "./network.ts";
+import type { Name } from "./socket.ts";
 
 /** TEST-NET-3 of RFC 5737: no real host has such an address. */
 export const SUBNET = "203.0.113";
@@ -56,18 +57,27 @@ export function portsAt(transport: Transport, port: number, address: string, ipv
   return (wildcards[address] ?? [address]).map((each) => portAt(transport, port, each));
 }
 
-/** A port is named with its protocol: "tcp/80", "udp/53@lo4", "unix/PATH". */
+/** A TCP port at which a host listens. */
+export interface Listening {
+  readonly port: number;
+  /** Whether another node has connected to it. */
+  readonly isOfPeers: boolean;
+}
+
+/** A port is named with its protocol: "tcp/80", "udp/53@lo4", "tcp/80@127.0.0.2", "unix/PATH". */
 export class Addresses {
   readonly #network: SimulatedNetwork;
   readonly #remarks: Remarks;
   readonly #ofHosts = new Map<string, string>();
   readonly #ofNames = new Map<string, string>();
   readonly #hosts = new Map<string, string>();
-  /** The hosts that have ever listened on each port, on any interface. */
-  readonly #owners = new Map<string, Set<string>>();
+  /** The hosts that have ever listened on each port, with the addresses that they have bound. */
+  readonly #owners = new Map<string, Map<string, Set<string>>>();
+  /** The hosts and ports that other nodes have connected to, as in "n1 tcp/80". */
+  readonly #ofPeers = new Set<string>();
   readonly #ephemerals = new Map<string, number>();
   readonly #standIns = new Map<string, URL>();
-  readonly #exposed = new Map<string, readonly number[]>();
+  readonly #exposed = new Map<string, readonly number[] | "all">();
 
   constructor(network: SimulatedNetwork, nodes: readonly string[], remarks: Remarks) {
     this.#network = network;
@@ -112,14 +122,31 @@ export class Addresses {
   }
 
   /** From now on, a TCP socket at one of these ports of the host's loopback is reachable from outside too. */
-  expose(host: string, ports: readonly number[]): void {
+  expose(host: string, ports: readonly number[] | "all"): void {
     this.#exposed.set(host, ports);
   }
 
   /** Like `portsAt`, for a socket of this host. */
   portsOf(host: string, transport: Transport, port: number, address: string, ipv6Only: boolean): string[] {
-    const isExposed = transport === "tcp" && address === LOOPBACK && this.#exposed.get(host)?.includes(port);
-    return portsAt(transport, port, isExposed ? "0.0.0.0" : address, ipv6Only);
+    const isExposed = transport === "tcp" && this.#exposes(host, port);
+    if (this.#isAlias(host, address))
+      return [`${transport}/${port}@${address}`, ...(isExposed ? [`${transport}/${port}`] : [])];
+    return portsAt(transport, port, isExposed && address === LOOPBACK ? "0.0.0.0" : address, ipv6Only);
+  }
+
+  #exposes(host: string, port: number): boolean {
+    const ports = this.#exposed.get(host);
+    return ports === "all" || ports?.includes(port) === true;
+  }
+
+  /** Nodes that are written for one machine may share a port, and differ in addresses such as 127.0.0.2. */
+  #isAlias(host: string, address: string): boolean {
+    return this.#exposed.has(host) && address.startsWith("127.") && address !== LOOPBACK;
+  }
+
+  #hasWildcard(host: string, port: string): boolean {
+    const bound = this.#owners.get(port)?.get(host);
+    return bound !== undefined && (bound.has("0.0.0.0") || bound.has("::"));
   }
 
   standInFor(name: string, from: string): { readonly host: string; readonly port: number } | undefined {
@@ -134,18 +161,17 @@ export class Addresses {
 
   /** The host and the port that `from` reaches at an address; undefined if there is no such host. */
   route(from: string, transport: Transport, number: number, address: string): Route | undefined {
-    const host = isLocal(address) ? this.#ownerOf(`${transport}/${number}`, from) : this.hostAt(address);
+    const [plain, destination] = [`${transport}/${number}`, destinationOf(address)];
+    const host = isLocal(address) ? this.#ownerOf(plain, destination, from) : this.hostAt(address);
     if (host === undefined) return undefined;
+    if (host !== from && from !== CLIENTS) this.#ofPeers.add(`${host} ${plain}`);
+    if (this.#isAlias(host, destination) && !this.#hasWildcard(host, plain))
+      return { host, port: `${plain}@${destination}` };
     const port = portAt(transport, number, address);
-    if (!isLocal(address) && this.#network.moves.isStale(from, host, destinationOf(address)))
-      return { host, port: `${port}@${destinationOf(address)}` };
+    if (!isLocal(address) && this.#network.moves.isStale(from, host, destination))
+      return { host, port: `${port}@${destination}` };
     if (!this.isOpen(host, port)) this.#explainRefusal(host, transport, number, address);
-    else if (
-      isLocal(address) &&
-      host !== from &&
-      from !== CLIENTS &&
-      !this.#exposed.get(host)?.includes(number)
-    )
+    else if (isLocal(address) && host !== from && from !== CLIENTS && !this.#exposes(host, number))
       this.#remarks.add(
         "shared loopback",
         `${from} reached ${host} at ${address} port ${number}, which works only where nodes share one network interface; give the program the addresses of its peers.`,
@@ -153,9 +179,11 @@ export class Addresses {
     return { host, port };
   }
 
-  /** Many programs put all nodes on localhost, each with a port of its own: a port that only one host has ever opened is that host's. */
-  #ownerOf(port: string, from: string): string {
-    const [owner = from, ...others] = this.#owners.get(port) ?? [];
+  /** Many programs put all nodes on localhost, each with a port or an address of its own: what only one host has ever opened is that host's. */
+  #ownerOf(port: string, address: string, from: string): string {
+    const owners = [...(this.#owners.get(port) ?? [])];
+    const exact = this.#hasWildcard(from, port) ? [] : owners.filter(([, bound]) => bound.has(address));
+    const [owner = from, ...others] = (exact.length === 1 ? exact : owners).map(([host]) => host);
     return others.length === 0 ? owner : from;
   }
 
@@ -191,9 +219,24 @@ export class Addresses {
     return there.latency() + back.latency();
   }
 
-  opened(host: string, transport: Transport, number: number): void {
+  opened(host: string, transport: Transport, { port: number, address }: Name): void {
     const port = `${transport}/${number}`;
-    this.#owners.set(port, (this.#owners.get(port) ?? new Set<string>()).add(host));
+    const owners = this.#owners.get(port) ?? new Map<string, Set<string>>();
+    this.#owners.set(port, owners.set(host, (owners.get(host) ?? new Set<string>()).add(address)));
+  }
+
+  /** The TCP ports at which clients can reach the host now, in ascending order. Those that Linux has chosen are left out. */
+  listening(host: string): Listening[] {
+    return [...this.#owners.keys()]
+      .filter((port) => port.startsWith("tcp/") && this.isOpen(host, port))
+      .map((port) => ({ port: Number(port.slice(4)), isOfPeers: this.#ofPeers.has(`${host} ${port}`) }))
+      .filter(({ port }) => !this.isEphemeral(host, port))
+      .sort((a, b) => a.port - b.port);
+  }
+
+  /** Whether `ephemeralPort` has given this port to the host. */
+  isEphemeral(host: string, port: number): boolean {
+    return port >= FIRST_EPHEMERAL && port < FIRST_EPHEMERAL + (this.#ephemerals.get(host) ?? 0);
   }
 
   close(host: string, ports: readonly string[]): void {

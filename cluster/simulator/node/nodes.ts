@@ -228,7 +228,10 @@ export class GuestNodes {
   }
 
   #bootFailure(node: NodeId, { tail }: Life, end: GuestEnd): UsageError {
-    const advice = end.code === 0 ? "; its processes must stay in the foreground" : "";
+    const advice =
+      end.code === 0
+        ? "; its processes must stay in the foreground, or its program needs daemonizes: true"
+        : "";
     const how =
       end.crash === undefined
         ? `(${describeEnd(end)})${advice}`

@@ -104,7 +104,7 @@ export function launchesOf(system: System, plan: Plan): ReadonlyMap<NodeId, Simu
       const launch = unchecked(system, plan, node);
       if (launch.commands.length === 0) obstacles.add(`program of ${label}: it has no command`);
       const asGuest = obstaclesOf(launch);
-      const isLinux = supervisedIn(plan).includes(name) || asGuest.length > 0;
+      const isLinux = supervisedIn(plan).includes(name) || launch.daemonizes === true || asGuest.length > 0;
       const lack = isLinux ? lacksSupervisor() : undefined;
       if (lack !== undefined) {
         if (hasNode(launch)) for (const obstacle of asGuest) obstacles.add(`${label}: ${obstacle}`);

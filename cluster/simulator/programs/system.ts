@@ -38,6 +38,7 @@ import {
 } from "./launch.ts";
 import { eventsOfGuests } from "./logged-events.ts";
 import { SimulatedNodes } from "./managed.ts";
+import { OBSERVER, type Observed } from "./observer.ts";
 import { operatorHooks } from "./operator.ts";
 import { stallsOf } from "./stalls.ts";
 import { interiors } from "./visit/interior.ts";
@@ -83,7 +84,10 @@ export async function guestSystem(
         const launches = launchesOf(system, simulation.plan);
         guests = new GuestNodes(simulation, system, launches, needs.has("stalls"));
         const ofLinux = new Map<string, Launch>([...launches].filter(([, { isLinux }]) => isLinux));
-        linux = new LinuxNodes(neighbourhoodOf(guests.guests), ofLinux, needs.has("stalls"));
+        const { [OBSERVER]: observer } = system as Observed;
+        observer?.attach(guests.guests.surroundings.addresses, names);
+        const around = { ...neighbourhoodOf(guests.guests), watcher: observer?.watcher };
+        linux = new LinuxNodes(around, ofLinux, needs.has("stalls"));
         const isAdministered = needsOperator(system, plan, needs) || isOperated(system, launches);
         const watched = [...(isAdministered ? launches : ofLinux).keys()];
         managed =

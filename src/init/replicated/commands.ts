@@ -1,5 +1,8 @@
 /** A cluster from a start command for each node: in a Procfile, package.json, a shell script, the README or a user's answers. */
+import { basename, resolve } from "node:path";
 import { split } from "shlex";
+import { isFile } from "../../../cluster/files.ts";
+import { onPath } from "../../../cluster/installation.ts";
 import type { Program } from "../../../cluster/services/program.ts";
 import { packageAt, scriptsOf } from "../../../cluster/services/start/packages.ts";
 import { ASSIGNMENT } from "../../../cluster/services/start/shell.ts";
@@ -11,7 +14,7 @@ import { type GoRun, goRunIn } from "./go-run.ts";
 interface FoundNode {
   /** What starts it, as the project has it. */
   readonly text: string;
-  /** The ports that the project declares for it. */
+  /** The ports that a Compose file declares for it, or that it has opened when a script started it. */
   readonly ports: readonly number[];
   /** Undefined for a service of a Compose file. */
   readonly program?: Program;
@@ -35,16 +38,23 @@ export interface FoundCluster {
   readonly variables?: { readonly [name: string]: string };
   /** What the output says about the source, such as the lines that were not taken for nodes. */
   readonly notes?: readonly Note[];
+  /** Whether its commands are only some lines of their file, so that what prepares or joins the nodes may be missing. */
+  readonly isExcerpt?: boolean;
+  /** The PATH with which the start script ran, if the nodes are the servers of one. */
+  readonly scriptPath?: string;
   /** Whether the commands were typed, so that no file has them. */
   readonly isTyped?: boolean;
 }
 
-/** What tells a command from the other lines of a document. */
+/** What tells a command from the other lines of a document, besides the programs that are installed. */
 const STARTER =
   /^(node|npm|npx|pnpm|yarn|tsx|ts-node|python[\d.]*|go|java|ruby|(\.|bin|build|target)\/[\w./-]+)$/;
 /** Such as `$ `, `> ` and `(venv) me@laptop:~/kv$ `. */
 const PROMPT = /^\s*(?:\(\S+\) )?(?:\[[^\]]*\]|[\w.-]+@\S+ ?\S*? ?|\S*?)[$%>❯➜] +/;
 const NOT_A_NODE = /test|lint|build|example|demo|bench|client|curl|kill|stop|clean|logs?\b/i;
+/** Installed programs that documents give a port too, but that are no servers. */
+const TOOL =
+  /(cli|ctl|sh|admin|sql)$|^(docker|podman|nc|ncat|netcat|socat|telnet|wget|http|echo|printf|mkdir|rm|cp|mv|ls|cat|sed|tail|touch|lsof|fuser|sudo|open|git|iptables|ufw)$/;
 /** Scripts of these names start one server in several ways. */
 const OF_STAGE = /prod|stag|debug|preview/i;
 const BUILT = /\b(dist|build|lib|out)\b/;
@@ -121,7 +131,10 @@ export function inLines(tree: Tree, isStore: boolean): FoundCluster | undefined 
       .map(distinctNodes)
       .find((group) => group.length >= FEWEST_NODES);
     if (lines !== undefined)
-      return clusterOf(tree, `${lines.length} commands in ${file}`, lines, tree.text(file));
+      return {
+        ...clusterOf(tree, `${lines.length} commands in ${file}`, lines, tree.text(file)),
+        isExcerpt: true,
+      };
   }
   return undefined;
 }
@@ -209,7 +222,18 @@ export function stemOf(line: string): string {
 function startedBy(line: string): string | undefined {
   const [program = "", verb = ""] = programIn(line).command;
   const words = `${stemOf(line)} ${/^\w+$/.test(verb) ? verb : ""}`;
-  return STARTER.test(program) && !NOT_A_NODE.test(words.replace(BUILT, "")) ? stemOf(line) : undefined;
+  const isInstalled = /^[\w/][\w./+-]*$/.test(program) && !TOOL.test(basename(program)) && isProgram(program);
+  return (STARTER.test(program) || isInstalled) && !NOT_A_NODE.test(words.replace(BUILT, ""))
+    ? stemOf(line)
+    : undefined;
+}
+
+/** Servers are often installed in sbin, which is not on every user's PATH. */
+function isProgram(name: string): boolean {
+  return (
+    onPath(name) !== undefined ||
+    ["/usr/sbin", "/usr/local/sbin"].some((folder) => isFile(resolve(folder, name)))
+  );
 }
 
 export function scriptsIn({ root, files }: Tree): ReadonlyMap<string, string> {

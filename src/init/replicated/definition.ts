@@ -12,13 +12,17 @@ import { pythonToolchain } from "../application/readers/python.ts";
 import type { Note, Toolchain } from "../application/server.ts";
 import { type Field, fieldOf, literal, objectOf } from "../application/source.ts";
 import { codeIn, isSource, type Tree } from "../application/tree.ts";
-import { type FoundCluster, portsIn } from "./commands.ts";
+import type { FoundCluster } from "./commands.ts";
 import { GRPC_PACKAGES, grpcClientIn } from "./grpc-client.ts";
-import { type Client, httpClientOf, UNFINISHED } from "./http-client.ts";
+import { type Client, httpClientOf } from "./http-client.ts";
+import { numbersOf } from "./ports.ts";
+import { type Expressions, sourceOf } from "./program-source.ts";
 import { candidatesIn } from "./requests.ts";
+import { skeletonFor } from "./skeleton.ts";
 import { columnsOf, type Trial, tryCluster } from "./trial.ts";
 
-const MOST_PORTS = 300;
+/** A shorter value of a variable is no secret, and may occur in a command by chance. */
+const SHORTEST_SECRET = 8;
 const TRIAL_FILE = "faultline.trial.mjs";
 /** A step of a Dockerfile that would look for Faultline's tarball, which the image does not have. */
 const INSTALLING = /^\s*RUN\b.*\b(npm (ci|i|install)|pnpm|yarn)\b/im;
@@ -42,7 +46,6 @@ export async function replicatedStore(
     );
   const [documents, code] = [textOf(/\.(md|sh)$/i), codeIn(tree, tree.files.filter(isSource))];
   const { build, source, nodes } = cluster;
-  const settings = textOf(/\.(json|ya?ml|toml|conf|cfg|ini)$/);
   const proto = tree.files.filter(
     (file) => file.endsWith(".proto") && /\bmessage\s+\w+\s*\{[^}]*term\b/i.test(tree.text(file)),
   );
@@ -50,12 +53,7 @@ export async function replicatedStore(
   if (isStartable && build) announce(`Building the project on this machine: ${build.join(" ")}`);
   if (isStartable) announce(`Starting ${nodes.length} nodes in the simulator, to try a write and a read.`);
   const trial: Trial = isStartable
-    ? await tryCluster(
-        cluster,
-        possiblePorts(cluster, [settings, documents, code]),
-        candidatesIn(documents, code),
-        proto,
-      )
+    ? await tryCluster(cluster, candidatesIn(documents, code), proto)
     : { ports: [] };
   const name = nameOf(String(packageAt(tree.root).manifest.name ?? basename(tree.root)));
   // The project has been built by now.
@@ -69,12 +67,23 @@ export async function replicatedStore(
   const { client, ports } = trial.routes
     ? { client: httpClientOf(trial.routes), ports: trial.routes.ports }
     : await withoutRoutes(tree, cluster, trial, configOf);
+  const portless = ports.flatMap((port, i) => (port === 0 ? `n${i + 1}` : []));
   const notes: Note[] = [
-    ["nodes", ports.some(Boolean) ? `${source}, at port ${[...new Set(ports)].join(", ")}` : source],
+    [
+      "nodes",
+      ports.some(Boolean) ? `${source}, at port ${[...new Set(ports)].filter(Boolean).join(", ")}` : source,
+    ],
     ...(build ? [["build", build.join(" ")] as const] : []),
     ...(cluster.notes ?? []),
     ...failureOf(trial),
-    ...(ports.includes(0) ? [["to do", "give the nodes their ports: none was found"] as const] : []),
+    ...(portless.length > 0 && trial.failure === undefined
+      ? [
+          [
+            "to do",
+            `no TCP port was opened by ${portless.join(", ")}; correct the command, or remove what is no node`,
+          ] as const,
+        ]
+      : []),
     ...(isStartable ? [] : [["to do", "say what a node runs: the first line marked FILL IN"] as const]),
     ...client.notes,
     ...(protocol ? [["protocol", "the nodes' messages were read as Raft's"] as const] : []),
@@ -88,9 +97,21 @@ export async function replicatedStore(
     notes,
     databases: [],
     isCluster: true,
+    next: nextFor(cluster, trial),
     isUndeclared: INSTALLING.test(textOf(/Dockerfile[^/]*$/i)),
     toolchain: toolchainOf(tree, cluster),
   };
+}
+
+/** Containers need an image, or else nodes that are Node programs, since only those are told their peers' addresses there. */
+function nextFor({ compose }: FoundCluster, { failure, routes, areGuests }: Trial): string {
+  if (failure !== undefined && routes === undefined)
+    return "\n  npx faultline run --faults none    shows whether the nodes start\n\n";
+  return `
+  npx faultline run                  checks linearizability under faults
+  npx faultline hunt                 looks for bugs at random
+${compose || areGuests ? "  npx faultline run --place docker   runs the same nodes in containers\n" : ""}
+`;
 }
 
 /** What the workflow installs before it can start the nodes. */
@@ -102,25 +123,6 @@ function toolchainOf(tree: Tree, { build }: FoundCluster): Toolchain {
   if (python.build === undefined) return { outputs };
   // The nodes' commands look for their programs on the PATH.
   return { ...python, outputs, build: `${python.build} && echo "$PWD/.venv/bin" >> "$GITHUB_PATH"` };
-}
-
-/** A program may compute its port from one that is written somewhere, and from its number. */
-function possiblePorts({ nodes, variables = {} }: FoundCluster, texts: readonly string[]): number[] {
-  const given = nodes.flatMap((node) => [...node.ports, ...portsOf(node)]);
-  const written = [...given, ...[...Object.values(variables), ...texts].flatMap(portsIn)];
-  const near = (offsets: readonly number[], ports: readonly number[]): number[] =>
-    ports.flatMap((port) => offsets.map((offset) => port + offset));
-  const all = [
-    ...given,
-    ...near([100, 1000, -1000], given),
-    ...near([0, ...nodes.map((_, i) => i + 1)], written),
-  ];
-  return [...new Set(all)].filter((port) => port > 0 && port < 2 ** 16).slice(0, MOST_PORTS);
-}
-
-/** The numbers in a node's command that may be ports, and then its variable PORT. */
-function portsOf({ text, program }: FoundCluster["nodes"][number]): number[] {
-  return portsIn(`${text} ${program?.env?.PORT ?? ""}`);
 }
 
 function failureOf({ failure, routes }: Trial): Note[] {
@@ -140,20 +142,17 @@ async function withoutRoutes(
 ): Promise<{ client: Client; ports: readonly number[] }> {
   const offered = grpcClientIn(tree);
   // Its peers may speak gRPC, and its clients HTTP.
-  const grpc = offered?.isUnfinished && trial.ports.some(({ http }) => http.length > 0) ? undefined : offered;
+  const hasHttp = trial.ports.some((own) => numbersOf(own, "HTTP").length > 0);
+  const grpc = offered?.isUnfinished && hasHttp ? undefined : offered;
   const lists = nodes.map((node, i) => {
-    const { open = [], http = [] } = trial.ports[i] ?? {};
-    const fitting = grpc ? open.filter((port) => !http.includes(port)) : http;
-    return [fitting, open, node.ports, portsOf(node).slice(0, 1)].find(({ length }) => length > 0) ?? [];
+    const [open, http] = [numbersOf(trial.ports[i]), numbersOf(trial.ports[i], "HTTP")];
+    const fitting = grpc ? open.filter((port) => !http.includes(port)) : open;
+    return [fitting, open, node.ports].find(({ length }) => length > 0) ?? [];
   });
+  if (grpc === undefined)
+    return { client: skeletonFor(trial.ports[0]), ports: lists.map(([port = 0]) => port) };
   const columns = columnsOf(lists);
   const [ports = nodes.map(() => 0)] = columns;
-  if (grpc === undefined) {
-    const { open = [], http = [] } = trial.ports[0] ?? {};
-    const text = `n1 speaks no HTTP at port ${open.join(" or ")}; in place of http, the client can take address and port, which is a node's first`;
-    const notes: Note[] = open.length > 0 && http.length === 0 ? [["to do", text]] : [];
-    return { client: { ...UNFINISHED, notes: [...UNFINISHED.notes, ...notes] }, ports };
-  }
   const noting = (note: Note): Client => ({ ...grpc, notes: [...grpc.notes, note] });
   const { resolve } = createRequire(join(tree.root, TRIAL_FILE));
   const missing = GRPC_PACKAGES.filter((name) => !unlessThrown(() => resolve(name)));
@@ -196,6 +195,17 @@ async function readsBack(text: string, [port]: readonly number[]): Promise<boole
   }
 }
 
+/** What a script has filled in on this machine has to be filled in again wherever the definition runs. */
+function expressionsOf({ scriptPath, variables = {} }: FoundCluster): Expressions {
+  if (scriptPath === undefined) return new Map();
+  const secrets = Object.entries(variables).filter(([, value]) => value.length >= SHORTEST_SECRET);
+  return new Map([
+    [process.cwd(), "process.cwd()"],
+    [scriptPath, "process.env.PATH"],
+    ...secrets.map(([name, value]) => [value, `variables[${literal(name)}]`] as const),
+  ]);
+}
+
 /** `ports` has the port of each node's clients. */
 function config(
   name: string,
@@ -207,27 +217,12 @@ function config(
 ): string {
   const { compose, nodes, build, envFiles = [] } = cluster;
   const read = envFiles.map((file) => `readEnvFile(new URL(${literal(file)}, import.meta.url))`);
-  const rows = nodes.flatMap(({ program }, i) => {
-    if (program === undefined) return [];
-    const { command = [], env, startsAfter } = program;
-    const own = [...new Set([ports[i] ?? 0, ...(trial.ports[i]?.open ?? [])])].filter(Boolean);
-    const fields: Field[] = [
-      ["command", literal(command.map(String))],
-      ...(env
-        ? [
-            [
-              "env",
-              objectOf(Object.entries(env).map(([key, value]) => [key, literal(String(value))])).replace(
-                "{",
-                read.length > 0 ? "{ ...variables," : "{",
-              ),
-            ] as const,
-          ]
-        : []),
-      ["ports", `[${own.join(", ")}]`],
-      ...(startsAfter ? [["startsAfter", literal(startsAfter)] as const] : []),
-    ];
-    return `  ${objectOf(fields)},\n`;
+  const expressions = expressionsOf(cluster);
+  const rows = nodes.flatMap(({ program, ports: shown }, i) => {
+    const own = [...new Set([ports[i] ?? 0, ...numbersOf(trial.ports[i]), ...shown])].filter(Boolean);
+    return program
+      ? `  ${sourceOf({ ...program, ports: own }, expressions, read.length > 0 ? "variables" : undefined)},\n`
+      : [];
   });
   const isDeclared = ports.includes(0) || nodes.every((node, i) => node.ports[0] === ports[i]);
   const isStartable = nodes.length > 0;

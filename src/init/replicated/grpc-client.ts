@@ -3,7 +3,8 @@ import { posix } from "node:path";
 import type { Note } from "../application/server.ts";
 import { literal } from "../application/source.ts";
 import type { Tree } from "../application/tree.ts";
-import { type Client, UNFINISHED } from "./http-client.ts";
+import type { Client } from "./http-client.ts";
+import { NUMBER_IN, TO_FILL_IN } from "./skeleton.ts";
 
 export const GRPC_PACKAGES = ["@grpc/grpc-js", "@grpc/proto-loader"];
 
@@ -174,13 +175,9 @@ function unfinishedClientOf(service: Service, methods: readonly [Method, ...Meth
   return {
     isUnfinished: true,
     imports,
-    helpers: [...helpers, ...UNFINISHED.helpers, ...(refusal ? [accepted] : [])],
+    helpers: [...helpers, NUMBER_IN, ...(refusal ? [accepted] : [])],
     lines,
-    notes: [
-      ["client", `${service.name} in ${service.file}`],
-      ...(refusal ? [BY_NAMES] : []),
-      ...UNFINISHED.notes,
-    ],
+    notes: [["client", `${service.name} in ${service.file}`], ...(refusal ? [BY_NAMES] : []), TO_FILL_IN],
   };
 }
 

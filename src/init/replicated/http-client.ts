@@ -23,26 +23,6 @@ type Condition = readonly [code: string, holds: (body: unknown) => boolean];
 
 const TELLING = /^(ok|success|status|result|error|message|msg|code)$/i;
 
-export const UNFINISHED: Client = {
-  isUnfinished: true,
-  helpers: [
-    `// A read returns the number that was written, or null if the key is missing.
-const numberIn = (value) => ([undefined, null, ""].includes(value) ? null : Number(value));`,
-  ],
-  lines: [
-    "({ http }) => ({",
-    `  write: fillIn("write"), // FILL IN, and throw at a refusal, as in: (key, value) => http.put(\`/kv/\${key}\`, { value: String(value) })`,
-    `  read: fillIn("read"), // FILL IN, as in: async (key) => numberIn((await http.get(\`/kv/\${key}\`, { results: { 404: null } }))?.value)`,
-    "})",
-  ],
-  notes: [
-    [
-      "to do",
-      "fill in the write and the read: the lines marked FILL IN in the client of faultline.config.mjs",
-    ],
-  ],
-};
-
 export function httpClientOf(routes: Routes): Client {
   const { write, read, valueAt, acknowledgement, missing, refusedWrites, refusedReads, deletion } = routes;
   const bodiesOf = (responses: readonly HttpResponse[]): unknown[] =>

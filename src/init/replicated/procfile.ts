@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { isFile } from "../../../cluster/files.ts";
 import { readEnvFile } from "../../../cluster/services/env-file.ts";
+import { quoted } from "../../../cluster/shell.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { type Part, partOf } from "../../../workloads/openapi/parts.ts";
@@ -18,10 +19,12 @@ import {
   stemOf,
   withoutNumbers,
 } from "./commands.ts";
+import type { Script } from "./script.ts";
 
 interface Entry {
   readonly name: string;
   readonly line: string;
+  readonly position: number;
 }
 
 const ENTRY = /^([\p{L}\p{M}\d_.-]+)\s*:\s*(.*\S)/u;
@@ -34,53 +37,39 @@ const KNOWN_OPTION = /^(procfile|env|port|baseport|timeout|color|timestamp|exit_
 
 /** The lines of a Procfile that are alike, or all of them if the project `isStore`. Throws UsageError. */
 export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefined {
-  const [foreman, goreman] = [".foreman", ".goreman"].map((file) =>
-    partOf(unlessThrown(() => parse(tree.text(file)))),
-  ) as [Part, Part];
-  const file = String(foreman.procfile ?? goreman.procfile ?? "Procfile");
-  const rows = joinContinued(tree.text(file).replace(/^\s*#.*/gm, "")).match(/\S.*/g) ?? [];
-  const entries = rows.flatMap((row) => {
-    const [, name, line] = ENTRY.exec(row) ?? [];
-    return name && line ? { name, line } : [];
-  });
+  const { entries, unread, foreman, goreman } = procfileOf(tree);
   const nodes = nodesAmong(
     entries.filter(({ name }) => name !== RELEASE),
     isStore,
   );
-  const unread = rows.find((row) => !ENTRY.test(row));
   if (unread !== undefined && (isStore || nodes.length > 0))
     throw new UsageError(
       `the Procfile's line ${JSON.stringify(unread)} cannot be read; give it a name, a colon and a command, as in "n1: ./server --id 1"`,
     );
   if (nodes.length === 0) return undefined;
-  const usual = isFile(join(tree.root, ".env")) ? [".env"] : [];
-  const envFiles = foreman.env === undefined ? usual : String(foreman.env).split(",");
-  const variables = Object.assign({}, ...envFiles.map((each) => readEnvFile(join(tree.root, each))));
-  const readme = tree.text("README.md");
-  // Only Foreman takes the first port from the variables.
-  const usesGoreman =
-    Object.keys(goreman).length > 0 || (/goreman/i.test(readme) && !/foreman/i.test(readme));
-  const first = Number(usesGoreman ? goreman.baseport : (foreman.port ?? variables.PORT)) || FIRST_PORT;
-  const ports = nodes.map((entry) => String(first + PORT_STEP * entries.indexOf(entry)));
-  const lines = nodes.map(({ line }, i) => line.replace(/\$(PORT\b|\{PORT\})/g, ports[i] as string));
+  const { envFiles, variables, usesGoreman, variablesOf } = settingsOf(tree);
+  const lines = nodes.map((entry) => entry.line.replace(/\$(PORT\b|\{PORT\})/g, variablesOf(entry).PORT));
   const cluster = clusterOf(
     tree,
     `${nodes.map(({ name }) => name).join(", ")} of the Procfile`,
     lines,
-    readme,
+    tree.text("README.md"),
   );
+  const others = entries.filter((entry) => !nodes.includes(entry));
   return {
     ...cluster,
-    nodes: cluster.nodes.map((node, i) => {
-      // Foreman also tells each process its name.
-      const own = { PORT: ports[i] as string, ...(!usesGoreman && { PS: `${nodes[i]?.name}.1` }) };
-      return { ...node, program: { ...node.program, env: { ...own, ...node.program?.env } } };
-    }),
+    nodes: cluster.nodes.map((node, i) => ({
+      ...node,
+      program: { ...node.program, env: { ...variablesOf(nodes[i] as Entry), ...node.program?.env } },
+    })),
     envFiles,
     variables,
+    // A line may have steps that must not be repeated when its node restarts, or be no node at all.
+    isExcerpt:
+      others.length > 0 || new Set(lines.map(stemOf)).size > 1 || lines.some((line) => /&&|;/.test(line)),
     notes: [
       ...envFiles.flatMap((each) => notesOn(tree, each, usesGoreman)),
-      ...entries.filter((entry) => !nodes.includes(entry)).map(omitted),
+      ...others.map(omitted),
       ...Object.keys({ ...foreman, ...goreman })
         .filter((option) => !KNOWN_OPTION.test(option))
         .map(
@@ -91,6 +80,74 @@ export function inProcfile(tree: Tree, isStore: boolean): FoundCluster | undefin
         ),
     ],
   };
+}
+
+/** A script that runs the release, and then all other lines at once. Undefined without a Procfile, and for that of a service. */
+export function procfileAsScript(tree: Tree): Script | undefined {
+  const { entries } = procfileOf(tree);
+  if (entries.length === 0 || entries.some(({ name }) => name === "web")) return undefined;
+  const { envFiles, variables, usesGoreman, variablesOf } = settingsOf(tree);
+  const lineOf = (entry: Entry): string =>
+    quoted([
+      "env",
+      ...Object.entries(variablesOf(entry)).map((pair) => pair.join("=")),
+      "sh",
+      "-c",
+      entry.line,
+    ]);
+  const text = [
+    ...entries.filter(({ name }) => name === RELEASE).map(lineOf),
+    ...entries.filter(({ name }) => name !== RELEASE).map((entry) => `${lineOf(entry)} &`),
+  ].join("\n");
+  const notes = envFiles.flatMap((each) => notesOn(tree, each, usesGoreman));
+  return {
+    name: "the Procfile",
+    text,
+    command: ["sh", "-c", text],
+    settings: { envFiles, variables, notes },
+  };
+}
+
+/** `unread` is the first line that has not the form of an entry. */
+function procfileOf(tree: Tree): {
+  entries: Entry[];
+  unread: string | undefined;
+  foreman: Part;
+  goreman: Part;
+} {
+  const [foreman, goreman] = [".foreman", ".goreman"].map((file) =>
+    partOf(unlessThrown(() => parse(tree.text(file)))),
+  ) as [Part, Part];
+  const file = String(foreman.procfile ?? goreman.procfile ?? "Procfile");
+  const rows = joinContinued(tree.text(file).replace(/^\s*#.*/gm, "")).match(/\S.*/g) ?? [];
+  const entries = rows.flatMap((row, position) => {
+    const [, name, line] = ENTRY.exec(row) ?? [];
+    return name && line ? { name, line, position } : [];
+  });
+  return { entries, unread: rows.find((row) => !ENTRY.test(row)), foreman, goreman };
+}
+
+interface Settings extends Required<Pick<FoundCluster, "envFiles" | "variables">> {
+  readonly usesGoreman: boolean;
+  /** What the tool adds for one line. */
+  variablesOf(entry: Entry): { readonly PORT: string; readonly PS?: string };
+}
+
+function settingsOf(tree: Tree): Settings {
+  const { foreman, goreman } = procfileOf(tree);
+  const usual = isFile(join(tree.root, ".env")) ? [".env"] : [];
+  const envFiles = foreman.env === undefined ? usual : String(foreman.env).split(",");
+  const variables = Object.assign({}, ...envFiles.map((each) => readEnvFile(join(tree.root, each))));
+  const readme = tree.text("README.md");
+  // Only Foreman takes the first port from the variables, and tells each process its name.
+  const usesGoreman =
+    Object.keys(goreman).length > 0 || (/goreman/i.test(readme) && !/foreman/i.test(readme));
+  const first = Number(usesGoreman ? goreman.baseport : (foreman.port ?? variables.PORT)) || FIRST_PORT;
+  const variablesOf: Settings["variablesOf"] = ({ name, position }) => ({
+    PORT: String(first + PORT_STEP * position),
+    ...(!usesGoreman && { PS: `${name}.1` }),
+  });
+  return { envFiles, variables, usesGoreman, variablesOf };
 }
 
 function nodesAmong(entries: readonly Entry[], isStore: boolean): readonly Entry[] {

@@ -3,9 +3,11 @@
  * until a read returns what was written. It then tries to delete a key.
  */
 
-import { accepts } from "../../../cluster/services/probes.ts";
+import type { Addresses } from "../../../cluster/simulator/network/addresses.ts";
+import { OBSERVER, type Observed } from "../../../cluster/simulator/programs/observer.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import type { RunResult } from "../../../core/result.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import type { ClientContext } from "../../../core/system.ts";
@@ -18,6 +20,7 @@ import { projectOf } from "../../project/config.ts";
 import { runInMemory } from "../../run/stored-run.ts";
 import type { FoundCluster } from "./commands.ts";
 import { deletesFor } from "./deletes.ts";
+import { numbersOf, type OpenPort, openPorts } from "./ports.ts";
 import { type Candidates, filled, KEY, type Request } from "./requests.ts";
 
 /** A write and a read that belong together, and what the nodes responded. */
@@ -39,11 +42,13 @@ export interface Routes {
 }
 
 export interface Trial {
-  /** For each node, the ports that it has opened, and those of them that speak HTTP/1. */
-  ports: readonly { readonly open: readonly number[]; readonly http: readonly number[] }[];
+  /** For each node, the ports that it has opened. */
+  ports: readonly (readonly OpenPort[])[];
   routes?: Routes;
-  /** Whether the nodes' messages were read as Raft's. */
+  /** Whether Raft's rules could be checked on the nodes' messages. */
   speaksRaft?: boolean;
+  /** Whether all nodes have run as Node programs, without any other program of this machine. */
+  areGuests?: boolean;
   /** Why the cluster did not start, or did not last. */
   failure?: string;
 }
@@ -57,21 +62,33 @@ const LIMIT_SECONDS = 600;
 /** A node may crash over a request that it does not expect. The next boot leaves that request out. */
 const BOOTS = 4;
 
-/** `ports` are those that nodes may open, and `proto` the files that may define their messages. No request leaves the simulator. */
+/** `proto` are the files that may define the nodes' messages. No request leaves the simulator. */
 export async function tryCluster(
   cluster: FoundCluster,
-  ports: readonly number[],
   candidates: Candidates,
   proto: readonly string[],
 ): Promise<Trial> {
   const trial: Trial = { ports: [] };
   const harmful = new Set<Request>();
-  let hasTriedDeletes = false;
+  let [hasTriedDeletes, hasProbed] = [false, false];
+  let addresses: Addresses;
+  const observed: Observed = {
+    [OBSERVER]: {
+      attach(own, nodes) {
+        addresses = own;
+        for (const node of cluster.compose ? [] : nodes) own.expose(node, "all");
+      },
+    },
+  };
   for (let boot = 0; boot < BOOTS; boot++) {
     let explorer: Explorer | undefined;
-    const system = systemOf(cluster, ports, async (context) => {
+    const wasProbed = hasProbed;
+    const setup = async (context: ClientContext): Promise<void> => {
       explorer = new Explorer(context, harmful);
-      trial.ports = await explorer.ports(ports);
+      // A node may crash over a foreign protocol too, so a later boot tries only HTTP.
+      hasProbed = true;
+      if (!wasProbed || trial.ports.length === 0)
+        trial.ports = await openPorts(context, addresses, wasProbed);
       const routes = await explorer.routes(trial.ports, candidates);
       if (routes === undefined) return;
       trial.routes = routes;
@@ -80,57 +97,60 @@ export async function tryCluster(
       hasTriedDeletes = true;
       const deletion = await explorer.deletion(routes, deletesFor(routes.write, routes.read, candidates));
       if (deletion !== undefined) trial.routes = { ...routes, deletion };
-    });
-    try {
-      const plan = {
-        system: system.name,
-        workload: "none",
-        seed: 1,
-        faults: [],
-        duration: 0.1,
-        timeout: LIMIT_SECONDS,
-      };
-      const observed: SystemDefinition = {
-        ...system,
-        protocol: { name: "raft", ...(proto.length > 0 && { proto }) },
-      };
-      const { result } = await runInMemory(plan, projectOf({ systems: [observed] }, "init"));
+    };
+    const protocol = { name: "raft", ...(proto.length > 0 && { proto }) } as const;
+    const result = await bootOnce({ ...observed, ...nodesOf(cluster), protocol, setup });
+    if (result instanceof UsageError) {
+      trial.failure = result.message;
+      if (explorer?.latest !== undefined) harmful.add(explorer.latest);
+      else if (wasProbed || !hasProbed) break;
+    } else {
       trial.speaksRaft = result.verdicts.some(isOfWire);
+      trial.areGuests = result.platform === undefined;
       delete trial.failure;
       break;
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      trial.failure = error.message;
-      if (explorer?.latest === undefined) break;
-      harmful.add(explorer.latest);
     }
   }
   return trial;
 }
 
-function systemOf(
-  { compose, nodes, build, variables }: FoundCluster,
-  ports: readonly number[],
-  setup: (context: ClientContext) => Promise<void>,
-): SystemDefinition {
+/** Boots the nodes in the simulator, and runs nothing but the system's `setup`. */
+export async function bootOnce(nodes: Partial<SystemDefinition>): Promise<RunResult | UsageError> {
+  const system: SystemDefinition = {
+    name: "trial",
+    bootTimeoutMs: LIMIT_SECONDS * 1000,
+    ready: async () => {},
+    clients: { register: () => ({ read: () => null, write: () => {} }) },
+    ...nodes,
+  };
+  const plan = {
+    system: "trial",
+    workload: "none",
+    seed: 1,
+    faults: [],
+    duration: 0.1,
+    timeout: LIMIT_SECONDS,
+  };
+  try {
+    return (await runInMemory(plan, projectOf({ systems: [system] }, "init"))).result;
+  } catch (error) {
+    if (error instanceof UsageError) return error;
+    throw error;
+  }
+}
+
+function nodesOf({ compose, nodes, build, variables }: FoundCluster): Partial<SystemDefinition> {
   const program: SystemDefinition["program"] = ({ id }) => ({
     ...nodes[id - 1]?.program,
     env: { ...variables, ...nodes[id - 1]?.program?.env },
-    ports,
-    exposesLocalhost: true,
+    // The boot waits for no port, unless a script has shown it.
+    ports: nodes[id - 1]?.ports ?? [],
     worksIn: "project",
   });
   return {
-    name: "trial",
     defaults: { place: "simulated", ...(compose === undefined && { nodes: nodes.length }) },
-    ...(compose === undefined ? { program } : { compose }),
+    ...(compose === undefined ? { program } : { compose, ports: [0] }),
     ...(build && { build }),
-    // The boot waits for no port.
-    ports: [0],
-    bootTimeoutMs: LIMIT_SECONDS * 1000,
-    setup,
-    ready: async () => {},
-    clients: { register: () => ({ read: () => null, write: () => {} }) },
   };
 }
 
@@ -146,36 +166,8 @@ class Explorer {
     this.#harmful = harmful;
   }
 
-  async ports(possible: readonly number[]): Promise<Trial["ports"]> {
-    const { nodes, addressOf, runtime } = this.#context;
-    const those = async (
-      ports: readonly number[],
-      works: (port: number) => Promise<unknown>,
-    ): Promise<number[]> =>
-      (
-        await Promise.all(
-          ports.map((port) =>
-            works(port).then(
-              () => [port],
-              () => [],
-            ),
-          ),
-        )
-      ).flat();
-    const found = [];
-    for (const [i, node] of nodes.entries()) {
-      let open: number[] = [];
-      for (let round = 0; round < ROUNDS && open.length === 0; round++) {
-        if (round > 0 || i === 0) await wait(runtime, PAUSE);
-        open = await those(possible, (port) => accepts(addressOf(node), port));
-      }
-      found.push({ open, http: await those(open, (port) => this.#http(node, port).request("GET", "/")) });
-    }
-    return found;
-  }
-
   async routes(ports: Trial["ports"], { writes, reads }: Candidates): Promise<Routes | undefined> {
-    const columns = columnsOf(ports.map(({ http }) => http));
+    const columns = columnsOf(ports.map((own) => numbersOf(own, "HTTP")));
     let left = writes.flatMap((write) => columns.map((column) => ({ write, column })));
     for (let round = 0; round < ROUNDS && left.length > 0; round++) {
       if (round > 0) await wait(this.#context.runtime, PAUSE);

@@ -4,7 +4,6 @@ import { isIP } from "node:net";
 import type { Nanos } from "../../../../core/history/op.ts";
 import type { DatagramPort } from "../../../../core/runtime/runtime.ts";
 import { errno } from "../../files/constants.ts";
-import { portsAt } from "../../network/addresses.ts";
 import { type Datagram, isMulticast, isSame, LARGEST_DATAGRAM, UDP } from "../../network/datagram.ts";
 import { current, type Method, symbolOf } from "../current.ts";
 import { NetworkHandle, OWNER } from "./tcp.ts";
@@ -43,7 +42,7 @@ class UdpHandle extends NetworkHandle {
     const { addresses } = surroundings;
     const port = Number(wanted) || addresses.ephemeralPort(runtime.node);
     if (!addresses.canBind(runtime.node, address)) return -errno.EADDRNOTAVAIL;
-    const names = portsAt("udp", port, address, (flags & IPV6_ONLY) !== 0);
+    const names = addresses.portsOf(runtime.node, "udp", port, address, (flags & IPV6_ONLY) !== 0);
     if (names.some((name) => addresses.isOpen(runtime.node, name)))
       return flags & REUSE
         ? this.loop.refuse("reuseAddr or reusePort to share a UDP port", "give each socket its own")
@@ -51,7 +50,7 @@ class UdpHandle extends NetworkHandle {
     this.local = { address, port };
     if (!this.loop.alive) return 0;
     this.#names = names;
-    addresses.opened(runtime.node, "udp", port);
+    addresses.opened(runtime.node, "udp", this.local);
     this.loop.handles.add(this);
     const receive = ({ data, from, refused }: Datagram): void => {
       const { remote } = this;

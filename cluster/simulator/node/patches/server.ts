@@ -32,7 +32,7 @@ export class ServerHandle extends NetworkHandle {
     if (ports.some((name) => addresses.isOpen(runtime.node, name))) return "EADDRINUSE";
     if (!this.loop.alive) return undefined;
     this.#ports = ports;
-    if (this.local !== undefined) addresses.opened(runtime.node, "tcp", this.local.port);
+    if (this.local !== undefined) addresses.opened(runtime.node, "tcp", this.local);
     this.loop.handles.add(this);
     for (const name of ports)
       runtime.network.listen(name, TCP, (connection) => {

@@ -88,10 +88,10 @@ export class TcpSocket extends InternetSocket {
     if (this.#state !== "fresh") fail(E.EINVAL);
     if (this.backlog) return;
     const { runtime, tcpRandom } = this.kernel;
-    const { port: number } = this.local ?? this.take();
+    const local = this.local ?? this.take();
     if (this.conflicts(this.ports)) fail(E.EADDRINUSE);
     this.backlog = [];
-    this.addresses.opened(runtime.node, "tcp", number);
+    this.addresses.opened(runtime.node, "tcp", local);
     for (const port of this.ports.filter((each) => !this.addresses.isOpen(runtime.node, each)))
       runtime.network.listen(port, TCP, (connection) => {
         const listeners = this.#listenersAt(port);

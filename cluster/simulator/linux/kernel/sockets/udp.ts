@@ -100,7 +100,7 @@ export class UdpSocket extends InternetSocket {
   protected override take(name?: Name): Name {
     const { node, network } = this.kernel.runtime;
     const local = super.take(name);
-    this.addresses.opened(node, "udp", local.port);
+    this.addresses.opened(node, "udp", local);
     this.addresses.close(node, this.ports);
     for (const port of this.ports)
       this.#port = network.bind(port, UDP, (_, datagram) => {

@@ -1,0 +1,245 @@
+/**
+ * Records what a shell script does, from the system calls of its processes: which commands it runs, and which files and
+ * ports each of them uses. Nothing is parsed, so loops, functions, variables and further scripts need no rules.
+ */
+import fs from "node:fs";
+import { basename } from "node:path";
+import { unlessThrown } from "../../../core/attempt.ts";
+import type { Nanos } from "../../../core/history/op.ts";
+import { targetOf } from "../../files.ts";
+import { isInside } from "../../services/start/project.ts";
+import type { CallWatcher } from "./computer.ts";
+import { scriptAt } from "./environment.ts";
+import { AT_FDCWD, longAt } from "./kernel/abi.ts";
+import { absolute, BY_DIRECTORY, BY_PATH, pathAt, resolved, statOf } from "./kernel/disk/paths.ts";
+import { nameOf } from "./kernel/numbers.ts";
+import type { Process } from "./kernel/process.ts";
+import { TcpSocket } from "./kernel/sockets/tcp.ts";
+import { PASS, type Thread } from "./kernel/thread.ts";
+
+type Variables = { readonly [name: string]: string };
+
+/** A program that the script has run, together with all that this program has started. Paths are absolute. */
+export interface TracedCommand {
+  readonly words: readonly string[];
+  readonly env: Variables;
+  readonly cwd: string;
+  readonly startedAt: Nanos;
+  /** The file of its standard error. Empty if it has none. */
+  readonly log: string;
+  /** What it has read from its standard input. */
+  input: string;
+  /** Undefined while it runs, and negative if a signal has ended it. */
+  code?: number;
+  /** The files that it has looked up, those that it has changed, and the folders that it has made. */
+  readonly reads: Set<string>;
+  readonly writes: Set<string>;
+  readonly folders: Set<string>;
+  /** Its TCP ports, by their socket addresses. */
+  readonly ports: Map<string, { readonly port: number; readonly openedAt: Nanos }>;
+  /** The paths of its Unix sockets. */
+  readonly sockets: Set<string>;
+  /** The commands to which it has connected. */
+  readonly calls: Set<TracedCommand>;
+}
+
+/** A file that the shell has opened for a redirection, such as that of a here-document. */
+export interface TracedText {
+  readonly path: string;
+  /** How many bytes of the file were kept. */
+  readonly offset: number;
+  /** What followed those bytes when a command first looked at the file. Undefined if none has. */
+  text?: string;
+}
+
+/** These only pass a command on. */
+const TRANSPARENT = /^((ba|da|k|z)?sh|env|nohup|setsid|stdbuf|nice|xargs|timeout|time)$/;
+const CHANGING = /^(creat|rmdir|unlink|link|rename|truncate|f?chmod)(at2?)?$/;
+const VOLATILE = /^$|^\/(dev|proc|sys)(\/|$)/;
+const [AF_UNIX, MOST_BYTES] = [1, 256 * 1024];
+const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
+
+export class ScriptTrace implements CallWatcher {
+  /** In the order in which they began. */
+  readonly events: (TracedCommand | TracedText)[] = [];
+  /** The variables with which the script began. */
+  env: Variables | undefined;
+  readonly #project: string;
+  /** A process without a command is one of the script's shells. */
+  readonly #commands = new Map<Process, TracedCommand | undefined>();
+  readonly #unread = new Map<string, TracedText>();
+  /** Who listens at each TCP port, and at each path. */
+  readonly #listeners = new Map<number | string, TracedCommand>();
+  /** What is recorded of the present call of each thread, if that call succeeds. */
+  readonly #pending = new Map<Thread, (result: number) => void>();
+  #root = "";
+
+  /** The shell scripts within `project` count as parts of the script, and those elsewhere as programs. */
+  constructor(project: string) {
+    this.#project = project;
+  }
+
+  get commands(): TracedCommand[] {
+    return this.events.filter((event) => "words" in event);
+  }
+
+  /** The text of a file, while the run lasts. Undefined unless it is a small regular file. */
+  textOf(path: string): string | undefined {
+    return smallFile(this.#root + resolved(this.#root, path))?.toString();
+  }
+
+  readonly beforeCall = (thread: Thread): void => {
+    this.#root = thread.kernel.machine.root;
+    // The kernel answers a bad pointer itself.
+    const record = unlessThrown(() => this.#examine(thread, nameOf(thread.task.number)));
+    if (record) this.#pending.set(thread, record);
+    else this.#pending.delete(thread);
+  };
+
+  readonly onCall: CallWatcher["onCall"] = (thread, result) => {
+    const record = this.#pending.get(thread);
+    this.#pending.delete(thread);
+    if (result === PASS || result >= 0) record?.(result === PASS ? 0 : result);
+  };
+
+  #commandOf(process: Process): TracedCommand | undefined {
+    if (!this.#commands.has(process))
+      this.#commands.set(process, process.parent && this.#commandOf(process.parent));
+    return this.#commands.get(process);
+  }
+
+  #examine(thread: Thread, call: string): ((result: number) => void) | undefined {
+    const command = this.#commandOf(thread.process);
+    const argument = (position: number): number => thread.task.argument(position);
+    if (call === "execve" && command === undefined) return this.#execution(thread);
+    if (BY_PATH.test(call) || BY_DIRECTORY.test(call)) return this.#lookup(thread, call, command);
+    if (command === undefined) return undefined;
+    if (call.startsWith("symlink")) {
+      const path =
+        call === "symlink" ? pathAt(thread, AT_FDCWD, argument(1)) : pathAt(thread, argument(1), argument(2));
+      return () => command.writes.add(path);
+    }
+    if (call === "read" && argument(0) === 0 && thread.process.onEnd !== undefined) {
+      const address = argument(1);
+      return (length) => {
+        if (command.input.length < MOST_BYTES) command.input += thread.read(address, length);
+      };
+    }
+    if (call === "listen" || call === "bind" || call === "connect")
+      return this.#socketCall(thread, call, command);
+    return undefined;
+  }
+
+  #execution(thread: Thread): (() => void) | undefined {
+    const { task, process, kernel } = thread;
+    const file = pathAt(thread, AT_FDCWD, task.argument(0), true);
+    const words = textsAt(thread, task.argument(1));
+    const env = Object.fromEntries(textsAt(thread, task.argument(2)).map((pair) => pair.split(/=(.*)/s, 2)));
+    this.env ??= env;
+    const isOwnScript = isInside(this.#project, file) && /\n./.test(scriptAt(this.#root + file));
+    if (isOwnScript || TRANSPARENT.test(basename(file))) return undefined;
+    const cwd = absolute(thread, AT_FDCWD);
+    const command: TracedCommand = {
+      words,
+      env,
+      cwd,
+      startedAt: kernel.now,
+      log: targetOf(`${task.proc}/fd/2`) ?? "",
+      // Linux itself serves the reads of a regular file.
+      input: smallFile(`${task.proc}/fd/0`)?.toString() ?? "",
+      reads: new Set(),
+      writes: new Set(),
+      folders: new Set(),
+      ports: new Map(),
+      sockets: new Set(),
+      calls: new Set(),
+    };
+    return () => {
+      this.events.push(command);
+      this.#commands.set(process, command);
+      for (const path of [cwd, file]) this.#reads(command, path);
+      process.onEnd = (status) => {
+        command.code = status & 0x7f ? -(status & 0x7f) : status >> 8;
+      };
+    };
+  }
+
+  #lookup(thread: Thread, call: string, command: TracedCommand | undefined): (() => void) | undefined {
+    const width = BY_PATH.test(call) ? 1 : 2;
+    const argument = (position: number): number => thread.task.argument(position);
+    const pathOf = (start: number): string =>
+      pathAt(thread, width === 1 ? AT_FDCWD : argument(start), argument(start + width - 1));
+    const path = pathOf(0);
+    if (VOLATILE.test(path)) return undefined;
+    const flags = call.startsWith("open") ? argument(width) : 0;
+    if (command === undefined) return flags & O_CREAT ? this.#redirection(path, flags) : undefined;
+    this.#reads(command, path);
+    if (call.startsWith("mkdir")) return () => command.folders.add(path);
+    if (!CHANGING.test(call) && !(flags & (O_WRONLY | O_RDWR | O_CREAT))) return undefined;
+    const paths = /^(rename|link)/.test(call) ? [path, pathOf(width)] : [path];
+    return () => {
+      for (const each of paths) command.writes.add(each);
+    };
+  }
+
+  #redirection(path: string, flags: number): (() => void) | undefined {
+    if (!(flags & O_TRUNC) && this.#unread.has(path)) return undefined;
+    const text = { path, offset: flags & O_TRUNC ? 0 : (statOf(this.#root + path)?.size ?? 0) };
+    return () => {
+      this.events.push(text);
+      this.#unread.set(path, text);
+    };
+  }
+
+  #reads(command: TracedCommand, path: string): void {
+    command.reads.add(path);
+    const unread = this.#unread.get(path);
+    // A program may look at the file to which its own output goes.
+    if (unread === undefined || path === command.log) return;
+    this.#unread.delete(path);
+    const bytes = smallFile(this.#root + path);
+    if (bytes !== undefined) unread.text = bytes.subarray(unread.offset).toString();
+  }
+
+  #socketCall(thread: Thread, call: string, command: TracedCommand): (() => void) | undefined {
+    const { task, kernel } = thread;
+    const socket = thread.file(task.argument(0));
+    if (call === "listen")
+      return () => {
+        const port = socket instanceof TcpSocket && socket.name.readUInt16BE(2);
+        if (!port || kernel.computer.wire.addresses.isEphemeral(kernel.runtime.node, port)) return;
+        command.ports.set(socket.name.toString("hex"), { port, openedAt: kernel.now });
+        this.#listeners.set(port, command);
+      };
+    const name = thread.read(task.argument(1), task.argument(2));
+    const isUnix = name.readUInt16LE() === AF_UNIX && name[2] !== 0;
+    const path = isUnix ? pathAt(thread, AT_FDCWD, task.argument(1) + 2) : undefined;
+    if (call === "bind") {
+      if (path === undefined) return undefined;
+      command.reads.add(path);
+      command.sockets.add(path);
+      return () => this.#listeners.set(path, command);
+    }
+    // A connection that does not block has no result yet.
+    const listener = this.#listeners.get(path ?? (socket instanceof TcpSocket ? name.readUInt16BE(2) : ""));
+    if (listener !== undefined && listener !== command) command.calls.add(listener);
+    if (listener !== undefined && path !== undefined) command.reads.add(path);
+    return undefined;
+  }
+}
+
+function smallFile(file: string): Buffer | undefined {
+  const stats = unlessThrown(() => fs.statSync(file));
+  return stats?.isFile() && stats.size <= MOST_BYTES ? unlessThrown(() => fs.readFileSync(file)) : undefined;
+}
+
+/** The texts of a list of pointers that ends with a null pointer. */
+function textsAt(thread: Thread, address: number): string[] {
+  const texts: string[] = [];
+  const bytes = Buffer.alloc(MOST_BYTES / 2);
+  for (let at = address; longAt(thread.read(at, 8), 0) !== 0; at += 8) {
+    thread.task.read(longAt(thread.read(at, 8), 0), bytes);
+    texts.push(bytes.toString("utf8", 0, bytes.indexOf(0)));
+  }
+  return texts;
+}

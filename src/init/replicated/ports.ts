@@ -1,0 +1,83 @@
+/** The ports that the nodes of a trial have really opened, and the protocol that each speaks. */
+// biome-ignore-all lint/suspicious/noControlCharactersInRegex: the protocols are binary
+import { replies } from "../../../cluster/services/probes.ts";
+import type { Addresses, Listening } from "../../../cluster/simulator/network/addresses.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { wait } from "../../../core/runtime/wait.ts";
+import type { ClientContext, ServiceContext } from "../../../core/system.ts";
+
+export interface OpenPort extends Listening {
+  readonly protocol: "HTTP" | "TLS" | "RESP" | "gRPC" | "PostgreSQL" | "plain TCP";
+}
+
+const GET = "GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+/** The first whose request gets such a reply names the protocol. None of the requests changes any data. */
+const PROBES: readonly (readonly [OpenPort["protocol"], request: string, reply: RegExp])[] = [
+  ["HTTP", GET, /^HTTP\/1\.\d (?!400.*(HTTPS server|HTTPS port))/s],
+  ["TLS", GET, /^(\x15\x03|HTTP\/)/],
+  ["gRPC", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0", /^\0\0.\x04\0\0\0\0\0/s],
+  ["RESP", "*1\r\n$4\r\nPING\r\n", /^(\+PONG|-(NOAUTH|LOADING|MASTERDOWN|DENIED|CLUSTERDOWN))/],
+  ["PostgreSQL", "\0\0\0\x08\x04\xd2\x16\x2f", /^[NS]$/],
+];
+const PROBE_MS = 1_000;
+const [PAUSE, ROUNDS] = [5 * SECOND, 8];
+
+/**
+ * For each node, the port that most likely serves clients comes first. A server may open that port only once it has
+ * found its peers, so this waits until no further port opens. If it `isCareful`, it tries only HTTP.
+ */
+export async function openPorts(
+  context: ClientContext,
+  addresses: Addresses,
+  isCareful: boolean,
+): Promise<OpenPort[][]> {
+  const { nodes, runtime, addressOf } = context;
+  const counts = (): number[] => nodes.map((node) => addresses.listening(node).length);
+  for (
+    let round = 0, before = "";
+    round < ROUNDS && (before !== counts().join() || counts().includes(0));
+    round++
+  ) {
+    await wait(runtime, SECOND);
+    before = counts().join();
+    await wait(runtime, PAUSE - SECOND);
+  }
+  const protocolOf = async (address: string, port: number): Promise<OpenPort["protocol"]> => {
+    const target = { ...context, address, port, timeoutMs: PROBE_MS } as ServiceContext;
+    for (const [protocol, request, reply] of isCareful ? PROBES.slice(0, 1) : PROBES) {
+      const probe = replies(Buffer.from(request, "latin1"), reply);
+      if (
+        await probe(target).then(
+          () => true,
+          () => false,
+        )
+      )
+        return protocol;
+    }
+    return "plain TCP";
+  };
+  // Many stores forward HTTP and RESP to their peers, and usually the lowest port is that of the clients.
+  const isInternal = ({ isOfPeers, protocol }: OpenPort): number =>
+    Number(isOfPeers && protocol !== "HTTP" && protocol !== "RESP");
+  return Promise.all(
+    nodes.map(async (node) => {
+      const ports = addresses
+        .listening(node)
+        .map(async (each) => ({ ...each, protocol: await protocolOf(addressOf(node), each.port) }));
+      return (await Promise.all(ports)).sort((a, b) => isInternal(a) - isInternal(b));
+    }),
+  );
+}
+
+export function numbersOf(ports: readonly OpenPort[] = [], protocol?: OpenPort["protocol"]): number[] {
+  return ports.flatMap((each) => (each.protocol === (protocol ?? each.protocol) ? each.port : []));
+}
+
+/** Such as "4646 (HTTP), 4647 (plain TCP, used by other nodes)". */
+export function described(ports: readonly OpenPort[]): string {
+  return ports
+    .map(
+      ({ port, protocol, isOfPeers }) => `${port} (${protocol}${isOfPeers ? ", used by other nodes" : ""})`,
+    )
+    .join(", ");
+}

@@ -1,0 +1,237 @@
+/** Divides what a start script has done on one machine among its servers, so that each becomes a node with a machine of its own. */
+import { basename, dirname, relative, resolve } from "node:path";
+import { join as shellLine } from "shlex";
+import { isFile } from "../../../cluster/files.ts";
+import type { Program } from "../../../cluster/services/program.ts";
+import { isInside } from "../../../cluster/services/start/project.ts";
+import type {
+  ScriptTrace,
+  TracedCommand,
+  TracedText,
+} from "../../../cluster/simulator/linux/script-trace.ts";
+import type { Note } from "../application/server.ts";
+import { type FoundCluster, stemOf } from "./commands.ts";
+
+type Event = TracedCommand | TracedText;
+type Variables = TracedCommand["env"];
+
+/** Every shell sets these for itself. */
+const OF_SHELL = /^(_|PWD|OLDPWD|SHLVL|BASH_FUNC_.*)$/;
+
+/** `root` is the folder in which the script has run. */
+export function nodesIn(trace: ScriptTrace, root: string): Pick<FoundCluster, "nodes"> & { notes: Note[] } {
+  const { events, commands } = trace;
+  const servers = serversAmong(commands);
+  const position = (event: Event): number => events.indexOf(event);
+  const steps = commands.filter((command) => !servers.includes(command));
+  const requests = lastOfEach(
+    steps.filter((step) => step.code === 0 && [...step.calls].some((each) => servers.includes(each))),
+  );
+  const preparations = events.filter((event) =>
+    "path" in event
+      ? event.text !== undefined
+      : steps.includes(event) && event.code === 0 && changesOf(event).length > 0,
+  );
+  /** The preparations whose files these commands use, also through other preparations. */
+  const neededBy = (users: readonly TracedCommand[]): Event[] => {
+    const needed = new Set<Event>(users);
+    for (const event of preparations.toReversed())
+      if ([...needed].some((user) => position(user) > position(event) && uses(user, event)))
+        needed.add(event);
+    return preparations.filter((event) => needed.has(event) && !users.includes(event as TracedCommand));
+  };
+  // A request that a server's files depend on, such as a copy of the leader's data, is part of that server's start.
+  // So are the requests that have led up to it.
+  const ofServers = servers.map((server, i) => {
+    const needed = neededBy([server]);
+    const last = requests.findLast((request) => needed.includes(request));
+    const start = position(servers[i - 1] ?? server);
+    const leading = requests.filter(
+      (request) => last && position(request) > start && position(request) < position(last),
+    );
+    return [...needed, ...leading, ...neededBy(leading)];
+  });
+  const setups = hostsOf(
+    requests.filter((request) => !ofServers.flat().includes(request)),
+    servers,
+  );
+  const needs = setups.map((own, i) => [...(ofServers[i] ?? []), ...neededBy(own)]);
+  // A server may first use a file long after its start, so what no server has used goes to all that start later.
+  const unclaimed = preparations.filter(
+    (event) => "words" in event && !needs.flat().includes(event) && !requests.includes(event),
+  );
+  const removals = steps.filter(({ words }) => basename(words[0] ?? "") === "rm" && words.length > 1);
+  const nodes = servers.map((server, i) => {
+    const spare = unclaimed.filter((event) => position(event) < position(server)) as TracedCommand[];
+    const own = new Set([...(needs[i] ?? []), ...spare, ...neededBy(spare)]);
+    const earlier = servers[i - 1];
+    const hasWaited =
+      earlier?.ports.size &&
+      [...earlier.ports.values()].every(({ openedAt }) => openedAt < server.startedAt - 1e8);
+    const early = removals.filter((removal) => position(removal) < position(server));
+    const env = Object.fromEntries(addedTo(trace.env ?? {}, server.env));
+    const all = events.filter((event) => own.has(event) || early.includes(event as TracedCommand));
+    const program: Program = {
+      ...preparationOf(all, server, root),
+      command: commandOf({ ...server, input: "" }, server, root),
+      ...(server.code === 0 && { daemonizes: true }),
+      env,
+      setup: (setups[i] ?? []).map((step) => commandOf(step, server, root)),
+      ...(hasWaited && { startsAfter: [`n${i}`] }),
+    };
+    return {
+      text: shellLine([...server.words]),
+      ports: [...new Set([...server.ports.values()].map(({ port }) => port))],
+      program,
+    };
+  });
+  return { nodes, notes: [...unfinished(steps), ...oldData(servers, removals, root)] };
+}
+
+/** The last command that has listened at each address, and those like them that have failed before they could. */
+function serversAmong(commands: readonly TracedCommand[]): TracedCommand[] {
+  const listeners = new Set(
+    new Map(
+      commands.flatMap((command) => [...command.ports.keys()].map((address) => [address, command])),
+    ).values(),
+  );
+  const stem = ({ words }: TracedCommand): string => stemOf(words.join(" "));
+  const stems = [...listeners].map(stem);
+  const isFailed = (command: TracedCommand): boolean =>
+    Boolean(command.code) && command.ports.size === 0 && stems.includes(stem(command));
+  const failed = lastOfEach(commands.filter((command) => command.ports.size > 0 || isFailed(command))).filter(
+    isFailed,
+  );
+  return commands.filter((command) => listeners.has(command) || failed.includes(command));
+}
+
+/** A loop may repeat a command until it succeeds. */
+function lastOfEach(commands: readonly TracedCommand[]): TracedCommand[] {
+  const keys = commands.map(({ words, input, cwd, env }) => JSON.stringify([words, input, cwd, env]));
+  return commands.filter((_, i) => keys.lastIndexOf(keys[i] as string) === i);
+}
+
+function changesOf(event: Event): string[] {
+  return "path" in event ? [event.path] : [...event.writes, ...event.folders];
+}
+
+/** Whether the user has looked at a file that the event has changed, or at a file within a folder that it has made. */
+function uses(user: Event, event: Event): boolean {
+  const paths = "path" in user ? [user.offset > 0 ? user.path : dirname(user.path)] : [...user.reads];
+  const changes = new Set(changesOf(event));
+  const isChanged = (path: string): boolean =>
+    changes.has(path) || (path !== "/" && isChanged(dirname(path)));
+  return paths.some(isChanged);
+}
+
+/** For each server, the requests that its node sends. Nodes send theirs in turn, so the order stays where it can. */
+function hostsOf(requests: readonly TracedCommand[], servers: readonly TracedCommand[]): TracedCommand[][] {
+  const hosts = servers.map((): TracedCommand[] => []);
+  let latest = 0;
+  for (const request of requests) {
+    // A Unix socket, or a file such as a generated token, exists only on the machine of its server.
+    const isLocalTo = (server: TracedCommand): boolean =>
+      request.calls.has(server) &&
+      [...request.reads].some((path) => server.sockets.has(path) || server.writes.has(path));
+    const local = servers.findIndex(isLocalTo);
+    latest = Math.max(latest, local);
+    hosts[local < 0 ? latest : local]?.push(request);
+  }
+  return hosts;
+}
+
+/** Texts become `files`, unless a command has to run first. What the script removes of the project at its start is hidden. */
+function preparationOf(
+  events: readonly Event[],
+  server: TracedCommand,
+  root: string,
+): Pick<Program, "hides" | "files" | "init"> {
+  const [hides, files, init] = [new Set<string>(), new Map<string, string>(), [] as string[][]];
+  const replayed: Event[] = [];
+  const shown = (path: string): string => (isInside(root, path) ? relative(root, path) : path);
+  const isTouched = (path: string): boolean =>
+    replayed.some(
+      (event) =>
+        changesOf(event).some((each) => isInside(each, path)) || ("reads" in event && event.reads.has(path)),
+    );
+  for (const event of events) {
+    if ("path" in event) {
+      const { path, offset, text = "" } = event;
+      if (offset === 0 && isInside(root, path) && !isTouched(path)) files.set(shown(path), text);
+      else {
+        init.push(["sh", "-c", `printf %s "$1" ${offset > 0 ? ">>" : ">"}"$0"`, shown(path), text]);
+        replayed.push(event);
+      }
+    } else if (basename(event.words[0] ?? "") === "rm") {
+      const paths = removedBy(event).filter((path) => !isInside(path, root));
+      const isOld = (path: string): boolean =>
+        isInside(root, path) &&
+        !isTouched(path) &&
+        ![...files.keys()].some((file) => isInside(path, resolve(root, file)));
+      for (const path of paths.filter(isOld)) hides.add(shown(path));
+      if (!paths.every(isOld)) init.push(["rm", "-rf", ...paths.filter((path) => !isOld(path)).map(shown)]);
+    } else if (
+      /^(mkdir|mktemp)$/.test(basename(event.words[0] ?? "")) &&
+      !event.words.some((word) => /^-p?m/.test(word))
+    ) {
+      // The name of a temporary file would differ at the next run.
+      const folders = [...event.folders].filter(
+        (folder, i, all) => !all.slice(i + 1).some((each) => isInside(folder, each)),
+      );
+      if (folders.length > 0) init.push(["mkdir", "-p", ...folders.map(shown)]);
+    } else {
+      init.push(commandOf(event, server, root));
+      replayed.push(event);
+    }
+  }
+  return { hides: [...hides], files: Object.fromEntries(files), init };
+}
+
+function removedBy({ words, cwd }: TracedCommand): string[] {
+  return words.slice(1).flatMap((word) => (/^-|\*/.test(word) ? [] : resolve(cwd, word)));
+}
+
+/** With a shell where the step needs an input or another folder. It inherits the variables of the node's `server`. */
+function commandOf({ words, env, cwd, input }: TracedCommand, server: TracedCommand, root: string): string[] {
+  const added = addedTo(server.env, env).map((pair) => pair.join("="));
+  const command = added.length > 0 ? ["env", ...added, ...words] : [...words];
+  if (cwd === root && input === "") return command;
+  const folder = isInside(root, cwd) ? `./${relative(root, cwd)}` : cwd;
+  const entry = cwd === root ? "" : `cd ${shellLine([folder])} && `;
+  return [
+    "sh",
+    "-c",
+    ...(input === "" ? [`${entry}exec "$@"`, "sh"] : [`${entry}printf %s "$0" | "$@"`, input]),
+    ...command,
+  ];
+}
+
+function addedTo(usual: Variables, env: Variables): [string, string][] {
+  return Object.entries(env).filter(([name, value]) => usual[name] !== value && !OF_SHELL.test(name));
+}
+
+/** The requests that never succeeded, such as one to join the cluster. */
+function unfinished(steps: readonly TracedCommand[]): Note[] {
+  return lastOfEach(steps.filter(({ calls }) => calls.size > 0))
+    .filter(({ code }) => code !== 0)
+    .map(({ words, code }) => [
+      "unsure",
+      `${shellLine([...words])} ${code ? "failed" : "did not end"} in the simulator, and was left out; if the cluster needs it, add it to a node's setup`,
+    ]);
+}
+
+/** The files of the project that servers have changed are usually left from a start by hand. */
+function oldData(
+  servers: readonly TracedCommand[],
+  removals: readonly TracedCommand[],
+  root: string,
+): Note[] {
+  const removed = removals.flatMap(removedBy);
+  const old = servers
+    .flatMap(({ writes }) => [...writes])
+    .filter((path) => isInside(root, path) && isFile(path) && !/\.(log|pid)$/.test(path))
+    .filter((path) => !removed.some((each) => isInside(each, path)))
+    .map((path) => relative(root, path).split("/")[0]);
+  const text = `the nodes start with the old data in ${[...new Set(old)].join(", ")}; for an empty store, move that data away, delete faultline.config.mjs and run init again`;
+  return old.length > 0 ? [["unsure", text]] : [];
+}

@@ -1,0 +1,174 @@
+/** Runs a project's start script on one simulated machine, where it reaches no real network and changes no real file. */
+import { existsSync } from "node:fs";
+import { basename } from "node:path";
+import { ScriptTrace, type TracedCommand } from "../../../cluster/simulator/linux/script-trace.ts";
+import { lacksSupervisor } from "../../../cluster/simulator/linux/supervisor/sandbox.ts";
+import { OBSERVER, type Observed } from "../../../cluster/simulator/programs/observer.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
+import { wait } from "../../../core/runtime/wait.ts";
+import type { ClientContext } from "../../../core/system.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { Note } from "../application/server.ts";
+import type { Tree } from "../application/tree.ts";
+import { FEWEST_NODES, type FoundCluster, groups, stemOf } from "./commands.ts";
+import { procfileAsScript } from "./procfile.ts";
+import { nodesIn } from "./script-nodes.ts";
+import { bootOnce } from "./trial.ts";
+
+export interface Script {
+  /** What the output calls it. */
+  readonly name: string;
+  readonly text: string;
+  readonly command: readonly string[];
+  /** The variables of the project's `.env`, and the files that hold them. */
+  readonly settings?: Pick<FoundCluster, "envFiles" | "variables" | "notes">;
+}
+
+const OF_START = /start|run|cluster|launch|boot|local|nodes|serve|dev|(^|[\W_])up\b/i;
+const OF_OTHER_JOB = /test|lint|bench|client|kill|stop|clean|down|install|deploy|release|build/i;
+/** What starts several programs: a loop, a job in the background, or a program that puts itself there. */
+const STARTS_SEVERAL = /[^&]&([^&>]|$)|\b(for|while)\s|daemon|detach|fork|\bstart\b/;
+/** These compile or need a daemon of the machine, which is too slow or impossible in the simulator. */
+const NEEDS_HOST =
+  /^[^#\n]*\b(go (run|build)|cargo|mvn|gradlew?|docker|podman|kubectl|ssh|npm|npx|yarn|pnpm)\s/m;
+const MOST_SCRIPTS = 3;
+
+const [LOG, STATUS] = ["/dev/shm/script.log", "/dev/shm/script.status"];
+/** The machine outlasts the script, since the script may leave its servers behind, or signal its whole group. */
+const WRAPPER = `trap : TERM INT HUP; "$@" >${LOG} 2>&1; echo $? >${STATUS}; while :; do sleep 1d; done`;
+/** In virtual seconds: how long nothing new may happen before the script counts as done, and how long it may take. */
+const [QUIET, LONGEST] = [8, 90];
+const LOG_LINES = 6;
+
+/** The shell scripts that may start a cluster, the likeliest first. Unless the project `isStore`, their names have to say so. */
+function startScriptsIn({ files, text }: Tree, isStore: boolean): Script[] {
+  const interpreterOf = (file: string): string[] | undefined =>
+    /^#! *(.*\b(?:ba|da|k|z)?sh\b.*)/.exec(text(file))?.[1]?.trim().split(/\s+/) ??
+    (file.endsWith(".sh") ? [existsSync("/bin/bash") ? "bash" : "sh"] : undefined);
+  const rank = (file: string): number =>
+    /start|cluster/i.test(basename(file)) ? 0 : OF_START.test(basename(file)) ? 1 : 2;
+  return files
+    .filter((file) => /^([\w-]+\/)?[\w-]+(\.[\w.-]*sh)?$/.test(file) && (isStore || rank(file) < 2))
+    .filter((file) => /start/i.test(basename(file)) || !OF_OTHER_JOB.test(basename(file)))
+    .filter((file) => rank(file) === 0 || STARTS_SEVERAL.test(text(file)))
+    .sort((a, b) => rank(a) - rank(b))
+    .flatMap((file) => {
+      const interpreter = interpreterOf(file);
+      // A script may also stop the cluster, and be told which of both to do.
+      const verb = /^\s*(?:\S*\|)?["']?(start|up)["']?(?:\|\S*)?\)/m.exec(text(file))?.slice(1) ?? [];
+      return interpreter
+        ? { name: file, text: text(file), command: [...interpreter, `./${file}`, ...verb] }
+        : [];
+    })
+    .slice(0, MOST_SCRIPTS);
+}
+
+/**
+ * The cluster of the first script that starts one, or else why the first has started none. Undefined if there is no
+ * script. `found` is what the project's files have shown, which a script has to improve on.
+ */
+export async function observedCluster(
+  tree: Tree,
+  found: FoundCluster | undefined,
+  isStore: boolean,
+  announce: (line: string) => void,
+): Promise<FoundCluster | UsageError | undefined> {
+  if (found?.nodes.length && !found.isExcerpt) return undefined;
+  const procfile = isStore || found ? procfileAsScript(tree) : undefined;
+  const scripts = procfile ? [procfile] : startScriptsIn(tree, isStore);
+  let failure: UsageError | undefined;
+  for (const script of scripts) {
+    const [, tool] = NEEDS_HOST.exec(script.text) ?? [];
+    if (tool === undefined)
+      announce(`Running ${script.name} in the simulator, to see which servers it starts.`);
+    const cluster = tool
+      ? new UsageError(`${script.name} uses ${tool}, which init does not run in the simulator.`)
+      : await clusterOfScript(tree, script);
+    if (cluster instanceof UsageError) failure ??= cluster;
+    else if (isStore || arePeers(cluster)) return cluster;
+  }
+  return failure;
+}
+
+/** The script of a service also starts several servers, such as its API, a database and a proxy. */
+function arePeers({ nodes }: FoundCluster): boolean {
+  return groups(nodes, ({ text }) => stemOf(text)).some(({ length }) => length >= FEWEST_NODES);
+}
+
+/** A node for each server that the script starts, or else the error that says why it has started fewer than two. */
+async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster | UsageError> {
+  const { name, command, settings } = script;
+  const lack = lacksSupervisor();
+  if (lack !== undefined) return new UsageError(`init cannot run ${name} in the simulator: ${lack}`);
+  const trace = new ScriptTrace(tree.root);
+  let [status, log]: [number, string[]] = [0, []];
+  const observed: Observed = { [OBSERVER]: { attach() {}, watcher: trace } };
+  const failure = await bootOnce({
+    ...observed,
+    defaults: { place: "simulated", nodes: 1 },
+    program: () => ({
+      command: ["sh", "-c", WRAPPER, "sh", ...command],
+      env: { ...settings?.variables },
+      exposesLocalhost: true,
+      worksIn: "project",
+    }),
+    async setup(context) {
+      await untilQuiet(context, trace);
+      status = Number(trace.textOf(STATUS) ?? 0);
+      const logs = trace.commands.flatMap(({ code, log: file }) => (code ? file : []));
+      log = [...new Set([LOG, ...logs.slice(-1)])].flatMap(
+        (file) => trace.textOf(file)?.match(/.*\S/g)?.slice(-LOG_LINES) ?? [],
+      );
+    },
+  });
+  if (failure instanceof UsageError) return new UsageError(`${name} cannot be run: ${failure.message}`);
+  const { nodes, notes } = nodesIn(trace, tree.root);
+  const ending = status === 0 ? "" : `, and exited with ${status}`;
+  const quoted =
+    log.length === 0 ? ["It printed nothing."] : ["Its output ends:", ...log.map((line) => `  ${line}`)];
+  if (nodes.length < 2) {
+    const count = nodes.length === 0 ? "no server" : "only one server";
+    return new UsageError(
+      [`in the simulator, ${name} started ${count} with a TCP port${ending}.`, ...quoted].join("\n"),
+    );
+  }
+  const doubts =
+    status === 0
+      ? []
+      : [`${name} started ${nodes.length} servers${ending}, so nodes or steps may be missing.`, ...quoted];
+  return {
+    source: `the ${nodes.length} servers that ${name} started`,
+    nodes,
+    build: undefined,
+    ...settings,
+    scriptPath: trace.env?.PATH ?? "",
+    notes: [
+      [
+        "script",
+        `its commands and files were copied into the definition; after you change ${name}, delete faultline.config.mjs and run init again`,
+      ],
+      ...(settings?.notes ?? []),
+      ...notes,
+      ...doubts.map((line): Note => ["unsure", line]),
+    ],
+  };
+}
+
+/** A script rarely ends, so it is watched until it runs no new command, opens no port, and has no short sleep left. */
+async function untilQuiet({ runtime }: ClientContext, trace: ScriptTrace): Promise<void> {
+  const seen = new Set<string | TracedCommand>();
+  for (let second = 0, end = QUIET; second < Math.min(end, LONGEST); second++) {
+    await wait(runtime, SECOND);
+    for (const command of trace.commands) {
+      const { words, ports, code } = command;
+      const pause =
+        words[0] === "sleep" && !seen.has(command) ? Number.parseFloat(words[1] ?? "") : Number.NaN;
+      const news = [words.join(" "), ports.size].join();
+      // A request that still runs may be waiting for the servers.
+      const isWaiting = ports.size === 0 && command.calls.size > 0 && code === undefined;
+      if (!seen.has(news) || isWaiting) end = Math.max(end, second + QUIET);
+      if (pause < LONGEST / 2) end = Math.max(end, second + pause + 2);
+      seen.add(news).add(command);
+    }
+  }
+}
