@@ -25,6 +25,8 @@ export interface TracedCommand {
   readonly env: Variables;
   readonly cwd: string;
   readonly startedAt: Nanos;
+  /** The ids of its process and of the shells above it, the outermost first. Jobs have them in the order of the script. */
+  readonly lineage: readonly number[];
   /** The file of its standard error. Empty if it has none. */
   readonly log: string;
   /** What it has read from its standard input. */
@@ -144,6 +146,7 @@ export class ScriptTrace implements CallWatcher {
       env,
       cwd,
       startedAt: kernel.now,
+      lineage: lineageOf(process),
       log: targetOf(`${task.proc}/fd/2`) ?? "",
       // Linux itself serves the reads of a regular file.
       input: smallFile(`${task.proc}/fd/0`)?.toString() ?? "",
@@ -169,7 +172,8 @@ export class ScriptTrace implements CallWatcher {
     const argument = (position: number): number => thread.task.argument(position);
     const pathOf = (start: number): string =>
       pathAt(thread, width === 1 ? AT_FDCWD : argument(start), argument(start + width - 1));
-    const path = pathOf(0);
+    // Without a path, the call is about a descriptor, such as that of the standard output.
+    const path = thread.path(argument(width - 1)) && pathOf(0);
     if (VOLATILE.test(path)) return undefined;
     const flags = call.startsWith("open") ? argument(width) : 0;
     if (command === undefined) return flags & O_CREAT ? this.#redirection(path, flags) : undefined;
@@ -226,6 +230,10 @@ export class ScriptTrace implements CallWatcher {
     if (listener !== undefined && path !== undefined) command.reads.add(path);
     return undefined;
   }
+}
+
+function lineageOf({ parent, pid }: Process): number[] {
+  return [...(parent ? lineageOf(parent) : []), pid];
 }
 
 function smallFile(file: string): Buffer | undefined {

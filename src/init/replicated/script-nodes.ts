@@ -9,6 +9,8 @@ import type {
   TracedCommand,
   TracedText,
 } from "../../../cluster/simulator/linux/script-trace.ts";
+import type { Nanos } from "../../../core/history/op.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { Note } from "../application/server.ts";
 import { type FoundCluster, stemOf } from "./commands.ts";
 
@@ -64,10 +66,7 @@ export function nodesIn(trace: ScriptTrace, root: string): Pick<FoundCluster, "n
   const nodes = servers.map((server, i) => {
     const spare = unclaimed.filter((event) => position(event) < position(server)) as TracedCommand[];
     const own = new Set([...(needs[i] ?? []), ...spare, ...neededBy(spare)]);
-    const earlier = servers[i - 1];
-    const hasWaited =
-      earlier?.ports.size &&
-      [...earlier.ports.values()].every(({ openedAt }) => openedAt < server.startedAt - 1e8);
+    const awaited = servers.findLastIndex((other) => isUpAt(other, server.startedAt));
     const early = removals.filter((removal) => position(removal) < position(server));
     const env = Object.fromEntries(addedTo(trace.env ?? {}, server.env));
     const all = events.filter((event) => own.has(event) || early.includes(event as TracedCommand));
@@ -77,11 +76,11 @@ export function nodesIn(trace: ScriptTrace, root: string): Pick<FoundCluster, "n
       ...(server.code === 0 && { daemonizes: true }),
       env,
       setup: (setups[i] ?? []).map((step) => commandOf(step, server, root)),
-      ...(hasWaited && { startsAfter: [`n${i}`] }),
+      ...(awaited >= 0 && { startsAfter: [`n${awaited + 1}`] }),
     };
     return {
       text: shellLine([...server.words]),
-      ports: [...new Set([...server.ports.values()].map(({ port }) => port))],
+      ports: [...new Set(portsOf(server).map(({ port }) => port))],
       program,
     };
   });
@@ -102,7 +101,19 @@ function serversAmong(commands: readonly TracedCommand[]): TracedCommand[] {
   const failed = lastOfEach(commands.filter((command) => command.ports.size > 0 || isFailed(command))).filter(
     isFailed,
   );
-  return commands.filter((command) => listeners.has(command) || failed.includes(command));
+  const order = ({ lineage }: TracedCommand): string => lineage.map((id) => String(id).padStart(8, "0")).join("");
+  return commands
+    .filter((command) => listeners.has(command) || failed.includes(command))
+    .sort((a, b) => (order(a) < order(b) ? -1 : 1));
+}
+
+function portsOf({ ports }: TracedCommand): { readonly port: number; readonly openedAt: Nanos }[] {
+  return [...ports.values()].sort((a, b) => a.port - b.port);
+}
+
+/** Whether the script has waited for the server, and has not merely started something else a moment later. */
+function isUpAt(server: TracedCommand, time: Nanos): boolean {
+  return (portsOf(server)[0]?.openedAt ?? Infinity) < time - SECOND / 4;
 }
 
 /** A loop may repeat a command until it succeeds. */

@@ -38,6 +38,7 @@ const [LOG, STATUS] = ["/dev/shm/script.log", "/dev/shm/script.status"];
 const WRAPPER = `trap : TERM INT HUP; "$@" >${LOG} 2>&1; echo $? >${STATUS}; while :; do sleep 1d; done`;
 /** In virtual seconds: how long nothing new may happen before the script counts as done, and how long it may take. */
 const [QUIET, LONGEST] = [8, 90];
+const IDLE = /^(sleep|tail|tee|cat|sed|[gm]?awk|grep|logger|ts)$/;
 const LOG_LINES = 6;
 
 /** The shell scripts that may start a cluster, the likeliest first. Unless the project `isStore`, their names have to say so. */
@@ -115,7 +116,7 @@ async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster
     async setup(context) {
       await untilQuiet(context, trace);
       status = Number(trace.textOf(STATUS) ?? 0);
-      const logs = trace.commands.flatMap(({ code, log: file }) => (code ? file : []));
+      const logs = trace.commands.flatMap(({ words, ports, code, log: file }) => (code === 0 || IDLE.test(words[0] ?? "") || ports.size > 0 ? [] : file));
       log = [...new Set([LOG, ...logs.slice(-1)])].flatMap(
         (file) => trace.textOf(file)?.match(/.*\S/g)?.slice(-LOG_LINES) ?? [],
       );
@@ -164,9 +165,9 @@ async function untilQuiet({ runtime }: ClientContext, trace: ScriptTrace): Promi
       const pause =
         words[0] === "sleep" && !seen.has(command) ? Number.parseFloat(words[1] ?? "") : Number.NaN;
       const news = [words.join(" "), ports.size].join();
-      // A request that still runs may be waiting for the servers.
-      const isWaiting = ports.size === 0 && command.calls.size > 0 && code === undefined;
-      if (!seen.has(news) || isWaiting) end = Math.max(end, second + QUIET);
+      // What still runs without a port may be a slow server, a preparation, or a request that waits for the servers.
+      const isBusy = ports.size === 0 && code === undefined && !IDLE.test(basename(words[0] ?? ""));
+      if (!seen.has(news) || isBusy) end = Math.max(end, second + QUIET);
       if (pause < LONGEST / 2) end = Math.max(end, second + pause + 2);
       seen.add(news).add(command);
     }
