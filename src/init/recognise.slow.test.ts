@@ -7,6 +7,8 @@ vi.mock("./replicated/trial.ts", async (original) => ({
   tryCluster: async () => ({ ports: [], failure: "n1 ended at boot" }),
 }));
 
+vi.mock("./replicated/script.ts", () => ({ observedCluster: async () => undefined }));
+
 const answering = (root: string, text: string) => {
   const answers = text.split("\n");
   const ask = async () => answers.shift() ?? expect.fail("one question too many");

@@ -1,7 +1,7 @@
 /** A program's variables. They move its stack and steer its searches, so it gets no more of the tester's than it needs. */
 
 import { dirname, isAbsolute, resolve } from "node:path";
-import { statsOf, textOf } from "../../files.ts";
+import { isFile, statsOf, textOf } from "../../files.ts";
 import { onPath } from "../../installation.ts";
 import { sourceOf } from "../../services/image/tree.ts";
 import type { Project } from "../../services/start/project.ts";
@@ -56,7 +56,7 @@ export function pathInImage(
 function runsScript([program = "", ...words]: readonly string[], cwd: string): boolean {
   const given = /(^|\/)(ba|da|z)?sh$/.test(program) ? (words.join(" ").match(/[\w./+-]+/g) ?? []) : [];
   const files = program.includes("/") ? [program, ...given] : given;
-  return files.some((file) => /\n./.test(scriptAt(resolve(cwd, file))));
+  return files.some((file) => isShellScript(resolve(cwd, file)));
 }
 
 /** A script may compute the name of a program, or call further scripts, so it keeps the tester's PATH, without what npm adds. */
@@ -83,6 +83,10 @@ function pathFor(command: readonly string[]): string {
     );
   }
   return paths.get(key) as string;
+}
+
+export function isShellScript(file: string): boolean {
+  return file.endsWith(".sh") ? isFile(file) : /^#!.*sh\b/.test(scriptAt(file));
 }
 
 /** Empty unless the file is a script. Of one that is not for a shell, only the line that names its interpreter. */

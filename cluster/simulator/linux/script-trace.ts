@@ -3,13 +3,13 @@
  * ports each of them uses. Nothing is parsed, so loops, functions, variables and further scripts need no rules.
  */
 import fs from "node:fs";
-import { basename } from "node:path";
+import { basename, dirname } from "node:path";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { targetOf } from "../../files.ts";
 import { isInside } from "../../services/start/project.ts";
 import type { CallWatcher } from "./computer.ts";
-import { scriptAt } from "./environment.ts";
+import { isShellScript } from "./environment.ts";
 import { AT_FDCWD, longAt } from "./kernel/abi.ts";
 import { absolute, BY_DIRECTORY, BY_PATH, pathAt, resolved, statOf } from "./kernel/disk/paths.ts";
 import { nameOf } from "./kernel/numbers.ts";
@@ -138,7 +138,7 @@ export class ScriptTrace implements CallWatcher {
     const words = textsAt(thread, task.argument(1));
     const env = Object.fromEntries(textsAt(thread, task.argument(2)).map((pair) => pair.split(/=(.*)/s, 2)));
     this.env ??= env;
-    const isOwnScript = isInside(this.#project, file) && /\n./.test(scriptAt(this.#root + file));
+    const isOwnScript = isInside(this.#project, file) && isShellScript(this.#root + file);
     if (isOwnScript || TRANSPARENT.test(basename(file))) return undefined;
     const cwd = absolute(thread, AT_FDCWD);
     const command: TracedCommand = {
@@ -178,6 +178,9 @@ export class ScriptTrace implements CallWatcher {
     const flags = call.startsWith("open") ? argument(width) : 0;
     if (command === undefined) return flags & O_CREAT ? this.#redirection(path, flags) : undefined;
     this.#reads(command, path);
+    // A folder that is left from a start by hand is missing in a fresh checkout.
+    if (call.startsWith("mkdir") && command.words[0] === "mkdir" && isInside(this.#project, dirname(path)))
+      command.folders.add(path);
     if (call.startsWith("mkdir")) return () => command.folders.add(path);
     if (!CHANGING.test(call) && !(flags & (O_WRONLY | O_RDWR | O_CREAT))) return undefined;
     const paths = /^(rename|link)/.test(call) ? [path, pathOf(width)] : [path];

@@ -101,7 +101,8 @@ function serversAmong(commands: readonly TracedCommand[]): TracedCommand[] {
   const failed = lastOfEach(commands.filter((command) => command.ports.size > 0 || isFailed(command))).filter(
     isFailed,
   );
-  const order = ({ lineage }: TracedCommand): string => lineage.map((id) => String(id).padStart(8, "0")).join("");
+  const order = ({ lineage }: TracedCommand): string =>
+    lineage.map((id) => String(id).padStart(8, "0")).join("");
   return commands
     .filter((command) => listeners.has(command) || failed.includes(command))
     .sort((a, b) => (order(a) < order(b) ? -1 : 1));

@@ -116,10 +116,10 @@ async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster
     async setup(context) {
       await untilQuiet(context, trace);
       status = Number(trace.textOf(STATUS) ?? 0);
-      const logs = trace.commands.flatMap(({ words, ports, code, log: file }) => (code === 0 || IDLE.test(words[0] ?? "") || ports.size > 0 ? [] : file));
-      log = [...new Set([LOG, ...logs.slice(-1)])].flatMap(
-        (file) => trace.textOf(file)?.match(/.*\S/g)?.slice(-LOG_LINES) ?? [],
+      const logs = trace.commands.flatMap(({ words, ports, code, log: file }) =>
+        code === 0 || IDLE.test(words[0] ?? "") || ports.size > 0 ? [] : file,
       );
+      log = [...new Set([LOG, ...logs.slice(-1)])].flatMap((file) => endOf(trace.textOf(file) ?? ""));
     },
   });
   if (failure instanceof UsageError) return new UsageError(`${name} cannot be run: ${failure.message}`);
@@ -153,6 +153,14 @@ async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster
       ...doubts.map((line): Note => ["unsure", line]),
     ],
   };
+}
+
+/** The last lines of a log, after its last error if a stack or a usage text has followed that. */
+function endOf(log: string): string[] {
+  const lines = log.match(/.*\S/g) ?? [];
+  const [earlier, last] = [lines.slice(0, -LOG_LINES), lines.slice(-LOG_LINES)];
+  const error = earlier.findLast((line) => /error|fatal|panic|not found/i.test(line));
+  return error === undefined ? last : [error, "…", ...last];
 }
 
 /** A script rarely ends, so it is watched until it runs no new command, opens no port, and has no short sleep left. */

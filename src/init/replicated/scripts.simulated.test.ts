@@ -1,0 +1,132 @@
+/** What `init` makes of start scripts and Procfiles whose servers are installed on the PATH. */
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are shell scripts
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { CommandLine } from "../../cli/testing/command-line.ts";
+import { folder } from "../../project/testing/folder.ts";
+
+const CONFIG = "faultline.config.mjs";
+const CALM = "run --faults none --duration 1s --rate 10 --seed 1 --shrink-budget 0";
+const README = "curl -X PUT -d 1 http://127.0.0.1/kv/a\ncurl http://127.0.0.1/kv/a\n";
+
+const commands = new CommandLine();
+afterAll(() => commands.close());
+
+const write = (home, files) => {
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(home, path), text, { mode: 0o755 });
+};
+const bin = folder().home;
+write(bin, {
+  kvd: `#!/bin/sh\nexec ${process.execPath} ${import.meta.dirname}/testdata/kvd.cjs "$@"\n`,
+  // It puts itself into the background, and replies as a store with RESP does.
+  respd: `#!/usr/bin/perl
+use IO::Socket::INET;
+my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:$ARGV[0]", Listen => 9, ReuseAddr => 1) or die $!;
+exit if fork;
+$SIG{PIPE} = "IGNORE";
+while (my $client = $server->accept) {
+  sysread $client, my $request, 999;
+  my ($verb, $key, $value) = grep { !/^[*\\$]/ } split "\\r\\n", $request;
+  $data{$key} = $value if $verb eq "SET";
+  print $client $verb eq "PING" ? "+PONG\\r\\n" : $verb eq "SET" ? "+OK\\r\\n" : $verb ne "GET" ? "-ERR\\r\\n"
+    : exists $data{$key} ? "\\$" . length($data{$key}) . "\\r\\n$data{$key}\\r\\n" : "\\$-1\\r\\n";
+}`,
+});
+
+function projectWith(files) {
+  const { home } = folder();
+  write(home, {
+    "package.json": '{ "devDependencies": { "faultline": "npm:@example/faultline" } }',
+    ...files,
+  });
+  return {
+    home,
+    config: () => readFileSync(join(home, CONFIG), "utf8"),
+    async run(line, status = 0) {
+      const env = { PATH: `${bin}:${process.env.PATH}` };
+      const { code, out, err } = await commands.run(line.split(" "), { cwd: home, env });
+      expect(code, out + err).toBe(status);
+      return out + err;
+    },
+  };
+}
+
+const configured = projectWith({
+  "README.md": README,
+  Procfile: [1, 2, 3].map((id) => `s${id}: ./node.sh ${id}\n`).join(""),
+  "node.sh": "#!/bin/sh\nexec kvd s$1.hcl\n",
+  ...Object.fromEntries([1, 2, 3].map((id) => [`s${id}.hcl`, `127.0.0.1:${3 + id}646 127.0.0.1:4646`])),
+});
+it("takes the ports that the nodes open, and leaves a script its PATH", async () => {
+  const output = await configured.run("init store");
+  expect(output).toContain("at port 4646, 5646, 6646");
+  expect(output).not.toContain("--place docker");
+  expect(await configured.run(CALM)).toMatch(/^VALID/m);
+});
+
+const looping = projectWith({
+  "README.md": README,
+  "start.sh": `#!/bin/bash
+set -eu
+export LOCKED=1
+rm -rf run
+for i in 1 2 3; do
+  mkdir -p run/$i
+  cat >run/$i/conf <<END
+own = 127.0.0.$i:$((7000 + 1))
+END
+  echo "first = 127.0.0.1:7001 # of $PWD" >>run/$i/conf
+  (cd run/$i && exec kvd conf) >n$i.log 2>&1 &
+  sleep 1
+done
+echo sesame | kvd open 127.0.0.3:7001
+wait`,
+});
+it("makes nodes of the servers that a loop starts, with their files, their order and the command that follows", async () => {
+  expect(await looping.run("init")).toMatch(
+    /the 3 servers that start.sh started, at port 7001\n.*PUT \/kv\/<key> wrote/s,
+  );
+  const config = looping.config();
+  expect(config.match(/own = .*/g)).toEqual([1, 2, 3].map((id) => `own = 127.0.0.${id}:7001`));
+  expect(config).toContain('startsAfter: ["n2"]');
+  expect(config).not.toContain(looping.home);
+  expect(existsSync(join(looping.home, "run"))).toBe(false);
+  expect(await looping.run(CALM)).toMatch(/^VALID/m);
+});
+
+const daemons = projectWith({ "cluster.sh": "for port in 7001 7002 7003; do respd $port; done" });
+it("follows daemons, and writes a client for their protocol that runs only once it is filled in", async () => {
+  expect(await daemons.run("init")).toContain("has opened 7001 (RESP)");
+  expect(await daemons.run(CALM, 254)).toContain("lines marked FILL IN");
+  const filled = daemons.config().replace(/fillIn\("\w+"\), \/\/ FILL IN.*as in: (.*)/g, "$1,");
+  write(daemons.home, { "filled.mjs": filled });
+  // The three servers share nothing.
+  expect(await daemons.run(`${CALM} --config filled.mjs`, 1)).toMatch(/^INVALID/m);
+  const alone = "run --config filled.mjs --nodes 1 --duration 2s --rate 10 --seed 1";
+  expect(await daemons.run(`${alone} --faults none`)).toMatch(/^VALID/m);
+  expect(await daemons.run(`${alone} --faults none --place processes`, 254)).toContain(
+    "daemonizes works only",
+  );
+});
+
+const joining = projectWith({
+  Procfile: `${[1, 2, 3].map((id) => `n${id}: mkdir d${id} && respd 700${id}\n`).join("")}hello: sleep 1; echo up\n`,
+});
+it("tells the servers of a Procfile from its other lines and steps", async () => {
+  expect(await joining.run("init")).toContain(
+    "the 3 servers that the Procfile started, at port 7001, 7002, 7003",
+  );
+  expect(joining.config()).toMatch(/\["mkdir", "-p", "d2"\],\s+\],\s+command: \["respd", "7002"\]/);
+});
+
+const lame = projectWith({ "start.sh": "respd 7001; respd 7002; respd 7002" });
+it("loses no server that fails to start", async () => {
+  expect(await lame.run("init")).toMatch(/may be missing.*Address already in use/s);
+});
+
+const broken = projectWith({ "start.sh": "for i in 1 2 3; do no-such-server $i & done; wait" });
+it("writes no example project beside a script that starts nothing", async () => {
+  expect(await broken.run("init", 254)).toMatch(/started no server.*no-such-server: command not found/s);
+  expect(existsSync(join(broken.home, "suite.yaml"))).toBe(false);
+});
