@@ -217,6 +217,16 @@ it("says why a node is not ready in time", async () => {
   );
 });
 
+it("gives up at a TypeError that no reply can have caused, and retries one that follows a reply", async () => {
+  let calls = 0;
+  const boot = (reply: () => unknown) =>
+    clusterOn({}, undefined, ["n1"], tmpdir(), { ready: async () => Object(await reply()).leader.id });
+  await expect(boot(() => calls++)).rejects.toThrow(/is not ready: TypeError: Cannot read/);
+  expect(calls).toBe(1);
+  await boot(() => new Promise((resolve) => setTimeout(resolve, 1, ++calls > 3 ? { leader: {} } : {})));
+  expect(calls).toBe(4);
+});
+
 it("knows no leader of a system without one, and else the newest first", async () => {
   const nodes = ["n1", "n2", "n3"];
   const { cluster } = await clusterOn({}, undefined, nodes, tmpdir(), { failoverMs: () => 1e6 });

@@ -51,12 +51,15 @@ export class Setups {
 /** How long a boot may take by default. It is generous, since CI machines are slow. */
 export const BOOT_MS = 120_000;
 
-/** The longest `bootTimeoutMs` of a system and its services. */
-export function bootTimeoutOf(system: object, services: readonly { readonly definition: object }[]): number {
+/** The longest `bootTimeoutMs` of a system and its services. Undefined if none states one. */
+export function bootTimeoutOf(
+  system: object,
+  services: readonly { readonly definition: object }[],
+): number | undefined {
   const limits = [system, ...services.map(({ definition }) => definition)].flatMap(
     (each: Pick<RealSystem, "bootTimeoutMs">) => each.bootTimeoutMs ?? [],
   );
-  return limits.length > 0 ? Math.max(...limits) : BOOT_MS;
+  return limits.length > 0 ? Math.max(...limits) : undefined;
 }
 
 /** What keeps nodes from booting. They need not be the node through which the step of the boot was tried. */
@@ -64,13 +67,39 @@ export class Stuck extends Error {
   /** The reason is that of the first. */
   readonly nodes: readonly NodeId[];
   /** What is said of each of them, such as "has not opened its port 80". */
-  readonly step: string;
+  readonly stepOf: (node: NodeId) => string;
 
-  constructor(nodes: readonly NodeId[], step: string, cause: unknown) {
-    super(`${step}: ${cause instanceof Error ? cause.message : String(cause)}`);
+  constructor(nodes: readonly NodeId[], step: string | ((node: NodeId) => string), cause: unknown) {
+    const stepOf = typeof step === "string" ? () => step : step;
+    super(`${stepOf(nodes[0] as NodeId)}: ${cause instanceof Error ? cause.message : String(cause)}`);
     this.nodes = nodes;
-    this.step = step;
+    this.stepOf = stepOf;
   }
+}
+
+/** A TCP port that a node has opened. */
+export interface OpenPort {
+  readonly port: number;
+  readonly isOnlyOnLocalhost: boolean;
+}
+
+const SHOWN_PORTS = 12;
+
+/** A line for each node whose ports are known. */
+export function openPortsInWords(
+  nodes: readonly NodeId[],
+  portsOf: (node: NodeId) => readonly OpenPort[] | undefined,
+): string[] {
+  return nodes.flatMap((node) => {
+    const ports = portsOf(node)?.toSorted((a, b) => a.port - b.port);
+    if (ports === undefined) return [];
+    if (ports.length === 0) return `${node} listens on no TCP port.`;
+    const each = ports.map(
+      ({ port, isOnlyOnLocalhost }) => `${port}${isOnlyOnLocalhost ? " (only on localhost)" : ""}`,
+    );
+    const more = each.length > SHOWN_PORTS ? ` and ${each.length - SHOWN_PORTS} more` : "";
+    return `${node} listens on ${each.length > 1 ? "ports" : "port"} ${each.slice(0, SHOWN_PORTS).join(", ")}${more}.`;
+  });
 }
 
 /** The advice for a program that has not found a relative path, such as the project's `.env`. */

@@ -11,7 +11,16 @@ import { type ClientContext, type ServiceContext, withTimeout } from "../../core
 import type { UsageError } from "../../core/usage-error.ts";
 import { LeaderSearch } from "../services/admin/leaders.ts";
 import { bounded } from "../services/admin/requests.ts";
-import { BOOT_MS, bootFailure, bootTimeoutOf, inOrder, Setups, Stuck } from "../services/boot.ts";
+import {
+  BOOT_MS,
+  bootFailure,
+  bootTimeoutOf,
+  inOrder,
+  openPortsInWords,
+  Setups,
+  Stuck,
+} from "../services/boot.ts";
+import { Mistakes } from "../services/mistakes.ts";
 import type { RealSystem } from "../services/program.ts";
 import { addressesOf, contextIn, entryOf } from "../services/services.ts";
 import { abilitiesOf } from "./abilities.ts";
@@ -46,20 +55,20 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   readonly #failing = new Map<NodeId, Stuck>();
   readonly #bootTimeout: Nanos;
   readonly #setups = new Setups();
+  readonly #mistakes: Mistakes;
+  /** The error for a mistake of the definition, which ends the boot. */
+  #mistake: UsageError | undefined;
   #addresses: ServiceAddresses | undefined;
   #setup: Promise<void> | undefined;
   #readyAt: Nanos | undefined;
-  #loggedAt: Nanos = 0;
 
   constructor(machines: Machines, connect: (context: ClientContext) => Api) {
     this.#machines = machines;
     this.#connect = connect;
     this.tally = machines.tally;
-    this.#bootTimeout = bootTimeoutOf(machines.system, machines.services) * MILLISECOND;
-    if (this.#bootTimeout < USUAL_BOOT)
-      machines.onEvent(({ kind, time }) => {
-        if (kind === "log") this.#loggedAt = time;
-      });
+    const stated = bootTimeoutOf(machines.system, machines.services);
+    this.#bootTimeout = (stated ?? BOOT_MS) * MILLISECOND;
+    this.#mistakes = new Mistakes(stated !== undefined);
     this.nodes = machines.nodes;
     this.services = machines.plan.services && machines.services;
     this.entry = entryOf(machines.services).nodes;
@@ -153,10 +162,13 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     if (this.#setup === undefined || this.#readyAt !== undefined) return undefined;
     const [crash] = world.crashes;
     if (crash !== undefined) return this.#bootFailure(crash.node, `crashed at boot: ${String(crash.error)}`);
-    if (world.now < this.#bootLimit) return undefined;
+    if (this.#mistake !== undefined || world.now < this.#bootLimit) return this.#mistake;
     const [[node, why] = [this.nodes[0] as NodeId, undefined], ...others] = this.#stuck();
     const waited = `waited ${this.#bootLimit / SECOND} virtual seconds; bootTimeoutMs sets the limit`;
-    const also = others.length > 0 ? [`Also, ${inWords(others)}.`] : [];
+    const also = [
+      ...(others.length > 0 ? [`Also, ${inWords(others)}.`] : []),
+      ...openPortsInWords(this.nodes, (each) => hooks.openPorts?.(each)),
+    ];
     return (
       this.#setups.violation() ??
       this.#bootFailure(node, `${why?.message ?? "is not ready"} (${waited})`, also)
@@ -182,8 +194,13 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
    * that state one have been simulated with the usual time, and may need more than they state.
    */
   get #bootLimit(): Nanos {
+    if (this.#bootTimeout >= USUAL_BOOT) return this.#bootTimeout;
     const fromLastLine = Math.floor(this.#loggedAt / SECOND) * SECOND + this.#bootTimeout;
     return Math.max(this.#bootTimeout, Math.min(fromLastLine, USUAL_BOOT));
+  }
+
+  get #loggedAt(): Nanos {
+    return this.#machines.hooks.loggedAt?.() ?? 0;
   }
 
   /** Each node that the boot waits for, with the reason. */
@@ -231,7 +248,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   }
 
   async #retry(what: string, node: NodeId, action: (context: ServiceContext) => unknown): Promise<void> {
-    const { world } = this.#machines;
+    const { world, system } = this.#machines;
     for (let timeout = 0; ; ) {
       const began = world.now;
       this.tally.probes.count(began, true);
@@ -242,8 +259,11 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
         return;
       } catch (error) {
         // A hunt draws the plan's timeout for operations, and it may be too short for a setup.
-        if (this.#readyAt === undefined)
+        if (this.#readyAt === undefined) {
           timeout = Math.min(Math.max(timeout, 2 * (world.now - began)), LONGEST_ATTEMPT);
+          const mistake = this.#mistakes.in(error, node, world.now, this.#loggedAt);
+          if (mistake !== undefined) this.#mistake ??= bootFailure(system.name, node, `${what}: ${mistake}`);
+        }
         this.#failing.set(node, error instanceof Stuck ? error : new Stuck([node], what, error));
         await wait(this.#machines.runtime, this.#pauseFor(node));
       }
@@ -303,7 +323,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
 }
 
 function inWords(stuck: readonly (readonly [NodeId, Stuck])[]): string {
-  return stuck.map(([node, { step }]) => `${node} ${step}`).join(", ");
+  return stuck.map(([node, { stepOf }]) => `${node} ${stepOf(node)}`).join(", ");
 }
 
 /** Whether the node was the last of its service to log that it leads, and has not restarted since. */

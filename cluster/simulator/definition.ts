@@ -10,6 +10,7 @@ import type { Network, NodeRuntime, Runtime } from "../../core/runtime/runtime.t
 import type { Omissions } from "../../core/scope.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";
 import type { RaftProtocol } from "../../protocols/raft/declaration.ts";
+import type { OpenPort } from "../services/boot.ts";
 import type { SystemOfServices } from "../services/definition.ts";
 import type { CheckedLog } from "../services/log-patterns.ts";
 import type { Calm } from "./calm.ts";
@@ -179,6 +180,10 @@ export interface SimulationHooks
    * @hidden
    */
   bootNotes?(node: NodeId): readonly string[];
+  /** When any node last logged a line. */
+  loggedAt?(): Nanos;
+  /** Undefined for a node that does not run, or has no sockets. */
+  openPorts?(node: NodeId): readonly OpenPort[] | undefined;
   /**
    * Returns what the pattern for fatal log lines has found, or undefined if there is no pattern. The logs of all
    * services get one verdict.

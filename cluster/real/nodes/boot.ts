@@ -6,12 +6,21 @@
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { statsOf } from "../../files.ts";
 import { PROBE_PAUSE } from "../../services/admin/requests.ts";
-import { bootFailure, bootTimeoutOf, inOrder, Setups } from "../../services/boot.ts";
+import {
+  BOOT_MS,
+  bootFailure,
+  bootTimeoutOf,
+  inOrder,
+  openPortsInWords,
+  Setups,
+} from "../../services/boot.ts";
 import { JOIN_PAUSE } from "../../services/layout.ts";
+import { Mistakes, thrownAtOnce } from "../../services/mistakes.ts";
 import type { RealSystem } from "../../services/program.ts";
-import type { Service } from "../../services/services.ts";
-import { listensOnlyOnLoopback } from "./listeners.ts";
+import { portsAt, type Service } from "../../services/services.ts";
+import { listensOnlyOnLoopback, openPortsOf } from "./listeners.ts";
 import type { Nodes } from "./nodes.ts";
 import type { Probes } from "./probes.ts";
 
@@ -23,7 +32,10 @@ const SHOWN = 15;
 /** Throws UsageError, with the end of the node's log, as soon as a node ends, or if it takes too long. */
 export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
   const { system, services, runtime } = nodes;
-  const limitMs = bootTimeoutOf(system, services);
+  const stated = bootTimeoutOf(system, services);
+  const limitMs = stated ?? BOOT_MS;
+  const mistakes = new Mistakes(stated !== undefined);
+  const loggedAt = logWatch(nodes);
   /** What each node has yet to do, and why it has not. */
   const waiting = new Map<NodeId, string>();
   const setups = new Setups();
@@ -32,13 +44,14 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
     waiting.set(node, what);
     for (;;) {
       try {
-        await attempt();
+        await noticingHaste(attempt);
         waiting.delete(node);
         return;
       } catch (error) {
         if (error instanceof UsageError) throw error;
         waiting.set(node, `${what}: ${error instanceof Error ? error.message : String(error)}`);
-        if (error instanceof ReferenceError) throw failure(nodes, node, waiting.get(node) as string);
+        const mistake = mistakes.in(error, node, runtime.clock.monotonic(), loggedAt());
+        if (mistake !== undefined) throw bootFailure(system.name, node, `${what}: ${mistake}`);
         await nodes.sleep(PROBE_PAUSE);
       }
     }
@@ -59,7 +72,8 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
     waiting.set(node, "has not finished its init");
     await nodes.start(node);
     const requireReachable = loopbackWatch(nodes, node);
-    await until(node, "has not opened its port", () => {
+    const [port] = portsAt(nodes.get(node).service, node);
+    await until(node, `has not opened its port ${port}`, () => {
       requireReachable();
       return probes.listens(node);
     });
@@ -82,10 +96,15 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
   let cancel = (): void => {};
   const failed = new Promise<never>((_, reject) => {
     const timer = runtime.timer((limitMs / 1_000) * SECOND, () => {
-      const [[node, why] = [nodes.names[0] as NodeId, "is not ready"]] = waiting;
+      const [[node, why] = [nodes.names[0] as NodeId, "is not ready"], ...others] = waiting;
+      const steps = others.map(([other, reason]) => `${other} ${reason.split(": ", 1)[0]}`);
+      const also = [
+        ...(steps.length > 0 ? [`Also, ${steps.join(", ")}.`] : []),
+        ...openPortsInWords(nodes.names, (each) => openPortsOf(pidsOf(nodes, each))),
+      ];
       reject(
         setups.violation() ??
-          failure(nodes, node, `${why} (waited ${limitMs / 1_000} s, the system's bootTimeoutMs)`),
+          failure(nodes, node, `${why} (waited ${limitMs / 1_000} s, the system's bootTimeoutMs)`, also),
       );
     });
     cancel = () => timer.cancel();
@@ -96,6 +115,36 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
   } finally {
     cancel();
   }
+}
+
+/** Notes the error of an attempt that fails before the event loop has turned, and so before any reply. */
+async function noticingHaste(attempt: () => Promise<unknown>): Promise<void> {
+  let hasWaited = false;
+  queueMicrotask(() =>
+    process.nextTick(() => {
+      hasWaited = true;
+    }),
+  );
+  try {
+    await attempt();
+  } catch (error) {
+    throw hasWaited ? error : thrownAtOnce(error);
+  }
+}
+
+/** Returns a function that says when it has last seen the log of a node grow. */
+function logWatch(nodes: Nodes): () => Nanos {
+  let [size, grownAt] = [0, 0];
+  return () => {
+    const now = nodes.names.reduce((sum, node) => sum + (statsOf(nodes.get(node).log.file)?.size ?? 0), 0);
+    if (now !== size) [size, grownAt] = [now, nodes.runtime.clock.monotonic()];
+    return grownAt;
+  };
+}
+
+function pidsOf(nodes: Nodes, node: NodeId): readonly number[] {
+  const { member } = nodes.get(node);
+  return member.pids?.() ?? (member.pid === undefined ? [] : [member.pid]);
 }
 
 /** Returns a check that throws UsageError once the project's program has listened only on loopback for a while. */
@@ -124,8 +173,8 @@ function endOf(how: number | string): string {
   return `ended at boot (${typeof how === "number" ? `exit code ${how}` : how})`;
 }
 
-function failure(nodes: Nodes, node: NodeId, what: string): UsageError {
+function failure(nodes: Nodes, node: NodeId, what: string, also: readonly string[] = []): UsageError {
   const lines = nodes.get(node).log.tail(SHOWN);
   const advice = nodes.machines.advice?.(nodes.launch(node), lines);
-  return bootFailure(nodes.system.name, node, what, lines, advice);
+  return bootFailure(nodes.system.name, node, what, lines, [...also, ...(advice ?? [])]);
 }

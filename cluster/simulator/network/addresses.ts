@@ -3,6 +3,7 @@ import { isIP } from "node:net";
 import type { Nanos } from "../../../core/history/op.ts";
 import { hostNames } from "../../../core/plan/services.ts";
 import { altered } from "../../../core/scope.ts";
+import type { OpenPort } from "../../services/boot.ts";
 import type { Remarks } from "../world/remarks.ts";
 import { CLIENTS, type SimulatedNetwork } from "./network.ts";
 import type { Name } from "./socket.ts";
@@ -208,6 +209,16 @@ export class Addresses {
   isOpen(host: string, port: string): boolean {
     const { listeners, receivers } = this.#network.endpoint(host);
     return listeners.has(port) || receivers.has(port);
+  }
+
+  /** The TCP ports at which the host listens now, on any interface. */
+  openPorts(host: string): OpenPort[] {
+    const { listeners } = this.#network.endpoint(host);
+    const ports = [...listeners.keys()].flatMap((name) => /^tcp\/(\d+)/.exec(name)?.[1] ?? []);
+    return [...new Set(ports)].map((port) => ({
+      port: Number(port),
+      isOnlyOnLocalhost: !listeners.has(`tcp/${port}`),
+    }));
   }
 
   /** After how long `from` learns that nobody listens at a port of `to`; undefined if somebody does, or it never learns. */

@@ -60,6 +60,8 @@ export function errorBeforeTail({ recent, tail }: Life): string | undefined {
 }
 
 export class NodeLogs {
+  /** When any node last logged a line. */
+  loggedAt: Nanos = 0;
   readonly #machines: Machines;
   readonly #patterns: ReadonlyMap<NodeId, LogPatterns>;
   readonly #lives = new Map<NodeId, Life[]>();
@@ -101,6 +103,7 @@ export class NodeLogs {
 
   add(node: NodeId, life: Life, line: string): void {
     this.#machines.world.trace(node, LOG, { line });
+    this.loggedAt = this.#machines.world.now;
     if (line === "") return;
     this.#machines.newLogLines.add(node, line);
     this.#machines.tally.logged(this.#machines.world.now, node, line);

@@ -6,7 +6,7 @@ import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { StallWatcher } from "../../../core/runtime/stalls.ts";
 import type { UsageError } from "../../../core/usage-error.ts";
-import { bootFailure, directoryAdvice } from "../../services/boot.ts";
+import { bootFailure, directoryAdvice, type OpenPort } from "../../services/boot.ts";
 import type { Launch } from "../../services/launch.ts";
 import { JOIN_PAUSE } from "../../services/layout.ts";
 import type { RealSystem } from "../../services/program.ts";
@@ -17,6 +17,7 @@ import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
 import { guestPath } from "../files/host-paths.ts";
 import type { Launcher, ProgramEnd } from "../launcher.ts";
+import { suspectRefusals } from "../linux/refusals.ts";
 import type { Machines } from "../machines.ts";
 import { ProgramCrash } from "../program-crash.ts";
 import { runJob } from "./children/jobs.ts";
@@ -212,11 +213,18 @@ export class GuestNodes {
     return true;
   }
 
+  /** Undefined unless the node runs. */
+  openPorts(node: NodeId): OpenPort[] | undefined {
+    if (this.#machines.state(node) !== "running") return undefined;
+    return this.guests.surroundings.addresses.openPorts(node);
+  }
+
   /** What may say why a node does not boot, beyond the end of its log. */
   bootNotes(node: NodeId): string[] {
     const life = this.logs.latest(node);
     const error = life && errorBeforeTail(life);
-    const refused = this.launcher?.refused(node) ?? [];
+    const log = [...(life?.recent.map(({ line }) => line) ?? []), ...(life?.tail ?? [])];
+    const refused = suspectRefusals(this.launcher?.refused(node) ?? [], log, !!this.openPorts(node)?.length);
     return [
       ...(error === undefined ? [] : [`Before that, it logged: ${error}`]),
       ...(refused.length === 0

@@ -13,6 +13,7 @@ import { fileEventOf } from "../../../protocols/raft/file-events.ts";
 import { Stuck } from "../../services/boot.ts";
 import { isNodeCommand } from "../../services/command.ts";
 import type { Launch } from "../../services/launch.ts";
+import { thrownAtOnce } from "../../services/mistakes.ts";
 import { accepts } from "../../services/probes.ts";
 import { type Service, servicesOf } from "../../services/services.ts";
 import type { SimulatedSystem } from "../definition.ts";
@@ -130,6 +131,8 @@ export async function guestSystem(
           omissions: guests.guests.hooks.omissions,
           bootLog: (node) => guests.logs.latest(node)?.tail,
           bootNotes: (node) => guests.bootNotes(node),
+          loggedAt: () => guests.logs.loggedAt,
+          openPorts: (node) => (launches.has(node) ? guests.openPorts(node) : undefined),
           checkedLogs: () => guests.logs.checked(),
           run: (isDone, limit) => runOrFallBack(guests, isDone, limit),
           async close() {
@@ -183,6 +186,16 @@ function neighbourhoodOf(guests: Guests): Neighbourhood {
   };
 }
 
+/** Calls a function of the definition. */
+async function own({ runtime: { clock } }: ServiceContext, call: () => unknown): Promise<void> {
+  const began = clock.monotonic();
+  try {
+    await call();
+  } catch (error) {
+    throw clock.monotonic() === began ? thrownAtOnce(error) : error;
+  }
+}
+
 function programOf(
   definition: System,
   guests: () => GuestNodes,
@@ -204,7 +217,7 @@ function programOf(
     if (port === 0) return;
     await accepts(addressOf(node), port).catch((error: unknown) => {
       const closed = later.filter((other) => !isOpen(other));
-      throw new Stuck([node, ...closed], `has not opened its port ${port}`, error);
+      throw new Stuck([node, ...closed], (each) => `has not opened its port ${portAt(each)}`, error);
     });
   };
   const exec = (node: string, command: readonly string[], timeout: number): Promise<void> =>
@@ -225,7 +238,7 @@ function programOf(
           });
           done.add(command);
         }
-      await definition.setup?.(context);
+      await own(context, () => definition.setup?.(context));
     },
     async ready(context: ServiceContext) {
       // The kernel accepts at any open port, and an empty connection costs a Linux program as much as its probe.
@@ -233,7 +246,7 @@ function programOf(
       if (!isNeedless) await listens(context, context.node);
       const { ready } = guests().launch(context.node);
       if (ready !== undefined) await exec(context.node, ready, context.timeout);
-      await definition.ready?.(context);
+      await own(context, () => definition.ready?.(context));
     },
     simulation: { attach: () => ({ ...guests().hooks, isRemoved }) },
   };

@@ -32,7 +32,7 @@ const PREEMPTION = 0.05;
 const LONGEST_REST: Nanos = 100 * MILLISECOND;
 /** Nodes that start together must not read the same time: etcd seeds its election timeouts with it. */
 const LONGEST_START: Nanos = MILLISECOND;
-const MOST_REFUSED = 10;
+const MOST_REFUSED = 100;
 
 export type KernelRuntime = Pick<NodeRuntime, "node" | "network" | "clock" | "random" | "timer">;
 
