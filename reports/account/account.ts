@@ -5,7 +5,8 @@ import { lineOf } from "../../checkers/serial/declarations.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { describeFaults } from "../explain/cause.ts";
 import type { Incident, Recording } from "../explain/incident.ts";
-import { inOrder, RANK, type Row } from "../explain/row.ts";
+import { isFaultless, NO_FAULT, PACKET_LOSS } from "../explain/needs.ts";
+import { inOrder, isDecisive, RANK, type Row } from "../explain/row.ts";
 import { causeOf } from "../explain/suspects.ts";
 import { counted } from "../html/format.ts";
 import type { Diagnosis } from "./background.ts";
@@ -17,6 +18,7 @@ import { faultRows } from "./fault-rows.ts";
 import { type Focus, focusOf } from "./focus.ts";
 import { effectsOfLeaders, leaderRows } from "./leader-rows.ts";
 import { hangRows, resultRows } from "./result-rows.ts";
+import { staleReadIn, staleRows } from "./stale-reads.ts";
 import { IF_INTENDED } from "./text.ts";
 
 export interface Account {
@@ -39,6 +41,10 @@ export function accountOf(
     trouble,
     diagnosis,
   } = etcdBackground(focus, new Set(effects.map(({ request }) => request)));
+  const stale = diagnosis ? undefined : staleReadIn(focus, effects.at(-1));
+  const ofStale = stale ? staleRows(stale, focus) : [];
+  const isReplaced = ({ exchange }: Row): boolean =>
+    exchange !== undefined && ofStale.some((row) => row.exchange === exchange);
   const shown = new Set([...requests, ...effects.map(({ request }) => request)]);
   const isLeading = effects.length > 0 || trouble?.isLeading === true;
   const happened = [
@@ -49,7 +55,9 @@ export function accountOf(
       diagnosis && row.rank > RANK.essential ? { ...row, rank: RANK.detail } : row,
     ),
     ...faultRows(focus, suspects, trouble),
-  ];
+  ]
+    .filter((row) => !isReplaced(row))
+    .concat(ofStale);
   const since = Math.min(...happened.flatMap(({ role, time }) => (role === "fault" ? time : [])));
   const rows = [
     ...happened,
@@ -66,7 +74,9 @@ export function accountOf(
     diagnosis,
     // Among rows of one rank, those near what happened come first.
     rows: rows.map((row, i) =>
-      row.role === "wrong" ? row : { ...row, rank: row.rank + Math.abs(i - centre) / (rows.length + 1) },
+      row.role === "wrong"
+        ? row
+        : { ...row, isEssential: isDecisive(row), rank: row.rank + Math.abs(i - centre) / (rows.length + 1) },
     ),
     noteOn: (steps) =>
       [
@@ -84,6 +94,7 @@ export function accountOf(
 function needs(incident: Incident<Recording>): string[] {
   const cause = causeOf(incident);
   if (incident.scene.spans.length === 0) return ["No fault was injected."];
+  if (isFaultless(incident)) return [NO_FAULT];
   const faults = cause?.faults.filter(({ isNeeded, without }) => isNeeded || without.failed > 0) ?? [];
   if (cause === undefined || (faults.length === 0 && cause.faults.length > 0)) return [];
   return describeFaults({ ...cause, faults, removed: [] });
@@ -104,7 +115,7 @@ function conditions({ plan }: Recording): string[] {
     clock?.start && `The run begins at ${clock.start}.`,
     clock?.readMs && `Two readings of the clock in one callback are ${clock.readMs} ms apart.`,
     network?.split && "Writes to sockets may arrive in two pieces.",
-    network?.loss && "The network loses packets.",
+    network?.loss && PACKET_LOSS,
   ].filter((sentence) => typeof sentence === "string");
 }
 

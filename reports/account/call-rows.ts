@@ -89,9 +89,20 @@ export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leadin
     if (ranks.length === 0) return [];
     const rank = Math.min(...ranks);
     const isCulprit = call.operation !== undefined && call.operation === focus.culprit;
-    if (!leading || call.hitBy) return timed(rowOf(call, rank, focus), call, focus);
-    return rowOf(call, rank <= RANK.result ? RANK.context : isCulprit ? RANK.read : RANK.detail, focus);
+    const row =
+      !leading || call.hitBy
+        ? timed(rowOf(call, rank, focus), call, focus)
+        : rowOf(call, rank <= RANK.result ? RANK.context : isCulprit ? RANK.read : RANK.detail, focus);
+    return isCulprit && isReadOfReplica(call, focus)
+      ? { ...row, text: `to ${call.request.to}: ${row.text}` }
+      : row;
   });
+}
+
+/** Whether another member of the same database could have answered the read. */
+function isReadOfReplica({ request: { to, what, decoded } }: Call, { incident }: Focus): boolean {
+  const hasPeers = incident.scene.nodes.some((node) => node !== to && serviceOf(node) === serviceOf(to));
+  return hasPeers && READS.test(what) && decoded?.protocol !== "http" && decoded?.protocol !== "grpc";
 }
 
 /** If a node gave the wrong result without asking anybody, the last HTTP read that it had made in the background. */

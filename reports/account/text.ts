@@ -1,6 +1,6 @@
-/** An account as lines of plain text. */
+/** The steps of a story as lines of plain text. */
 import type { CallSite } from "../../core/cluster/call-site.ts";
-import type { Row } from "../explain/row.ts";
+import { isDecisive, type Row } from "../explain/row.ts";
 import type { Story } from "../explain/story.ts";
 import { clipped } from "../explain/values.ts";
 
@@ -35,13 +35,27 @@ export function accountLines({ form, steps: rows, note, anomaly }: Story): strin
   return [...(isTall ? table(rows.map(narrowed), NARROW) : wide), ...ending];
 }
 
-/** The positions of the lines that a terminal may leave out, most important first. Marked steps are never among them. */
+/** The steps that go with a picture on a page, marked and numbered as those of a table are. */
+export function stepLines({ steps, note, window: { culprit }, witness }: Story): string[] {
+  const failed = culprit ?? witness.at(-1);
+  const wrong = steps.findLast(
+    ({ marks: [first] = [] }) => first && "operation" in first && first.operation === failed,
+  );
+  const lines = steps.map((step, i) => {
+    const isFault = step.marks?.some((mark) => "fault" in mark);
+    return `${step === wrong ? MARKS.wrong : isFault ? MARKS.fault : " "} ${i + 1}  ${step.text}`;
+  });
+  return note === "" ? lines : [...lines, note];
+}
+
+/** The positions of the lines that a terminal may leave out, most important first. No marked or decisive step is among them. */
 export function lesserSteps({ steps: rows }: Story): number[] {
   // A line that names the caller is as important as those that continue it.
   const rankAt = (i: number): number => {
-    const { role, rank } = rows[i] as Row;
+    const row = rows[i] as Row;
+    const isKept = row.role !== undefined || isDecisive(row) || row.marks?.some((mark) => "fault" in mark);
     const continuing = whoOf(rows, i) === "" ? [] : continuationsOf(rows, i);
-    return Math.min(role ? -1 : rank, ...continuing.map(rankAt));
+    return Math.min(isKept ? -1 : row.rank, ...continuing.map(rankAt));
   };
   return [...rows.keys()].filter((i) => rankAt(i) >= 0).sort((a, b) => rankAt(a) - rankAt(b));
 }
@@ -72,7 +86,14 @@ function table(rows: readonly Row[], { columns, leastCall, mostAligned }: Layout
   const [whos, places] = [widest(rows, ({ who }) => who), Math.min(mostAligned, widest(calls, placeOf))];
   const room = columns - 12 - whos - places - widest(calls, ({ outcome }) => outcome);
   const texts = Math.min(
-    Math.max(leastCall, room),
+    Math.max(
+      leastCall,
+      room,
+      Math.min(
+        WIDE.leastCall,
+        widest(calls, ({ isWide, text }) => (isWide ? text : "")),
+      ),
+    ),
     widest(calls, ({ text }) => text),
   );
   return rows.map((row, i) => {

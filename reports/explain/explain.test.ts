@@ -63,7 +63,7 @@ describe("the finding of a history without a plan", () => {
     );
     expect(finding).toMatchObject({
       title: "Mutual exclusion violated",
-      headline: expect.stringContaining("process 1"),
+      headline: expect.stringContaining("client 1"),
       edges: [{ from: op(0), to: op(2), label: expect.stringContaining("held") }],
     });
   });

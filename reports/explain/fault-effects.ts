@@ -7,7 +7,7 @@ import { AT_CALL } from "../../core/plan/case.ts";
 import { STALL } from "../../core/runtime/stalls.ts";
 import { isCausedBy } from "../../core/timeline/fault-outages.ts";
 import type { Outage } from "../../core/timeline/node-outages.ts";
-import { lasting } from "../html/format.ts";
+import { lasting, listed } from "../html/format.ts";
 import type { Scene } from "./scene.ts";
 import { literal } from "./values.ts";
 
@@ -22,6 +22,8 @@ const PLAIN_NAMES = new Map([
 ]);
 /** How many links of an irregular cut are listed. */
 const MOST_LINKS = 4;
+/** How many nodes are named that still reach all sides of a partition. */
+const MOST_SPARED = 2;
 
 /** The nodes that it hit or was aimed at. */
 export function victimsOf({ nodes, cut, did, healed }: FaultSpan): NodeId[] {
@@ -105,15 +107,21 @@ function plain(evidence: Fields): string[] {
 }
 
 /** Names the sides that are cut off from each other, or else which nodes cannot send to which. */
-function cutLabel(cut: FaultSpan["cut"], nodes: readonly NodeId[]): string {
+export function cutLabel(cut: FaultSpan["cut"], nodes: readonly NodeId[]): string {
   const isCut = (from: NodeId, to: NodeId): boolean => cut.some(([a, b]) => a === from && b === to);
   const set = (members: readonly NodeId[]): string =>
     `{${nodes.filter((node) => members.includes(node)).join(",")}}`;
-  const sides = components(nodes, (a, b) => !isCut(a, b) && !isCut(b, a));
+  const hit = nodes.filter((node) => cut.some((link) => link.includes(node)));
+  const spared = nodes.filter((node) => !hit.includes(node));
+  const sides = components(hit, (a, b) => !isCut(a, b) && !isCut(b, a));
   const between = sides.flatMap((side) =>
-    side.flatMap((a) => nodes.filter((b) => !side.includes(b)).map((b) => isCut(a, b))),
+    side.flatMap((a) => hit.filter((b) => !side.includes(b)).map((b) => isCut(a, b))),
   );
-  if (between.length === cut.length && between.every(Boolean)) return sides.map(set).join(" | ");
+  const isOneLink = hit.length === 2 && spared.length > 0;
+  if (between.length === cut.length && between.every(Boolean) && !isOneLink) {
+    const bridges = spared.length > MOST_SPARED ? `${spared.length} other nodes` : listed(spared);
+    return sides.map(set).join(" | ") + (spared.length > 0 ? `, sparing ${bridges}` : "");
+  }
   const [senders, receivers] = [
     [...new Set(cut.map(([from]) => from))],
     [...new Set(cut.map(([, to]) => to))],

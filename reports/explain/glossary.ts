@@ -17,10 +17,10 @@ export interface Entry {
 export type Wording = readonly [title: string, ...clauses: string[]];
 
 /** The clause for the models of locks. */
-const IN_STATE = "process {process} {operation}[ on key {key}] while it was {state}";
+const IN_STATE = "client {process} {operation}[ on key {key}] while it was {state}";
 const HOLDERS: Wording = [
   "Mutual exclusion violated",
-  "processes {processes} held the lock at the same time",
+  "clients {processes} held the lock at the same time",
   IN_STATE,
   "two clients held the lock at the same time",
 ];
@@ -66,7 +66,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "two holders at once": HOLDERS,
   "lost lock renewed": [
     "Lost lock renewed",
-    "process {process} renewed its lease after the lock had passed to process {otherProcess}",
+    "client {process} renewed its lease after the lock had passed to client {otherProcess}",
   ],
   "two holders at once, or a token that went back": [
     "Fenced lock violated",
@@ -245,7 +245,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "missing previous value": ["Missing prevKV", `${EVENT} lacks the previous value`],
   "nonlinearizable history": [
     "Linearizability violation",
-    "no order of operations[ on key {key}] explains that process {process} {operation}[, even with the help of {usedUp} writes of unknown outcome]",
+    "no order of operations[ on key {key}] explains that client {process} {operation}[, even with the help of {usedUp} writes of unknown outcome]",
     "no order of {operations} operations[ on key {key}] explains their results",
   ],
   "release of a lock not held": [

@@ -22,6 +22,8 @@ export interface Row {
   readonly sites?: readonly CallSite[] | undefined;
   /** Only a call has one: its reply, or what became of it. */
   readonly outcome?: string;
+  /** The end of its text matters too, so a narrow table does not cut that text more than a wide table would. */
+  readonly isWide?: boolean;
   /** The end of the outcome that says how late the call came. */
   readonly delay?: string;
   /** The exchange of the call that it is about, by which a page finds that call. */
@@ -89,17 +91,27 @@ export interface Edge {
   readonly label: string;
 }
 
-/** The best rows that fit into so many words, in their order. A lesser row must add an event, if it is about any. */
+/** Whether the failure cannot be understood without the row, so that no shortened list may lack it. */
+export function isDecisive({ rank, isEssential, role }: Row): boolean {
+  return rank <= RANK.essential || isEssential === true || role === "wrong";
+}
+
+/**
+ * The decisive rows, and the best others that fit into so many rows and words, in their order. A lesser row must add an
+ * event, if it is about any.
+ */
 export function best(rows: readonly Row[], most: number, words = Infinity): Row[] {
   const taken: Row[] = [];
   let left = words;
-  for (const row of rows.filter(({ rank }) => rank < RANK.detail).sort((a, b) => a.rank - b.rank)) {
+  const ranked = rows.filter(({ rank }) => rank < RANK.detail).sort((a, b) => a.rank - b.rank);
+  for (const row of new Set([...ranked.filter(isDecisive), ...ranked])) {
+    if (taken.length >= most && !isDecisive(row)) break;
     const [own, known] = [eventsIn([row]).map(idOf), eventsIn(taken).map(idOf)];
     const isRepetition = row.rank > RANK.write && own.length > 0 && own.every((id) => known.includes(id));
     const length = wordCount(row.text);
-    if (isRepetition || (length > left && row.rank > RANK.essential)) continue;
+    if ((isRepetition || length > left) && !isDecisive(row)) continue;
     left -= length;
-    if (taken.push(row) === most) break;
+    taken.push(row);
   }
   return rows.filter((row) => taken.includes(row)).sort(inOrder);
 }

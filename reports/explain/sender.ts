@@ -66,7 +66,7 @@ function ownLines(wrong: readonly MessageRecord[], others: readonly MessageRecor
   return site && { ...site, callers };
 }
 
-function stackOf({ site }: MessageRecord): CallSite[] {
+export function stackOf({ site }: Pick<MessageRecord, "site">): CallSite[] {
   return site === undefined ? [] : [site, ...(site.callers ?? [])];
 }
 

@@ -20,11 +20,12 @@ import { contradictionOf } from "./contradiction.ts";
 import { crashSteps } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { failoverOf } from "./failover.ts";
-import { type Headline, headlineOf, type Statement, statementOf } from "./headline.ts";
+import { asClients, type Headline, headlineOf, type Statement, statementOf } from "./headline.ts";
 import { factsOf, type Incident, incidentOf, listedOperations, type Recording } from "./incident.ts";
 import { culpritTurnStep, turnStep, turnsIn } from "./last-stage.ts";
 import { narrativeOf } from "./narratives/index.ts";
 import { contradictionIn, type Narrative } from "./narratives/narrative.ts";
+import { needsNote } from "./needs.ts";
 import { breachIn, periodOfBreach, raftSteps } from "./raft.ts";
 import {
   best,
@@ -46,7 +47,7 @@ export interface Story<Run extends Recording = FinishedRun> extends Incident<Run
   readonly form: "table" | "ring" | "lanes";
   /** The best rows, in reading order. */
   readonly steps: readonly Row[];
-  /** Below a table: what the failure needs, and what the steps leave out. */
+  /** Below the steps: what the failure needs, and what the steps of a table leave out. */
   readonly note: string;
   /** At most eight, or all of a cycle; none if the violation was seen only inside the cluster. */
   readonly operations: readonly Labelled[];
@@ -144,7 +145,7 @@ function storyAbout<Run extends Recording>(
     headline,
     form: account ? "table" : cycle ? "ring" : "lanes",
     steps,
-    note: account?.noteOn(steps) ?? "",
+    note: account?.noteOn(steps) ?? needsNote(whole),
     operations: marksIn(contradiction.rows, (mark) => "call" in mark),
     faults: faults.toSorted((a, b) => a.from - b.from).map((fault) => ({ fault })),
     edges: [...contradiction.edges, ...conflicts],
@@ -213,7 +214,8 @@ function conclusion(
   const isShown = isConcrete === true && last !== undefined;
   if (isShown && (isRestated || witness.length > 1)) return [];
   const text =
-    describeFailedRecovery(incident) ?? sentence(firstWords(anomaly.explanation, EXPLANATION_WORDS));
+    describeFailedRecovery(incident) ??
+    sentence(firstWords(asClients(anomaly.explanation, incident), EXPLANATION_WORDS));
   const marks = last === undefined ? events : [{ operation: last }];
   return [{ text, time: Number.MAX_SAFE_INTEGER, rank: isShown ? 1.2 : 0, marks }];
 }

@@ -157,7 +157,16 @@ export function faultSteps(incident: Incident<Recording>, { inWindow, likeliest 
   const { run, scene, window, from, until } = incident;
   const others = inWindow.filter((span) => !likeliest.includes(span)).length;
   const [first, second] = likeliest;
-  const essential = essentialFaults(incident, likeliest);
+  const tested = causeOf(incident)?.faults ?? [];
+  const isNeedless = (span: FaultSpan): boolean =>
+    tested.some(({ fault, isNeeded, without }) => fault === span.fault && !isNeeded && without.failed > 0);
+  // The few faults of a script are what that script is about.
+  const scripted =
+    run.plan?.script !== undefined && faultsUpTo(incident).length <= MOST_NAMED ? likeliest : [];
+  const essential = [
+    ...essentialFaults(incident, likeliest),
+    ...scripted.filter((span) => !isNeedless(span)),
+  ];
   const plain =
     likeliest.length > MOST_NAMED
       ? [sharedStep(incident, likeliest, others)]

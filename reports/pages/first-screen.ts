@@ -92,7 +92,8 @@ export function firstScreen(whole: Story, origin: Origin, colourOf: (fault: stri
     ])}</div>`;
   };
   let content: Content = {
-    story: withOneContradiction(whole),
+    // Of a history that others recorded, the faults and the settings are not known.
+    story: withOneContradiction(origin.source === undefined ? whole : { ...whole, note: "" }),
     isTerse: {},
     hasPrefix: true,
     mostOthers: MOST_OTHERS,
@@ -150,7 +151,7 @@ export function backgroundOf(story: Story): Html {
 /** The table, or the picture with its steps. Only a first screen has a `fit`: other pages show several stories. */
 export function evidenceOf(story: Story, colourOf: (fault: string) => string, fit?: Content): Html {
   if (story.form === "table") return accountTable(story);
-  const { steps, anomaly } = story;
+  const { steps, anomaly, note } = story;
   const picture = findingPicture(withOneContradiction(story), colourOf, {
     isTerse: fit?.isTerse.picture === true,
     mostOthers: fit?.mostOthers ?? MOST_OTHERS,
@@ -159,7 +160,7 @@ export function evidenceOf(story: Story, colourOf: (fault: string) => string, fi
   const prefix =
     fit?.hasPrefix && anomaly.prefix?.next[0]?.event === culpritOf(story) ? anomaly.prefix : undefined;
   return html`<div class="evidence"><figure${fit && html` id="picture"`}>${picture}${prefix && prefixLine(prefix)}</figure>
-${steps.length === 0 ? undefined : html`<div class="beside"><ol class="steps">${steps.map((step, i) => html`<li data-step="${i + 1}" ${selecting(step)}>${shortened(firstWords(step.text, fit?.words ?? Infinity), LONGEST_STEP)}</li>`)}</ol>${tellingLogs(story)}</div>`}</div>`;
+${steps.length === 0 ? undefined : html`<div class="beside"><ol class="steps">${steps.map((step, i) => html`<li data-step="${i + 1}" ${selecting(step)}>${shortened(firstWords(step.text, fit?.words ?? Infinity), LONGEST_STEP)}</li>`)}</ol>${note === "" ? undefined : html`<p class="muted">${shortened(note, LONGEST_STEP)}</p>`}${tellingLogs(story)}</div>`}</div>`;
 }
 
 /** Logs that agree explain nothing, and under load their ends always differ. */

@@ -120,7 +120,7 @@ function operationTable(
   const left = operations.length - MOST_WITNESSES;
   const places = operations.slice(0, MOST_WITNESSES).map((op) => column?.of(op));
   const isPlaced = places.some((place) => place !== undefined);
-  return html`<div class="scroll"><table><thead><tr><th class="num">Invoked</th><th class="num">Completed</th><th>Process</th><th>Node</th><th>Operation</th><th>Result</th>${isPlaced ? html`<th>${column?.title}</th>` : undefined}<th></th></tr></thead><tbody>
+  return html`<div class="scroll"><table><thead><tr><th class="num">Invoked</th><th class="num">Completed</th><th>Client</th><th>Node</th><th>Operation</th><th>Result</th>${isPlaced ? html`<th>${column?.title}</th>` : undefined}<th></th></tr></thead><tbody>
 ${operations.slice(0, MOST_WITNESSES).map((op, i) => {
   const watch = checker === "watch" ? watchWords(history, anomaly, op) : undefined;
   const asked =

@@ -1,5 +1,5 @@
 /** A story with less in it, for a screen that has no room for all. */
-import { idOf } from "../explain/row.ts";
+import { idOf, isDecisive } from "../explain/row.ts";
 import type { Story } from "../explain/story.ts";
 
 /** Without the faults or operations that no step and no edge is about. */
@@ -8,11 +8,11 @@ export function withoutUnnamed(story: Story, what: "faults" | "operations"): Sto
   return { ...story, [what]: story[what].filter((mark) => named.has(idOf(mark))) };
 }
 
-/** Without the last step that is neither essential nor about an end of an edge; the same if there is none, or no edge. */
+/** Without the last step that is neither decisive nor about an end of an edge; the same if there is none, or no edge. */
 export function withoutAStep(story: Story): Story {
   const ends = endsIn(story);
   const spare = story.steps.findLast(
-    ({ marks = [], isEssential }) => !isEssential && !marks.some((mark) => ends.includes(idOf(mark))),
+    (step) => !isDecisive(step) && !step.marks?.some((mark) => ends.includes(idOf(mark))),
   );
   return ends.length === 0 ? story : { ...story, steps: story.steps.filter((step) => step !== spare) };
 }

@@ -41,6 +41,8 @@ it("needs no fault that one of its trials lacked", () => {
 it("needs no setting that only its shrunk plan has", () => {
   const settings = ["kv.lease=5", "disk.syncMs=50"].map((setting) => ({ setting, ...needed }));
   expect(after({ faults: [], settings })).toMatchObject({ needed: "kv.lease=5", untested: "disk.syncMs=50" });
+  const drawn = [{ plans: [{ disk: { syncMs: 50 } }] }];
+  expect(after({ faults: [], settings }, drawn).needed).toBe("kv.lease=5 and disk.syncMs=50");
 });
 
 it("names the fault at the end of a run", () => {

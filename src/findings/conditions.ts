@@ -4,13 +4,14 @@ import { listed } from "../../reports/html/format.ts";
 import type { Conditions } from "./finding.ts";
 import { faultInWords, needsInWords } from "./pattern.ts";
 import type { FindingRecord } from "./records.ts";
+import { settingsOf } from "./settings.ts";
 import type { Sighting } from "./sightings.ts";
 import { faultsIn, NO_TRAITS, traitOf } from "./traits.ts";
 
 /** `cases` are its trials, and `usual` the settings that go without saying. */
 export function conditionsOf(
   { patterns, experiments, needless = [] }: Pick<FindingRecord, "patterns" | "experiments" | "needless">,
-  cases: readonly Pick<Sighting, "traits">[],
+  cases: readonly Pick<Sighting, "traits" | "plans">[],
   usual: readonly string[],
 ): Conditions {
   const { faults = [], settings = [], ending } = experiments?.cause ?? {};
@@ -23,6 +24,10 @@ export function conditionsOf(
     const effect = traitOf(fault);
     return !effect || cases.every(({ traits }) => traits === NO_TRAITS || faultsIn(traits).includes(effect));
   };
+  // The user has given it, or the search has drawn it for each trial.
+  const isInEveryTrial = (setting: string): boolean =>
+    patterns.every((its) => its.settings.includes(setting)) ||
+    (cases.length > 0 && cases.every(({ plans: [plan] }) => settingsOf(plan).includes(setting)));
   const tested: (Comparison & { readonly words: string })[] = [
     ...faults.map((each) => ({
       ...each,
@@ -33,7 +38,7 @@ export function conditionsOf(
       ...each,
       words: setting,
       // The shrinker may have added it, to a trial that failed without.
-      isNeeded: each.isNeeded && patterns.every((its) => its.settings.includes(setting)),
+      isNeeded: each.isNeeded && isInEveryTrial(setting),
     })),
   ];
   const those = (holds: (each: Comparison) => boolean): string[] =>

@@ -3,8 +3,9 @@
 import { dirname } from "node:path";
 import { DURABILITY } from "../../core/result/failure.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { accountLines, lesserSteps } from "../../reports/account/text.ts";
+import { accountLines, lesserSteps, stepLines } from "../../reports/account/text.ts";
 import { nameOf } from "../../reports/explain/name.ts";
+import { isFaultless } from "../../reports/explain/needs.ts";
 import { type Html, html } from "../../reports/html/html.ts";
 import { safeColour } from "../../reports/html/style.ts";
 import { backgroundOf, evidenceOf } from "../../reports/pages/first-screen.ts";
@@ -21,6 +22,9 @@ export interface Figure {
   readonly headline: string;
   readonly evidence: Html;
   readonly account?: Pick<TrackedFinding, "explanation" | "lesserSteps">;
+  /** The steps beside its picture, for a finding that has no account and no script. */
+  readonly steps: Pick<TrackedFinding, "steps" | "lesserSteps">;
+  readonly isFaultless: boolean;
   readonly notes: ScriptNotes;
 }
 
@@ -35,6 +39,8 @@ export function figureOf(path: string, patterns: readonly Pattern[], project: Pr
     headline: story.headline,
     evidence: html`${evidenceOf(story, colourOf)}${backgroundOf(story)}`,
     notes: notesOn(story),
+    steps: { steps: stepLines({ ...story, note: "" }), lesserSteps: lesserSteps(story) },
+    isFaultless: isFaultless(story),
     ...(explanation && { account: { explanation, lesserSteps: lesserSteps(story) } }),
   };
 }

@@ -91,7 +91,9 @@ const OnOneBackend = z.object({
   headline: z.string(),
   /** For a service, the lines of its account: its operations, their calls, the fault and the wrong result. */
   explanation: z.array(z.string()).readonly().exactOptional(),
-  /** The positions in `explanation` of the steps that a short verdict may leave out, most important first. */
+  /** For a finding that has neither an `explanation` nor a `script`, the steps of its report. */
+  steps: z.array(z.string()).readonly().exactOptional(),
+  /** The positions in `explanation` or `steps` of the steps that a short verdict may leave out, most important first. */
   lesserSteps: z.array(z.number()).readonly().exactOptional(),
   /** What a node kept repeating while the store did not serve, in words. */
   livelock: z.string().exactOptional(),
@@ -101,6 +103,10 @@ const OnOneBackend = z.object({
   isProven: z.boolean(),
   /** The same conditions, by what experiments have shown. Releases before 0.6 lack them. */
   conditions: Conditions.exactOptional(),
+  /** True if a run has shown it before any fault was injected. */
+  isFaultless: z.boolean().exactOptional(),
+  /** The other settings of its runs that differ from their defaults, such as packet loss, and whether it needs them, in words. */
+  otherSettings: z.string().exactOptional(),
   /** For a store, the lines of a plan file that shows it, with a script by roles if one fails. */
   script: z.array(z.string()).readonly().exactOptional(),
   patterns: z.array(StoredPattern).readonly(),

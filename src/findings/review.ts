@@ -6,6 +6,7 @@ import { bestEffort } from "../run/best-effort.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
 import { RealFindings } from "./backends/real-findings.ts";
+import { drawnSettings } from "./drawn-settings.ts";
 import { figureOf } from "./figure.ts";
 import { type Bug, type Finding, findingOf, type TrackedFinding } from "./finding.ts";
 import { group } from "./grouping.ts";
@@ -17,7 +18,7 @@ import { recall } from "./review/recall.ts";
 import { runsAgain, type Scope } from "./review/scope.ts";
 import { givenTo, trackedOf } from "./review/tracked.ts";
 import { scriptFile } from "./script.ts";
-import { withNotes } from "./script-notes.ts";
+import { notesFor, withNotes } from "./script-notes.ts";
 import { keepRecord, readBugs } from "./set/bug-set.ts";
 import { settingsOf } from "./settings.ts";
 import { canGrow, excessOf, largest, type Severity } from "./severity.ts";
@@ -105,15 +106,21 @@ export async function reviewFindings(
     const lines =
       script &&
       bestEffort(`the script of ${id}`, () => scriptFile(script, givenTo(bug, scope), session.project));
+    const plain = trackedOf({ ...bug, acceptance }, record, scope, session);
+    const said = (figure?.account?.explanation ?? Object.values(plain.conditions ?? {})).join(" ");
+    const otherSettings =
+      shown && bestEffort(`the settings of ${id}`, () => drawnSettings(shown, stored, said, session.project));
     const tracked = {
-      ...trackedOf({ ...bug, acceptance }, record, scope, session),
+      ...plain,
+      ...(figure?.isFaultless && { isFaultless: true }),
+      ...(otherSettings && { otherSettings }),
       ...(excess && { excess }),
       ...(bug.crossChecked && { crossCheck: bug.crossChecked.crossCheck }),
       ...(bug.crossChecked?.simulated && { simulated: locationOf(bug.crossChecked.simulated) }),
       ...(sameAs && { sameAs }),
-      ...figure?.account,
+      ...(figure?.account ?? (lines ? {} : figure?.steps)),
       ...(figure?.notes.livelock && { livelock: figure.notes.livelock }),
-      ...(lines && { script: withNotes(lines, figure?.notes) }),
+      ...(lines && { script: withNotes(lines, notesFor(script, figure?.notes)) }),
       ...(shrunk && { shrunk }),
       ...(stored && { stored }),
     };

@@ -1,26 +1,35 @@
-/** What a script's run adds to its lines: the wrong result beside its step, and the code that sent it. */
+/** What a script's run adds to its lines: the sides of a partition, the wrong result, and the code that sent that result. */
 
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
+import type { PlanInput } from "../../core/plan.ts";
 import { describeLivelock } from "../../core/result/livelock/livelock.ts";
-import { lastStepIn, stepAt } from "../../core/script/position.ts";
+import { playOf } from "../../core/script/play.ts";
+import { lastStepIn } from "../../core/script/position.ts";
 import { NOT_REACHED } from "../../core/script/steps.ts";
 import { isOutage } from "../../reports/explain/consensus/repetitions.ts";
 import { topFramesOf } from "../../reports/explain/crash.ts";
+import { cutLabel } from "../../reports/explain/fault-effects.ts";
 import { describeLostDisks } from "../../reports/explain/faults/lost-disks.ts";
 import { describeStalls } from "../../reports/explain/faults/stalls.ts";
 import { culpritsOfKey } from "../../reports/explain/incident.ts";
+import { isDecisive, type Mark } from "../../reports/explain/row.ts";
 import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
 import type { Story } from "../../reports/explain/story.ts";
 import { describeQuote, type Quote, quotesOf } from "../../reports/logs/quotes.ts";
+import { positionsIn } from "./script-positions.ts";
 
 const LONGEST_RESULT = 40;
 /** Each quoted line of a log takes a row from the steps. */
 const MOST_QUOTES = 2;
+const FEW_STEPS = 4;
+const MOST_WITNESSES = 4;
 
 export interface ScriptNotes {
-  /** The step that got a wrong result, as the number of steps after it, and its comment. */
-  readonly step?: { readonly later: number; readonly comment: string };
+  /** The comments of the decisive steps, such as the one with the wrong result, by the number of steps after each. */
+  readonly steps?: ReadonlyMap<number, string>;
+  /** Whether those steps are by roles, or at fixed times. */
+  readonly isByRoles?: boolean;
   /** How many of the last steps the run did not reach. */
   readonly unreached?: number;
   readonly comments: readonly string[];
@@ -33,25 +42,30 @@ export interface ScriptNotes {
 /** The `lines` end with the steps of the run that the notes are of. The notes become comments of YAML. */
 export function withNotes(
   lines: readonly string[],
-  { step, unreached, comments, stalls = [] }: ScriptNotes = { comments: [] },
+  { steps, unreached, comments, stalls = [] }: ScriptNotes = { comments: [] },
 ): string[] {
   return [
     ...lines.map((line, i) => {
       if (lines.length - i === unreached) return `${line}  ${NOT_REACHED}`;
-      return lines.length - 1 - i === step?.later ? `${line}  # ${step.comment}` : line;
+      const comment = steps?.get(lines.length - 1 - i);
+      return comment === undefined ? line : `${line}  # ${comment}`;
     }),
     ...[...stalls, ...comments].map((comment) => `# ${comment}`),
   ];
 }
 
+/** A failure may be printed as a script by roles, while its run had fixed times. The run's steps then say nothing of it. */
+export function notesFor(printed: PlanInput, notes: ScriptNotes = { comments: [] }): ScriptNotes {
+  return (playOf(printed).kind === "steps") === notes.isByRoles ? notes : { ...notes, steps: new Map() };
+}
+
 export function notesOn(story: Story, quotes: readonly Quote[] = quotesOf(story)): ScriptNotes {
   const { plan, trace, result } = story.run;
   const { scriptSteps: steps = [] } = plan;
-  const positionOf = ({ invokeTime }: Operation): number =>
-    (result && stepAt({ trace, result }, invokeTime)) ?? -1;
+  const positions = positionsIn(story.run);
   const reported = wrongOperationOf(story);
   const wrong =
-    reported && [reported, ...culpritsOfKey(story)].find((each) => steps[positionOf(each)]?.f === each.f);
+    reported && [reported, ...culpritsOfKey(story)].find((each) => positions.of(each) !== undefined);
   const senders = sendersOf(story, wrong);
   const reply = senders.find(({ what }) => what === "reply" && wrong);
   const { output = null } = wrong ?? {};
@@ -59,17 +73,39 @@ export function notesOn(story: Story, quotes: readonly Quote[] = quotesOf(story)
   const shown = JSON.stringify(value);
   const returned = shown.length > LONGEST_RESULT ? "the wrong result" : shown;
   const comment = `returned ${returned}${reply ? `, from ${chainOf(reply.site)}` : ""}`;
+  // A short script is never cut, and needs no comments that would keep its steps.
+  const proof = positions.length > FEW_STEPS ? story.witness.slice(0, MOST_WITNESSES) : [];
+  const last = wrong ? undefined : story.witness.at(-1);
+  const commented: (readonly [number | undefined, string])[] = [
+    ...story.scene.spans
+      .filter(({ cut }) => cut.length > 0)
+      .map((span) => [positions.of(span), cutLabel(span.cut, story.scene.nodes)] as const),
+    ...proof.map((each) => [positions.of(each), outcomeOf(each)] as const),
+    ...(last ? [[positions.of(last), `${outcomeOf(last)}, which shows the failure`] as const] : []),
+    ...(wrong ? [[positions.of(wrong), comment] as const] : []),
+  ];
+  // Random load and the final reads make operations that have no step in the script.
+  const isUnlisted = (mark: Mark): boolean =>
+    "operation" in mark && positions.of(mark.operation) === undefined;
+  const isListed = wrong !== undefined || story.form === "table";
+  const unlisted = isListed
+    ? []
+    : story.steps.filter((step) => isDecisive(step) && step.marks?.some(isUnlisted));
   const unreached = steps.length - 1 - (lastStepIn(trace) ?? Infinity);
   const stalls = describeStalls(trace);
   const [loop] = result?.livelocks ?? [];
   const livelock = loop && isOutage(story) ? describeLivelock(loop) : undefined;
   const weightiest = quotes.toSorted((a, b) => b.weight - a.weight).slice(0, MOST_QUOTES);
   return {
+    isByRoles: playOf(plan).kind === "steps",
     ...(livelock && { livelock }),
     ...(stalls.length > 0 && { stalls }),
     ...(unreached > 0 && { unreached }),
-    ...(wrong && { step: { later: steps.length - 1 - positionOf(wrong), comment } }),
+    steps: new Map(
+      commented.flatMap(([at, text]) => (at === undefined ? [] : [[positions.length - 1 - at, text]])),
+    ),
     comments: [
+      ...unlisted.map(({ text }) => text),
       ...(livelock ? [`livelock: ${livelock}`] : []),
       ...senders.filter((each) => each !== reply).map(describeSender),
       ...topFramesOf(story)
@@ -80,4 +116,9 @@ export function notesOn(story: Story, quotes: readonly Quote[] = quotesOf(story)
       ...quotes.filter((each) => weightiest.includes(each)).map(describeQuote),
     ],
   };
+}
+
+function outcomeOf({ type, node }: Operation): string {
+  const outcome = type === "ok" ? "succeeded" : type === "fail" ? "failed" : "ended with an unknown outcome";
+  return node === undefined ? outcome : `${outcome} on ${node}`;
 }

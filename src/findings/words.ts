@@ -191,18 +191,21 @@ export function remarksOn(finding: TrackedFinding): string[] {
     accepted === undefined ? "" : `accepted: ${accepted}`,
     ...changesOf(finding),
     conditionsInWords(finding),
+    finding.otherSettings ?? "",
     "plan" in finding && Object(finding.plan).beginsAtSnapshot ? RESTARTED : "",
     symptoms.length === 0 ? "" : `other symptoms: ${symptoms.join(", ")}`,
   ].filter((remark) => remark !== "");
 }
 
 /** What earlier releases called needs was not all tested. */
-function conditionsInWords({
+export function conditionsInWords({
   needs,
+  isFaultless,
   conditions = { needed: "", needless: "", untested: needs },
 }: TrackedFinding): string {
   const { needed, needless, untested } = conditions;
   return [
+    isFaultless && "needs no fault",
     needed && `needs ${needed}`,
     untested && `seen with ${untested}`,
     needless && `does not need ${needless}`,

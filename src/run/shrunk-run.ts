@@ -215,7 +215,7 @@ export function scriptLines({
   const script = masked(plan.script ?? [], directory.secrets());
   const lines = script.slice(0, SHOWN_CALLS).map(({ at, thread, f, key, value }) => {
     const who =
-      thread === undefined ? "nemesis" : `process ${ofThreads.get(thread)?.shift()?.process ?? thread}`;
+      thread === undefined ? "nemesis" : `client ${ofThreads.get(thread)?.shift()?.process ?? thread}`;
     const isEnd = thread === undefined && f === CONCLUDE;
     const what = isEnd
       ? "(the run ends: all faults are healed, and the final checks begin)"

@@ -6,6 +6,9 @@ import { spansOf, type Text } from "./summary.ts";
 export const HALF_SCREEN = { rows: 20, columns: 100 };
 /** The rows at the end of a script that are always shown. Its wrong result is there. */
 const MIN_SCRIPT_ROWS = 10;
+/** A step in YAML, or in the table of a script at fixed times. */
+const STEP = /^\s*(?:- |[\d.]+ s {2})/;
+const DECISIVE = / {2}# |\{ (?:fault|heal): |\bf: (?:start|heal)-| s {2}nemesis /;
 
 /** Lines that are shown whole or not at all. */
 export interface Block<Line extends Text = Text> {
@@ -46,11 +49,11 @@ export function ranked<Line extends Text>(rank: number, lines: readonly Line[]):
 
 /**
  * A long script gives up its beginning and the steps that its run did not reach, but only after every block of a rank
- * above 0. Its first lines may be the settings of its plan, and a script that lacks only those still has all its steps.
+ * above 0. It keeps its faults, and the steps that have a comment, since those are decisive. Its first lines may be the settings of its plan, and a script that lacks only those still has all its steps.
  */
 export function scriptBlocks(script: readonly string[], indent: string): Block<string>[] {
   const lines = script.map((line) => indent + line);
-  const isStep = (line: string): boolean => line.trimStart().startsWith("- ");
+  const isStep = (line: string): boolean => STEP.test(line);
   const firstUnreached = lines.findIndex((line) => line.endsWith(NOT_REACHED));
   const end = firstUnreached < 0 ? lines.length : firstUnreached;
   const unreached = lines.slice(end).filter(isStep);
@@ -59,12 +62,14 @@ export function scriptBlocks(script: readonly string[], indent: string): Block<s
   const room = MIN_SCRIPT_ROWS - rowsOf(comments) - (isShortened ? 1 : rowsOf(unreached));
   const start = lines.findIndex((_, i) => i >= end - 1 || rowsOf(lines.slice(i, end)) <= room);
   const beginning = lines.slice(0, Math.max(0, start));
-  const lack = beginning.some(isStep)
-    ? "the first steps are left out here, so this excerpt does not run by itself"
-    : "the plan's settings are not shown here";
+  const decisive = beginning.filter((line) => isStep(line) && DECISIVE.test(line));
+  const lack =
+    beginning.filter(isStep).length > decisive.length
+      ? "some of the first steps are left out here, so this excerpt does not run by itself"
+      : "the plan's settings are not shown here";
   const later = `(${unreached.length} later steps are left out, since the run ended before them)`;
   const blocks: Block<string>[] = [
-    { rank: 0, lines: beginning, instead: [`${indent}(${lack})`] },
+    { rank: 0, lines: beginning, instead: [`${indent}(${lack})`, ...decisive] },
     { lines: lines.slice(beginning.length, end) },
     { lines: unreached, ...(isShortened && { rank: 0, instead: [indent + later] }) },
     { lines: comments },

@@ -4,7 +4,7 @@ import { MARKS } from "../../../reports/account/text.ts";
 import { amount } from "../../../reports/html/format.ts";
 import { abridged, wordsWithin } from "../../../reports/html/remedy.ts";
 import { withoutStated } from "../../../reports/scope/words.ts";
-import { backendsOf, changesOf, labelOf } from "../../findings/words.ts";
+import { backendsOf, changesOf, conditionsInWords, labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, signatureLine, toneOfFinding } from "./finding.ts";
 import {
   accountBlocks,
@@ -43,6 +43,7 @@ const LONGEST = { sentence: 400, value: 60 };
 const RANKS = {
   firstHeadlines: -2,
   name: -1,
+  settings: 0.5,
   errors: 1,
   headlines: 2,
   remarks: 3,
@@ -118,8 +119,15 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
   const brief = (sentence: string): string => (isVerbose ? sentence : abridged(sentence, LONGEST.sentence));
   // An explanation says itself what the finding needs. One that fails nothing is left to the page.
   const [explanation, script] = fails ? [finding.explanation, finding.script] : [];
-  const { conditions: _, ...unconditional } = { ...finding, needs: "" };
-  const [named, ...remarks] = factsOf({ ...(explanation ? unconditional : finding), notes: [] });
+  const steps = explanation ?? (fails ? finding.steps : undefined);
+  const needed = explanation ? "" : conditionsInWords(finding);
+  const { conditions: _, ...unconditional } = {
+    ...finding,
+    needs: "",
+    isFaultless: false,
+    otherSettings: "",
+  };
+  const [named, ...remarks] = factsOf({ ...unconditional, notes: [] });
   const commands = commandsOf(finding);
   const next = commands.find(([, line]) => line === finding.repro) ?? commands[0];
   const under = (lines: readonly Text[]): Text[] => indented(indented(lines));
@@ -131,13 +139,15 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
   ]);
   const offered = commands.filter((each) => isVerbose || (isFirst && each === next));
   const body: Block[] = [
-    // It gives way to the steps of an account, but only to the end of a script.
+    // It gives way to the steps of an account, and to what the finding needs.
     {
       lines: under([brief(named), isVerbose ? signatureLine(finding) : ""].filter(Boolean)),
-      rank: explanation ? RANKS.headlines : RANKS.name,
+      rank: steps ? RANKS.headlines : needed ? RANKS.settings : RANKS.name,
     },
     ...scriptBlocks(labelled(script ?? [], finding), "      "),
-    ...(explanation ? accountBlocks(under(explanation.map(marked)), finding.lesserSteps) : []),
+    ...(steps ? accountBlocks(under(steps.map(marked)), finding.lesserSteps) : []),
+    ...ranked(RANKS.name, under(needed ? [needed] : [])),
+    ...ranked(RANKS.settings, under(finding.otherSettings ? [finding.otherSettings] : [])),
     ...ranked(RANKS.remarks, under(remarks.filter((each) => !changes.includes(each)))),
     ...ranked(RANKS.notes, under(finding.notes ?? [])),
     { lines: under([...(run ? [`report: ${run.report}`] : []), ...offered.map((each) => each.join(": "))]) },

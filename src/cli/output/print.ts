@@ -13,7 +13,7 @@ import { failuresOf } from "../../../core/result/failure.ts";
 import { describeLivelock } from "../../../core/result/livelock/livelock.ts";
 import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
-import { accountLines, lesserSteps } from "../../../reports/account/text.ts";
+import { accountLines, lesserSteps, stepLines } from "../../../reports/account/text.ts";
 import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
 import { describeLostDisks } from "../../../reports/explain/faults/lost-disks.ts";
 import { culpritTurnStep } from "../../../reports/explain/last-stage.ts";
@@ -28,11 +28,11 @@ import { namedGuarantees, summaryOf } from "../../../reports/scope/guarantees.ts
 import { omissionsBeside, remarksBeside, withoutStated } from "../../../reports/scope/words.ts";
 import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
 import { figureLines, marked } from "../../campaign/output/terminal.ts";
-import { notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
+import { notesFor, notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
 import { storedStory } from "../../run/run-report.ts";
-import { scriptLines } from "../../run/shrunk-run.ts";
+import { SHOWN_CALLS, type ShrunkRun, scriptLines } from "../../run/shrunk-run.ts";
 import type { RunSummary, StoredRun } from "../../run/stored-run.ts";
 import { withPlaceholders } from "../../store/masks.ts";
 import type { RunParts } from "../../store/run-directory.ts";
@@ -52,6 +52,8 @@ const VACUOUS = "This run does not count as a pass, because it tested less than 
 interface Explained {
   readonly headline: string;
   readonly account: Block<string>[] | undefined;
+  /** The steps beside the report's picture. A table has none. */
+  readonly steps: Block<string>[];
   /** What the first node that crashed had lost, as the end of a sentence. */
   readonly loss: string;
   readonly turn: string | undefined;
@@ -78,6 +80,7 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
       story && {
         headline: story.headline,
         account: accountOf(story),
+        steps: story.form === "table" ? [] : blocksOf(stepLines(story), story),
         loss,
         notes: notesOn(story, quotes),
         damage: [
@@ -107,9 +110,16 @@ export function explanationOf(run: RunSummary): Block<string>[] | undefined {
   return run.plan.services && explain(run)?.account;
 }
 
-/** The lines of a run's script with the wrong result and the code that sent it, ready to print. */
-export function scriptOf(run: StoredRun): string[] {
-  return withNotes(scriptLines(run), explain(run)?.notes).map(printable);
+/** The lines of a run's script with the wrong result and the code that sent it, or else its report's steps, ready to print. */
+export function scriptOf(run: StoredRun & Pick<ShrunkRun, "byRoles">): string[] {
+  const { notes, steps = [] } = explain(run) ?? {};
+  const plan = run.byRoles ?? run.plan;
+  const { length = Infinity } = plan.script ?? {};
+  const isCut = plan.scriptSteps === undefined && length > SHOWN_CALLS;
+  // The first calls of a long script would lack the one that failed.
+  if (isCut && steps.length > 0)
+    return steps.flatMap(({ lines }) => lines.map((line) => line.replace(/^ {2}/, "")));
+  return withNotes(scriptLines(run), isCut ? undefined : notesFor(plan, notes)).map(printable);
 }
 
 /** A line if the wrong result came while the run's last stage had taken nodes away, ready to print. */
@@ -120,8 +130,12 @@ export function lastStageLines(run: RunSummary): string[] {
 
 /** Undefined unless the story is a table. */
 export function accountOf(story: Story): Block<string>[] | undefined {
-  const lines = accountLines(story)?.map(marked).map(painted);
-  return lines && accountBlocks(indented(lines), lesserSteps(story));
+  const lines = accountLines(story);
+  return lines && blocksOf(lines, story);
+}
+
+function blocksOf(lines: readonly string[], story: Story): Block<string>[] {
+  return accountBlocks(indented(lines.map(marked).map(painted)), lesserSteps(story));
 }
 
 /** What `--json` prints of a run: the fields of its result.json, its plan, and where to go on. */
@@ -174,7 +188,7 @@ export function printResult(
   printFitted([
     { lines: [`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}`] },
     always(vacuous ? [VACUOUS] : []),
-    ...(isExplainedLater ? [] : (explanation ?? [])),
+    ...(isExplainedLater ? [] : (explanation ?? explain(run)?.steps ?? [])),
     always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
     always((explain(run)?.damage ?? []).map((line) => printable(line))),
     always(livelocks.slice(0, 1)),
