@@ -183,8 +183,8 @@ function isSame(a: Anomaly, b: Anomaly): boolean {
  * Names the process and the node of an operation. The node is omitted if it is unknown.
  *
  * @example
- * who({ process: 3, node: "n2" }); // "process 3 on n2"
+ * who({ process: 3, node: "n2" }); // "client 3 on n2"
  */
 export function who(actor: { readonly process: Process; readonly node: NodeId | undefined }): string {
-  return actor.node === undefined ? `process ${actor.process}` : `process ${actor.process} on ${actor.node}`;
+  return actor.node === undefined ? `client ${actor.process}` : `client ${actor.process} on ${actor.node}`;
 }

@@ -37,7 +37,7 @@ describe("counter checker", () => {
       1@n2 ok     read 0`);
     expect(found(verdict)).toEqual([["value below the bounds", [2, 3]]]);
     expect(verdict.anomalies[0]?.explanation).toBe(
-      "process 1 on n2 read 0, but adds acknowledged before it began make at least 1.",
+      "client 1 on n2 read 0, but adds acknowledged before it began make at least 1.",
     );
   });
 

@@ -43,7 +43,7 @@ describe("total queue checker", () => {
     const verdict = check(enqueue(1) + enqueue(2) + dequeue(2) + drain());
     expect(found(verdict)).toEqual([["lost element", [1, 6, 7]]]);
     expect(verdict.anomalies[0]?.explanation).toBe(
-      "Element 1 was enqueued by process 0, yet no client ever dequeued it and the last drain, by process 2, did not find it.",
+      "Element 1 was enqueued by client 0, yet no client ever dequeued it and the last drain, by client 2, did not find it.",
     );
   });
 
@@ -107,7 +107,7 @@ describe("total queue checker", () => {
     expect(found(check(two + dequeue(1) + browse()))[0]?.[0]).toBe("lost element");
     const twice = check(two + dequeue(1) + browse(1, 2));
     expect(found(twice)[0]?.[0]).toBe("duplicated element");
-    expect(twice.anomalies[0]?.explanation).toMatch(/^process 2 found 1, which process 1 had also dequeued;/);
+    expect(twice.anomalies[0]?.explanation).toMatch(/^client 2 found 1, which client 1 had also dequeued;/);
     expect(check(two + browse(1, 2) + dequeue(1)).validity).toBe("unknown");
     const unheard = "3 invoke browse\n3 info browse ! timeout\n";
     expect(check(two + unheard + dequeue(1) + browse()).validity).toBe("invalid");

@@ -80,7 +80,7 @@ describe("election checker", () => {
     const seen = elect(0, 0, 5) + resign(100, 0, 6) + observe(200, 6, led(5, 5));
     expect(found(check(seen))).toEqual([["past leader", [1, 3, 5]]]);
     expect(check(seen).anomalies[0]?.explanation).toMatch(
-      /^process 0 resigned from term 5 at revision 6, but process \d+ saw it lead in term 5 at revision 6\.$/,
+      /^client 0 resigned from term 5 at revision 6, but client \d+ saw it lead in term 5 at revision 6\.$/,
     );
     const vacant = elect(0, 0, 5) + observe(2_100, 9, null) + proclaim(2_200, 0, 70, 10);
     expect(names(vacant)).toEqual(["past leader"]);

@@ -105,7 +105,7 @@ describe("lease checker", () => {
       1100ms 1 invoke keepalive {"lease":"7"}
       1200ms 1 ok     keepalive {"ttl":2}`);
     expect(anomalies).toMatchObject([{ name: "gone early" }]);
-    expect(anomalies[0]?.explanation).toMatch(/ It was there: process 1 renewed it later\.$/);
+    expect(anomalies[0]?.explanation).toMatch(/ It was there: client 1 renewed it later\.$/);
   });
 
   it("names a lease that comes back", () => {

@@ -188,7 +188,7 @@ describe("mutual exclusion checker", () => {
       1 ok     increment {"before":0,"written":true,"revision":101}
       0 ok     increment {"before":0,"written":true,"revision":102}`);
     const lost = verdict.anomalies.find(({ name }) => name === "lost update under lock");
-    expect(lost?.explanation).toMatch(/^process 1.*revision 101.*process 0.* over it \(revision 102\)/);
+    expect(lost?.explanation).toMatch(/^client 1.*revision 101.*client 0.* over it \(revision 102\)/);
   });
 
   it("accepts a guarded write that was under way when the lock changed hands", () => {

@@ -47,7 +47,7 @@ export function checkOverdueLeaders(
     const own = byProcess.get(each.process);
     if (each.f === "campaign" && each.type !== "fail") {
       const ttl = each.type === "ok" ? each.output.ttl * SECOND : longest;
-      const lease = { name: `of process ${each.process}`, ttl, renewals: [each] };
+      const lease = { name: `of client ${each.process}`, ttl, renewals: [each] };
       byProcess.set(each.process, lease);
       byValue.set(each.input.value, lease);
     } else if (each.f === "keepalive") {

@@ -105,7 +105,7 @@ describe("authorization", () => {
   it("says of a right that was refused that it had been given before", () => {
     const refused = enrolled().does(0, "grant", grant(0, 2)).does(1, "act", read(0, 2), { allowed: false });
     expect(refused.verdict().anomalies[0]?.explanation).toMatch(
-      /^process 1 on n1 tried a range on keys 0 and 1 as u and was refused, though u had been granted permission to read all of them before, and it was not revoked meanwhile\.$/,
+      /^client 1 on n1 tried a range on keys 0 and 1 as u and was refused, though u had been granted permission to read all of them before, and it was not revoked meanwhile\.$/,
     );
   });
 

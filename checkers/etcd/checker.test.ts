@@ -159,7 +159,7 @@ describe("etcd", () => {
   it("tells a revision that nobody made from one for which too few writes are left", () => {
     const told = (text: string) => check(text).anomalies[0]?.explanation;
     expect(told(put(0, "a", 1, 2) + get(1, { key: "b" }, 3))).toBe(
-      "the range by process 1 (event 2) shows that there was a revision 3, but no write accounts for it: none was acknowledged with it, and none of unknown outcome had begun by then. The last acknowledged write before it made revision 2: the put by process 0 (event 0).",
+      "the range by client 1 (event 2) shows that there was a revision 3, but no write accounts for it: none was acknowledged with it, and none of unknown outcome had begun by then. The last acknowledged write before it made revision 2: the put by client 0 (event 0).",
     );
     expect(told(lost(0, "a", 1) + put(1, "b", 2, 2) + get(1, { key: "c" }, 4))).toContain(
       "no write was left to make it: up to there 2 revisions belong to no acknowledged write, and only 1 of unknown outcome had begun by then.",
@@ -343,7 +343,7 @@ describe("etcd", () => {
         const asked = JSON.stringify({ compare, success: [{ kind: "put", key: "a", value: 2 }], failure });
         const answer = JSON.stringify({ revision, succeeded: false, results });
         expect(explanation(`${put(0, "a", 1, 2)}1 invoke txn ${asked}\n1 ok txn ${answer}`)).toContain(
-          `At revision ${revision}, the txn by process 1 (event 2) reports that a comparison failed, but all hold: the last revision of a was to be = 2, and it had create revision 2, last revision 2 and version 1`,
+          `At revision ${revision}, the txn by client 1 (event 2) reports that a comparison failed, but all hold: the last revision of a was to be = 2, and it had create revision 2, last revision 2 and version 1`,
         );
       },
     );
@@ -389,7 +389,7 @@ describe("etcd", () => {
     it("a wrong order by what belongs there, and how many keys the limit left out", () => {
       const wrong =
         "sorted by last revision, the greatest first, b, whose last revision is 3, where c belongs, whose last revision is 4.";
-      const range = "At revision 4, the range by process 1 (event 6) shows,";
+      const range = "At revision 4, the range by client 1 (event 6) shows,";
       expect(shown("bca", 3)).toBe(`${range} ${wrong}`);
       expect(shown("bc", 2)).toBe(`${range} as the first 2 of 3 keys ${wrong}`);
     });

@@ -227,7 +227,7 @@ describe("revisions", () => {
     const writes = (last: number) =>
       `0 invoke write(x) 1\n0 ok write(x) 2\n0 invoke write(x) 2\n0 ok write(x) ${last}`;
     expect(told(writes(4))).toBe(
-      "the write by process 0 (event 0) made revision 2, and the write by process 0 (event 2) revision 4, but no response accounts for revision 3: no write was acknowledged with it, and none was reported to have an unknown outcome.",
+      "the write by client 0 (event 0) made revision 2, and the write by client 0 (event 2) revision 4, but no response accounts for revision 3: no write was acknowledged with it, and none was reported to have an unknown outcome.",
     );
     expect(told(`1 invoke write(y) 3\n1 info write(y) 3 ! timeout\n${writes(5)}`)).toContain(
       "2 revisions belong to no acknowledged write, but only 1 of unknown outcome could have made them",

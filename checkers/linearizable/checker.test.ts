@@ -89,7 +89,7 @@ describe("linearizable registers", () => {
       3@n2 invoke read(x)
       3@n2 ok     read(x) 4`,
       [0, 1, 4, 5, 8, 9],
-      "On x, process 3 on n2 read 4 after process 2 wrote 6",
+      "On x, client 3 on n2 read 4 after client 2 wrote 6",
     ],
     [
       "stale read",
@@ -99,7 +99,7 @@ describe("linearizable registers", () => {
       1 invoke read(x)
       1 ok     read(x) null`,
       [0, 1, 2, 3],
-      "On x, process 1 found it empty after process 0 wrote 1",
+      "On x, client 1 found it empty after client 0 wrote 1",
     ],
     [
       "stale read",
@@ -111,7 +111,7 @@ describe("linearizable registers", () => {
       2 ok     read(x) null
       0 ok     write(x)`,
       [0, 1, 2, 3, 4, 5],
-      "On x, process 2 found it empty after process 1 read 1",
+      "On x, client 2 found it empty after client 1 read 1",
     ],
     [
       "stale read",
@@ -121,7 +121,7 @@ describe("linearizable registers", () => {
       1 invoke read(x)
       1 ok     read(x) null`,
       [0, 1, 2, 3],
-      "process 1 found it empty after process 0 set it from empty to 1",
+      "client 1 found it empty after client 0 set it from empty to 1",
     ],
     [
       "lost update",
@@ -155,7 +155,7 @@ describe("linearizable registers", () => {
       1 invoke read(x)
       1 ok     read(x) 1`,
       [0, 2, 3],
-      "process 0 that was to write 1 had been reported as failed",
+      "client 0 that was to write 1 had been reported as failed",
     ],
     [
       "read from the future",
@@ -165,7 +165,7 @@ describe("linearizable registers", () => {
       0 invoke write(x) 1
       0 ok     write(x)`,
       [0, 1],
-      "before process 0 had even begun to write 1",
+      "before client 0 had even begun to write 1",
     ],
     [
       "cas that should have failed",
@@ -177,7 +177,7 @@ describe("linearizable registers", () => {
       1 invoke cas(x) [1, 3]
       1 ok     cas(x) true`,
       [0, 1, 2, 3, 4, 5],
-      "process 1 set it from 1 to 3",
+      "client 1 set it from 1 to 3",
     ],
     [
       "cas that should have succeeded",
@@ -191,7 +191,7 @@ describe("linearizable registers", () => {
       1 ok     cas(x) false
       2 ok     cas(x) false`,
       [2, 3, 4, 6],
-      "process 1 could not set it from 1 to 3",
+      "client 1 could not set it from 1 to 3",
     ],
   ])("names a %s", (name, text, witness, words) => {
     const { validity, anomalies } = check(text);

@@ -29,7 +29,7 @@ describe("monotonic checker", () => {
     const verdict = check(inc(2, 1) + inc(3, 2) + read(4, 1));
     expect(found(verdict)).toEqual([["value went back", [3, 5]]]);
     expect(verdict.anomalies[0]?.explanation).toBe(
-      "process 0 made it 2 at revision 3, but process 1 on n2 read only 1 at the later revision 4.",
+      "client 0 made it 2 at revision 3, but client 1 on n2 read only 1 at the later revision 4.",
     );
   });
 

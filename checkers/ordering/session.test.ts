@@ -19,28 +19,28 @@ describe("session guarantees", () => {
       "read your writes",
       write(0, "x", 1, 2) + read(0, "x", null, 0),
       [1, 3],
-      "process 0 had written 1 to x at revision 2, and then read that it does not exist.",
+      "client 0 had written 1 to x at revision 2, and then read that it does not exist.",
     ],
     [
       "read went back",
       "monotonic reads",
       write(1, "x", 1, 2) + write(1, "x", 2, 3) + read(0, "x", 2, 3) + read(0, "x", 1, 2),
       [5, 7],
-      "process 0 had read 2, of revision 3 of x, and then read 1, of revision 2.",
+      "client 0 had read 2, of revision 3 of x, and then read 1, of revision 2.",
     ],
     [
       "write went back",
       "monotonic writes",
       write(0, "x", 1, 5) + write(0, "y", 2, 4),
       [1, 3],
-      "process 0 wrote 2 to y at revision 4, although its write before, of 1 to x, was at revision 5.",
+      "client 0 wrote 2 to y at revision 4, although its write before, of 1 to x, was at revision 5.",
     ],
     [
       "write before what was read",
       "writes follow reads",
       write(1, "x", 1, 5) + read(0, "x", 1, 5) + write(0, "y", 2, 4),
       [3, 5],
-      "process 0 had read 1, of revision 5 of x, and then wrote 2 to y at revision 4, which is no later.",
+      "client 0 had read 1, of revision 5 of x, and then wrote 2 to y at revision 4, which is no later.",
     ],
   ])("%s: %s does not hold", (name, guarantee, text, witness, explanation) => {
     expect(check(text).anomalies).toMatchObject([{ name, guarantee, explanation, witness }]);

@@ -74,9 +74,9 @@ describe("bank checker", () => {
     const told = (accounts: string) =>
       check(`1 invoke read\n1 ok read ${accounts}`).anomalies.map(({ explanation }) => explanation);
     expect(told('{"revision":1,"accounts":{}}')).toEqual([
-      "process 1 read all accounts at revision 1, and none of the 2 existed, though the transaction that opens them had completed before the first operation.",
+      "client 1 read all accounts at revision 1, and none of the 2 existed, though the transaction that opens them had completed before the first operation.",
     ]);
-    expect(told('{"a":15}')).toEqual(["process 1 read all accounts, and b was not among them."]);
+    expect(told('{"a":15}')).toEqual(["client 1 read all accounts, and b was not among them."]);
     expect(told('{"a":20}')).toEqual([]);
   });
 
@@ -154,7 +154,7 @@ describe("bank checker", () => {
     ]);
     expect(verdict.evidence).toMatchObject({ farthestTotal: 6 });
     expect(verdict.anomalies[0]?.explanation).toBe(
-      "process 1 on n2 read accounts that sum up to 17 instead of 20.",
+      "client 1 on n2 read accounts that sum up to 17 instead of 20.",
     );
   });
 

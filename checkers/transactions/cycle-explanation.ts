@@ -70,7 +70,7 @@ function orderReason(
   a: string,
   b: string,
 ): string | undefined {
-  if (edge === PROCESS) return `process ${table.process[from]} ran ${a} before ${b}`;
+  if (edge === PROCESS) return `client ${table.process[from]} ran ${a} before ${b}`;
   if (edge !== REALTIME) return undefined;
   return `${a} completed (event ${table.completed[from]}) before ${b} was invoked (event ${table.invoked[to]})`;
 }

@@ -47,7 +47,7 @@ describe("weak isolation", () => {
 
   it("tells why no order of commits is possible", () => {
     expect(verdictOf("0 x:=1 y:=1 \n 1 x==- y==1").anomalies[0]?.explanation).toBe(
-      "No order of commits is possible: the transaction of process 0, events 0 and 1 must come before the beginning, as the transaction of process 1, events 2 and 3 follows the former and read x as the latter had left it; the transaction of process 0, events 0 and 1 comes after the beginning.",
+      "No order of commits is possible: the transaction of client 0, events 0 and 1 must come before the beginning, as the transaction of client 1, events 2 and 3 follows the former and read x as the latter had left it; the transaction of client 0, events 0 and 1 comes after the beginning.",
     );
   });
 

@@ -133,10 +133,10 @@ function described(cycle: readonly Edge[], { table }: Registers): Json {
         text: `${from} < ${to}, because ${reason}.`,
       });
       if (edge.why === "session")
-        return step("process", `process ${table.process[edge.from]} ran ${from} first`);
+        return step("process", `client ${table.process[edge.from]} ran ${from} first`);
       const key = table.keys[edge.key] as Json;
       if (edge.why === "read") return { ...step("wr", `${to} read key ${show(key)} from ${from}`), key };
-      const reader = `process ${table.process[edge.reader]}`;
+      const reader = `client ${table.process[edge.reader]}`;
       return {
         ...step(
           "ww",

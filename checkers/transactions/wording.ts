@@ -28,7 +28,7 @@ function showOp(op: MicroOp): string {
   return value === null ? `read ${show(key)} as nothing` : `read ${show(key)} as ${show(value)}`;
 }
 
-/** "process 3 on n2, events 4 and 7". */
+/** "client 3 on n2, events 4 and 7". */
 export function whoRan(table: TransactionTable, t: number): string {
   const { columns } = table.history;
   const row = table.rows[t] as number;
@@ -43,7 +43,7 @@ export function whoRan(table: TransactionTable, t: number): string {
     : `${name}, events ${table.invoked[t]} and ${completed}`;
 }
 
-/** "the transaction of process 3 (events 4 and 7)". */
+/** "the transaction of client 3 (events 4 and 7)". */
 export function theTransaction(table: TransactionTable, t: number): string {
   return `the transaction of ${whoRan(table, t)},`;
 }

@@ -18,7 +18,9 @@ export function accountTable({ steps: rows, note, anomaly }: Story): Html {
         : html`<td class="call" title="${text}"><div>${text}</div></td><td class="place">${placeOf(row)}</td><td class="outcome">${outcome}</td>`;
     return html`<tr class="${role}" data-step="${i + 1}" ${selecting(row)}><td class="num">${role && MARKS[role]} ${i + 1}</td><th>${shortened(whoOf(rows, i), 40)}</th>${cells}</tr>`;
   });
-  const marked = rows.filter(({ role }) => role !== undefined).flatMap(({ sites = [] }) => sites);
+  const marked = rows
+    .filter(({ role, isWide }) => role !== undefined || isWide)
+    .flatMap(({ sites = [] }) => sites);
   const sites = [...marked, ...rows.flatMap(({ sites = [] }) => sites.slice(0, 1))].filter(
     ({ text }) => text,
   );

@@ -45,14 +45,13 @@ const STALE = ["1s 0@n1 invoke write 1", "2s 0@n1 ok write 1", "3s 1@n2 invoke r
 function storyAbout(lines, plan = { script: [] }, cause = undefined) {
   const history = parseHistory(lines.join("\n"));
   const witness = history.client.map(({ completeIndex }) => completeIndex);
-  const anomaly = { name: "odd", guarantee: "", explanation: "process 1 read 7.", witness };
+  const anomaly = { name: "odd", guarantee: "", explanation: "it read 7.", witness };
   const verdicts = [{ checker: "check", validity: "invalid", anomalies: [anomaly] }];
   return storyOf({ plan, history, trace: [], messages: [], result: { verdicts, nodeEnds: [], cause } });
 }
 
-it("marks the fault and the operation that failed, and calls a process a client", () => {
+it("marks the fault and the operation that failed", () => {
   const story = storyAbout([...PARTITION("500ms"), ...STALE]);
-  expect(story.headline).toBe("Odd: client 1 read 7");
   expect(stepLines(story)).toEqual([
     expect.stringMatching(/^! 1 .*partition \{n1\} \| \{n2\}/),
     expect.stringMatching(/^ {2}2 .*write/),

@@ -65,7 +65,7 @@ export function headlineOf(
   const clause =
     narrative?.clause ??
     majorityClause(incident) ??
-    leaderChange(incident, isLost ? "lost write" : said.standard) + asClients(said.clause, incident);
+    leaderChange(incident, isLost ? "lost write" : said.standard) + said.clause;
   const stuck = stuckIn(incident);
   const isNamed = !failedMajorityOf(incident) && String(incident.anomaly.facts?.nodes) === stuck?.node;
   const cause = stuck === undefined || isNamed ? "" : `${stuck.node} is stuck, and `;
@@ -77,11 +77,6 @@ export function headlineOf(
     title,
     headline: own.headline ?? `${title}: ${cause}${clause}${after}${inTerms(incident)}${remedy}`,
   };
-}
-
-/** A checker calls a client a process, as the history does. Without a witness, a process may be that of a node. */
-export function asClients(text: string, { witness }: Incident<Recording>): string {
-  return witness.length === 0 ? text : text.replace(/(?<![\w"'])process(?= \d)/g, "client");
 }
 
 /** A follower that refuses requests counts as serving, so the checker may name only the leader of a majority. */

@@ -20,7 +20,7 @@ import { contradictionOf } from "./contradiction.ts";
 import { crashSteps } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { failoverOf } from "./failover.ts";
-import { asClients, type Headline, headlineOf, type Statement, statementOf } from "./headline.ts";
+import { type Headline, headlineOf, type Statement, statementOf } from "./headline.ts";
 import { factsOf, type Incident, incidentOf, listedOperations, type Recording } from "./incident.ts";
 import { culpritTurnStep, turnStep, turnsIn } from "./last-stage.ts";
 import { narrativeOf } from "./narratives/index.ts";
@@ -214,8 +214,7 @@ function conclusion(
   const isShown = isConcrete === true && last !== undefined;
   if (isShown && (isRestated || witness.length > 1)) return [];
   const text =
-    describeFailedRecovery(incident) ??
-    sentence(firstWords(asClients(anomaly.explanation, incident), EXPLANATION_WORDS));
+    describeFailedRecovery(incident) ?? sentence(firstWords(anomaly.explanation, EXPLANATION_WORDS));
   const marks = last === undefined ? events : [{ operation: last }];
   return [{ text, time: Number.MAX_SAFE_INTEGER, rank: isShown ? 1.2 : 0, marks }];
 }

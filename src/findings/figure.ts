@@ -15,7 +15,7 @@ import { without } from "../run/shrunk-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import type { TrackedFinding } from "./finding.ts";
 import { isOfKind, Pattern } from "./pattern.ts";
-import { notesOn, type ScriptNotes } from "./script-notes.ts";
+import { notesOn, type ScriptNotes } from "./steps/script-notes.ts";
 import { isInvariant, partsOf, type Violation, violationsOf } from "./violation.ts";
 
 export interface Figure {

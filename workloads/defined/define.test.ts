@@ -135,7 +135,7 @@ describe("an invariant", () => {
     expect(verdictsOf(having({ even: (n) => n % 2 === 0 || "it is odd" }), history)).toMatchObject([
       {
         checker: "even",
-        anomalies: [{ explanation: "get() of process 0 returned 3: it is odd.", witness: [0, 1] }],
+        anomalies: [{ explanation: "get() of client 0 returned 3: it is odd.", witness: [0, 1] }],
       },
     ]);
   });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withNotes } from "../../findings/script-notes.ts";
+import { withNotes } from "../../findings/steps/script-notes.ts";
 import { fitted, scriptBlocks } from "./half-screen.ts";
 
 const SETTINGS = ["system: tiny", "nodes: 3", "timeout: 10", "seed: 1", "script:"];

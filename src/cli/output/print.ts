@@ -13,6 +13,7 @@ import { failuresOf } from "../../../core/result/failure.ts";
 import { describeLivelock } from "../../../core/result/livelock/livelock.ts";
 import { injectionsOf, type RunResult } from "../../../core/result.ts";
 import { scopeOfResult } from "../../../core/runner/run-scope.ts";
+import { playOf } from "../../../core/script/play.ts";
 import { accountLines, lesserSteps, stepLines } from "../../../reports/account/text.ts";
 import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
 import { describeLostDisks } from "../../../reports/explain/faults/lost-disks.ts";
@@ -28,7 +29,7 @@ import { namedGuarantees, summaryOf } from "../../../reports/scope/guarantees.ts
 import { omissionsBeside, remarksBeside, withoutStated } from "../../../reports/scope/words.ts";
 import { accountBlocks, type Block, ranked } from "../../campaign/output/half-screen.ts";
 import { figureLines, marked } from "../../campaign/output/terminal.ts";
-import { notesFor, notesOn, type ScriptNotes, withNotes } from "../../findings/script-notes.ts";
+import { notesFor, notesOn, type ScriptNotes, withNotes } from "../../findings/steps/script-notes.ts";
 import { signatureOf } from "../../findings/violation.ts";
 import { isDeterministic } from "../../registry.ts";
 import { storedStory } from "../../run/run-report.ts";
@@ -114,8 +115,8 @@ export function explanationOf(run: RunSummary): Block<string>[] | undefined {
 export function scriptOf(run: StoredRun & Pick<ShrunkRun, "byRoles">): string[] {
   const { notes, steps = [] } = explain(run) ?? {};
   const plan = run.byRoles ?? run.plan;
-  const { length = Infinity } = plan.script ?? {};
-  const isCut = plan.scriptSteps === undefined && length > SHOWN_CALLS;
+  const play = playOf(plan);
+  const isCut = play.kind === "calls" ? play.calls.length > SHOWN_CALLS : play.kind === "load";
   // The first calls of a long script would lack the one that failed.
   if (isCut && steps.length > 0)
     return steps.flatMap(({ lines }) => lines.map((line) => line.replace(/^ {2}/, "")));

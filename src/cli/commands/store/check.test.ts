@@ -340,7 +340,7 @@ describe("report FILE", () => {
 
   it("shows the witness, no plan, and says when the times are not the history's", async () => {
     const untimed = await page(register(1));
-    expect(untimed).toContain("Process 0 read 1 after process 1 wrote 2");
+    expect(untimed).toContain("Client 0 read 1 after client 1 wrote 2");
     expect(untimed).not.toContain('id="plan"');
     expect(untimed).toContain("The history has no times");
     const timed = await page(register(1).map((event, i) => ({ ...event, time: 10 * i })));

@@ -1,22 +1,22 @@
 /** What a script's run adds to its lines: the sides of a partition, the wrong result, and the code that sent that result. */
 
-import { fields } from "../../core/history/fault-spans.ts";
-import type { Operation } from "../../core/history/history.ts";
-import type { PlanInput } from "../../core/plan.ts";
-import { describeLivelock } from "../../core/result/livelock/livelock.ts";
-import { playOf } from "../../core/script/play.ts";
-import { lastStepIn } from "../../core/script/position.ts";
-import { NOT_REACHED } from "../../core/script/steps.ts";
-import { isOutage } from "../../reports/explain/consensus/repetitions.ts";
-import { topFramesOf } from "../../reports/explain/crash.ts";
-import { cutLabel } from "../../reports/explain/fault-effects.ts";
-import { describeLostDisks } from "../../reports/explain/faults/lost-disks.ts";
-import { describeStalls } from "../../reports/explain/faults/stalls.ts";
-import { culpritsOfKey } from "../../reports/explain/incident.ts";
-import { isDecisive, type Mark } from "../../reports/explain/row.ts";
-import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../reports/explain/sender.ts";
-import type { Story } from "../../reports/explain/story.ts";
-import { describeQuote, type Quote, quotesOf } from "../../reports/logs/quotes.ts";
+import { fields } from "../../../core/history/fault-spans.ts";
+import type { Operation } from "../../../core/history/history.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import { describeLivelock } from "../../../core/result/livelock/livelock.ts";
+import { playOf } from "../../../core/script/play.ts";
+import { lastStepIn } from "../../../core/script/position.ts";
+import { NOT_REACHED } from "../../../core/script/steps.ts";
+import { isOutage } from "../../../reports/explain/consensus/repetitions.ts";
+import { topFramesOf } from "../../../reports/explain/crash.ts";
+import { cutLabel } from "../../../reports/explain/fault-effects.ts";
+import { describeLostDisks } from "../../../reports/explain/faults/lost-disks.ts";
+import { describeStalls } from "../../../reports/explain/faults/stalls.ts";
+import { culpritsOfKey } from "../../../reports/explain/incident.ts";
+import { isDecisive, type Mark } from "../../../reports/explain/row.ts";
+import { chainOf, describeSender, sendersOf, wrongOperationOf } from "../../../reports/explain/sender.ts";
+import type { Story } from "../../../reports/explain/story.ts";
+import { describeQuote, type Quote, quotesOf } from "../../../reports/logs/quotes.ts";
 import { positionsIn } from "./script-positions.ts";
 
 const LONGEST_RESULT = 40;

@@ -1,9 +1,12 @@
 /** Which step of a script made an operation or a fault of its run. Where that is in doubt, no step is named. */
-import type { FaultSpan } from "../../core/history/fault-spans.ts";
-import { groupBy } from "../../core/history/group.ts";
-import type { Operation } from "../../core/history/history.ts";
-import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { stepAt } from "../../core/script/position.ts";
+import type { FaultSpan } from "../../../core/history/fault-spans.ts";
+import { groupBy } from "../../../core/history/group.ts";
+import type { Operation } from "../../../core/history/history.ts";
+import type { ScriptedCall } from "../../../core/plan.ts";
+import type { FinishedRun } from "../../../core/result/finished-run.ts";
+import { playOf } from "../../../core/script/play.ts";
+import { stepAt } from "../../../core/script/position.ts";
+import type { Step } from "../../../core/script/steps.ts";
 
 export interface Positions {
   /** The number of steps. */
@@ -12,10 +15,13 @@ export interface Positions {
 }
 
 export function positionsIn(run: FinishedRun): Positions {
-  return run.plan.scriptSteps ? byRoles(run) : atFixedTimes(run);
+  const play = playOf(run.plan);
+  return play.kind === "steps"
+    ? byRoles(play.steps, run)
+    : atFixedTimes(play.kind === "calls" ? play.calls : [], run);
 }
 
-function byRoles({ plan: { scriptSteps: steps = [] }, history, trace, result }: FinishedRun): Positions {
+function byRoles(steps: readonly Step[], { history, trace, result }: FinishedRun): Positions {
   return {
     length: steps.length,
     of(event) {
@@ -32,21 +38,24 @@ function byRoles({ plan: { scriptSteps: steps = [] }, history, trace, result }: 
 }
 
 /** Each thread makes its calls in their order. */
-function atFixedTimes({ plan: { script = [], concurrency }, history }: FinishedRun): Positions {
+function atFixedTimes(
+  calls: readonly ScriptedCall[],
+  { plan: { concurrency }, history }: FinishedRun,
+): Positions {
   const ofThreads = groupBy(history.client, ({ process }) => process % concurrency);
   const made = new Map<number, number>();
-  for (const [position, { thread, f }] of script.entries()) {
+  for (const [position, { thread, f }] of calls.entries()) {
     const next = ofThreads.get(thread ?? -1)?.shift();
     if (next?.f === f) made.set(next.invokeIndex, position);
     else ofThreads.delete(thread ?? -1);
   }
   return {
-    length: script.length,
+    length: calls.length,
     of: (event) =>
       "fault" in event
         ? startOf(
             event,
-            script.map(({ f }) => f),
+            calls.map(({ f }) => f),
             history,
           )
         : made.get(event.invokeIndex),

@@ -1,9 +1,9 @@
 /** The conditions and options of a finding's runs, which a search has mostly drawn: packet loss, latency, a timeout. */
-import { counted, listed } from "../../reports/html/format.ts";
-import type { Registry } from "../registry.ts";
-import { changedSettings } from "../run/report/changed-settings.ts";
-import { RunDirectory } from "../store/run-directory.ts";
-import type { StoredFinding } from "./sightings.ts";
+import { counted, listed } from "../../../reports/html/format.ts";
+import type { Registry } from "../../registry.ts";
+import { changedSettings } from "../../run/report/changed-settings.ts";
+import { RunDirectory } from "../../store/run-directory.ts";
+import type { StoredFinding } from "../sightings.ts";
 
 /** In the order in which they are named. The system's options come between the two lists. */
 const CONDITIONS = ["network", "disk", "processor", "simulatedClock"];
