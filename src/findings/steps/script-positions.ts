@@ -39,7 +39,7 @@ function byRoles(steps: readonly Step[], { history, trace, result }: FinishedRun
 
 /** Each thread makes its calls in their order. */
 function atFixedTimes(
-  calls: readonly ScriptedCall[],
+  calls: readonly Pick<ScriptedCall, "thread" | "f">[],
   { plan: { concurrency }, history }: FinishedRun,
 ): Positions {
   const ofThreads = groupBy(history.client, ({ process }) => process % concurrency);
