@@ -30,3 +30,12 @@ it.each([
 ])("takes the kinds %s and %s for two groups", (...types) =>
   expect(groupsAfter(...types.map((type) => ({ type })))).toMatch(/type may name several groups/),
 );
+
+it("takes a missing id for one that is not known yet, and a missing number for 0", () => {
+  const [one, other] = ["1", "2"].map((digit) => ({
+    cluster: `${digit.repeat(8)}-0000-4000-8000-000000000000`,
+  }));
+  expect(groupsAfter({}, one)).toBeUndefined();
+  expect(groupsAfter({}, one, other)).toMatch(/several groups/);
+  expect(groupsAfter({}, { cluster: 1 })).toMatch(/several groups/);
+});

@@ -18,6 +18,7 @@ const USUAL_HEADER =
 /** Names of a sender or a receiver, and flags of the real votes that follow a transfer. */
 const HARMLESS =
   /^x?(raft)?(from|to|src|source|sender|dst|dest|destination|target|node|peer|server|candidate|leader)(id|addr|address|name|url)?$|^addr|transfer|force|disrupt/;
+const UUID = /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i;
 const GROUP = /group|shard|partition|region|range|tablet/i;
 
 /** The values that one mark has had. */
@@ -118,7 +119,7 @@ export class Marks {
           values: new Set(parts.map(({ marks }) => marks.get(name))),
         })),
       )
-      .filter(({ values }) => values.size > 1)
+      .filter(({ values }) => values.size > 1 && !isOneId(values))
       .sort((a, b) => a.values.size - b.values.size);
     return fewest && this.#groupsBy(fewest.name, fewest.values);
   }
@@ -161,6 +162,11 @@ export class Marks {
         this.#varying.set(name, (this.#varying.get(name) ?? new Set()).add(a).add(b));
     }
   }
+}
+
+/** A node that is joining does not know its cluster's id yet. Unlike the number 0, such an id is nobody's default. */
+function isOneId(values: ReadonlySet<unknown>): boolean {
+  return values.size === 2 && values.has(undefined) && [...values].some((value) => UUID.test(String(value)));
 }
 
 function isNumbered(name: string, values: ReadonlySet<unknown>): boolean {

@@ -64,7 +64,7 @@ const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
 export class ScriptTrace implements CallWatcher {
   /** In the order in which they began. */
   readonly events: (TracedCommand | TracedText)[] = [];
-  /** The variables with which the script began. */
+  /** The variables with which the script's shell began. */
   env: Variables | undefined;
   readonly #project: string;
   /** A process without a command is one of the script's shells. */
@@ -76,7 +76,7 @@ export class ScriptTrace implements CallWatcher {
   readonly #pending = new Map<Thread, (result: number) => void>();
   #root = "";
 
-  /** The shell scripts within `project` count as parts of the script, and those elsewhere as programs. */
+  /** The shell scripts within `project` or /dev/shm count as parts of the script, and those elsewhere as programs. */
   constructor(project: string) {
     this.#project = project;
   }
@@ -137,9 +137,12 @@ export class ScriptTrace implements CallWatcher {
     const file = pathAt(thread, AT_FDCWD, task.argument(0), true);
     const words = textsAt(thread, task.argument(1));
     const env = Object.fromEntries(textsAt(thread, task.argument(2)).map((pair) => pair.split(/=(.*)/s, 2)));
-    this.env ??= env;
-    const isOwnScript = isInside(this.#project, file) && isShellScript(this.#root + file);
-    if (isOwnScript || TRANSPARENT.test(basename(file))) return undefined;
+    const isOwnScript =
+      (isInside(this.#project, file) || VOLATILE.test(file)) && isShellScript(this.#root + file);
+    if (isOwnScript || TRANSPARENT.test(basename(file))) {
+      this.env ??= env;
+      return undefined;
+    }
     const cwd = absolute(thread, AT_FDCWD);
     const command: TracedCommand = {
       words,

@@ -94,12 +94,13 @@ function serversAmong(commands: readonly TracedCommand[]): TracedCommand[] {
       commands.flatMap((command) => [...command.ports.keys()].map((address) => [address, command])),
     ).values(),
   );
-  const stem = ({ words }: TracedCommand): string => stemOf(words.join(" "));
+  const stem = ({ words: [program = "", ...rest] }: TracedCommand): string =>
+    stemOf([basename(program), ...rest].join(" "));
   const stems = [...listeners].map(stem);
-  const isFailed = (command: TracedCommand): boolean =>
-    Boolean(command.code) && command.ports.size === 0 && stems.includes(stem(command));
-  const failed = lastOfEach(commands.filter((command) => command.ports.size > 0 || isFailed(command))).filter(
-    isFailed,
+  // The program of a server may be its client too, and a loop may repeat that client until it succeeds.
+  const failed = lastOfEach(commands).filter(
+    (command) =>
+      command.code && command.ports.size + command.calls.size === 0 && stems.includes(stem(command)),
   );
   const order = ({ lineage }: TracedCommand): string =>
     lineage.map((id) => String(id).padStart(8, "0")).join("");

@@ -34,8 +34,27 @@ const NEEDS_HOST =
 const MOST_SCRIPTS = 3;
 
 const [LOG, STATUS] = ["/dev/shm/script.log", "/dev/shm/script.status"];
+/** A simulated machine has one user, who is not root. So these programs only run their command, and `chown` does nothing. */
+const AS_USER = `#!/bin/sh
+case $0 in */chown) exit;; */sudo) named=yes;; *) named=;; esac
+while [ $# -gt 0 ]; do
+  case $1 in
+    -c) exec sh -c "$2";;
+    -u) named=yes; shift 2;;
+    -g|-s) shift 2;;
+    -*) shift;;
+    *) [ "$named" ] && break; named=yes; shift;;
+  esac
+done
+exec env "$@"`;
 /** The machine outlasts the script, since the script may leave its servers behind, or signal its whole group. */
-const WRAPPER = `trap : TERM INT HUP; "$@" >${LOG} 2>&1; echo $? >${STATUS}; while :; do sleep 1d; done`;
+const WRAPPER = `trap : TERM INT HUP
+mkdir /dev/shm/bin
+for name in sudo su runuser gosu chown; do printf %s "$0" >/dev/shm/bin/$name; done
+chmod +x /dev/shm/bin/*
+PATH=/dev/shm/bin:$PATH "$@" >${LOG} 2>&1
+echo $? >${STATUS}
+while :; do sleep 1d; done`;
 /** In virtual seconds: how long nothing new may happen before the script counts as done, and how long it may take. */
 const [QUIET, LONGEST] = [8, 90];
 const IDLE = /^(sleep|tail|tee|cat|sed|[gm]?awk|grep|logger|ts)$/;
@@ -108,7 +127,7 @@ async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster
     ...observed,
     defaults: { place: "simulated", nodes: 1 },
     program: () => ({
-      command: ["sh", "-c", WRAPPER, "sh", ...command],
+      command: ["sh", "-c", WRAPPER, AS_USER, ...command],
       env: { ...settings?.variables },
       exposesLocalhost: true,
       worksIn: "project",

@@ -95,7 +95,9 @@ it("makes nodes of the servers that a loop starts, with their files, their order
   expect(await looping.run(CALM)).toMatch(/^VALID/m);
 });
 
-const daemons = projectWith({ "cluster.sh": "for port in 7001 7002 7003; do respd $port; done" });
+const daemons = projectWith({
+  "cluster.sh": "for port in 7001 7002 7003; do sudo -u nobody respd $port; done",
+});
 it("follows daemons, and writes a client for their protocol that runs only once it is filled in", async () => {
   expect(await daemons.run("init")).toContain("has opened 7001 (RESP)");
   expect(await daemons.run(CALM, 254)).toContain("lines marked FILL IN");
@@ -120,9 +122,9 @@ it("tells the servers of a Procfile from its other lines and steps", async () =>
   expect(joining.config()).toMatch(/\["mkdir", "-p", "d2"\],\s+\],\s+command: \["respd", "7002"\]/);
 });
 
-const lame = projectWith({ "start.sh": "respd 7001; respd 7002; respd 7002" });
+const lame = projectWith({ "start.sh": "respd 7001; su nobody -c 'respd 7002'; respd 7002 again" });
 it("loses no server that fails to start", async () => {
-  expect(await lame.run("init")).toMatch(/may be missing.*Address already in use/s);
+  expect(await lame.run("init")).toMatch(/the 3 servers.*may be missing.*Address already in use/s);
 });
 
 const broken = projectWith({ "start.sh": "for i in 1 2 3; do no-such-server $i & done; wait" });
