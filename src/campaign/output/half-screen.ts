@@ -60,9 +60,12 @@ export function scriptBlocks(script: readonly string[], indent: string): Block<s
   const comments = lines.slice(end + unreached.length);
   const isShortened = unreached.length > 1;
   const room = MIN_SCRIPT_ROWS - rowsOf(comments) - (isShortened ? 1 : rowsOf(unreached));
-  const start = lines.findIndex((_, i) => i >= end - 1 || rowsOf(lines.slice(i, end)) <= room);
+  const decisiveBefore = (position: number): string[] =>
+    lines.slice(0, position).filter((line) => isStep(line) && DECISIVE.test(line));
+  const fitsFrom = (i: number): boolean => rowsOf([...decisiveBefore(i), ...lines.slice(i, end)]) <= room;
+  const start = lines.findIndex((_, i) => i >= end - 1 || fitsFrom(i));
   const beginning = lines.slice(0, Math.max(0, start));
-  const decisive = beginning.filter((line) => isStep(line) && DECISIVE.test(line));
+  const decisive = decisiveBefore(beginning.length);
   const lack =
     beginning.filter(isStep).length > decisive.length
       ? "some of the first steps are left out here, so this excerpt does not run by itself"
