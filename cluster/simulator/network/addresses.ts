@@ -238,10 +238,9 @@ export class Addresses {
 
   /** The TCP ports at which clients can reach the host now, in ascending order. Those that Linux has chosen are left out. */
   listening(host: string): Listening[] {
-    return [...this.#owners.keys()]
-      .filter((port) => port.startsWith("tcp/") && this.isOpen(host, port))
-      .map((port) => ({ port: Number(port.slice(4)), isOfPeers: this.#ofPeers.has(`${host} ${port}`) }))
-      .filter(({ port }) => !this.isEphemeral(host, port))
+    return this.openPorts(host)
+      .filter(({ port, isOnlyOnLocalhost }) => !isOnlyOnLocalhost && !this.isEphemeral(host, port))
+      .map(({ port }) => ({ port, isOfPeers: this.#ofPeers.has(`${host} tcp/${port}`) }))
       .sort((a, b) => a.port - b.port);
   }
 

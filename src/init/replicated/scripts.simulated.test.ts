@@ -119,7 +119,9 @@ it("tells the servers of a Procfile from its other lines and steps", async () =>
   expect(await joining.run("init")).toContain(
     "the 3 servers that the Procfile started, at port 7001, 7002, 7003",
   );
-  expect(joining.config()).toMatch(/\["mkdir", "-p", "d2"\],\s+\],\s+command: \["respd", "7002"\]/);
+  // The lines run at once, so a node may also get the folders that no server has used.
+  const [, , second] = joining.config().split(/^ {2}\{/m);
+  expect(second).toMatch(/\["mkdir", "-p", "d2"\].*command: \["respd", "7002"\]/s);
 });
 
 const lame = projectWith({ "start.sh": "respd 7001; su nobody -c 'respd 7002'; respd 7002 again" });
