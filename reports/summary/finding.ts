@@ -63,7 +63,7 @@ export function findingCards(
   return html`<div id="findings">${shown.map((each) => findingCard(each, linkTo, isFirstOpen && each === first[0]))}${folds([fold])}</div>`;
 }
 
-function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Html {
+export function findingCard(finding: FindingCard, linkTo: LinkTo, isOpen: boolean): Html {
   const { id, label, tone, extent, commits, picture, remarks, commands, requirement, script } = finding;
   const report = finding.report && linkTo(finding.report);
   const title = capital(shortened(finding.headline, 240));

@@ -100,7 +100,7 @@ ${sections.filter(({ isFolded }) => !isFolded).map((each) => sectionOf(each, lin
 ${folds(folded)}`;
 }
 
-function headingOf(summary: SummaryPage): Html {
+export function headingOf(summary: SummaryPage): Html {
   const { started, seconds, timed, verdict, label = verdict, question, headline, command, scope } = summary;
   return heading({
     tone: toneOf(verdict),

@@ -17,7 +17,7 @@ const KINDS = {
 } as const;
 
 /** Something that was used fewer times has met few of the other faults and operations. */
-const RARE = 20;
+export const RARE = 20;
 /** How many entries of a kind a page shows without a click, and how many characters the names in a line may take. */
 const MOST = { entries: 48, characters: 56 };
 

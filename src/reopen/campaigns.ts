@@ -6,7 +6,8 @@ import { counted } from "../../reports/html/format.ts";
 import { COMPARISONS, summaryOfOutcome } from "../against/outcome.ts";
 import { EXPLORATIONS } from "../campaign/explore/campaign.ts";
 import { summaryOfExploration } from "../campaign/explore/output.ts";
-import { detailsOfHunt, HUNTS, summaryOfHunt } from "../campaign/hunt/output.ts";
+import { HUNTS } from "../campaign/hunt/output.ts";
+import { pageOfHunt } from "../campaign/hunt/page.ts";
 import type { Listing } from "../campaign/output/files.ts";
 import { storeOf } from "../campaign/output/redraw.ts";
 import type { Summary } from "../campaign/output/summary.ts";
@@ -63,10 +64,7 @@ export const KINDS: readonly Kind[] = [
   }),
   kind({
     ...HUNTS,
-    async summarize(hunt, directory) {
-      const { sections = [], ...brief } = summaryOfHunt(hunt);
-      return { ...brief, sections: [...sections, ...(await detailsOfHunt(hunt, storeOf(directory), true))] };
-    },
+    summarize: (hunt, directory) => pageOfHunt(hunt, storeOf(directory)),
     findings: ({ findings, earlier }) => [...findings, ...earlier],
   }),
   kind({

@@ -1,6 +1,5 @@
 /** A hunt's accounts for its readers, whether the hunt ran alone or in a suite. */
 import { amount, lasting } from "../../../reports/html/format.ts";
-import { usesFigure } from "../../../reports/summary/uses.ts";
 import { numeric, type Section, span, type Text } from "../output/summary.ts";
 import { type Accounts, EXPLORING, RERUNS, runsIn, totalOf } from "./accounts.ts";
 
@@ -63,8 +62,4 @@ function noteOnCpu(ofRuns: number, other: number | undefined): string {
   return other === undefined
     ? "CPU time covers only the runs, without starting, compiling and shrinking."
     : `The hunt used ${lasting((ofRuns + other) * 1e9)} of CPU time in all. Beside the runs, ${lasting(other * 1e9)} went to starting, compiling, garbage collection and shrinking.`;
-}
-
-export function usesSection({ uses }: Accounts): Section {
-  return { title: "What was used, and how often", from: "page", figure: usesFigure(uses) };
 }

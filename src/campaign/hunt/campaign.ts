@@ -101,6 +101,7 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
     hunter.ledger.explored = coverage && {
       coverage,
       scope: scopeOfParts(explored),
+      reached: explored.flatMap(({ reached = [] }) => reached),
     };
     return {
       absorb(entry) {

@@ -10,7 +10,8 @@ import { withPictures } from "../output/summary.ts";
 import { withAllCpu, withFindings } from "./accounts.ts";
 import type { Hunter } from "./hunter.ts";
 import type { HuntOutcome } from "./outcome.ts";
-import { detailsOfHunt, HUNTS, summaryOfHunt } from "./output.ts";
+import { HUNTS } from "./output.ts";
+import { pageOfHunt } from "./page.ts";
 import { type Ending, type HuntSummary, summarize, verdictOf } from "./summary.ts";
 
 export type { HuntOutcome };
@@ -86,13 +87,7 @@ export async function concludeHunt(
   };
   if (!scope.isWhole) return outcome;
   return publish(HUNTS, outcome, session, async () => {
-    const { findings: shown, sections = [], ...brief } = summaryOfHunt(outcome);
-    const details = await detailsOfHunt(outcome, session.store);
-    return {
-      ...brief,
-      seconds,
-      findings: withPictures(shown, pictures),
-      sections: [...sections, ...details],
-    };
+    const page = await pageOfHunt(outcome, session.store, seconds);
+    return { ...page, findings: withPictures(page.findings, pictures) };
   });
 }

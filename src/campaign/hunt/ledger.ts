@@ -73,7 +73,8 @@ export class Ledger {
   readonly workloads = new Map<string, WorkloadTally>();
   /** The workloads of the trials that the budget cut short, and that do not count. */
   readonly cutWorkloads = new Set<string>();
-  readonly points = new Set<string>();
+  /** For each coverage point that was reached, in how many runs. */
+  readonly points = new Map<string, number>();
   readonly checkers = new Map<string, CheckerTally>();
   readonly sightings = new Sightings();
   readonly accountant = new Accountant();
@@ -170,7 +171,7 @@ export class Ledger {
     const isWhole = "isHit" in result && result.isHit === true;
     if (strategy !== undefined && isWhole && effective.length > 0 && counts.succeeded) this.scripts++;
     for (const { fault } of effective) this.exploredFaults.add(fault);
-    for (const point of points) this.points.add(point);
+    this.#reach(points);
   }
 
   tallyOf(workload: string): WorkloadTally {
@@ -185,6 +186,10 @@ export class Ledger {
     return tally;
   }
 
+  #reach(points: readonly string[]): void {
+    for (const point of points) this.points.set(point, (this.points.get(point) ?? 0) + 1);
+  }
+
   #cover(tally: WorkloadTally, { successes, faults, points, rounds }: Observation): void {
     this.rounds += rounds?.checked ?? 1;
     tally.checked++;
@@ -195,7 +200,7 @@ export class Ledger {
       const { drawn, effective } = tally.faults.get(fault) ?? { drawn: 0, effective: 0 };
       tally.faults.set(fault, { drawn: drawn + 1, effective: effective + (hitsOf(count) > 0 ? 1 : 0) });
     }
-    for (const point of points) this.points.add(point);
+    this.#reach(points);
   }
 }
 

@@ -1,25 +1,17 @@
 /** The summary of a hunt. */
-import { relative } from "node:path";
-import { statsOf } from "../../../cluster/files.ts";
 import { unmetAssertions } from "../../../core/result/assertions/summary.ts";
 import { nameOf } from "../../../reports/explain/name.ts";
 import { amount, capital, counted } from "../../../reports/html/format.ts";
 import { countTile } from "../../../reports/html/frame.ts";
-import { shortened } from "../../../reports/html/html.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
-import { growthFigure } from "../../../reports/summary/growth.ts";
 import { faultsTile, runsTile } from "../../../reports/summary/tiles.ts";
-import { hardlyUsed, injectionTiles, USES_STYLE } from "../../../reports/summary/uses.ts";
+import { hardlyUsed, injectionTiles } from "../../../reports/summary/uses.ts";
 import { tallyOf } from "../../findings/words.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic } from "../../registry.ts";
 import { repeatLine } from "../../run/repeat-line.ts";
-import { LIMITS } from "../../settings/limits.ts";
-import { CampaignFiles, keptIn } from "../../store/campaign-files.ts";
-import { readPart } from "../../store/run-files.ts";
 import { coverageLine } from "../explore/summary.ts";
-import { rangeOf } from "../observation/unreached.ts";
-import { historySection, type Listing } from "../output/files.ts";
+import type { Listing } from "../output/files.ts";
 import { verdictTest } from "../output/junit.ts";
 import {
   errorSection,
@@ -33,7 +25,7 @@ import {
 } from "../output/summary.ts";
 import { figureLines } from "../output/terminal.ts";
 import { runsIn, totalOf } from "./accounts.ts";
-import { strategySection, titleOfStrategy, usesSection } from "./accounts-output.ts";
+import { strategySection, titleOfStrategy } from "./accounts-output.ts";
 import { HuntOutcome } from "./outcome.ts";
 import type { Covered, HuntCoverage, HuntSummary } from "./summary.ts";
 
@@ -49,9 +41,6 @@ export const HUNTS: Listing<HuntOutcome> = {
     extent: `${counted(runsIn(effortOf(hunt)), "run")} (${hunt.place}), ${counted(hunt.coverage.features, "feature")}`,
   }),
 };
-
-/** How many earlier hunts the page shows. */
-const NIGHTS = 14;
 
 const RERUNS = {
   repeated: "occurred again on a fresh cluster",
@@ -69,7 +58,7 @@ export function rerunLines({ reruns = [] }: HuntSummary): string[] {
 
 /** With a `project`, a broken trial has the line that repeats it. That is not masked, so it is for no file. */
 export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?: Project): Summary {
-  const { system, place, seed, started, validity: verdict, broken, coverage, scope, accounts } = outcome;
+  const { system, place, seed, started, validity: verdict, broken, scope, accounts } = outcome;
   const { runs, operations } = effortOf(outcome);
   const shown = outcome.findings.map((finding) => {
     const { firstTrial, explanation, summary, headline, shrunk } = finding;
@@ -90,14 +79,6 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
     `${counted(trials, "run")}: ${abridged(summary, 600)}`,
     project && `; repeat: ${repeatLine(plan, { path: "" }, project)}`,
   ]);
-  const { workloads, faults, functions, points } = coverage;
-  const covered = Object.entries({
-    workloads,
-    ...(!accounts && { faults, functions }),
-    "coverage points": points,
-  })
-    .filter(([, each]) => each.covered.length > 0)
-    .map(([what, each]) => [span("strong", `${capital(what)}: `), each.covered.join(", ")]);
   const checks = checksOf(outcome);
   return {
     title: `hunt in ${system} (${place})`,
@@ -112,14 +93,12 @@ export function summaryOfHunt(outcome: HuntOutcome, isVerbose = false, project?:
       countTile(operations, "operation"),
       ...(accounts ? injectionTiles(accounts.uses) : [faultsTile(scope)]),
     ],
-    style: USES_STYLE,
     facts: [...factsOfHunt(outcome, isVerbose), span("muted", `seed ${seed}`)],
     findings,
     sections: [
       errorSection(errors),
-      ...(accounts ? [strategySection(accounts), usesSection(accounts)] : []),
+      ...(accounts ? [{ ...strategySection(accounts), isFolded: true }] : []),
       ...checks.sections,
-      { title: "What was reached", from: "page", notes: covered, isFolded: true },
     ],
     scope,
     tests: [["hunt", [verdictTest("enough was checked", { verdict, headline, findings })]], ...checks.tests],
@@ -168,37 +147,12 @@ function rarityLine({ accounts }: HuntSummary): Text[] {
   return rare ? [[span("strong", "Hardly used:"), ` ${rare}.`]] : [];
 }
 
-/** The sections of its page that need more than its outcome. */
-export async function detailsOfHunt(outcome: HuntOutcome, store: string, isPast = false): Promise<Section[]> {
-  const { system, place, started, coverage } = outcome;
-  const rows = coverage.unreachedLines.map((range) => [
-    span("code", rangeOf(range)),
-    span("code", shortened(sourceOf(range.file, range.line, isPast ? started : undefined), 160)),
-  ]);
-  const past = keptIn(
-    HUNTS,
-    CampaignFiles.below(store, HUNTS.folder, system),
-    NIGHTS,
-    (hunt) => hunt === undefined || (hunt.place === place && hunt.started < started),
-  );
-  return [
-    { title: "Lines that no run reached", from: "page", columns: ["Where", "Code"], rows, isFolded: true },
-    {
-      title: "Growth of coverage",
-      from: "page",
-      figure: await growthFigure(coverage, runsIn({ runs: outcome.trials })),
-      isFolded: true,
-    },
-    { ...historySection("Earlier hunts", HUNTS, past), isFolded: true },
-  ];
-}
-
 /** Every output takes a hunt's totals from here. Without accounts, they lack the cases that passed. */
 function effortOf({ accounts, trials, operations, seconds }: HuntSummary): ReturnType<typeof totalOf> {
   return accounts ? totalOf(accounts.strategies) : { runs: trials, operations, seconds };
 }
 
-function verdictWords(summary: HuntSummary): string {
+export function verdictWords(summary: HuntSummary): string {
   const { validity, reason = "", findings, trials, explored, accounts, rounds = 0 } = summary;
   const { runs } = effortOf(summary);
   const other = findings.length > 0 ? "other " : "";
@@ -282,14 +236,4 @@ function checksOf({ checkers, assertions }: HuntSummary) {
     ),
     tests: parts.map(([name, all]) => [name, all.map((each) => each.test)] as const),
   };
-}
-
-/**
- * A worker or a shard may name any file, so only the project's own modules are read. A file that has changed since a
- * past hunt `started` may have other code in that line.
- */
-function sourceOf(file: string, line: number, started?: string): string {
-  const isOwn = /\.[cm]?[jt]sx?$/.test(file) && !relative(".", file).startsWith("..");
-  const isSame = isOwn && (started === undefined || (statsOf(file)?.mtime.toISOString() ?? "") <= started);
-  return (isSame && readPart(file, 0, LIMITS.jsonBytes)?.toString().split("\n")[line - 1]?.trim()) || "";
 }

@@ -8,6 +8,7 @@ import { DEFINITION } from "../../../core/runner/interfaces.ts";
 import { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import { counted } from "../../../reports/html/format.ts";
 import { Finding } from "../../findings/finding.ts";
+import { MILESTONES } from "../explore/scripts/drawn/reached.ts";
 import { ExploreCoverage } from "../explore/summary.ts";
 import { linesOf, UnreachedLines } from "../observation/unreached.ts";
 import { INTERRUPTED, whyIncomplete } from "../scope.ts";
@@ -36,6 +37,10 @@ const HuntCoverageFields = z.object({
   unsuccessful: z.record(z.string(), z.string()).readonly().exactOptional(),
   /** The coverage points that the system declares. */
   points: Covered,
+  /** For each of those points that is covered, the number of runs that reached it. Missing before release 0.9. */
+  pointRuns: z.record(z.string(), z.number()).readonly().exactOptional(),
+  /** What the scripts of a store have brought about, such as "a snapshot". Missing before release 0.9. */
+  milestones: z.array(z.string()).readonly().exactOptional(),
   /** How many assertions were seen, and a sentence for each that no trial satisfied, such as a `sometimes`. */
   assertions: z.object({ count: z.number(), unmet: z.array(z.string()).readonly() }).readonly(),
   /** Combinations of a workload and a fault that took effect under it. */
@@ -213,6 +218,10 @@ export function coverageOf({ space, ledger, features, growth, unreached }: Hunte
       reachable.map(({ name }) => name),
       (name) => ledger.points.has(name),
     ),
+    pointRuns: Object.fromEntries(
+      reachable.flatMap(({ name }) => (ledger.points.has(name) ? [[name, ledger.points.get(name)]] : [])),
+    ),
+    milestones: MILESTONES.filter((each) => ledger.explored?.reached?.includes(each)),
     unsuccessful: Object.assign({}, ...[...ledger.workloads.values()].map((each) => each.unsuccessful)),
     assertions: {
       count: ledger.assertions.length,

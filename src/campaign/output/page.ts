@@ -13,7 +13,8 @@ const NEEDS_STORE =
 
 export function renderPage(summary: Summary, linkTo: LinkTo, bar?: Bar): string {
   const { verdict, label = verdict, findings = [] } = summary;
-  return summaryDocument(summary, partsOf(summary, linkTo), label && (tallyOf(findings) || label), bar);
+  const { result = label && (tallyOf(findings) || label) } = summary;
+  return summaryDocument(summary, partsOf(summary, linkTo), result, bar);
 }
 
 export function pageBody(summary: Summary, linkTo: LinkTo): Html {

@@ -17,6 +17,8 @@ export interface Summary extends SummaryPage {
   readonly subject: string;
   /** The flags that changed what its subject usually tests. */
   readonly overrides?: readonly string[];
+  /** What begins the title of the browser's tab. By default, that is the tally of the findings or the verdict. */
+  readonly result?: string;
   /** By default that of the verdict. */
   readonly exitCode?: number;
   readonly findings?: readonly Shown[];

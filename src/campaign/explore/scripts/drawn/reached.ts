@@ -36,6 +36,9 @@ const RECIPIENTS: readonly (readonly [State, string])[] = [
   ["joined", "a snapshot sent to a new member"],
 ];
 
+/** The important situations that lie inside a store, and are no requests. */
+export const MILESTONES: readonly string[] = [SNAPSHOT, ...RECIPIENTS.map(([, what]) => what), TRUNCATION];
+
 export class Reached {
   /** The first instance of each situation. */
   readonly situations = new Map<string, Situation>();
