@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { suspectRefusals } from "./refusals.ts";
+import { suspectRefusals } from "./refused-calls.ts";
 
 const [FILE, PIDFD, RING] = ["/sys/kernel/mm (ENOENT)", "pidfd_open (ENOSYS)", "io_uring_setup (ENOSYS)"];
 
