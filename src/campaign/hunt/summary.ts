@@ -219,7 +219,7 @@ export function coverageOf({ space, ledger, features, growth, unreached }: Hunte
       (name) => ledger.points.has(name),
     ),
     pointRuns: Object.fromEntries(
-      reachable.flatMap(({ name }) => (ledger.points.has(name) ? [[name, ledger.points.get(name)]] : [])),
+      [...ledger.points].filter(([point]) => reachable.some(({ name }) => name === point)).sort(),
     ),
     milestones: MILESTONES.filter((each) => ledger.explored?.reached?.includes(each)),
     unsuccessful: Object.assign({}, ...[...ledger.workloads.values()].map((each) => each.unsuccessful)),
