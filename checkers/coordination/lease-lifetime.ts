@@ -3,6 +3,7 @@
  * the response that began the tenure to the granted ttl after the last successful renewal was sent: a lease that could
  * be renewed had been alive all along. Times are those of the tester.
  */
+import type { Facts } from "../../core/checker.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
 import type { Interval } from "../precedence.ts";
 
@@ -129,4 +130,9 @@ export function seconds(time: Nanos): string {
 
 export function byCompletion(a: { readonly begun: Act }, b: { readonly begun: Act }): number {
   return a.begun.completeIndex - b.begun.completeIndex;
+}
+
+/** Who held the lock at the same time. In a script, one client may be given the lock twice. */
+export function holderFacts({ process: first }: Act, { process: second }: Act): Facts {
+  return first === second ? { twice: first } : { processes: [first, second] };
 }

@@ -18,6 +18,7 @@ import {
   type Act,
   begin,
   cannotHavePreceded,
+  holderFacts,
   isCertain,
   overlaps,
   renew,
@@ -196,12 +197,12 @@ function withLateRenewal(verdict: Verdict, history: History<HoldsSignature>): Ve
 function reportOverlap({ begun, lease, renewals }: Hold, other: Act, findings: Findings): void {
   const covers = ({ invokeTime }: Act): boolean => invokeTime + lease > other.completeTime;
   const renewal = covers(begun) ? undefined : renewals.find(covers);
-  const processes = [begun.process, other.process];
+  const holders = holderFacts(begun, other);
   if (renewal === undefined) {
     const why = Number.isFinite(lease) ? ", and its lease cannot have expired" : "";
     const text = `${who(other)} acquired the lock while ${who(begun)} held it: the holder had not invoked its release${why}.`;
     const witness = [begun.invokeIndex, begun.completeIndex, other.completeIndex];
-    findings.add("two holders at once", "mutual exclusion", witness, () => text, { processes });
+    findings.add("two holders at once", "mutual exclusion", witness, () => text, holders);
   } else if (renewal.invokeIndex > other.completeIndex)
     findings.add(
       "lost lock renewed",
@@ -217,7 +218,7 @@ function reportOverlap({ begun, lease, renewals }: Hold, other: Act, findings: F
       [begun.completeIndex, renewal.invokeIndex, renewal.completeIndex, other.completeIndex],
       () =>
         `${who(other)} acquired the lock although the renewal by ${who(renewal)} was acknowledged, and had at least ${seconds(renewal.invokeTime + lease - other.completeTime)} left.`,
-      { processes, against: renewal.completeIndex },
+      { ...holders, against: renewal.completeIndex },
     );
 }
 

@@ -43,6 +43,16 @@ describe("mutual exclusion checker", () => {
     expect(found(verdict)).toEqual([["two holders at once", [0, 1, 3]]]);
   });
 
+  it("does not take one client that is given the lock twice for two clients", () => {
+    const verdict = check(`
+      0ms   0 invoke acquire {"ttl":2}
+      10ms  0 ok     acquire ${held(5)}
+      20ms  0 invoke acquire {"ttl":2}
+      500ms 0 ok     acquire ${held(6)}`);
+    expect(verdict.anomalies[0]?.facts).toMatchObject({ twice: 0 });
+    expect(verdict.anomalies[0]?.facts).not.toHaveProperty("processes");
+  });
+
   it("names a lock that was given to somebody without an ownership, who then holds nothing", () => {
     const verdict = check(`
       0ms   0 invoke acquire {"ttl":2}

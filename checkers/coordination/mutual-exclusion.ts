@@ -22,7 +22,15 @@ import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
 import { EXPIRY_SLACK } from "./expiry.ts";
-import { begin, type Overlap, renew, seconds, simultaneous, type Tenure } from "./lease-lifetime.ts";
+import {
+  begin,
+  holderFacts,
+  type Overlap,
+  renew,
+  seconds,
+  simultaneous,
+  type Tenure,
+} from "./lease-lifetime.ts";
 import { checkOverdueHolders } from "./overdue-holders.ts";
 import { checkSuccession, checkTokens, FENCES } from "./tokens.ts";
 
@@ -164,7 +172,7 @@ function checkOverlaps(holds: readonly Hold[], findings: Findings): readonly Ove
       [earlier.acquire.completeIndex, ...earlier.renewal, completeIndex],
       () =>
         `${who(earlier.acquire)} held the lock (token ${earlier.token}) and had not released it, with at least ${seconds(earlier.guaranteedUntil - completeTime)} left of its lease, when ${who(later.acquire)} was given it too (token ${later.token}).`,
-      { processes: [earlier.acquire.process, later.acquire.process] },
+      holderFacts(earlier.acquire, later.acquire),
     );
   }
   return outlived;

@@ -22,12 +22,16 @@ export function describeCause(cause: Cause, isVerbose = false): string[] {
 export function describeFaults({ faults, settings = [], removed, repeated, ending }: Cause): string[] {
   const run = repeated === undefined ? "the shrunk run fails" : "a run failed";
   const without = removed.length === 0 ? "any" : listed(removed);
+  const suspects = [...faults, ...settings.map(({ setting, ...runs }) => ({ fault: setting, ...runs }))];
+  const untried = suspects.filter((each) => each.without.runs === 0).map(({ fault }) => fault);
   return [
     ...(repeated?.runs
       ? [`The shrunk plan fails in ${repeated.failed} of ${counted(repeated.runs, "new run")}.`]
       : []),
-    ...faults.map(describeFault),
-    ...settings.map(({ setting, ...runs }) => describeFault({ fault: setting, ...runs })),
+    ...suspects.filter((each) => each.without.runs > 0).map(describeFault),
+    ...(untried.length > 0
+      ? [`May need ${listed(untried)}: shrinking ended before it could check that.`]
+      : []),
     ...(ending
       ? [`May need the ${ending} that Faultline adds at the end of a run: the failure came after it.`]
       : []),
@@ -60,7 +64,6 @@ export function describeCrossCheck({
 }
 
 function describeFault({ fault, with: having, without, isNeeded }: FaultEvidence): string {
-  if (without.runs === 0) return `May need ${fault}: shrinking ended before it could check that.`;
   const runs = `fails in ${having.failed} of ${counted(having.runs, "run")} with it, and in ${without.failed} of ${without.runs} without`;
   if (having.failed + without.failed === 0)
     return `May need ${fault}: ${counted(having.runs + without.runs, "run")} with other seeds passed, with it or without.`;

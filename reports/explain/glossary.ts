@@ -21,6 +21,7 @@ const IN_STATE = "client {process} {operation}[ on key {key}] while it was {stat
 const HOLDERS: Wording = [
   "Mutual exclusion violated",
   "clients {processes} held the lock at the same time",
+  "client {twice} was given the lock again while it still held the lock",
   IN_STATE,
   "two clients held the lock at the same time",
 ];

@@ -184,9 +184,14 @@ export function needsInWords(patterns: readonly Pattern[], needless: readonly st
   const [faults, services, functions, settings] = NEEDS.map((kind) =>
     (patterns[0]?.[kind] ?? []).filter((name) => patterns.every((pattern) => pattern[kind].includes(name))),
   ) as [string[], string[], string[], string[]];
-  const named = faults
-    .filter((fault) => !needless.includes(fault) && (fault !== "kill" || !faults.includes("power")))
-    .map((fault) => faultInWords(fault, services));
+  const needed = faults.filter(
+    (fault) => !needless.includes(fault) && (fault !== "kill" || !faults.includes("power")),
+  );
+  const plain = needed.filter((fault) => !FAULT_WORDS.has(fault));
+  const named = needed
+    .filter((fault) => plain.length < 2 || !plain.includes(fault))
+    .map((fault) => faultInWords(fault, services))
+    .concat(plain.length < 2 ? [] : `the faults ${listed(plain)}`);
   const calls = functions.filter((f) => f !== FINAL);
   return [
     listed(named),
