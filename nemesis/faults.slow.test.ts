@@ -137,7 +137,9 @@ it("a swarm draws every fault that the simulator has, but those that it excepts 
   expect(new Set(plans.flatMap((plan) => plan.faults))).toEqual(
     new Set(
       can.filter(
-        (name) => !beyond.has(name) && ![...swarm.allFaultsExcept, "bandwidth", "cpu-slow"].includes(name),
+        (name) =>
+          !beyond.has(name) &&
+          ![...swarm.allFaultsExcept, "bandwidth", "cpu-slow", "slow-commit"].includes(name),
       ),
     ),
   );

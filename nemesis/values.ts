@@ -170,6 +170,7 @@ function takenBy(fault: string, value: Fields): readonly Taken[] {
     [/^error-reply$/, [...ENDS, "nth", "error"]],
     [/^split-reply$/, [...ENDS, "nth", "byte"]],
     [/^cut-reply$/, [...ENDS, "nth", "byte", "whole"]],
+    [/^slow-commit$/, [...ENDS, "nth", "chance", "delayMs"]],
     [/^long-pause$/, ["target", "nth", "refuse"]],
     [/^idle-drop$/, [...ENDS, "idleMs"]],
     [/^demote$/, [...ENDS, "keepOpen"]],

@@ -7,11 +7,12 @@ import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
-import { drawNth } from "../network/connection.ts";
+import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
+import { wait } from "../../core/runtime/wait.ts";
+import { drawNth, logUniform } from "../network/connection.ts";
 import { drawEnds } from "../network/ends.ts";
 import { nthOf, type SpanFault, spanFault } from "../spans.ts";
-import { resolveTarget } from "../targets.ts";
+import { drawTarget, namesNodes, resolveTarget } from "../targets.ts";
 import { resolvePaths } from "./paths.ts";
 
 /** How many hits the history lists. The trace has them all. */
@@ -22,7 +23,13 @@ interface CallFault extends Pick<SpanFault, "name" | "summary" | "colour" | "dra
   counts?(call: WireCall): boolean;
   /** Why the fault has no effect if there are calls, and none counts. */
   readonly obstacle?: string;
-  act(call: WireCall, value: Fields, random: Random, record: (hit: Fields) => void): void;
+  act(call: WireCall, value: Fields, random: Random, record: (hit: Fields) => void, span: Span): void;
+}
+
+interface Span {
+  readonly runtime: Runtime;
+  /** What the heal has to undo. */
+  readonly lasting: Set<() => Promise<void>>;
 }
 
 /** Without `nth`, every call is hit. */
@@ -36,6 +43,7 @@ function callFault({ counts, obstacle, act, ...described }: CallFault): Fault {
       const { nodes, includes } = await resolvePaths(cluster, value, random);
       const nths = value.nth === undefined ? undefined : nthOf(value);
       const hits: Fields[] = [];
+      const span: Span = { runtime, lasting: new Set() };
       let count = 0;
       let hasCalls = false;
       const end = abilityOf(cluster, "traffic").subscribe((call) => {
@@ -44,17 +52,19 @@ function callFault({ counts, obstacle, act, ...described }: CallFault): Fault {
         if (counts?.(call) === false) return;
         const nth = ++count;
         if (nths?.includes(nth) === false) return;
-        act(call, value, random.fork(nth), (did) => {
+        const record = (did: Fields): void => {
           const hit = { nth, from: call.from, to: call.to, operation: call.operation, ...did };
           hits.push(hit);
           runtime.trace("fault-call", { fault: described.name, ...hit });
-        });
+        };
+        act(call, value, random.fork(nth), record, span);
       });
       return {
         evidence: { ...value, ...(nths && { nth: nths.join(" ") }), nodes },
         hits: () => hits.length,
         async heal() {
           end();
+          if (span.lasting.size > 0) await Promise.all([...span.lasting].map((undo) => undo()));
           const why = hasCalls && count === 0 && obstacle !== undefined && { obstacle };
           return { evidence: { calls: hits.slice(0, LISTED), ...why }, hits: hits.length };
         },
@@ -127,6 +137,53 @@ const cutReply = callFault({
   }),
 });
 
+export const SLOW_COMMIT = "slow-commit";
+/** The bounds on a drawn delay. It lets other writes and a poll pass, and mostly stays below the callers' timeouts. */
+const COMMIT_MS = [100, 1_500] as const;
+/** How long a heal waits for the reply that proves a commit, in milliseconds. */
+const REPLY_MS = 200;
+/** The results after which nothing was committed. */
+const NO_WRITE = /^(ROLLBACK|(INSERT|UPDATE|DELETE|MERGE|REPLACE)( 0)+)$/;
+
+/** Only a reply shows that the transaction which has waited did commit, so the hit is recorded with that reply. */
+const slowCommit = callFault({
+  name: SLOW_COMMIT,
+  summary: "holds SQL writes before their commit, with their ids and locks, while other connections go on",
+  colour: "#c47f17",
+  draw: (random, options) => ({
+    target: namesNodes(options) ? drawTarget(random, options, ["all"]) : "all",
+    chance: random.pick([0.1, 0.2, 0.4]),
+  }),
+  counts: ({ holdCommit }) => holdCommit !== undefined,
+  obstacle:
+    "its calls are encrypted, or commit no writes to PostgreSQL or MariaDB; switch TLS off, or leave it out",
+  act(call, value, random, record, { runtime, lasting }) {
+    if (value.nth === undefined && !random.fork("chance").chance(Number(value.chance ?? 1))) return;
+    const delayMs = Number(value.delayMs ?? logUniform(random, ...COMMIT_MS));
+    const since = runtime.clock.monotonic();
+    let held = call.holdCommit?.();
+    let heldMs = 0;
+    const release = (): void => {
+      timer.cancel();
+      if (held?.()) heldMs = Math.round((runtime.clock.monotonic() - since) / MILLISECOND);
+      held = undefined;
+      if (heldMs === 0) lasting.delete(undo);
+    };
+    const undo = async (): Promise<void> => {
+      release();
+      for (let ms = 0; ms < REPLY_MS && lasting.has(undo); ms += 5) await wait(runtime, 5 * MILLISECOND);
+    };
+    const timer = runtime.timer(Math.round(delayMs * MILLISECOND), release);
+    lasting.add(undo);
+    call.onReply(({ isError, text }) => {
+      if (heldMs > 0 && !isError && !NO_WRITE.test(text)) record({ action: SLOW_COMMIT, delayMs, heldMs });
+      // An error may come early, and so may a long result.
+      release();
+      lasting.delete(undo);
+    });
+  },
+});
+
 /** After so long without a call, each operation counts again. */
 const LULL = 10 * SECOND;
 
@@ -182,4 +239,10 @@ const longPause = spanFault({
   },
 });
 
-export const callFaults: readonly Fault[] = [errorReply, splitReply, cutReply, longPause];
+export const callFaults: readonly Fault[] = [
+  errorReply,
+  splitReply,
+  cutReply,
+  longPause,
+  { ...slowCommit, isOptIn: true },
+];

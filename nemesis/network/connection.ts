@@ -36,7 +36,7 @@ export function drawNth(random: Random): number[] {
 }
 
 /** A log-uniform draw: each doubling between `least` and `most` is equally likely. */
-function logUniform(random: Random, least: number, most: number): number {
+export function logUniform(random: Random, least: number, most: number): number {
   return Math.round(least * Math.exp(random.next() * Math.log(most / least)));
 }
 

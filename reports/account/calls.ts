@@ -56,7 +56,8 @@ export function callsOf(run: Recording, scene: Scene): Call[] {
     const hit = kind === "fault-call" ? hitAt(time, detail, calls) : undefined;
     if (hit === undefined) continue;
     hit.hitBy = String(detail.fault);
-    hit.fate = injected(hit, detail) ?? hit.fate;
+    hit.fate =
+      (detail.action === "slow-commit" ? slowCommit(hit, detail, calls) : injected(hit, detail)) ?? hit.fate;
   }
   return calls;
 }
@@ -265,6 +266,17 @@ function hitAt(time: Nanos, { from, to, operation }: Fields, calls: readonly Cal
     fitting.find(({ request, replies }) => [request, ...replies].some(({ sent }) => sent === time)) ??
     fitting.at(-1)
   );
+}
+
+/** A bare COMMIT says nothing of what was held, so the last write of its connection is named. */
+function slowCommit({ request }: Call, { heldMs }: Fields, calls: readonly Call[]): string {
+  const time = lasting(Number(heldMs) * 1e6);
+  if (!/^(?:commit|end)\b/i.test(request.what)) return `is held for ${time} before its commit`;
+  const write = calls.findLast(
+    (each) =>
+      each.request.connection === request.connection && each.request.sent < request.sent && isWrite(each),
+  );
+  return `is held for ${time}${write ? `, after ${write.request.what}` : ""}`;
 }
 
 /** What a fault says that it did, where the messages do not show it. A kill or a pause has its own row. */

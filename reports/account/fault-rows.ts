@@ -24,6 +24,7 @@ const EFFECTS = new Map<string, (nodes: string) => string>([
   ["reset", (nodes) => `connections of ${nodes} are reset`],
   ["idle-drop", (nodes) => `idle connections to ${nodes} are dropped in silence`],
   ["demote", (nodes) => `open connections to ${nodes} become read-only`],
+  ["slow-commit", () => "some SQL writes are held before their commit"],
   ["new-address", (nodes) => `the name of ${nodes} gets a new address`],
   ["restore", (nodes) => `the data of ${nodes} is restored from a backup`],
 ]);

@@ -60,6 +60,12 @@ export interface WireCall extends WireMessage {
    * ends in "-applied". `took` is called if the error is really sent, with whether the server has applied the request.
    */
   fail(error: string, took?: (isApplied: boolean) => void): void;
+  /**
+   * Keeps the SQL transaction that this request commits from committing, after its writes are done. It is missing if the
+   * request commits no writes, or cannot be held. The function returned lets the transaction commit, and says whether
+   * the transaction was waiting for that.
+   */
+  readonly holdCommit?: (() => () => boolean) | undefined;
   /** Calls `listener` within the write that completes the first reply. */
   onReply(listener: (reply: WireReply) => void): void;
 }

@@ -2,8 +2,11 @@
  * InnoDB's deadlock, which rolls the whole transaction back, so that later statements succeed; and a server with
  * `read_only`.
  */
+import type { Commit } from "../commits/commit.ts";
+import { MysqlAutocommits } from "../commits/mysql.ts";
 import { statementsIn } from "../mysql.ts";
 import type { Side } from "../parser.ts";
+import { packetOf, queryOf } from "./mysql-packets.ts";
 import {
   type Failures,
   failuresOf,
@@ -20,15 +23,6 @@ const END =
 const AUTOCOMMIT = /^set\b.*\bautocommit ?= ?(\w+)/;
 const LOCKS = /^(insert|update|delete|replace) |\b(for update|for share|lock in share mode)\b/;
 const NEVER_WAITS = /\b(skip locked|nowait)\b/;
-
-function packetOf(position: number, body: string): Buffer {
-  const { length } = body;
-  return Buffer.concat([Buffer.of(length, length >> 8, length >> 16, position), Buffer.from(body, "latin1")]);
-}
-
-function queryOf(sql: string): Buffer {
-  return packetOf(0, `\x03${sql}`);
-}
 
 const DEADLOCK = "\xff\xbd\x04#40001Deadlock found when trying to get lock; try restarting transaction";
 /** The error 1290 of a server with `read_only`, and the start of 1792, which is that of a read-only transaction. */
@@ -50,6 +44,8 @@ const READS_VARIABLES = /^.{3}\0[\cC\cV](?:\s|\/\*.*?\*\/)*(?:select\b.*@@|show\
  * the server then decides what is a write, for any user, and only the error differs.
  */
 export class MysqlSession implements Session {
+  commit: Commit | undefined;
+  readonly #commits = new MysqlAutocommits();
   #autocommits = true;
   #hasBegun = false;
   #hasLocks = false;
@@ -57,10 +53,17 @@ export class MysqlSession implements Session {
   #isHiding = false;
   #hasStandIns = false;
 
-  request({ source }: SentRequest): Failures {
+  isTrailer(side: Side, frame: Buffer): boolean {
+    if (side === "server") this.#commits.replied(frame);
+    return false;
+  }
+
+  request({ source, frame, isAlone }: SentRequest): Failures {
     const statements = statementsIn(source);
     const [sql = "", second] = statements;
     const isDemoted = this.#demotion !== undefined;
+    const autocommit = this.#commits.request(statements, frame, isAlone);
+    this.commit = this.#hasLocks && /^commit\b/.test(sql) ? "itself" : autocommit;
     const mayDeadlock = second === undefined && this.#hasLocks && LOCKS.test(sql) && !NEVER_WAITS.test(sql);
     for (const each of statements) this.#follow(each);
     const isRefused = isDemoted && /^start transaction\b.*\bread write\b/.test(sql);
@@ -77,7 +80,11 @@ export class MysqlSession implements Session {
   }
 
   aside(frame: Buffer, isAlone: boolean): Buffer | undefined {
-    if (this.#demotion !== "due" || !isAlone || frame[3] !== 0 || this.#isHiding) return undefined;
+    if (frame[3] !== 0) return undefined;
+    const repair = this.#commits.repair(frame);
+    if (!isAlone || this.#isHiding) return undefined;
+    this.#isHiding = repair !== undefined;
+    if (this.#isHiding || this.#demotion !== "due") return repair;
     this.#demotion = "done";
     this.#isHiding = true;
     return queryOf("set session transaction read only");
@@ -86,7 +93,11 @@ export class MysqlSession implements Session {
   hide(bytes: Buffer): Buffer {
     if (!this.#isHiding) return bytes;
     this.#isHiding = false;
-    return bytes.subarray(4 + bytes.readUIntLE(0, 3));
+    // The short reply is written at once, and the next reply numbers its packets from 1 again.
+    let rest = bytes;
+    do rest = rest.subarray(4 + rest.readUIntLE(0, 3));
+    while (rest.length >= 4 && rest[3] !== 1);
+    return rest;
   }
 
   rewrite(side: Side, frame: Buffer): Buffer | undefined {

@@ -2,6 +2,8 @@
  * PostgreSQL's conflicts between transactions. Which of them a statement can meet depends on its isolation level and on
  * the locks that its transaction holds, so both are followed from the statements.
  */
+import type { Commit } from "../commits/commit.ts";
+import { autocommitOf, mayWrite } from "../commits/postgres.ts";
 import type { Side } from "../parser.ts";
 import { Asides, frameOf, queryOf, statementsIn, typeOf } from "./postgres-frames.ts";
 import { type Refusal, refusalOf, SERIALIZABLE, Standby } from "./postgres-standby.ts";
@@ -30,10 +32,11 @@ const SEVERAL_ROWS = /^(update|delete|merge) (?!.*\bwhere \(?[\w".]*\b(id|key)"?
 const UNKNOWN_PORTAL = frameOf("E", `${INJECTED}\0\0\0\0\0`);
 
 export class PostgresSession implements Session {
+  commit: Commit | undefined;
   readonly #asides = new Asides();
   readonly #standby = new Standby();
   #level = "read";
-  #transaction: { level: string; hasLocks: boolean; isAborted?: boolean } | undefined;
+  #transaction: { level: string; hasLocks: boolean; hasWritten?: boolean; isAborted?: boolean } | undefined;
   /** How many ReadyForQuery are to come. The first ends the start of the session. */
   #awaited = 1;
   /** Whether the caller's last frame was a query or a Sync. */
@@ -61,7 +64,12 @@ export class PostgresSession implements Session {
     const failures: { [error: string]: () => Failure } = {};
     // What an earlier statement has committed would stay applied.
     let hasEnded = false;
-    for (const { code, start } of statementsIn(source)) {
+    const statements = statementsIn(source);
+    this.commit = this.#commitOf(
+      statements.map(({ code }) => code),
+      frame,
+    );
+    for (const { code, start } of statements) {
       const earlier = typeOf(frame) === "Q" ? source.slice(0, start) : undefined;
       const refusal = this.#refusal(code);
       if (refusal !== undefined) return { [STANDBY]: () => this.#failure(refusal, false, earlier) };
@@ -93,6 +101,15 @@ export class PostgresSession implements Session {
 
   rewrite(side: Side, frame: Buffer): Buffer | undefined {
     return side === "client" ? this.#standby.rewrite(frame) : undefined;
+  }
+
+  #commitOf(codes: readonly string[], frame: Buffer): Commit | undefined {
+    const transaction = this.#transaction;
+    if (transaction === undefined)
+      return autocommitOf(codes, frame, this.#awaited === 0 && this.#isBetweenBatches);
+    return transaction.hasWritten && !transaction.isAborted && COMMIT.test(codes[0] ?? "")
+      ? "itself"
+      : undefined;
   }
 
   #refusal(sql: string): Refusal | undefined {
@@ -150,6 +167,7 @@ export class PostgresSession implements Session {
     else if (transaction !== undefined) {
       transaction.level = level ?? transaction.level;
       transaction.hasLocks ||= CHANGES.test(sql) || LOCKS.test(sql);
+      transaction.hasWritten ||= mayWrite(sql);
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Which errors a server could reply with on one connection, and how to make it do so. */
+import type { Commit } from "../commits/commit.ts";
 import type { Side } from "../parser.ts";
 
 /** An error from a gateway, which does not pass the request on, and closes the connection. */
@@ -41,6 +42,8 @@ export interface SentRequest {
 export interface Session {
   /** To be called with every request. */
   request(request: SentRequest): Failures;
+  /** Where the last request commits writes of SQL, if it does so and can be held there. */
+  readonly commit?: Commit | undefined;
   /** Whether a frame belongs to the message before it. */
   isTrailer?(side: Side, frame: Buffer): boolean;
   /** Makes the server act as a standby of `primary` on this connection. */

@@ -10,6 +10,7 @@ const TITLES: ReadonlyMap<string, string> = new Map([
   ["stalls", "Scripts that stall one thread"],
   [EXPLORING, "One fault or race at each call"],
   ["aiming", "Targeted faults on real nodes"],
+  ["commits", "Slow commits under busy load"],
   ["failovers", "Outages that force a failover"],
   ["zones", "Partitions that cut off a zone"],
   ["clocks", "Outages that outlast a timer or lease"],

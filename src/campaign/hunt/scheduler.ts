@@ -6,6 +6,7 @@
 import type { Hunter } from "./hunter.ts";
 import { Aiming } from "./strategies/aiming.ts";
 import { clocks, watches } from "./strategies/clocks.ts";
+import { commits } from "./strategies/commits.ts";
 import { failovers } from "./strategies/failovers.ts";
 import { random } from "./strategies/random.ts";
 import { failures } from "./strategies/recalled.ts";
@@ -31,6 +32,7 @@ const SHARES: { readonly [name: string]: Share } = {
   clocks: { make: clocks, turns: [0], work: 1 / 5 },
   failovers: { make: failovers, turns: [2, 4], work: 1 / 5 },
   zones: { make: zones, turns: [3, 5], work: 1 / 5 },
+  commits: { make: commits, turns: [3, 5] },
   random: { make: random },
 };
 

@@ -17,6 +17,7 @@ import { STALL } from "../../../core/runtime/stalls.ts";
 import { optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
+import { SLOW_COMMIT } from "../../../nemesis/dependency/calls.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { HookError } from "../../../systems/hooks/settings.ts";
 import { parsePlan } from "../../../systems/plan.ts";
@@ -112,6 +113,8 @@ const AIMED = ["call-hunt", "ack-hunt", "io-hunt"];
 const OF_RAFT = ["depose", "leader-hunt", "commit-hunt", "voter-restart", "truncation-hunt", "event-hunt"];
 /** Not every service gives these anything to hit. A hunt learns that, and a sweep does not. */
 const OF_DEPENDENCIES = ["error-reply", "split-reply", "cut-reply", "demote", "new-address", ...SLOW_FAULTS];
+/** The built-in services whose commits can be held. */
+const SQL_SERVERS = ["postgres", "mariadb"];
 /** What an operator does to a store. Only a service with that part of `admin`, or a plan with an upgrade, has them. */
 const OF_STORES = ["compact", "restore", "transfer", "membership", "defragment", "quota", "upgrade"];
 /** An operator's requests to a system that is a store. It has them if it declares them in `admin`. */
@@ -269,7 +272,15 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
   ];
   // A system survives its operator's own requests, unless it lists what it survives.
   const own = (system.swarm?.faults ?? system.swarm?.allFaultsExcept) ? [] : ownRequestsOf(system);
-  const survived = [...survivedFaults(system, known, usual), ...own];
+  const hasSql = Object.values(system.services ?? {}).some(({ name }) => SQL_SERVERS.includes(name ?? ""));
+  const isSlowCommit = ({ name, isOptIn }: Fault): boolean => name === SLOW_COMMIT && isOptIn === true;
+  const offered = known.map((fault) =>
+    hasSql && isSlowCommit(fault) ? { ...fault, isOptIn: false } : fault,
+  );
+  const survived = [
+    ...survivedFaults(system, offered, hasSql && known.some(isSlowCommit) ? [...usual, SLOW_COMMIT] : usual),
+    ...own,
+  ];
   for (const name of survived) lookUp("fault", name, known);
   const sample = { ...quiet, nodes: Math.max(...space.nodes) };
   const { rows } = resolveAll(sample, registry).faultTable();
@@ -287,7 +298,9 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
   };
   const faults: Fault[] = [];
   const leftOut = [...space.leftOut];
-  for (const fault of known) {
+  for (const fault of offered) {
+    // A system without a database has no commits, so the fault is not even left out.
+    if (isSlowCommit(fault) && !survived.includes(fault.name)) continue;
     const reason = whyNot(fault);
     if (reason === undefined) faults.push(fault);
     else leftOut.push({ kind: "fault", name: fault.name, reason });

@@ -71,10 +71,10 @@ function aims(isLate: boolean): Fields[] {
   return isLate ? each.flatMap((aim) => DELAYS_MS.map((delayMs) => ({ ...aim, delayMs }))) : each;
 }
 
-/** The last hits of a fault that draws an error or a byte: each alone, and then all with the same one. */
+/** The last hits of a fault that draws an error, a byte or a delay: each alone, and then all with the same one. */
 function pinned({ f, value }: ScriptedCall, events: readonly ClusterEvent[]): Fields[] {
   const hits = events.filter(({ kind, detail }) => kind === "fault-call" && f === `start-${detail.fault}`);
-  return ["error", "byte"].flatMap((name) => {
+  return ["error", "byte", "delayMs"].flatMap((name) => {
     const drawn = hits.flatMap(({ detail: { nth, [name]: what } }) =>
       // A reply that is cut off whole has no byte to choose.
       nth === undefined || !what || name in fields(value) ? [] : [{ nth, what }],

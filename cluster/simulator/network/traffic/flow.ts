@@ -52,12 +52,25 @@ export class Flow {
     this.gate.add({ at, kind: "replace", length: Infinity, bytes: NOTHING });
   }
 
-  hold(at: number): () => void {
+  /** The function returned releases the bytes, and says whether any had to wait. */
+  hold(at: number): () => boolean {
     const mark: Mark = { at, kind: "hold" };
     this.gate.add(mark);
     return () => {
       this.gate.remove(mark);
       this.end.out.resume();
+      return mark.isReached === true;
+    };
+  }
+
+  /** Returns a function that makes `first` arrive in place of the last frame, and holds `second`, which follows it. */
+  splitter(): (first: Buffer, second: Buffer) => () => boolean {
+    // Bytes arrive only in place of bytes that were sent, so the frame's last byte stands for the second part.
+    const [at, last] = [this.#lastStart, this.decoded - 1];
+    return (first, second) => {
+      this.gate.add({ at, kind: "replace", length: last - at, bytes: first });
+      this.gate.add({ at: last, kind: "replace", length: 1, bytes: second });
+      return this.hold(last);
     };
   }
 

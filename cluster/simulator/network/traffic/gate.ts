@@ -10,7 +10,8 @@ interface Replacement {
 
 /** `at` counts the bytes that the sender has written before. */
 export type Mark = { readonly at: number } & (
-  | { readonly kind: "lose" | "hold" | "split" | "cut" }
+  | { readonly kind: "lose" | "split" | "cut" }
+  | { readonly kind: "hold"; isReached?: boolean }
   | Replacement
 );
 
@@ -50,7 +51,8 @@ export class Gate {
       return { count };
     }
     if (mark.kind !== "replace") {
-      if (mark.kind !== "hold") this.#marks.shift();
+      if (mark.kind === "hold") mark.isReached = true;
+      else this.#marks.shift();
       return mark.kind;
     }
     const count = Math.min(length, mark.length);

@@ -3,6 +3,7 @@
 import { summaryOf } from "../../../../core/cluster/traffic/text.ts";
 import type { WireCall, WireConnection, WireReply } from "../../../../core/cluster/traffic/traffic.ts";
 import type { Nanos, NodeId } from "../../../../core/history/op.ts";
+import type { Split } from "../../../../protocols/wire/commits/commit.ts";
 import { Conversation, type Message } from "../../../../protocols/wire/conversation.ts";
 import { httpSession } from "../../../../protocols/wire/errors/http.ts";
 import { http2Session } from "../../../../protocols/wire/errors/http2.ts";
@@ -47,6 +48,8 @@ interface Exchange {
   isReplaced?: boolean;
   /** Whether the server's own reply was an error. */
   isRejected?: boolean;
+  /** Whether its commit is held, or was. It then gets no error. */
+  isHeld?: boolean;
 }
 
 type Replace = (bytes: Buffer) => void;
@@ -71,6 +74,8 @@ export class Wiretap implements WireConnection {
   #lastWrite: Nanos = 0;
   /** The error that the server's state gives to the rest of a pipeline. */
   #state: { readonly error: string; readonly until: Exchange } | undefined;
+  /** The statement that is held apart from its commit, until the caller has its reply. */
+  #held: { readonly split: Split; readonly release: () => boolean } | undefined;
 
   constructor(dialler: End, shared: Shared) {
     this.from = dialler.endpoint.name;
@@ -121,7 +126,7 @@ export class Wiretap implements WireConnection {
 
   /** Returns the bytes that are to be sent. */
   written(side: Side, all: Buffer): Buffer {
-    const bytes = (side === "server" && this.#session?.hide?.(all)) || all;
+    const bytes = side === "server" ? this.#joined(this.#session?.hide?.(all) ?? all) : all;
     if (bytes.length !== all.length) this.#flows.client.end.tcp?.skipped(all.length - bytes.length);
     const flow = this.#flows[side];
     if (!this.#conversation.isOpaque) this.#conversation.push(side, bytes, undefined);
@@ -129,6 +134,42 @@ export class Wiretap implements WireConnection {
     flow.written += bytes.length;
     this.#lastWrite = this.#world.now;
     return bytes;
+  }
+
+  #joined(written: Buffer): Buffer {
+    if (this.#held === undefined) return written;
+    const { split, release } = this.#held;
+    const bytes = split.join(written);
+    if (split.isOver) this.#held = undefined;
+    // A statement that has failed must not keep its locks.
+    else if (split.isVoid)
+      this.#world.at(this.#world.now, this.#flows.server.end.endpoint.lane, {
+        kind: "released",
+        fire: release,
+      });
+    return bytes;
+  }
+
+  /** Returns how to hold the commit of the request that was decoded last. */
+  #commitHolder(exchange: Exchange): WireCall["holdCommit"] {
+    const flow = this.#flows.client;
+    const commit = this.#session?.commit;
+    if (commit === undefined || this.isDemoted || !flow.isLastOnItsWay) return undefined;
+    const { gate, start, decoded } = flow;
+    const splitLast = flow.splitter();
+    return () => {
+      if (exchange.error !== undefined || exchange.isHeld) return () => false;
+      exchange.isHeld = true;
+      if (commit === "itself") return flow.hold(Math.max(start, gate.passed));
+      if (commit === "later") return flow.hold(decoded);
+      const split = commit();
+      const release = splitLast(split.statement, split.commit);
+      this.#held = { split, release };
+      return () => {
+        const { isWaiting } = split;
+        return release() && isWaiting;
+      };
+    };
   }
 
   announce(): void {
@@ -222,7 +263,7 @@ export class Wiretap implements WireConnection {
     const failures = flow.isLastOnItsWay ? possible : {};
     const exchange: Exchange = { listeners: [] };
     const fail: WireCall["fail"] = (error, took) => {
-      if (!Object.hasOwn(failures, error) || exchange.error !== undefined) return;
+      if (!Object.hasOwn(failures, error) || exchange.error !== undefined || exchange.isHeld) return;
       const failure = failures[error]?.() as Failure;
       exchange.error = error;
       if ("reply" in failure) {
@@ -237,6 +278,7 @@ export class Wiretap implements WireConnection {
     this.#shared.observer.attempted(this.from, this.to, operation, text);
     this.#open.set(number, exchange);
     const message = this.#shared.listeners.size > 0 && flow.message(text);
+    const holdCommit = message ? this.#commitHolder(exchange) : undefined;
     const { from, to, protocol } = this;
     this.#announcements.push(() => {
       fail(STANDBY);
@@ -253,6 +295,7 @@ export class Wiretap implements WireConnection {
           isRoutine,
           errors,
           fail,
+          holdCommit,
           onReply,
         });
     });

@@ -1,0 +1,25 @@
+// Relays the rows of an outbox. The planted bug remembers the highest id, and the fix marks each row.
+const { setTimeout: sleep } = require("node:timers/promises");
+const { Pool } = require("pg");
+
+const pool = new Pool({ connectionString: process.env.DATABASE }).on("error", () => {});
+const RELAY = process.env.FIXED
+  ? "update outbox set sent = true where not sent"
+  : "update outbox set sent = true where id > (select coalesce(max(id), 0) from outbox where sent)";
+
+(async () => {
+  for (;; await sleep(100)) await pool.query(RELAY).catch(() => {});
+})();
+
+require("node:http")
+  .createServer(async (request, response) => {
+    try {
+      if (request.method === "POST") await pool.query("insert into outbox (item) values ($1)", [request.url.slice(1)]);
+      else await pool.query(RELAY);
+      const { rows } = request.method === "POST" ? { rows: [] } : await pool.query("select item from outbox where sent");
+      response.setHeader("content-type", "application/json").end(JSON.stringify(rows.map(({ item }) => item)));
+    } catch {
+      response.destroy();
+    }
+  })
+  .listen(8080);
