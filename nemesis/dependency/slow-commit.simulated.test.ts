@@ -40,6 +40,7 @@ const CASES = [
   ["mariadb", ["set autocommit = 0", INSERT, "commit", STATE], HELD],
   ["mariadb", ["insert into t (n) values (1), (1)", STATE], !HELD],
   ["mariadb", ["/*!40101 set autocommit = 0 */", INSERT, "rollback", STATE], !HELD],
+  ["mariadb", ["delete from t where n = 5", STATE], !HELD],
   ["mariadb", ["create or replace table m (n int) engine = myisam", "insert into m values (1)"], !HELD],
 ].map(([server, statements, isHeld]) => ({ server, statements, isHeld, seen: [] }));
 

@@ -92,8 +92,8 @@ class SplitCommand implements Split {
       else replies.push([packet]);
       if (replies.length === 2) {
         // A table without transactions, such as MyISAM's, opens none.
-        const { status = IN_TRANSACTION } = (!goesOn && endOf(packet)) || {};
-        this.isVoid ||= packet[4] === ERROR || (status & IN_TRANSACTION) === 0;
+        const { status = IN_TRANSACTION, affected } = (!goesOn && endOf(packet)) || {};
+        this.isVoid ||= packet[4] === ERROR || affected === 0 || (status & IN_TRANSACTION) === 0;
       }
       this.isOver = replies.length === 4;
       if (this.isOver) return Buffer.concat([...this.#joined(), this.#frames.rest]);

@@ -11,6 +11,7 @@ const CALLS =
   /^(select (\* from )?|call )(?!pg_|current_|txid_|(now|version|set_config|nextval|currval|lastval) ?\()[\w."]+ ?\((?!.*\bfrom\b)/;
 /** These do the same within a transaction block as outside. A procedure may commit, which it cannot within a block. */
 const FITS_BLOCK = /^(select|with|insert|update|delete|merge)\b/;
+const NO_ROWS = /^(INSERT 0|UPDATE|DELETE|MERGE) 0\0/;
 
 /** Whether the code of a statement may write rows. */
 export function mayWrite(code: string): boolean {
@@ -51,7 +52,8 @@ class SplitQuery implements Split {
         const completion = reply.findLastIndex((each) => typeOf(each) === "C");
         if (part === "commit" && completion >= 0) reply.splice(completion, 1);
       }
-      if (type === "Z") this.#awaited.shift();
+      if (type === "Z" && this.#awaited.shift() === "statement")
+        this.isVoid ||= reply.every((each) => typeOf(each) !== "C" || NO_ROWS.test(each.toString("latin1", 5)));
       this.isOver = this.#awaited.length === 0 || (type === "E" && frame.includes("\0VFATAL\0"));
       if (this.isOver) return Buffer.concat([...reply, frame, this.#frames.rest]);
       if (type !== "Z" && (type !== "C" || part === "statement")) reply.push(frame);
