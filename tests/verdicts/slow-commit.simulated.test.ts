@@ -19,7 +19,7 @@ it("a held insert is skipped, the steps name it, and the fixed relay passes", as
     args,
     code: 1,
     anomaly: LOST,
-    prints: [/insert into outbox[^$]*\$1[\s\S]{0,100}is held for 500 ms before its commit/],
+    prints: [/add 1 +insert into outbox.*is held for 500 ms before its commit/],
   });
   await project.check({ args: `${args} --set fixed=true`, code: 0 });
 });

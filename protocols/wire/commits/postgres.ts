@@ -53,7 +53,9 @@ class SplitQuery implements Split {
         if (part === "commit" && completion >= 0) reply.splice(completion, 1);
       }
       if (type === "Z" && this.#awaited.shift() === "statement")
-        this.isVoid ||= reply.every((each) => typeOf(each) !== "C" || NO_ROWS.test(each.toString("latin1", 5)));
+        this.isVoid ||= reply.every(
+          (each) => typeOf(each) !== "C" || NO_ROWS.test(each.toString("latin1", 5)),
+        );
       this.isOver = this.#awaited.length === 0 || (type === "E" && frame.includes("\0VFATAL\0"));
       if (this.isOver) return Buffer.concat([...reply, frame, this.#frames.rest]);
       if (type !== "Z" && (type !== "C" || part === "statement")) reply.push(frame);
