@@ -10,6 +10,7 @@ import type { FaultSpan } from "../history/fault-spans.ts";
 import { groupBy } from "../history/group.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
+import { withBriefOutages } from "./brief-outages.ts";
 import { victimsOf } from "./majority.ts";
 import { type Moments, type Period, partitionPoint, periodAt } from "./periods.ts";
 import { ofWitnesses, provenLength, SILENCE } from "./proof.ts";
@@ -27,6 +28,8 @@ export interface Duration {
   readonly most: Nanos;
   /** Whether it was not over when the load ended. */
   readonly isOpen: boolean;
+  /** Set if responses stayed away, but too few requests were due to tell an outage from chance. */
+  readonly isUnresolved?: boolean;
 }
 
 export interface Outage extends Duration, Period {
@@ -72,12 +75,12 @@ interface Episode {
 }
 
 /** Whether an outage's figure is close enough to both bounds to stand for its true length. */
-export function isPrecise({ length, least, most, isOpen }: Duration): boolean {
-  return !isOpen && Math.max(most - length, length - least) <= Math.max(SECOND, length / 4);
+export function isPrecise({ length, least, most, isOpen, isUnresolved }: Duration): boolean {
+  return !isOpen && !isUnresolved && Math.max(most - length, length - least) <= Math.max(SECOND, length / 4);
 }
 
 /** By beginning. Outages of different kinds may overlap. */
-export function outagesIn(setting: Setting): Outage[] {
+export function outagesIn(setting: Setting): readonly Outage[] {
   const episodes = episodesOf(signsOf(setting.tracks, setting.faultStarts), setting);
   /** For each episode, the last episode of the longest row that begins with it. */
   const ends = episodes.map((_, i) => i);
@@ -101,7 +104,7 @@ export function outagesIn(setting: Setting): Outage[] {
     if (outage !== undefined) outages.push(outage);
     if (outage?.isOfAllNodes) covered = last;
   }
-  return outages.sort((a, b) => a.from - b.from);
+  return withBriefOutages(outages, setting).toSorted((a, b) => a.from - b.from);
 }
 
 function episodesOf(signs: readonly Sign[], setting: Setting): Episode[] {
@@ -222,7 +225,9 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
   // At the end of the load, clients wait for their lost requests, and send no others that could succeed.
   const isOpen = back >= load.until;
   const waited = latestOf(waiting, isOpen ? "sent" : "ended");
-  const until = Math.max(inner.until, from, Math.min(back - waited <= REACH ? back : waited, load.until));
+  // A refusal may come at once, whereas the first success takes its usual time.
+  const isNear = back - waited <= REACH + last.track.latency;
+  const until = Math.max(inner.until, from, Math.min(isNear ? back : waited, load.until));
 
   // Requests that were under way when it began or ended do not count as service.
   const margin = Math.min(REACH, (until - from) / 4);

@@ -2,10 +2,12 @@
  * The timeline of service: when each kind of operation was served, beside the faults. It is a pure function of a history.
  * Every outage, failover and recovery that is checked, printed or drawn comes from here.
  */
+
 import { type FaultSpan, faultSpans, fields, strings } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { hasUnusualGap } from "./brief-outages.ts";
 import { caughtUpAt } from "./catch-up.ts";
 import { withoutHabits } from "./habits.ts";
 import { periodsWithoutMajority, victimsOf } from "./majority.ts";
@@ -92,8 +94,17 @@ export class Timeline {
     const own = longest(this.outages.filter(isOwn));
     if (own !== undefined) return own;
     const back = Math.min(...this.tracks.map(({ served }) => served.gapAt(doneBy).until));
-    const most = Math.max(back - from, longest(this.possibleOutages.filter(isOwn))?.length ?? 0);
-    return { length: 0, least: 0, most, isOpen: back >= (periodAt(this.load, from)?.until ?? 0) };
+    const possible = this.possibleOutages.filter(isOwn);
+    const isUnresolved =
+      possible.some((each) => each.isUnresolved) ||
+      hasUnusualGap(doneBy, this.faults[0]?.from ?? from, this.tracks);
+    return {
+      length: 0,
+      least: 0,
+      most: Math.max(back - from, longest(possible)?.length ?? 0),
+      isOpen: back >= (periodAt(this.load, from)?.until ?? 0),
+      ...(isUnresolved && { isUnresolved }),
+    };
   }
 
   /**

@@ -7,6 +7,7 @@ import { listIn } from "../history/group.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { MILLISECOND } from "../runtime/runtime.ts";
+import { atRank } from "../statistics/rank.ts";
 import { lowerMedian } from "../statistics.ts";
 import { Moments, type Period, periodAt } from "./periods.ts";
 import { type Symptom, symptomOf } from "./symptoms.ts";
@@ -34,6 +35,8 @@ export interface Track {
   readonly f: string;
   /** Its median latency without faults. */
   readonly latency: Nanos;
+  /** The latency that few of its requests exceed without faults. */
+  readonly tail: Nanos;
   /** The mean time between its requests in the load. */
   readonly interval: Nanos;
   /** When its requests succeeded, also after the load. */
@@ -46,6 +49,8 @@ export interface Track {
   readonly isServedByAll: boolean;
   /** In the order of `seen`. */
   readonly misses: readonly Miss[];
+  /** If the kind is slow, the successes that took longer than `tail` but did not hang, in the order of `sent`. */
+  readonly late: readonly Miss[];
 }
 
 /** The time between two successes, with the requests that were not served in it. */
@@ -56,7 +61,8 @@ export interface Gap extends Period {
 /** A request that is served takes up to so many times the median latency. */
 export const JITTER = 2;
 /** A request has hung if it took longer than both of these. */
-const HANG = { medians: 5, least: 100 * MILLISECOND };
+export const HANG = { medians: 5, least: 100 * MILLISECOND };
+const TAIL = 0.9;
 const LATENCY_SAMPLES = { least: 10, most: 1_000 };
 /** So many successes in a row do not happen by chance in a store whose nodes refuse what they do not own. */
 const SIDE_BY_SIDE = 12;
@@ -67,16 +73,24 @@ export function tracksOf(history: History, load: readonly Period[], calm: readon
   for (const row of history.rows) rowsByKind[columns.f[row] as number]?.push(row);
   const kinds = rowsByKind.filter(({ length }) => length > 0);
   const latencies = kinds.map((rows) => usualLatency(columns, rows, load, calm));
-  const ofOthers = lowerMedian(latencies.filter((latency) => latency !== undefined)) || 0;
-  return kinds.map((rows, i) => trackOf(history, rows, load, latencies[i] ?? ofOthers));
+  const ofOthers = lowerMedian(latencies.flatMap((usual) => usual?.latency ?? [])) || 0;
+  const assumed = { latency: ofOthers, tail: JITTER * ofOthers };
+  return kinds.map((rows, i) => trackOf(history, rows, load, latencies[i] ?? assumed));
 }
 
-function trackOf(history: History, rows: readonly number[], load: readonly Period[], latency: Nanos): Track {
+type Usual = Pick<Track, "latency" | "tail">;
+
+function trackOf(
+  history: History,
+  rows: readonly number[],
+  load: readonly Period[],
+  { latency, tail }: Usual,
+): Track {
   const { columns } = history;
   const { invokeTime, completeTime, completeIndex, type } = columns;
   const [slack, patience] = [JITTER * latency, patienceFor(latency)];
   const symptomAt = symptomsOf(columns);
-  const [served, misses] = [[] as Nanos[], [] as Miss[]];
+  const [served, misses, late] = [[] as Nanos[], [] as Miss[], [] as Miss[]];
   const servedBy = new Map<NodeId, Nanos[]>();
   const turns = new Turns();
   let [count, lastSent] = [0, 0];
@@ -97,30 +111,47 @@ function trackOf(history: History, rows: readonly number[], load: readonly Perio
     turns.note(node, isOk);
     // In a run that was cut short, an open request may only be waiting its turn, as for a lock.
     if (isOpen && columns.unfinished) continue;
-    if ((isOk || isOpen) && ended - sent <= patience) continue;
+    const isInTime = (isOk || isOpen) && ended - sent <= patience;
+    if (isInTime && !(isOk && isSlow(latency) && ended - sent > tail)) continue;
     const symptom = isOk ? "held" : isOpen ? "silent" : symptomAt(row);
     if (symptom === undefined) continue;
     const error = isOk || isOpen ? "" : (columns.errors[columns.error[row] as number] ?? "");
     const seen = Math.min(ended, sent + slack);
-    misses.push({ row, node, symptom, error, sent, seen, proven: isOk ? ended - slack : sent, ended });
+    (isInTime ? late : misses).push({
+      row,
+      node,
+      symptom,
+      error,
+      sent,
+      seen,
+      proven: isOk ? ended - slack : sent,
+      ended,
+    });
   }
   const succeeded = new Moments(served);
   const first = rows[0] as number;
   return {
     f: columns.functions[columns.f[first] as number] as string,
     latency,
+    tail,
     interval: count > 1 ? (lastSent - (invokeTime[first] as Nanos)) / (count - 1) : Infinity,
     succeeded,
     served: succeeded,
     servedBy: new Map([...servedBy].map(([node, times]) => [node, new Moments(times)])),
     isServedByAll: turns.hasHadAll,
     misses: misses.sort((a, b) => a.seen - b.seen),
+    late: late.sort((a, b) => a.sent - b.sent),
   };
 }
 
 /** After how long a request of a kind with this usual latency has hung. */
 export function patienceFor(latency: Nanos): Nanos {
   return Math.max(HANG.medians * latency, HANG.least);
+}
+
+/** Whether an outage can pass without any hanging request, although it would count in a faster system. */
+export function isSlow(latency: Nanos): boolean {
+  return patienceFor(latency) > HANG.least;
 }
 
 /** Looks for a long row of successes in which every node takes part. */
@@ -145,21 +176,32 @@ class Turns {
 
 /** If faults were always in force, their requests have to do. A few of those may all have hung, so they say nothing. */
 function usualLatency(
-  { type, invokeTime, completeTime }: Columns,
+  { type, process, invokeTime, completeTime }: Columns,
   rows: readonly number[],
   load: readonly Period[],
   calm: readonly Period[],
-): Nanos | undefined {
+): Usual | undefined {
   const successes = rows.filter((row) => type[row] === 0);
   const step = Math.ceil(successes.length / LATENCY_SAMPLES.most);
   const sample = successes.filter((row, i) => i % step === 0 && periodAt(load, invokeTime[row] as Nanos));
   const undisturbed = sample.filter(
     (row) => (periodAt(calm, invokeTime[row] as Nanos)?.until ?? -1) >= (completeTime[row] as Nanos),
   );
-  const medians = [undisturbed, sample.length >= LATENCY_SAMPLES.least ? sample : []]
-    .filter(({ length }) => length > 0)
-    .map((some) => lowerMedian(some.map((row) => (completeTime[row] as Nanos) - (invokeTime[row] as Nanos))));
-  return medians.length > 0 ? Math.min(...medians) : undefined;
+  const sorted = (some: readonly number[]): Nanos[] =>
+    some.map((row) => (completeTime[row] as Nanos) - (invokeTime[row] as Nanos)).sort((a, b) => a - b);
+  // The first request of a client may include a handshake, and many clients would make that the tail.
+  const firsts = new Map<unknown, number>();
+  for (const row of rows) if (!firsts.has(process[row])) firsts.set(process[row], row);
+  const tailOf = (some: readonly number[]): Nanos => {
+    const later = some.filter((row) => firsts.get(process[row]) !== row);
+    return atRank(sorted(later.length >= LATENCY_SAMPLES.least ? later : some), TAIL) as Nanos;
+  };
+  const candidates = [undisturbed, sample.length >= LATENCY_SAMPLES.least ? sample : []].filter(
+    ({ length }) => length > 0,
+  );
+  if (candidates.length === 0) return undefined;
+  const latency = Math.min(...candidates.map((some) => lowerMedian(sorted(some))));
+  return { latency, tail: Math.max(latency, Math.min(...candidates.map(tailOf))) };
 }
 
 /** The symptom of a row that has failed. Each text is classified only once. */

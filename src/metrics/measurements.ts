@@ -53,10 +53,11 @@ function meanDuration(durations: readonly Duration[]): Sample | undefined {
   if (durations.length === 0) return undefined;
   const total = sumOf(durations.map(({ length }) => length));
   const open = sumOf(durations.map(({ length, isOpen }) => (isOpen ? length : 0)));
+  const isUnresolved = total === 0 && durations.some((each) => each.isUnresolved);
   return {
     value: total / durations.length / SECOND,
     ...(!durations.every(isPrecise) && { isRough: true }),
-    ...(2 * open > total && { isLowerBound: true }),
+    ...((2 * open > total || isUnresolved) && { isLowerBound: true }),
   };
 }
 

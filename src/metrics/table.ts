@@ -125,8 +125,11 @@ const TABLE = {
     method: 1,
     awaits: "outage",
     measure(measured) {
-      const { longestOutage } = measured.timeline;
-      return longestOutage ? meanOfOutages(measured, [longestOutage]) : { value: 0 };
+      const { timeline, faults } = measured;
+      const outage =
+        timeline.longestOutage ??
+        faults.map((fault) => timeline.outageOf(fault)).find(({ isUnresolved }) => isUnresolved);
+      return outage ? meanOfOutages(measured, [outage]) : { value: 0 };
     },
   },
   recovery: {

@@ -184,6 +184,27 @@ export const calibrations: readonly Calibration[] = [
     };
   }),
 
+  calibration("a brief outage of a slow store", ["outage", "longest-outage"], (dice) => {
+    const length = dice.oneOf([0, 0.5, 0.5, 1, 1]);
+    const program = {
+      latencyMs: dice.oneOf([300, 600]),
+      failoversMs: [1_000 * length],
+      withoutLeader: dice.oneOf(["holds", "holds", "refuses"] as const),
+    };
+    const target = length > 0 ? "leader" : "follower";
+    return {
+      program,
+      hasOwnClient: true,
+      plan: { "workloadOptions.reads": 0, faultSchedule: [{ at: 2, fault: "kill", target, duration: 2 }] },
+      least: { duration: 5, rate: 20 },
+      clients: ({ rate }) => 3 * rate,
+      truths: ({ rate }) => {
+        const truth = [length, length && 3 / rate] as const;
+        return { outage: truth, "longest-outage": truth };
+      },
+    };
+  }),
+
   calibration("an outage in every second run", ["outage", "longest-outage"], (dice) => {
     const length = dice.oneOf([1, 2]);
     const program = { latencyMs: 5, failoversMs: [0], withOddSeeds: { failoversMs: [1_000 * length] } };

@@ -1,0 +1,131 @@
+/**
+ * Finds the outages of a slow system that are too brief for any request to hang. Such an outage shows as a gap between
+ * successes, in which responses were due. Chance makes such gaps too, so they count only where a fault began or ended,
+ * and their lower bound is 0: they give figures, and never verdicts.
+ */
+import type { Nanos } from "../history/op.ts";
+import type { Outage, Setting } from "./outages.ts";
+import { type Period, partitionPoint, periodAt } from "./periods.ts";
+import { ofWitnesses } from "./proof.ts";
+import { isPlain } from "./symptoms.ts";
+import { HANG, isAnyServed, isSlow, type Miss, patienceFor, type Track, workingAmong } from "./tracks.ts";
+
+/** Fewer requests that were due in a gap leave open whether it was an outage. */
+const WITNESSES = 3;
+/** An outage that is known already stands for a gap if it has this share of the gap's length. */
+const KNOWN_SHARE = 0.75;
+/** A gap is unusual if it is so many times the longest gap in so many windows before the first fault. */
+const UNUSUAL = { times: 3, windows: 4 };
+
+/** Adds them to the outages that requests have proven. */
+export function withBriefOutages(proven: readonly Outage[], setting: Setting): readonly Outage[] {
+  const working = workingAmong(setting.tracks);
+  if (!working.some(({ latency }) => isSlow(latency))) return proven;
+  const groups = [working, ...(working.length > 1 ? working.map((track) => [track]) : [])];
+  let all = proven;
+  for (const time of setting.faults.flatMap(({ doneBy, until }) => [doneBy, until])) {
+    const [brief] = groups
+      .flatMap((tracks) => gapsAfter(time, tracks).flatMap((gap) => outageIn(gap, tracks, setting) ?? []))
+      .sort((a, b) => Number(b.isOfAllNodes) - Number(a.isOfAllNodes) || b.length - a.length);
+    if (brief === undefined) continue;
+    const met = all.filter(({ from, until }) => from < brief.until && until > brief.from);
+    const isKnown = ({ isOfAllNodes, least, length }: Outage): boolean =>
+      isOfAllNodes && (least > 0 || !brief.isOfAllNodes || length >= KNOWN_SHARE * brief.length);
+    if (!met.some(isKnown))
+      all = [...all.filter((each) => !(brief.isOfAllNodes && met.includes(each))), brief];
+  }
+  return all;
+}
+
+/** Whether a slow system left an unusual gap after `time`. If its latency varies much, no request in it need be late. */
+export function hasUnusualGap(time: Nanos, firstFault: Nanos, all: readonly Track[]): boolean {
+  const tracks = workingAmong(all);
+  if (!tracks.some(({ latency }) => isSlow(latency))) return false;
+  const before = gapsIn(
+    { from: firstFault - UNUSUAL.windows * windowOf(tracks), until: firstFault },
+    tracks,
+  ).filter(({ until }) => until <= firstFault);
+  const usual = before.reduce((most, { from, until }) => Math.max(most, until - from), 0);
+  return usual > 0 && gapsAfter(time, tracks).some(({ from, until }) => until - from > UNUSUAL.times * usual);
+}
+
+/** After this time, a request of any of these kinds has hung. */
+function windowOf(tracks: readonly Track[]): Nanos {
+  return Math.max(...tracks.map(({ latency }) => patienceFor(latency)));
+}
+
+function gapsAfter(time: Nanos, tracks: readonly Track[]): Period[] {
+  const gaps = gapsIn({ from: time, until: time + windowOf(tracks) }, tracks);
+  return gaps.filter(({ from, until }) => until - from > HANG.least);
+}
+
+/** The finite gaps in which none of these kinds was served. */
+function gapsIn(period: Period, tracks: readonly Track[]): Period[] {
+  const gaps: Period[] = [];
+  for (let at = period.from; at < period.until; ) {
+    const own = tracks.map(({ served }) => served.gapAt(at));
+    const from = Math.max(...own.map((gap) => gap.from));
+    at = Math.min(...own.map((gap) => gap.until));
+    if (Number.isFinite(at - from)) gaps.push({ from, until: at });
+  }
+  return gaps;
+}
+
+function outageIn(gap: Period, tracks: readonly Track[], setting: Setting): Outage | undefined {
+  const { faults, nodes } = setting;
+  const { until } = gap;
+  const due = tracks.flatMap((track) => dueIn(gap, track)).sort((a, b) => a.seen - b.seen);
+  const [first, ...others] = due;
+  const witnesses = ofWitnesses(due, faults, [...nodes]);
+  // The more the latency varies, the longer are the gaps that chance makes.
+  const least = HANG.least + Math.max(...tracks.map(({ tail, latency }) => tail - latency));
+  if (first === undefined || !witnesses.some(({ seen }) => until - seen >= least)) return undefined;
+  const load = periodAt(setting.load, first.sent);
+  if (load === undefined || until >= load.until) return undefined;
+  const from = Math.max(gap.from, first.sent + Math.min(...tracks.map(({ latency }) => latency)));
+  const length = until - from;
+  if (tracks.every((track) => staysSlow(track, { from, until }))) return undefined;
+  const isOfAllNodes =
+    witnesses.length >= WITNESSES && 2 * new Set(due.map(({ node }) => node)).size > nodes.size;
+  const outer = { from: Math.max(load.from, Math.min(first.sent, gap.from)), until };
+  return {
+    from,
+    until,
+    outer,
+    inner: { from: first.seen, until: first.seen },
+    length,
+    least: 0,
+    most: until - outer.from,
+    isOpen: false,
+    f: isAnyServed(setting.tracks, from + length / 4, until - length / 4) ? tracks[0]?.f : undefined,
+    isOfAllNodes,
+    ...(!isOfAllNodes && { isUnresolved: true }),
+    misses: [first, ...others],
+  };
+}
+
+/** The requests that would have succeeded in the gap if all had been well. Each is `seen` when it was due. */
+function dueIn({ from, until }: Period, { late, misses, latency, tail }: Track): Miss[] {
+  if (!isSlow(latency)) return [];
+  const failed = between(misses, "seen", from - tail, until + tail).filter(({ symptom }) => isPlain(symptom));
+  return [...between(late, "sent", from - tail, until), ...failed]
+    .map((miss) => ({ ...miss, seen: miss.sent + tail }))
+    .filter(
+      ({ seen, symptom, ended }) => from < seen && seen < until && (symptom !== "held" || ended >= until),
+    );
+}
+
+/** A rise of the latency leaves a gap too. Then no request that is sent after the gap is back at the usual latency. */
+function staysSlow({ late, succeeded, latency, tail }: Track, { from, until }: Period): boolean {
+  const end = until + tail + (until - from) / 2;
+  const waited = between(late, "sent", until - patienceFor(latency), end).filter(
+    ({ sent, ended }) => until < ended && ended <= end && ended - sent > latency + (until - from) / 2,
+  );
+  return succeeded.between(until, end) <= waited.length;
+}
+
+/** The requests must be in the order of `time`. */
+function between(misses: readonly Miss[], time: "seen" | "sent", from: Nanos, until: Nanos): readonly Miss[] {
+  const rank = (at: Nanos): number => partitionPoint(misses.length, (i) => (misses[i] as Miss)[time] < at);
+  return misses.slice(rank(from), rank(until));
+}
