@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../core/plan.ts";
+import { defineSystem } from "../../systems/define.ts";
+import { etcd } from "../../systems/etcd/service.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { builtins } from "../registry.ts";
 import { idleSettings, layerIn } from "./idle-settings.ts";
@@ -42,6 +44,22 @@ it.each<PlanInput>([
 ])("does not warn of %j", (plan) => {
   const groups = { raftkv: { tickMs: 50 }, network: { loss: 0.1 }, workloadOptions: { keys: 1 } };
   expect(idle({ ...plan, ...groups, faultInterval: 2, rate: 5 })).toEqual([]);
+});
+
+it("warns of an option that a service's flags override in the system's code", () => {
+  const warnings = (options, db = {}) => {
+    const services = { db: etcd(options), api: { ports: [80], program: () => ({ command: ["api"] }) } };
+    const own = defineSystem({ name: "own", services, clients: { register: () => ({}) } });
+    const plan = { system: "own", place: "processes", faults: [], services: { db } };
+    return idleSettings([{ plan, layers: [layerIn("f", plan)] }], { ...builtins, systems: [own] });
+  };
+  const flags = ["--election-timeout=900"];
+  const warning = `services.db.electionMs has no effect: services.db.flags overrides it with ${flags[0]}`;
+  expect(warnings({ electionMs: 500, flags })).toEqual([`system own: ${warning}`]);
+  expect(warnings({ electionMs: 500 }, { flags })).toEqual([`system own: ${warning}`]);
+  expect(warnings({ electionMs: 500, flags }, { electionMs: 700 })).toEqual([`f: ${warning}`]);
+  expect(warnings({ electionMs: 900, heartbeatMs: 50, flags })).toEqual([]);
+  expect(warnings({ electionMs: 500, flags }, { flags: [] })).toEqual([]);
 });
 
 it("does not warn of the fields of a complete plan, or of those that a search may use", () => {

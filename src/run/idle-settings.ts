@@ -2,6 +2,7 @@
 
 import { servicesOf } from "../../cluster/services/services.ts";
 import { kindOf } from "../../cluster/simulator/programs/launch.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Declared, Facts } from "../../core/plan/facts.ts";
 import { type Settings, settingAt } from "../../core/plan/layers.ts";
@@ -14,7 +15,7 @@ import { playedFaults } from "../../core/script/play.ts";
 import { isByRoles } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isCut } from "../../nemesis/targets.ts";
-import { faultsFor, isDeterministic, type Registry, workloadOf } from "../registry.ts";
+import { faultsFor, isDeterministic, type Registry, systemOf, workloadOf } from "../registry.ts";
 import { byPath } from "../settings/spellings.ts";
 import { checkersOfPlan } from "./assemble.ts";
 import { usesTarget, whyOverridden } from "./idle-fields.ts";
@@ -65,13 +66,17 @@ export function idleSettings(plans: readonly LayeredPlan[], registry: Registry):
       ),
     );
     const paths = stated.map(([path]) => path);
-    for (const [path, { value, label }] of new Map(stated)) {
+    const own = new Map(stated);
+    const inCode = statedInCode(plan, registry).filter(([path]) => !own.has(path));
+    for (const [path, { value, label }] of [...own, ...inCode]) {
       const key = JSON.stringify([label, value]);
       if (path === "system") continue;
       if (warnings.has(key) && warnings.get(key) === undefined) continue;
       try {
         subject ??= subjectOf(plan, isSearched === true, registry);
-        const complaint = complaintOf(path, subject) ?? complaintOfEmpty(path, value, paths, plan);
+        const complaint = own.has(path)
+          ? (complaintOf(path, subject) ?? complaintOfEmpty(path, value, paths, plan))
+          : withoutEffect(overrideIn(subject, path));
         warnings.set(key, complaint && (warnings.get(key) ?? label + complaint));
       } catch (error) {
         // Such a plan is refused or skipped later, with a message of its own.
@@ -81,6 +86,19 @@ export function idleSettings(plans: readonly LayeredPlan[], registry: Registry):
     }
   }
   return [...new Set(warnings.values())].flatMap((warning) => warning ?? []);
+}
+
+/** The options that the code of the plan's system gives to its services, as in `etcd({ electionMs: 500 })`. */
+function statedInCode(plan: PlanInput, registry: Registry) {
+  const system = unlessThrown(() => systemOf(plan, registry));
+  return Object.entries(system?.services ?? {}).flatMap(([service, { settings = {} }]) =>
+    Object.entries(settings).flatMap(([option, value]) => {
+      const path = `services.${service}.${option}`;
+      return value === undefined
+        ? []
+        : [[path, { value, label: `system ${system?.name}: ${path}` }] as const];
+    }),
+  );
 }
 
 interface Subject extends Frame {
@@ -98,12 +116,20 @@ function subjectOf(asked: PlanInput, isSearched: boolean, registry: Registry): S
 /** The words that follow the name of the setting in its warning. */
 function complaintOf(path: string, subject: Subject): string | undefined {
   const why = whyIdle(path, subject);
-  if (why !== undefined) return ` has no effect: ${why}`;
+  if (why !== undefined) return withoutEffect(why);
   if (path === "target") return complaintOfTarget(subject);
   const { plan } = subject;
   const started = path === "faults" && plan.script !== undefined && playedFaults(plan);
   const unused = plan.faults.filter((fault) => started && !started.includes(fault));
   return unused.length > 0 ? `: the script never starts ${unused.join(", ")}` : undefined;
+}
+
+function withoutEffect(why: string | undefined): string | undefined {
+  return why && ` has no effect: ${why}`;
+}
+
+function overrideIn({ system, plan }: Subject, path: string): string | undefined {
+  return groupsOfSystem(system, plan).flatMap((group) => overrideOf(path, group) ?? [])[0];
 }
 
 /** Whoever writes `{}` above the settings of a group expects to remove them. `paths` begin with the lowest layer. */
@@ -123,8 +149,7 @@ function whyIdle(path: string, subject: Subject): string | undefined {
   const { plan, input, isSearched } = subject;
   const [field = ""] = path.split(".");
   if (!(field in PlanFields.shape) && field !== plan.system) return `the system is ${plan.system}`;
-  const groups = field === plan.system || field === "services" ? groupsOfSystem(subject.system, plan) : [];
-  const [override] = groups.flatMap((group) => overrideOf(path, group) ?? []);
+  const override = field === plan.system || field === "services" ? overrideIn(subject, path) : undefined;
   if (override !== undefined) return override;
   // A search writes scripts of its own.
   const overridden = isSearched && plan.script === undefined ? undefined : whyOverridden(field, plan);

@@ -17,6 +17,7 @@ it.each([
   [{}, "raftkv.readMode", "lease", "linearizability"],
   [{}, "raftkv.leaseCheckpoints", false, "lease expiry"],
   [{}, "bug", "any", "correctness"],
+  [{ "workloadOptions.staleRead": 0 }, "workloadOptions.staleRead", 3, "linearizability"],
   [{ workload: "set" }, "workloadOptions.serializable", true, "linearizability"],
   [{ system: "etcd" }, "etcd.flags", ["--unsafe-no-fsync", "--log-level", "warn"], "durability"],
   [{ system: "etcd" }, "etcd.flags", ["-unsafe-no-fsync=1"], "durability"],
@@ -37,6 +38,7 @@ it.each([
 it.each([
   {
     system: "etcd",
+    "workloadOptions.staleRead": 0,
     "etcd.flags": ["--unsafe-no-fsync", "--unsafe-no-fsync=false", "--experimental-enable-lease-checkpoint"],
   },
   {
