@@ -19,24 +19,19 @@ const elections: StudyInput = {
     // Any node serves a serializable read, even without a leader.
     "workloadOptions.staleRead": 0,
     nodes: 3,
-    rate: 5,
-    faults: ["kill"],
-    target: "leaders",
-    faultInterval: 90,
-    duration: 900,
+    rate: 10,
+    // False elections count until the kill.
+    faultSchedule: [{ at: 20, fault: "kill", target: "leader", duration: 8 }],
+    duration: 30,
   },
   networks: ["100ms", "300ms"],
   settings: {
-    ...timing(50, 250),
-    ...timing(100, 500),
     ...timing(100, 1_000),
-    ...timing(300, 1_500),
     ...timing(300, 3_000),
     ...timing(500, 5_000),
-    ...timing(1_000, 10_000),
   },
-  metrics: ["outage", "false-elections", "unserved", "latency", "latency-p99"],
-  limits: { "false-elections": 1 },
+  metrics: ["outage", "false-elections", "unserved", "latency"],
+  limits: { "false-elections": 30 },
   goal: "outage",
 };
 
@@ -69,24 +64,20 @@ const failureDetectors: StudyInput = {
   base: {
     system: "failure-detector",
     nodes: 3,
-    concurrency: 12,
-    rate: 20,
-    faults: ["kill"],
-    target: "leaders",
-    faultInterval: 90,
-    duration: 450,
+    rate: 30,
+    // False suspicions count until the kill.
+    faultSchedule: [{ at: 20, fault: "kill", target: "leader", duration: 3 }],
+    duration: 24,
   },
-  networks: ["100ms", "300ms", "continents", "lossy"],
+  networks: ["300ms", "lossy"],
   settings: {
-    "fixed 100 ms": { "failure-detector.timeoutMs": 100 },
     "fixed 300 ms": { "failure-detector.timeoutMs": 300 },
     "fixed 1 s": { "failure-detector.timeoutMs": 1_000 },
-    "phi 8": { "failure-detector.phi": 8 },
-    "phi 16": { "failure-detector.phi": 16 },
     "phi 8, floor 25 ms": { "failure-detector.phi": 8, "failure-detector.minDeviationMs": 25 },
+    "phi 8, floor 100 ms": { "failure-detector.phi": 8, "failure-detector.minDeviationMs": 100 },
   },
   metrics: ["outage", "false-detections"],
-  limits: { "false-detections": 10 },
+  limits: { "false-detections": 30 },
   goal: "outage",
 };
 
