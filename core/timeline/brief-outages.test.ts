@@ -52,7 +52,7 @@ it("does not take 0 for a precise figure if too few requests were due", () => {
   expect([outage(0).length, isPrecise(outage(0))]).toEqual([0, true]);
 });
 
-it("does not take 0 for a precise figure if a slow start has made the tail too long to judge by", () => {
+it("does not take 0 for a precise figure if a slow start has made the tail too long to compare with", () => {
   const outage = (length) => {
     const timeline = timelineWith((at) => holding(at < 4 ? 1.4 : 0.3, length)(at));
     return timeline.outageOf(timeline.faults[0]);

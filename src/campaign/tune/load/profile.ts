@@ -4,6 +4,7 @@ import { z } from "zod";
 import { groupBy } from "../../../../core/history/group.ts";
 import type { Plan } from "../../../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
+import { playOf } from "../../../../core/script/play.ts";
 import { atRank } from "../../../../core/statistics/rank.ts";
 import { meanOf, median } from "../../../../core/statistics.ts";
 import type { Measured } from "../../../metrics/measured.ts";
@@ -86,7 +87,7 @@ function timelineOf({ requests, faults: [fault] }: Measured, plan: Plan): Curves
   if (fault === undefined || first === undefined || last === undefined) return {};
   const span = Math.min(
     plan.duration,
-    plan.faultSchedule ? Infinity : plan.faultInterval,
+    hasSchedule(plan) ? Infinity : plan.faultInterval,
     LONGEST_TIMELINE_SECONDS,
   );
   const width = Math.max(span / INTERVALS.after, plan.rate > 0 ? REQUESTS_PER_INTERVAL / plan.rate : 0);
@@ -154,4 +155,9 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
 
 function rounded(value: number): number {
   return Number(value.toPrecision(4));
+}
+
+function hasSchedule(plan: Parameters<typeof playOf>[0]): boolean {
+  const play = playOf(plan);
+  return play.kind === "load" && play.schedule !== undefined;
 }
