@@ -180,9 +180,17 @@ export interface SimulationHooks
    * @hidden
    */
   bootNotes?(node: NodeId): readonly string[];
-  /** When any node last logged a line. */
+  /**
+   * When any node last logged a line.
+   *
+   * @hidden
+   */
   loggedAt?(): Nanos;
-  /** Undefined for a node that does not run, or has no sockets. */
+  /**
+   * Undefined for a node that does not run, or has no sockets.
+   *
+   * @hidden
+   */
   openPorts?(node: NodeId): readonly OpenPort[] | undefined;
   /**
    * Returns what the pattern for fatal log lines has found, or undefined if there is no pattern. The logs of all

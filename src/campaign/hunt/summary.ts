@@ -37,7 +37,7 @@ const HuntCoverageFields = z.object({
   unsuccessful: z.record(z.string(), z.string()).readonly().exactOptional(),
   /** The coverage points that the system declares. */
   points: Covered,
-  /** For each of those points that is covered, the number of runs that reached it. Missing before release 0.9. */
+  /** For each covered point of `points`, the number of runs that reached it. Missing before release 0.9. */
   pointRuns: z.record(z.string(), z.number()).readonly().exactOptional(),
   /** What the scripts of a store have brought about, such as "a snapshot". Missing before release 0.9. */
   milestones: z.array(z.string()).readonly().exactOptional(),
