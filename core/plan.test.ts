@@ -26,7 +26,7 @@ describe("a plan", () => {
     [{ node: 3 }, 'there is no "node"; did you mean nodes?'],
     [{ network: { loss: 2 } }, "network.loss: 2 is too big; it must be at most 1"],
     [{ raftkv: { prevote: false } }, 'raftkv: there is no "prevote"; did you mean preVote?'],
-    [{ disk: { speed: 1 } }, 'disk: there is no "speed"; there is only syncMs'],
+    [{ disk: { speed: 1 } }, 'disk: there is no "speed"; there are syncMs, steady'],
     [{ raftkv: { preVote: "yes" } }, 'raftkv.preVote: "yes" is not true or false'],
     [{ raftkv: { readMode: "fast" } }, 'raftkv.readMode: "fast" is not safe or lease'],
     [{ raftkv: 3 }, "raftkv: 3 is not a map of settings"],

@@ -43,6 +43,10 @@ export const NetworkOptions = z.strictObject({
 });
 const DiskOptions = z.strictObject({
   syncMs: between(0, 10_000).default(1).describe("mean time of an fsync"),
+  steady: z
+    .boolean()
+    .optional()
+    .describe("every fsync takes `syncMs`, with 1% jitter; otherwise fsyncs differ, and a few of them stall"),
 });
 const ClockOptions = z.strictObject({
   start: inert(z.iso.datetime("expected a time in UTC, such as 2024-03-30T12:00:00Z"))

@@ -15,6 +15,7 @@ export interface Service {
   readonly seed: number;
   /** Mean time of an fsync. */
   readonly syncLatency: Nanos;
+  readonly isSteady?: boolean | undefined;
   /** The disks that have the journal of ext4. On the others, a name needs a sync of its directory. */
   readonly journaled: readonly string[];
 }

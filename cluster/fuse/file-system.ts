@@ -31,6 +31,7 @@ const { EEXIST, EIO, ENOENT, ENOSPC, ENOSYS, ENOTEMPTY } = constants.errno;
 export interface FileSystemOptions {
   /** Mean time of a sync. */
   readonly syncLatency: Nanos;
+  readonly isSteady?: boolean | undefined;
   /** Whether it has the journal of ext4. Otherwise a name is durable only once its directory is synced. */
   readonly journal: boolean;
   readonly random: Random;
@@ -231,8 +232,9 @@ export class FileSystem extends Drive {
   }
 
   #sync(item: Inode, file: Handle, waitsFor: Metadata): Answer {
-    const { random, syncLatency } = this.#options;
-    const after = drawSyncLatency(random, { syncLatency, ...USUAL_STALLS }) + this.faults.slowness();
+    const { random, syncLatency, isSteady } = this.#options;
+    const after =
+      drawSyncLatency(random, { syncLatency, isSteady, ...USUAL_STALLS }) + this.faults.slowness();
     if (this.syncFails([item], this.#open.get(file), false)) return { error: EIO, after };
     if (this.faults.lies()) return { error: 0, after };
     const commit = this.beginCommit([item], waitsFor);

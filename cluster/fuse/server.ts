@@ -137,11 +137,17 @@ try {
   setPriority(PRIORITY);
 } catch {}
 
-const { directory, disks, seed, syncLatency, journaled } = JSON.parse(argv[2] as string) as Service;
+const { directory, disks, seed, syncLatency, isSteady, journaled } = JSON.parse(argv[2] as string) as Service;
 const served = new Map(
   disks.map((name): [string, Disk] => {
     const random = seededRandom(seed).fork("disk").fork(name);
-    const files = new FileSystem({ random, syncLatency, journal: journaled.includes(name), now: Date.now });
+    const files = new FileSystem({
+      random,
+      syncLatency,
+      isSteady,
+      journal: journaled.includes(name),
+      now: Date.now,
+    });
     return [name, { files, power: "on", waiting: [] }];
   }),
 );

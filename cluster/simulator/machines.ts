@@ -110,11 +110,15 @@ export class Machines implements Simulation {
         if (from !== to && from !== CLIENTS && to !== CLIENTS) this.brake.delivered(world.now, link, message);
       },
     });
-    const syncLatency = Math.round(plan.disk.syncMs * MILLISECOND);
+    const disk = {
+      syncLatency: Math.round(plan.disk.syncMs * MILLISECOND),
+      isSteady: plan.disk.steady,
+      late,
+    };
     const cost = Math.round(plan.processor.requestMs * MILLISECOND);
     const work = (message: unknown): Nanos => (settings.isRequest?.(message) === false ? 0 : cost);
     for (const name of this.nodes) {
-      const host = new Host(world, this.links, name, { syncLatency, late }, cost === 0 ? undefined : work);
+      const host = new Host(world, this.links, name, disk, cost === 0 ? undefined : work);
       this.#machines.set(name, { host, startedAt: 0, handle: undefined });
     }
     this.calm = this.#trackCalm();

@@ -74,9 +74,14 @@ export function meanOfOutages(
   return mean && outages.some(hasUnseenEnd) ? { ...mean, isRough: true } : mean;
 }
 
+/** Whether no request was served after the fault, and none was seen to fail, so that its outage is unknown. */
+export function isUnobserved({ length, isOpen }: Pick<Duration, "length" | "isOpen">): boolean {
+  return length === 0 && isOpen;
+}
+
 /** The mean of the outages that faults have caused. An outage that spans several faults counts once. */
 export function meanOutage(measured: Measured): Sample | undefined {
-  const all = measured.faults.map((fault) => measured.outageOf(fault));
+  const all = measured.faults.map((fault) => measured.outageOf(fault)).filter((each) => !isUnobserved(each));
   const interruptions = new Set(all.filter(({ length }) => length > 0));
   return meanOfOutages(measured, interruptions.size > 0 ? [...interruptions] : all);
 }

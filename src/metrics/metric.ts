@@ -33,6 +33,8 @@ export type Margin = Readonly<Record<"simulated" | "real", number>>;
 export interface Planned {
   /** Whether the plan names any fault, other than those that are network conditions. */
   readonly hasFaults: boolean;
+  /** Set if scheduled faults, and the time after them in which nothing counts as false, cover the whole load. */
+  readonly isNeverCalm?: boolean;
   /** The functions that the workload calls, if they are known. */
   readonly operations?: readonly string[] | undefined;
 }
@@ -68,6 +70,8 @@ export interface Metric {
   readonly compared?: Compared;
   /** `requests` are those of the run, or those of one kind. The result is undefined if the run has no data. */
   measure(run: Measured, requests: readonly Request[]): Sample | undefined;
+  /** What a run needs in order to have data, and the remedy. These words follow "needs". */
+  readonly needs: string;
   /** Why such a run can certainly never have data, and the remedy. These words follow the metric's name. */
   obstacle?(planned: Planned): string | undefined;
 }

@@ -35,3 +35,19 @@ it("an outage under two simultaneous kills belongs to both", async () => {
   expect(first).toBeGreaterThan(0.6);
   expect(second).toBe(first);
 });
+
+it("a fault after which only its victim was asked has no outage figure", async () => {
+  const faultSchedule = [{ at: 1.5, fault: "pause", target: "n3" }];
+  const plan = {
+    workload: "set",
+    nodes: 3,
+    rate: 1,
+    arrivalProcess: "steady",
+    duration: 3,
+    seed: 1,
+    faultSchedule,
+  };
+  const measured = new Measured(await runInMemory(plan, builtins), { skipsHarmlessFaults: true });
+  expect(measured.faults).toHaveLength(1);
+  expect(measured.samples(["outage", "mean-outage", "longest-outage"])).toEqual({});
+});

@@ -9,6 +9,7 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { type Interval, median, sumOf } from "../../core/statistics.ts";
 import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
 import {
+  AFTERMATH,
   latency,
   leasesLost,
   meanOfOutages,
@@ -31,6 +32,18 @@ type Definition = Omit<Metric, "name" | "margin"> &
 /** Every workload with leases or sessions has one of these operations. */
 const LEASING = ["keepalive", "acquire", "resume"];
 
+const CALM = `a time without faults that lasts over ${AFTERMATH / SECOND} s or precedes the first fault`;
+const NEEDS_FAULT = "a fault after which requests succeed or fail; inject faults earlier, or raise the rate";
+const NEEDS_REQUESTS = "such requests under load; raise the rate or the duration";
+const NEEDS_WATCH = "watches that deliver events; use the workload watch";
+
+function withoutCalm(remedy: string): (planned: Planned) => string | undefined {
+  return ({ isNeverCalm }) =>
+    isNeverCalm
+      ? `counts nothing during a fault and for ${AFTERMATH / SECOND} s after it, and the scheduled faults leave no other time; ${remedy}`
+      : undefined;
+}
+
 /** Any fault may take a leader away, as a lossy link or a fast clock can. So only a plan without faults is ruled out. */
 function withoutFaults({ hasFaults }: Planned): string | undefined {
   return hasFaults ? undefined : "is measured at faults, and there are none; add faults";
@@ -49,13 +62,16 @@ const TABLE = {
     unit: "/h",
     summary: "elections without a fault",
     better: "less",
+    needs: `a system that reports its leaders, and ${CALM}; measure leader-changes, which also counts during faults`,
     method: 1,
+    obstacle: withoutCalm("use leader-changes, which also counts during faults"),
     measure: (measured) => rateWithoutFaults(measured, measured.leaderChanges),
   },
   "leader-changes": {
     unit: "/run",
     summary: "times that a leader was elected under load, also during faults",
     better: "less",
+    needs: "a system that reports its leaders; measure outage instead",
     method: 1,
     measure: ({ leaderChanges }) => leaderChanges && { value: leaderChanges.length },
   },
@@ -63,7 +79,9 @@ const TABLE = {
     unit: "/h",
     summary: "times that a node suspected a peer without a fault",
     better: "less",
+    needs: `a system that reports the events suspect and trust, and ${CALM}; use fewer faults or longer runs`,
     method: 1,
+    obstacle: withoutCalm("start the faults later"),
     measure(measured) {
       const events = measured.run.trace.filter(({ kind }) => kind === SUSPECT || kind === TRUST);
       const suspicions = events.flatMap(({ kind, time }) => (kind === SUSPECT ? time : []));
@@ -75,6 +93,8 @@ const TABLE = {
     summary: "median time without service while a majority was there and elected a new leader",
     heading: "mean failover",
     better: "less",
+    needs:
+      "an outage that ends with an election while a majority is up; aim a fault at the leader, or measure outage",
     method: 3,
     awaits: "outage",
     compared: {
@@ -93,6 +113,7 @@ const TABLE = {
     summary: "mean time from a fault until every kind of operation is served again",
     heading: "mean outage",
     better: "less",
+    needs: NEEDS_FAULT,
     isMeanOfOutages: true,
     method: 3,
     awaits: "outage",
@@ -111,6 +132,7 @@ const TABLE = {
     unit: "s",
     summary: "the same as `outage`, but a limit applies to the mean",
     better: "less",
+    needs: NEEDS_FAULT,
     isMeanOfOutages: true,
     method: 1,
     awaits: "outage",
@@ -121,6 +143,7 @@ const TABLE = {
     unit: "s",
     summary: "the longest time in which no node served some kind of operation",
     better: "less",
+    needs: NEEDS_FAULT,
     isMaximum: true,
     method: 1,
     awaits: "outage",
@@ -129,7 +152,8 @@ const TABLE = {
       const outage =
         timeline.longestOutage ??
         faults.map((fault) => timeline.outageOf(fault)).find(({ isUnresolved }) => isUnresolved);
-      return outage ? meanOfOutages(measured, [outage]) : { value: 0 };
+      if (outage) return meanOfOutages(measured, [outage]);
+      return faults.length > 0 && meanOutage(measured) === undefined ? undefined : { value: 0 };
     },
   },
   recovery: {
@@ -137,6 +161,8 @@ const TABLE = {
     summary: "mean time from the end of a fault until every node serves every kind of operation",
     heading: "mean recovery",
     better: "less",
+    needs:
+      "a fault that is healed under load while no other fault is in force; give the fault a duration that ends earlier",
     method: 2,
     awaits: "recovery",
     obstacle: withoutFaults,
@@ -146,6 +172,7 @@ const TABLE = {
     unit: "%",
     summary: "the share of requests that did not succeed in any attempt",
     better: "less",
+    needs: NEEDS_REQUESTS,
     method: 1,
     most: 100,
     ofRequests: true,
@@ -167,6 +194,7 @@ const TABLE = {
     unit: "/s",
     summary: "successful operations; without a fixed rate, the most that the system serves within the limits",
     better: "more",
+    needs: NEEDS_REQUESTS,
     method: 2,
     ofRequests: true,
     measure: throughput,
@@ -175,6 +203,7 @@ const TABLE = {
     unit: "ms",
     summary: "median time from when a request was due to be sent until its response",
     better: "less",
+    needs: NEEDS_REQUESTS,
     method: 2,
     // Of the two requests in the middle, the first method took the slower one.
     closeMethods: [1],
@@ -194,6 +223,7 @@ const TABLE = {
     unit: "ms",
     summary: "99th percentile of the time from when a request was due to be sent until its response",
     better: "less",
+    needs: NEEDS_REQUESTS,
     method: 2,
     ofRequests: true,
     percentile: 0.99,
@@ -212,6 +242,7 @@ const TABLE = {
     unit: "ms",
     summary: "median time from an acknowledged write to its watch event",
     better: "less",
+    needs: NEEDS_WATCH,
     method: 2,
     lagPercentile: 0.5,
     measure: (measured) => watchLag(measured, "p50"),
@@ -220,6 +251,7 @@ const TABLE = {
     unit: "ms",
     summary: "p99 time from an acknowledged write to its watch event",
     better: "less",
+    needs: NEEDS_WATCH,
     method: 2,
     lagPercentile: 0.99,
     measure: (measured) => watchLag(measured, "p99"),
@@ -228,6 +260,7 @@ const TABLE = {
     unit: "/M",
     summary: "missing, duplicated, wrong or reordered watch events, per million",
     better: "less",
+    needs: NEEDS_WATCH,
     method: 1,
     measure(measured) {
       const { events, anomalies = {} } = measured.evidence("watch") ?? {};
@@ -241,6 +274,7 @@ const TABLE = {
     unit: "/h",
     summary: "watches that the store ended because it had compacted the revisions that they needed",
     better: "less",
+    needs: "clients that watch; use the workload watch or mirror",
     method: 1,
     obstacle: ({ operations }) =>
       operations?.some((f) => f === "watch" || f === "look") === false
@@ -252,6 +286,7 @@ const TABLE = {
     unit: "/h",
     summary: "leases that expired while their owner was still renewing them",
     better: "less",
+    needs: "clients that renew leases; use the workload lease, or longer runs",
     method: 2,
     obstacle: withoutOperation("keepalive"),
     measure: ({ operations, from, sentUntil }) =>
@@ -264,6 +299,7 @@ const TABLE = {
     summary: "the longest time for which a lease was still alive after its TTL had passed",
     heading: "longest lease overstay",
     better: "less",
+    needs: "a client that finds an abandoned lease; use the workload lease or registry, or longer runs",
     isMaximum: true,
     method: 1,
     compared: {
@@ -290,6 +326,7 @@ const TABLE = {
     unit: "%",
     summary: "counter increments applied more than once",
     better: "less",
+    needs: "increments and a read of a counter; use the workload counter",
     method: 1,
     obstacle: withoutOperation("add"),
     measure({ run: { history } }) {
@@ -348,6 +385,11 @@ export function findMetric(name: string): Metric | undefined {
 /** For a name that a study has accepted. */
 export function metricOf(name: string): Metric {
   return findMetric(name) as Metric;
+}
+
+/** Says that the metric has no data, with the reason and the remedy. */
+export function noDataFor(name: string): string {
+  return `no data for ${name}, which needs ${metricOf(name).needs}`;
 }
 
 export function isThroughput(name: string): boolean {

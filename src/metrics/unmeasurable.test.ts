@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { builtins } from "../registry.ts";
 import { operationsOfPlan } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 import { whyUnmeasurable } from "./unmeasurable.ts";
@@ -25,4 +26,32 @@ it.each([
 it("a fault of the network conditions causes no outage to measure", () => {
   const plan = resolve({ system: "raftkv", faults: ["packet"] });
   expect(whyUnmeasurable("outage", plan, { networkFaults: ["packet"] })).toBeDefined();
+});
+
+it.each([
+  [[{ at: 0, fault: "delay" }], true],
+  [[{ at: 0, fault: "disk-slow" }], true],
+  [[{ at: 0, fault: "pause", duration: 45 }], true],
+  [
+    [
+      { at: 25, fault: "kill" },
+      { at: 0, fault: "partition", duration: 5 },
+    ],
+    true,
+  ],
+  [
+    [
+      { at: 26, fault: "kill" },
+      { at: 0, fault: "partition", duration: 5 },
+    ],
+    false,
+  ],
+  [[{ at: 1, fault: "delay" }], false],
+  [[{ at: 0, fault: "delay", duration: 30 }], false],
+  [[{ at: 0, fault: "delay", optional: true }], false],
+  [[{ at: 0, fault: "transfer" }], false],
+])("the schedule %j leaves no time for false elections: %s", (faultSchedule, isRefused) => {
+  const plan = resolve({ system: "raftkv", duration: 60, faultSchedule });
+  const why = whyUnmeasurable("false-elections", plan, { faults: builtins.faults });
+  expect(why).toEqual(isRefused ? expect.stringContaining("use leader-changes") : undefined);
 });

@@ -1,10 +1,17 @@
 /** Says before any run that a plan can never measure a metric. */
+
+import { effectOf, type Fault } from "../../core/fault.ts";
 import { type Plan, statedSteps } from "../../core/plan.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { playOf } from "../../core/script/play.ts";
+import { isLimitFault } from "./measured.ts";
+import { AFTERMATH } from "./measurements.ts";
 import type { Planned } from "./metric.ts";
 import { metricOf } from "./table.ts";
 
 interface Context extends Pick<Planned, "operations"> {
   readonly networkFaults?: readonly string[];
+  readonly faults?: readonly Pick<Fault, "name" | "effect">[];
 }
 
 /**
@@ -14,13 +21,33 @@ interface Context extends Pick<Planned, "operations"> {
 export function whyUnmeasurable(
   name: string,
   plan: Plan,
-  { networkFaults = [], operations }: Context = {},
+  { networkFaults = [], operations, faults = [] }: Context = {},
 ): string | undefined {
   const hasFaults =
     plan.faults.some((fault) => !networkFaults.includes(fault)) ||
     statedSteps(plan).some(({ step }) => step.fault !== undefined) ||
     plan.script?.some(({ f }) => f.startsWith("start-")) === true ||
     plan.exploredCase !== undefined;
-  const obstacle = metricOf(name).obstacle?.({ hasFaults, operations });
+  const isNeverCalm = firstCalmSecond(plan, networkFaults, faults) >= plan.duration;
+  const obstacle = metricOf(name).obstacle?.({ hasFaults, isNeverCalm, operations });
   return obstacle && `${name} ${obstacle}`;
+}
+
+/** The earliest time that no scheduled fault covers. A fault that may end by itself counts only with its aftermath. */
+function firstCalmSecond(
+  plan: Plan,
+  networkFaults: readonly string[],
+  faults: NonNullable<Context["faults"]>,
+): number {
+  const play = playOf(plan);
+  return ((play.kind === "load" && play.schedule) || [])
+    .filter(({ fault, optional }) => !optional && !networkFaults.includes(fault))
+    .toSorted((a, b) => a.at - b.at)
+    .reduce((calm, { at, fault, duration = plan.faultDuration ?? Infinity }) => {
+      const isLasting =
+        fault === "disk-slow" ||
+        isLimitFault(fault) ||
+        ![undefined, "stalled"].includes(effectOf(fault, faults));
+      return at > calm ? calm : Math.max(calm, at + (isLasting ? duration : 0) + AFTERMATH / SECOND);
+    }, 0);
 }

@@ -193,7 +193,12 @@ const ENTRANCES: { readonly [name: string]: Entrance } = {
     return [
       candidates.map(({ plan }) => plan),
       [
-        [fixed("network.latencyMs", 5), fixed("network.loss", 0.02), fixed("network.steady", true)],
+        [
+          fixed("network.latencyMs", 5),
+          fixed("network.loss", 0.02),
+          fixed("network.steady", true),
+          fixed("disk.steady", true),
+        ],
         a,
         b,
         set,

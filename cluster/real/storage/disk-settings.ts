@@ -18,6 +18,7 @@ export function diskSettings(
   return {
     seed: plan.seed,
     syncLatency: plan.disk.syncMs * MILLISECOND,
+    isSteady: plan.disk.steady,
     journaled: servicesOf(system, plan).flatMap(({ definition, nodes }) =>
       definition.syncsDirectories ? [] : nodes,
     ),

@@ -67,6 +67,7 @@ export class SimulatedDisk extends Drive {
       syncLatency: options.syncLatency ?? 200 * MICROSECOND,
       stallProbability: options.stallProbability ?? USUAL_STALLS.stallProbability,
       stall: options.stall ?? USUAL_STALLS.stall,
+      isSteady: options.isSteady ?? false,
       cacheLatency: options.cacheLatency ?? 2 * MICROSECOND,
       late: options.late ?? (() => {}),
     };

@@ -3,9 +3,10 @@
 import { LEVEL } from "../../metrics/statistics/paired.ts";
 import type { Comparison } from "../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../metrics/table.ts";
-import { compareBy, decisive, isUnchecked, type Rated, violationIn } from "./rating.ts";
+import { compareBy, decisive, isOrderUnknown, isUnchecked, type Rated, violationIn } from "./rating.ts";
 import { freeSizes } from "./sizes.ts";
 import type { Study } from "./study.ts";
+import { shownRatio } from "./words.ts";
 
 export interface Change extends Omit<Comparison, "verdict"> {
   readonly metric: string;
@@ -39,10 +40,8 @@ export function changesOf(study: Study, own: Rated, all: readonly Rated[]): Chan
 export function changeIn(metric: string, study: Study, own: Rated, other: Rated, count: number): Change {
   const change = { ...compareBy(metric, study, own, other, count), metric, own };
   const { verdict, ratio } = change;
-  const [mine, theirs] = [own, other].map(({ figures }) => figures[metric]?.value);
   const isBound = ({ lowerBounds }: Rated): boolean => lowerBounds?.includes(metric) === true;
-  if (mine === undefined || theirs === undefined || isBound(mine > theirs ? other : own))
-    return { ...change, verdict: "unmeasured" };
+  if (isOrderUnknown(metric, own, other)) return { ...change, verdict: "unmeasured" };
   if (verdict === "worse" || verdict === "better") return change;
   const bound = 1 + study.margin / 100;
   const isNoWorse =
@@ -52,6 +51,14 @@ export function changeIn(metric: string, study: Study, own: Rated, other: Rated,
   if (isBound(own) || isBound(other) || freeSizes([own, other]).length > 0)
     return { ...change, verdict: "unmeasured" };
   return verdict === "undecided" ? { ...change, verdict: "no worse" } : change;
+}
+
+/** An undecided change whose figure is shown as worse by more than the margin. */
+export function suspectAmong(study: Study, changes: readonly Change[], baseline: Rated): Change | undefined {
+  return changes.filter(isUndecided).find(({ metric, own }) => {
+    const ratio = shownRatio(metric, own, baseline);
+    return (metricOf(metric).better === "less" ? ratio : 1 / ratio) > 1 + study.margin / 100;
+  });
 }
 
 export function isUndecided({ verdict }: Change): boolean {

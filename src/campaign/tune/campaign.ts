@@ -195,7 +195,7 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
 function requireData(study: Study, candidates: readonly Candidate[], project: Registry): void {
   const planned = candidates.map(({ plan: given, weather: networkFaults }) => {
     const plan = resolve(given, project);
-    return { plan, networkFaults, operations: operationsOfPlan(plan, project) };
+    return { plan, networkFaults, faults: project.faults, operations: operationsOfPlan(plan, project) };
   });
   for (const metric of decisive(study)) {
     const reasons = planned.map(({ plan, ...context }) => whyUnmeasurable(metric, plan, context));
@@ -389,7 +389,7 @@ export class Tuning
       const sent = [...this.results.values()].flatMap(({ scope }) => scope?.checked ?? []);
       const kinds = [...new Set(sent.flatMap(({ kind, what }) => (kind === "operation" ? what : [])))];
       const made = kindOf(metric) === undefined ? "" : `, whose operations were ${listed(kinds)}`;
-      const why = `${metric} (${metricOf(metric).summary}) has no data in the first ${PROBING_SEEDS} seeds${made}; give the study longer runs or another workload`;
+      const why = `${metric} has no data in the first ${PROBING_SEEDS} seeds${made}. It needs ${metricOf(metric).needs}`;
       throw withoutData(this.#study, metric, why);
     }
     const { length } = this.#candidates;

@@ -7,7 +7,7 @@ import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { sumOf } from "../../../core/statistics.ts";
 import { METHODS, Methods } from "../../metrics/methods.ts";
 import { MARGIN } from "../../metrics/metric.ts";
-import { findMetric } from "../../metrics/table.ts";
+import { findMetric, metricOf } from "../../metrics/table.ts";
 import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { fullAnswerIn, inFull, vacuousAnswer, warningOf } from "./answer/answer.ts";
 import { groupsIn, missedEvents, systemsOf } from "./answer/observations.ts";
@@ -211,7 +211,9 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
           "no client saw it, so the figure is rough",
           "raise concurrency, rate or duration",
         ),
-        ...omitted(unmeasured, "no run measured it"),
+        ...unmeasured.flatMap((metric) =>
+          omitted([metric], `no run measured it, since it needs ${metricOf(metric).needs}`),
+        ),
         ...undecided("run", all.filter(({ validity }) => validity === "unknown").length),
       ],
       notTried: cutShort(

@@ -1,6 +1,7 @@
 /** The networks that a study compares configurations in. */
 
 import { isDeepStrictEqual } from "node:util";
+import { USUAL_STALLS } from "../../../cluster/disk/latency.ts";
 import { latencyProfile } from "../../../cluster/simulator/network/link.ts";
 import { longestRoundTripMs, type RegionOptions, regionNames } from "../../../core/plan/regions.ts";
 import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
@@ -70,24 +71,17 @@ export function networksOf(study: {
 }
 
 /**
- * Makes the simulated network steady for all configurations in one network, if the study has chosen a latency for any
- * of them. The simulator's jitter and rare delays grow with its latency, whereas a real link is no noisier for being long.
+ * Turns off the noise that helps other runs to find bugs, so that the figures follow from the conditions that the study
+ * declares. A plan keeps its own `network.steady` and `disk.steady`. Real nodes get simulated disks under a disk fault.
  */
-export function steadied<Candidate extends { readonly network: string; readonly plan: PlanInput }>(
-  candidates: readonly Candidate[],
-  /** Whether the study itself sets `network.steady` for a configuration. */
-  isGiven: (candidate: Candidate) => boolean,
-): readonly Candidate[] {
-  const lanMs = LAN_ROUND_TRIP_MS / 2;
-  const isChosen = candidates.some(({ plan }) => (plan.network?.latencyMs ?? lanMs) !== lanMs);
-  return candidates.map((candidate) => {
-    const { plan, network } = candidate;
-    // A stored script may depend on the timing of the network in which it was found.
-    const isReplay = network === "lan" && playOf(plan).kind !== "load";
-    return isChosen && !isReplay && !isGiven(candidate) && isDeterministic(plan)
-      ? { ...candidate, plan: { ...plan, network: { ...plan.network, steady: true } } }
-      : candidate;
-  });
+export function steadied(plan: PlanInput, network: string): PlanInput {
+  // A stored script may depend on the timing with which it was found.
+  if (network === "lan" && playOf(plan).kind !== "load") return plan;
+  return {
+    ...plan,
+    ...(isDeterministic(plan) && { network: { steady: true, ...plan.network } }),
+    disk: { steady: true, ...plan.disk },
+  };
 }
 
 /** Describes the network that these plans have, such as "40 ms round trip, 1% jitter". */
@@ -99,7 +93,28 @@ export function networkOfPlans(plans: readonly PlanInput[]): string {
     simulatedWords(simulated.filter(({ network }) => !network?.steady)),
     ...real.map(realWords),
   ];
-  return [...new Set(kinds.flat())].join("; or ");
+  const hasStalls = simulated.some(({ disk }) => !disk?.steady);
+  return [
+    [...new Set(kinds.flat())].join("; or "),
+    ...delayWords(plans),
+    ...(hasStalls ? [`rare disk stalls of about ${USUAL_STALLS.stall / MILLISECOND} ms`] : []),
+  ].join(", ");
+}
+
+/** What the fault `delay` adds to each message that it hits. */
+function delayWords(plans: readonly PlanInput[]): string[] {
+  const scheduled = plans.flatMap(({ faultSchedule = [] }) =>
+    faultSchedule.filter(({ fault }) => fault === "delay"),
+  );
+  if (scheduled.length === 0 && !plans.some(({ faults }) => faults?.includes("delay"))) return [];
+  const [delays, jitters] = ["delayMs", "jitterMs"].map((field) =>
+    scheduled.map(({ value }) => Object(value)[field]),
+  ) as [number[], number[]];
+  return scheduled.length > 0 && [...delays, ...jitters].every(Number.isFinite)
+    ? [
+        `plus a one-way delay of ${range(delays)} ms and a mean jitter of ${range(jitters)} ms during the fault`,
+      ]
+    : ["plus the latency and the jitter of the fault delay"];
 }
 
 /** The plans are all steady, or none of them is. */

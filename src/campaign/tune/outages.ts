@@ -7,6 +7,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { playOf } from "../../../core/script/play.ts";
 import { median, pValue, sumOf } from "../../../core/statistics.ts";
 import type { Measured } from "../../metrics/measured.ts";
+import { isUnobserved } from "../../metrics/measurements.ts";
 import { ownOutageOf } from "../../metrics/shared-outages.ts";
 import { downtimeOf } from "../../metrics/statistics/ratio.ts";
 import type { Reading } from "./reading.ts";
@@ -31,6 +32,8 @@ export const FaultOutages = Subject.extend({
   /** How often the fault was injected, and how many of those injections interrupted the service. */
   injections: z.number(),
   interruptions: z.number(),
+  /** The injections after which no request was served, and none was seen to fail. Missing if there are none. */
+  unobserved: z.number().exactOptional(),
   /** The median and the maximum of those interruptions, in seconds. Both are 0 if there was none. */
   typical: z.number(),
   longest: z.number(),
@@ -66,14 +69,19 @@ export function outagesByFault(all: readonly InjectionOutage[]): FaultOutages[] 
     .map((same): FaultOutages => {
       const { fault, entry } = same[0] as InjectionOutage;
       const lengths = same.flatMap(({ seconds }) => (seconds > 0 ? seconds : []));
+      const unobserved = same.filter(
+        ({ seconds, isLowerBound = false, isShared }) =>
+          !isShared && isUnobserved({ length: seconds, isOpen: isLowerBound }),
+      ).length;
       return {
         fault,
         ...(entry !== undefined && { entry }),
         injections: same.length,
         interruptions: lengths.length,
+        ...(unobserved > 0 && { unobserved }),
         typical: lengths.length > 0 ? median(lengths) : 0,
         longest: lengths.reduce((most, each) => Math.max(most, each), 0),
-        ...(same.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
+        ...(same.some(({ isLowerBound, seconds }) => isLowerBound && seconds > 0) && { isLowerBound: true }),
         ...(same.some(({ isShared }) => isShared) && { isShared: true }),
       };
     })

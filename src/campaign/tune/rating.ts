@@ -18,7 +18,7 @@ import {
   fewestSeeds,
   testsAmong,
 } from "../../metrics/statistics/ratio.ts";
-import { findMetric, isThroughput, kindOf, metricOf } from "../../metrics/table.ts";
+import { findMetric, isThroughput, kindOf, metricOf, noDataFor } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
@@ -213,11 +213,19 @@ function differencesOf(
   const tests = 2 * others.length * testsAmong(count);
   return Object.fromEntries(
     others.flatMap((metric) => {
+      if (isOrderUnknown(metric, own, best)) return [];
       const criteria = { ...criteriaOf(study, metric, count), tests };
       const { verdict } = compareFigures(metricOf(metric), own, best, criteria);
       return verdict === "better" || verdict === "worse" ? [[metric, verdict]] : [];
     }),
   );
+}
+
+/** Whether a figure is missing, or the smaller figure is only a lower bound, and so may really be the greater one. */
+export function isOrderUnknown(metric: string, own: Figures, other: Figures): boolean {
+  const [mine, theirs] = [own, other].map(({ figures }) => figures[metric]?.value);
+  if (mine === undefined || theirs === undefined) return true;
+  return (mine > theirs ? other : own).lowerBounds?.includes(metric) === true;
 }
 
 /** `count` is the number of configurations that compete. */
@@ -412,13 +420,13 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
   const incomplete = whyUntested(candidate);
   if (incomplete !== undefined) return { standing: "doubtful", reason: incomplete };
   if (goal !== undefined && candidate.figures[goal] === undefined)
-    return { standing: "bad", reason: `no data for ${goal}` };
+    return { standing: "bad", reason: noDataFor(goal) };
   let doubt: Rating | undefined = candidate.readings.some(({ validity }) => validity === "valid")
     ? undefined
     : { standing: "doubtful", reason: `no run could be checked: ${candidate.readings[0]?.summary}` };
   for (const [metric, limit] of Object.entries(limits)) {
     const known = candidate.figures[metric];
-    if (known === undefined) return { standing: "doubtful", reason: `no data for ${metric}` };
+    if (known === undefined) return { standing: "doubtful", reason: noDataFor(metric) };
     const { better } = metricOf(metric);
     const [least, most] = better === "less" ? [known.low, known.value] : [-known.high, -known.value];
     const bound = better === "less" ? limit : -limit;

@@ -1,5 +1,7 @@
 /** What a reader must know about the load of a study in order to read its figures rightly. */
+import { isDeepStrictEqual } from "node:util";
 import { groupBy } from "../../../core/history/group.ts";
+import { playOf } from "../../../core/script/play.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Skipped } from "./impossible.ts";
@@ -144,14 +146,38 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Rema
       readings.some(({ samples }) => metrics.some((name) => samples[name]?.isCongested)),
     )
     .map(({ setting }) => setting);
+  const unsaturated = rated
+    .filter((each) => each.load?.rate === 0 && playOf(each.plan).kind === "load")
+    .filter((each) => !congested.includes(each.setting) && !isSaturated(each, rated, metrics))
+    .map(({ setting }) => setting);
   const warnings = [
     ...ceilings,
+    unsaturated.length > 0 &&
+      `With ${listed(few([...new Set(unsaturated)], ""))}, the number of clients may limit the throughput, and not the system: with rate: 0, each client waits for its last response. Raise concurrency, or leave the rate out to find the capacity.`,
     congested.length > 0 &&
       `With ${listed(few([...new Set(congested)], ""))}, requests waited until they timed out. The throughput counts only the responses that came in time, so the capacity may be far higher. Lower the concurrency or the rate, or raise the timeout.`,
     fixed.length > 0 &&
       `The rate is fixed at ${ratesOf(fixed)} requests a second, so a configuration that keeps up shows only the offered load, and not its capacity. ${advice}`,
   ];
   return { explanations, warnings };
+}
+
+/** The system is the limit if this many times the clients get less than this many times the throughput. */
+const SATURATION = { clients: 1.5, throughput: 1.1 };
+
+/** Whether a configuration that differs only in its number of clients shows that more clients would not be served faster. */
+function isSaturated(own: Rated, rated: readonly Rated[], metrics: readonly string[]): boolean {
+  const metric = metrics.find(isThroughput) ?? "";
+  const clients = ({ load }: Rated): number => load?.clients ?? Number.NaN;
+  const served = ({ figures }: Rated): number => figures[metric]?.value ?? Number.NaN;
+  const gainsNothing = (more: Rated, fewer: Rated): boolean =>
+    clients(more) >= SATURATION.clients * clients(fewer) &&
+    served(more) < SATURATION.throughput * served(fewer);
+  return rated.some(
+    (other) =>
+      isDeepStrictEqual({ ...own.plan, concurrency: 0 }, { ...other.plan, concurrency: 0 }) &&
+      (gainsNothing(own, other) || gainsNothing(other, own)),
+  );
 }
 
 const UNSERVED = [

@@ -3,12 +3,14 @@
  * computing. `npm run bench -- studies --beside docker` measures where that misleads.
  */
 
+import { groupBy } from "../../../core/history/group.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { quote } from "../../../reports/html/shell-word.ts";
 import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
 import { projectFlags, setFlags } from "../../run/repeat-line.ts";
+import { headlineMetrics } from "./answer/decision.ts";
 import { valuesOf } from "./effect.ts";
 import { networksOf } from "./networks.ts";
 import type { Overrides } from "./overrides.ts";
@@ -19,13 +21,18 @@ import { figure } from "./words.ts";
 
 /** Real nodes take some milliseconds of computing for a request, which decide a latency below this. */
 const SHORTEST_SURE_LATENCY_MS = 30;
+/** Real nodes take some tenths of a second to start and to catch up, which decide a recovery below this. */
+const SHORTEST_SURE_RECOVERY_SECONDS = 1;
 /** From this many operations a second, requests may queue for the CPU of a real node. */
 const LEAST_QUEUEING_RATE = 300;
 
 /** Why the simulated runs may rank the configurations otherwise than real nodes; undefined if there is no such reason. */
 export function whyBeyondSimulator(study: Study, rated: readonly Rated[]): string | undefined {
   const simulated = rated.filter(({ plan }) => isDeterministic(plan));
-  const asked = [...decisive(study), leading(study, rated) ?? []].flat();
+  const inHeadlines = [...groupBy(rated, ({ network }) => network).values()].flatMap((all) =>
+    headlineMetrics(study, all),
+  );
+  const asked = [...inHeadlines, ...decisive(study), leading(study, rated) ?? []].flat();
   const hasCost = simulated.some(({ plan }) => (plan.processor?.requestMs ?? 0) > 0);
   const cause = `The simulator cannot answer this question for real nodes, because in it computing takes ${hasCost ? "only the time of processor.requestMs" : "no time"}`;
   if (simulated.length === 0) return undefined;
@@ -50,7 +57,22 @@ export function whyBeyondSimulator(study: Study, rated: readonly Rated[]): strin
     if (simulated.some(({ load }) => load && (load.rate === 0 || load.rate >= LEAST_QUEUEING_RATE)))
       return `${cause}. Under this much load, real requests may queue for the CPU.`;
   }
-  return undefined;
+  const short = asked.includes("recovery") ? shortRecovery(study, simulated) : undefined;
+  return short === undefined
+    ? undefined
+    : `${cause}. Real nodes need time to start and to catch up, so a recovery of ${figure(short)} s may take several times as long.`;
+}
+
+/** The shortest recovery that real nodes may exceed by enough to change the answer. */
+function shortRecovery({ goal, limits }: Study, simulated: readonly Rated[]): number | undefined {
+  const limit = goal === "recovery" ? undefined : limits.recovery;
+  return simulated
+    .flatMap(({ figures }) => figures.recovery?.value ?? [])
+    .filter((value) => value < SHORTEST_SURE_RECOVERY_SECONDS)
+    .sort((a, b) => a - b)
+    .find(
+      (value) => limit === undefined || (value <= limit && limit - value < SHORTEST_SURE_RECOVERY_SECONDS),
+    );
 }
 
 function hasFault(name: string, rated: readonly Rated[]): boolean {

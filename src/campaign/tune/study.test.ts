@@ -32,6 +32,7 @@ describe("a study", () => {
         nodes: 3,
         faults: ["kill", "flapping"],
         network: { latencyMs: 5, steady: true },
+        disk: { steady: true },
         raftkv: { tickMs: 50, preVote: false },
       },
     });

@@ -11,7 +11,7 @@ import { findMetric, isThroughput, metricOf, metrics } from "../../metrics/table
 import { isDeterministic } from "../../registry.ts";
 import { requireFewCells } from "../../settings/limits.ts";
 import { FolderName } from "../../settings/names.ts";
-import { byPath, type Complete, planOf } from "../../settings/spellings.ts";
+import { type Complete, planOf } from "../../settings/spellings.ts";
 import { type Network, networksOf, steadied, uniformRegions } from "./networks.ts";
 import { limitOf } from "./units.ts";
 
@@ -162,7 +162,7 @@ export function candidatesOf(
       networkFaults,
       realRoundTripMs,
     } = networksOf(study).find((each) => each.name === name) as Network;
-    const candidates = Object.entries(study.settings).map(([setting, paths]): Candidate => {
+    return Object.entries(study.settings).map(([setting, paths]): Candidate => {
       const source = `${study.name}, ${setting}`;
       let plan = planOf([shared, study.base, paths], source, complete);
       if ("seed" in plan) throw new UsageError(`${source}: seed: a study sets it; use "first" and "seeds"`);
@@ -205,15 +205,11 @@ export function candidatesOf(
       return {
         network: name,
         setting,
-        plan,
+        plan: steadied(plan, name),
         weather: networkFaults,
         ...(isRamped && { ramp: { hasFixedClients } }),
       };
     });
-    return steadied(
-      candidates,
-      ({ setting }) => "network.steady" in byPath([study.base, study.settings[setting] ?? {}]),
-    );
   });
 }
 

@@ -2,6 +2,7 @@
 
 import { sumOf } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
+import { noDataFor } from "../../../metrics/table.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { isAlone } from "../impossible.ts";
 import { axesOf, mentionOf, namesOf, shortPath } from "../labels.ts";
@@ -132,7 +133,7 @@ export function warningOf(rated: readonly Rated[]): string[] {
 
 function range(study: Study, all: readonly Rated[]): string {
   const metric = leading(study, all);
-  if (metric === undefined) return `There is no data for ${study.metrics.join(", ")}.`;
+  if (metric === undefined) return study.metrics.map((each) => `There is ${noDataFor(each)}.`).join(" ");
   const subject = `The ${subjectOf(metric)}`;
   const known = ranked(metric, all).filter(({ figures }) => figures[metric] !== undefined);
   const [only, ...others] = new Set(all.map((each) => measure(metric, each)));

@@ -1,11 +1,10 @@
 /** The answer of a study without a goal or limits: what is worse or better than in the first configuration. */
 import { capital, listed } from "../../../../reports/html/format.ts";
-import { metricOf } from "../../../metrics/table.ts";
-import { baselineOf, type Change, changesOf, isSound, isUndecided } from "../baseline.ts";
+import { baselineOf, type Change, changesOf, isSound, isUndecided, suspectAmong } from "../baseline.ts";
 import { axesOf, mentionOf, namesOf } from "../labels.ts";
 import { leading, type Rated } from "../rating.ts";
-import { measure, shownRatio, subjectOf } from "../words.ts";
-import { type Answer, type Context, contrast, effortToDecide } from "./phrases.ts";
+import { few, measure, subjectOf } from "../words.ts";
+import { type Answer, type Context, contrast, effortToDecide, isOutOfReach, knownRatio } from "./phrases.ts";
 
 export function answerByBaseline(context: Context): Answer {
   const { study, all } = context;
@@ -35,10 +34,18 @@ export function answerByBaseline(context: Context): Answer {
     ];
   };
   const [open, unmeasured] = [having("undecided"), having("unmeasured")];
-  const needed = Math.max(...open.map(({ seedsNeeded = Infinity }) => seedsNeeded));
+  const far = open.filter(isOutOfReach);
+  const needed = Math.max(
+    0,
+    ...open.filter((each) => !far.includes(each)).map(({ seedsNeeded = Infinity }) => seedsNeeded),
+  );
   const caveats = [
     open.length > 0 &&
-      `The runs cannot rule out that ${namesOf(study, owners(open), "or")} is over ${study.margin}% worse in ${nouns(open)}.${effortToDecide(context, needed)}`,
+      `The runs cannot rule out that ${namesOf(study, owners(open), "or")} is over ${study.margin}% worse in ${nouns(open)}.${needed > 0 ? effortToDecide(context, needed) : ""}`,
+    ...few(
+      far.map((each) => knownRatio(study, each.metric, each, each.own, baseline)),
+      " comparisons would take as many runs.",
+    ),
     unmeasured.length > 0 && `The runs have not measured ${nouns(unmeasured)} well enough for a comparison.`,
   ].filter((each) => each !== false);
   const [[loss], gains] = [stated("worse"), stated("better")];
@@ -46,10 +53,7 @@ export function answerByBaseline(context: Context): Answer {
   if (loss !== undefined) return { headline: capital(loss), notes, caveats };
   const sides = `with ${namesOf(study, owners(changes), "or")} than with ${mentionOf(study, baseline, axesOf(study).length > 1 ? undefined : changes[0].own)}`;
   if (!changes.some(isUndecided)) return { headline: `Nothing is worse ${sides}`, notes };
-  const suspect = changes.filter(isUndecided).find(({ metric, own }) => {
-    const ratio = shownRatio(metric, own, baseline);
-    return (metricOf(metric).better === "less" ? ratio : 1 / ratio) > 1 + study.margin / 100;
-  });
+  const suspect = suspectAmong(study, changes, baseline);
   const headline = suspect
     ? `Undecided, but ${mentionOf(study, suspect.own)} looks worse: ${contrast(study, suspect.metric, suspect.own, baseline)}`
     : `Cannot tell whether anything is worse ${sides}`;

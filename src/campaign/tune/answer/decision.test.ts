@@ -134,7 +134,7 @@ it("shows the outage of each fault, two groups of runs, and how rare a missed ev
   });
   const text = printed({ goal, base, vary: { nodes: [3, 5] } }, [[1, 1, 1, 4], 9], outages);
   expect(text).toMatch(/of a follower at 1 s +of the leader at 4 s\n +nodes=3 +none +1.5 s \(2.5 s\)/);
-  expect(text).toContain("the kill of the leader stops the service for 1.5 s (longest: 2.5 s)");
+  expect(text).toContain("the kill of the leader stops the service for a median of 1.5 s (longest: 2.5 s)");
   expect(text).toContain("two groups: the mean outage is about 1 s in 30 runs and about 4 s in 10 runs");
   expect(text).toMatch(/40 seeds can miss an event that hits up to \d+%/);
 });
@@ -293,4 +293,92 @@ it("does not call the load unsteady because a configuration never started its lo
     }));
   expect(having(9)).toContain("steady rate");
   expect(having(0)).not.toContain("steady rate");
+});
+
+describe("figures that may mislead", () => {
+  const two = { vary: { timeout: [1, 2] } };
+  /** The runs of the first and of the second configuration have these samples. */
+  const having = (fields, first, second) =>
+    concluded({ ...two, ...fields }, [1, 1], ({ timeout }, seed) => ({
+      samples: Object.fromEntries(
+        Object.entries((timeout === 1 ? first : second)(seed)).map(([metric, value]) => [
+          metric,
+          typeof value === "number" ? { value } : value,
+        ]),
+      ),
+    }));
+
+  it("gives a limit without data its reason and a remedy", () => {
+    const none = () => ({ outage: 1 });
+    expect(having({ limits: { "false-elections": 0 } }, none, none).answer).toMatch(
+      /no data for false-elections, which needs .*time without faults.*leader-changes/,
+    );
+  });
+
+  it.each([
+    [{}, "worse"],
+    [{ isCongested: true, isLowerBound: true }, undefined],
+  ])("calls a lower throughput with %j: %s", (flags, verdict) => {
+    const { rated } = having(
+      { goal, metrics: ["throughput"] },
+      () => ({ outage: 1, throughput: 900 }),
+      () => ({ outage: 2, throughput: { value: 100, ...flags } }),
+    );
+    expect(rated[1].differences.throughput).toBe(verdict);
+  });
+
+  it.each([
+    [[100, 400], true],
+    [[100, 102], false],
+  ])("says that the clients may be the limit if four times the clients get %j: %s", (values, isSaid) => {
+    const fields = { metrics: ["throughput"], base: { rate: 0 }, vary: { concurrency: [2, 8] } };
+    const shares = { lost: 0, rejected: 0, misdirected: 0, waited: 0, heldBack: 0 };
+    const text = printed(fields, values, ({ concurrency }) => ({
+      load: { ...shares, rate: 0, clients: concurrency, timeout: 1, requests: 9, isOpenLoop: false },
+    }));
+    expect(text.includes("the number of clients may limit the throughput")).toBe(isSaid);
+  });
+
+  it.each([
+    [40, /timeout=1 +no data$/m],
+    [3, /timeout=1 +none, no data in 3 of 40$/m],
+    [0, /timeout=1 +none$/m],
+  ])("shows that nothing was observed after a fault in %i runs", (count, cell) => {
+    const outages = (_, seed) => ({
+      outages: [{ fault: "kill", seconds: 0, ...(seed < count && { isLowerBound: true }) }],
+    });
+    expect(printed(two, [0, 0], outages)).toMatch(cell);
+  });
+
+  it("warns of a short latency in the headline, although another metric comes first", () => {
+    const metrics = ["outage", "latency-p99"];
+    const usual = () => ({ outage: 2, "latency-p99": 10 });
+    const reason = (other) =>
+      having({ metrics }, usual, () => ({ ...usual(), ...other })).beyondSimulator?.reason;
+    expect(reason({ "latency-p99": 13 })).toContain("At a latency-p99 of 10 ms");
+    expect(reason({ outage: 4 })).toBeUndefined();
+  });
+
+  it.each([
+    [{ goal: "recovery" }, [0.08, 0.2], true],
+    [{ goal: "recovery" }, [2, 3], false],
+    [{ limits: { recovery: 0.2 } }, [0.08, 3], true],
+    [{ limits: { recovery: 5 } }, [0.08, 3], false],
+  ])("warns of a short recovery with %j and %j: %s", (fields, values, isSaid) => {
+    expect(
+      printed({ ...two, ...fields }, values).includes("a recovery of 0.08 s may take several times"),
+    ).toBe(isSaid);
+  });
+
+  it.each([{}, { goal }])(
+    "gives the size of a difference that too many runs would decide, with %j",
+    (fields) => {
+      const text = printed({ ...two, ...fields }, [
+        [1, 2],
+        [2.2, 1.07],
+      ]);
+      expect(text).toMatch(/Any difference is small.*mean outage is 0\.\d+ to 1\.\d+ times that with/);
+      expect(text).not.toContain("--trials");
+    },
+  );
 });

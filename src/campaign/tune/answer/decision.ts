@@ -1,5 +1,5 @@
 /** Decides what a study answers in one network. `answer.ts` puts that decision into words. */
-import { isSound } from "../baseline.ts";
+import { baselineOf, changesOf, isSound, suspectAmong } from "../baseline.ts";
 import {
   asksForLimits,
   hasLost,
@@ -54,6 +54,18 @@ export function decide(study: Study, all: readonly Rated[], isContradicted = fal
   const hasKeeper = all.some((each) => each.keepsLimits || isUnseen(study, each));
   if (isAboutLimits(study) && (goal === undefined || hasKeeper)) return decideByLimits(study, all);
   return goal === undefined ? { kind: "baseline" } : decideByGoal(goal, study, all);
+}
+
+/** The metrics that the headline in one network speaks of, besides the goal and the limits. */
+export function headlineMetrics(study: Study, all: readonly Rated[]): readonly string[] {
+  const baseline = baselineOf(study, all);
+  if (baseline === undefined) {
+    const decision = study.goal === undefined ? undefined : decideByGoal(study.goal, study, all);
+    return decision?.kind === "winner" ? [decision.metric] : [];
+  }
+  const changes = all.flatMap((each) => changesOf(study, each, all));
+  const named = changes.find(({ verdict }) => verdict === "worse") ?? suspectAmong(study, changes, baseline);
+  return named ? [named.metric] : study.metrics;
 }
 
 /** Whether the question is which configurations keep the limits. The mildest of several conditions would win any goal. */

@@ -11,7 +11,16 @@ import type { Study } from "../study.ts";
 import { compared, few, figure, limitText, measure, subjectOf } from "../words.ts";
 import { variesConditions } from "./conditions.ts";
 import { type GoalDecision, metricsWhere } from "./decision.ts";
-import { type Answer, type Context, contrast, effortToDecide, unequalFailures, versus } from "./phrases.ts";
+import {
+  type Answer,
+  type Context,
+  contrast,
+  effortToDecide,
+  isOutOfReach,
+  knownRatio,
+  unequalFailures,
+  versus,
+} from "./phrases.ts";
 import { zeroLimitClause } from "./unseen.ts";
 
 export function answerByGoal(decision: GoalDecision, context: Context): Answer {
@@ -67,6 +76,8 @@ function whyUndecided(best: Rated, rival: Rated, context: Context): string {
   if (standing === "doubtful")
     return `${mentionOf(study, rival)} may have a better ${subjectOf(study.goal as string)} than ${mentionOf(study, best)}, but cannot be recommended: ${reason}.`;
   if (obstacle) return `More runs would not help, since ${obstacle}.`;
+  if (comparison && isOutOfReach(comparison))
+    return knownRatio(study, study.goal as string, comparison, rival, best);
   return `The runs show neither a difference nor equivalence.${effortToDecide(context, comparison?.seedsNeeded)}`;
 }
 

@@ -72,11 +72,14 @@ function titleOf({ fault, entry }: FaultOutages, rated: readonly Rated[]): strin
 
 function cellOf(outages: FaultOutages | undefined): Text {
   if (outages === undefined) return span("muted", "not injected");
-  const { typical, longest, isLowerBound, isShared, injections, interruptions } = outages;
-  if (interruptions === 0) return { text: isShared ? "only with a later fault" : "none", value: 0 };
+  const { typical, longest, isLowerBound, isShared, injections, interruptions, unobserved = 0 } = outages;
+  if (unobserved === injections) return span("muted", "no data");
+  const gap = unobserved > 0 ? `, no data in ${unobserved} of ${injections}` : "";
+  if (interruptions === 0)
+    return { text: `${isShared ? "only with a later fault" : "none"}${gap}`, value: 0 };
   const share = interruptions < injections ? ` in ${interruptions} of ${injections}` : "";
   return {
-    text: `${figure(typical)} s (${isLowerBound ? "over " : ""}${figure(longest)} s)${share}`,
+    text: `${figure(typical)} s (${isLowerBound ? "over " : ""}${figure(longest)} s)${share}${gap}`,
     value: typical,
   };
 }
@@ -90,6 +93,6 @@ export function worstOutage(study: Study, own: Rated | undefined): string[] {
   const target = scheduledIn(own, entry)?.target;
   const cause = `${entry === undefined ? "a" : "the"} ${fault}${ofTargets(target ? [target] : [])}`;
   return [
-    `With ${mentionOf(study, own)}, ${cause} stops the service for ${figure(typical)} s (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
+    `With ${mentionOf(study, own)}, ${cause} stops the service for a median of ${figure(typical)} s (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
   ];
 }

@@ -1,4 +1,6 @@
 /** The form of an answer, and the phrases that several kinds of answer share. */
+import { LEVEL } from "../../../metrics/statistics/paired.ts";
+import type { Comparison } from "../../../metrics/statistics/ratio.ts";
 import { mentionOf } from "../labels.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
@@ -50,6 +52,33 @@ export function unequalFailures(study: Study, some: readonly Rated[]): string | 
   const [least, most] = [sorted[0], sorted.at(-1)];
   if (!least || !most || lost(most) - lost(least) <= NOTABLE_FAILURES) return undefined;
   return `${figure(100 * lost(most))}% of the requests failed or timed out with ${mentionOf(study, most)}, against ${figure(100 * lost(least))}% with ${mentionOf(study, least, most)}`;
+}
+
+/** Nobody waits for more seeds than this. */
+const MOST_ADVISED_SEEDS = 200;
+/** A ratio below this, in either direction, is called a small difference. */
+const SMALL_RATIO = 1.5;
+
+type Undecided = Omit<Comparison, "verdict">;
+
+/** Whether a decision would take so many runs that the interval of the ratio is the more useful answer. */
+export function isOutOfReach({ seedsNeeded = 0, ratio, confidence }: Undecided): boolean {
+  return (
+    seedsNeeded > MOST_ADVISED_SEEDS && confidence >= 1 - LEVEL && ratio.low > 0 && ratio.high < Infinity
+  );
+}
+
+/** The sentences that say how large a difference can be. */
+export function knownRatio(
+  study: Study,
+  metric: string,
+  { ratio }: Undecided,
+  own: Rated,
+  other: Rated,
+): string {
+  const size =
+    Math.max(ratio.high, 1 / ratio.low) < SMALL_RATIO ? "small" : "small beside the variation between runs";
+  return `Any difference is ${size}: with ${mentionOf(study, own)}, the ${subjectOf(metric)} is ${figure(ratio.low)} to ${figure(ratio.high)} times that with ${mentionOf(study, other, own)}. A decision would take over ${MOST_ADVISED_SEEDS} runs each.`;
 }
 
 /** A sentence with a leading space, or nothing if no number of `seeds` would decide. A study that ran out of time first needs the budget that it names. */
