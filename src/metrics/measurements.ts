@@ -75,8 +75,8 @@ export function meanOfOutages(
 }
 
 /** Whether no request was served after the fault, and none was seen to fail, so that its outage is unknown. */
-export function isUnobserved({ length, isOpen }: Pick<Duration, "length" | "isOpen">): boolean {
-  return length === 0 && isOpen;
+export function isUnobserved({ length, most }: Duration): boolean {
+  return length === 0 && most === Infinity;
 }
 
 /** The mean of the outages that faults have caused. An outage that spans several faults counts once. */

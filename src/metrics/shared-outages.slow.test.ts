@@ -36,18 +36,20 @@ it("an outage under two simultaneous kills belongs to both", async () => {
   expect(second).toBe(first);
 });
 
-it("a fault after which only its victim was asked has no outage figure", async () => {
-  const faultSchedule = [{ at: 1.5, fault: "pause", target: "n3" }];
+it.each([
+  ["n3", {}],
+  ["n2", { outage: { value: 0 }, "longest-outage": { value: 0 } }],
+])("if only n3 is asked after a pause of %s, the outages are %j", async (target, samples) => {
+  const load = { workload: "set", workloadOptions: { reads: 0 }, rate: 1, arrivalProcess: "steady" };
   const plan = {
-    workload: "set",
+    ...load,
     nodes: 3,
-    rate: 1,
-    arrivalProcess: "steady",
-    duration: 3,
+    duration: 6,
     seed: 1,
-    faultSchedule,
+    faultSchedule: [{ at: 4.5, fault: "pause", target }],
   };
   const measured = new Measured(await runInMemory(plan, builtins), { skipsHarmlessFaults: true });
-  expect(measured.faults).toHaveLength(1);
-  expect(measured.samples(["outage", "mean-outage", "longest-outage"])).toEqual({});
+  const found = measured.samples(["outage", "longest-outage"]);
+  expect(found).toMatchObject(samples);
+  expect(Object.keys(found)).toEqual(Object.keys(samples));
 });

@@ -103,9 +103,10 @@ export function networkOfPlans(plans: readonly PlanInput[]): string {
 
 /** What the fault `delay` adds to each message that it hits. */
 function delayWords(plans: readonly PlanInput[]): string[] {
-  const scheduled = plans.flatMap(({ faultSchedule = [] }) =>
-    faultSchedule.filter(({ fault }) => fault === "delay"),
-  );
+  const scheduled = plans
+    .map(playOf)
+    .flatMap((play) => (play.kind === "load" && play.schedule) || [])
+    .filter(({ fault }) => fault === "delay");
   if (scheduled.length === 0 && !plans.some(({ faults }) => faults?.includes("delay"))) return [];
   const [delays, jitters] = ["delayMs", "jitterMs"].map((field) =>
     scheduled.map(({ value }) => Object(value)[field]),

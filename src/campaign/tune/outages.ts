@@ -53,11 +53,12 @@ export function outagesOfRun(measured: Measured, plan: Plan): InjectionOutage[] 
     const [entry] = entries.get(span.fault)?.shift() ?? [];
     if (!measured.faults.includes(span)) return [];
     const { length, isOpen, isShared } = ownOutageOf(measured, span);
+    const isLowerBound = length > 0 ? isOpen : !isShared && isUnobserved(measured.outageOf(span));
     return {
       fault: span.fault,
       ...(entry !== undefined && { entry }),
       seconds: length / SECOND,
-      ...(isOpen && { isLowerBound: true }),
+      ...(isLowerBound && { isLowerBound }),
       ...(isShared && { isShared }),
     };
   });
@@ -69,10 +70,7 @@ export function outagesByFault(all: readonly InjectionOutage[]): FaultOutages[] 
     .map((same): FaultOutages => {
       const { fault, entry } = same[0] as InjectionOutage;
       const lengths = same.flatMap(({ seconds }) => (seconds > 0 ? seconds : []));
-      const unobserved = same.filter(
-        ({ seconds, isLowerBound = false, isShared }) =>
-          !isShared && isUnobserved({ length: seconds, isOpen: isLowerBound }),
-      ).length;
+      const unobserved = same.filter(({ seconds, isLowerBound }) => isLowerBound && seconds === 0).length;
       return {
         fault,
         ...(entry !== undefined && { entry }),
