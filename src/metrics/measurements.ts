@@ -2,6 +2,7 @@
 
 import type { WatchSignature } from "../../checkers/watch/signature.ts";
 import { notesIn } from "../../core/cluster/client-notes.ts";
+import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
@@ -75,13 +76,16 @@ export function meanOfOutages(
 }
 
 /** Whether no request was served after the fault, and none was seen to fail, so that its outage is unknown. */
-export function isUnobserved({ length, most }: Duration): boolean {
-  return length === 0 && most === Infinity;
+export function isUnobserved(measured: Measured, fault: FaultSpan): boolean {
+  const { length, isOpen } = measured.outageOf(fault);
+  const isServed = ({ type, invokeTime }: Operation): boolean => type === "ok" && invokeTime >= fault.doneBy;
+  return length === 0 && isOpen && !measured.operations.some(isServed);
 }
 
 /** The mean of the outages that faults have caused. An outage that spans several faults counts once. */
 export function meanOutage(measured: Measured): Sample | undefined {
-  const all = measured.faults.map((fault) => measured.outageOf(fault)).filter((each) => !isUnobserved(each));
+  const observed = measured.faults.filter((fault) => !isUnobserved(measured, fault));
+  const all = observed.map((fault) => measured.outageOf(fault));
   const interruptions = new Set(all.filter(({ length }) => length > 0));
   return meanOfOutages(measured, interruptions.size > 0 ? [...interruptions] : all);
 }

@@ -72,15 +72,15 @@ export function networksOf(study: {
 
 /**
  * Turns off the noise that helps other runs to find bugs, so that the figures follow from the conditions that the study
- * declares. A plan keeps its own `network.steady` and `disk.steady`. Real nodes get simulated disks under a disk fault.
+ * declares. Only the settings that the study has `given` turn it on. Under a disk fault, real nodes have such disks too.
  */
-export function steadied(plan: PlanInput, network: string): PlanInput {
+export function steadied(plan: PlanInput, network: string, given: PlanInput): PlanInput {
   // A stored script may depend on the timing with which it was found.
   if (network === "lan" && playOf(plan).kind !== "load") return plan;
   return {
     ...plan,
-    ...(isDeterministic(plan) && { network: { steady: true, ...plan.network } }),
-    disk: { steady: true, ...plan.disk },
+    ...(isDeterministic(plan) && { network: { ...plan.network, steady: given.network?.steady ?? true } }),
+    disk: { ...plan.disk, steady: given.disk?.steady ?? true },
   };
 }
 

@@ -53,7 +53,7 @@ export function outagesOfRun(measured: Measured, plan: Plan): InjectionOutage[] 
     const [entry] = entries.get(span.fault)?.shift() ?? [];
     if (!measured.faults.includes(span)) return [];
     const { length, isOpen, isShared } = ownOutageOf(measured, span);
-    const isLowerBound = length > 0 ? isOpen : !isShared && isUnobserved(measured.outageOf(span));
+    const isLowerBound = length > 0 ? isOpen : !isShared && isUnobserved(measured, span);
     return {
       fault: span.fault,
       ...(entry !== undefined && { entry }),

@@ -205,7 +205,7 @@ export function candidatesOf(
       return {
         network: name,
         setting,
-        plan: steadied(plan, name),
+        plan: steadied(plan, name, planOf([study.base, paths], source)),
         weather: networkFaults,
         ...(isRamped && { ramp: { hasFixedClients } }),
       };
