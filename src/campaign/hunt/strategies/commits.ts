@@ -10,7 +10,7 @@ import { drawTrial } from "./random.ts";
 import type { Strategy } from "./strategy.ts";
 
 /** The choices that are not left to chance, by the labels of `drawPlan`. */
-const BUSY = { rate: 50, duration: 5, "fault-interval": 0.5, concurrency: 10 };
+const BUSY = { rate: 50, duration: 5, "fault-interval": 0.5, concurrency: 10, latency: 1, loss: 0 };
 /** How many trials the strategy makes. After those, the fault is drawn like any other. */
 const TRIALS = { least: 1, perWorkload: 2 };
 
