@@ -52,6 +52,16 @@ it("does not take 0 for a precise figure if too few requests were due", () => {
   expect([outage(0).length, isPrecise(outage(0))]).toEqual([0, true]);
 });
 
+it("never gives a precise 0 for an outage within the spread of the latency, but does for a harmless fault", () => {
+  const random = seededRandom(2);
+  const isNone = (length) => {
+    const timeline = timelineWith((at) => holding(0.6 + 0.6 * random.next(), length)(at));
+    const outage = timeline.outageOf(timeline.faults[0]);
+    return outage.length === 0 && isPrecise(outage);
+  };
+  for (let i = 0; i < 10; i++) expect([isNone(0.8), isNone(0.6), isNone(0)]).toEqual([false, false, true]);
+});
+
 it("does not take 0 for a precise figure if a slow start has made the tail too long to compare with", () => {
   const outage = (length) => {
     const timeline = timelineWith((at) => holding(at < 4 ? 1.4 : 0.3, length)(at));

@@ -37,10 +37,26 @@ export function withBriefOutages(proven: readonly Outage[], setting: Setting): r
   return all;
 }
 
-/** Whether a slow system left an unusual gap after `time`. If its latency varies much, no request in it need be late. */
-export function hasUnusualGap(time: Nanos, firstFault: Nanos, all: readonly Track[]): boolean {
+/** Whether a slow system may have had an outage after `time` that the spread of its latency hides. */
+export function mayHideOutage(time: Nanos, firstFault: Nanos, all: readonly Track[]): boolean {
   const tracks = workingAmong(all);
   if (!tracks.some(({ latency }) => isSlow(latency))) return false;
+  return hasUnusualGap(time, firstFault, tracks) || tracks.some((each) => hasSpike(time, firstFault, each));
+}
+
+/** Whether requests took far longer just after `time` than before the first fault, and than a little later. */
+function hasSpike(time: Nanos, firstFault: Nanos, { late, latency, tail }: Track): boolean {
+  const window = patienceFor(latency);
+  const slowest = (from: Nanos, until: Nanos): Nanos =>
+    between(late, "sent", from, until).reduce((most, { sent, ended }) => Math.max(most, ended - sent), tail);
+  const usual = Math.max(
+    slowest(firstFault - UNUSUAL.windows * window, firstFault - tail),
+    slowest(time + window, time + 2 * window),
+  );
+  return slowest(time - tail, time + window) > usual + HANG.least + tail - latency;
+}
+
+function hasUnusualGap(time: Nanos, firstFault: Nanos, tracks: readonly Track[]): boolean {
   const before = gapsIn(
     { from: firstFault - UNUSUAL.windows * windowOf(tracks), until: firstFault },
     tracks,

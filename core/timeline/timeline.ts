@@ -7,7 +7,7 @@ import { type FaultSpan, faultSpans, fields, strings } from "../history/fault-sp
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import { hasUnusualGap } from "./brief-outages.ts";
+import { mayHideOutage } from "./brief-outages.ts";
 import { caughtUpAt } from "./catch-up.ts";
 import { withoutHabits } from "./habits.ts";
 import { periodsWithoutMajority, victimsOf } from "./majority.ts";
@@ -97,7 +97,7 @@ export class Timeline {
     const possible = this.possibleOutages.filter(isOwn);
     const isUnresolved =
       possible.some((each) => each.isUnresolved) ||
-      hasUnusualGap(doneBy, this.faults[0]?.from ?? from, this.tracks);
+      mayHideOutage(doneBy, this.faults[0]?.from ?? from, this.tracks);
     return {
       length: 0,
       least: 0,

@@ -76,10 +76,16 @@ export function meanOfOutages(
 }
 
 /** Whether no request was served after the fault, and none was seen to fail, so that its outage is unknown. */
-export function isUnobserved(measured: Measured, fault: FaultSpan): boolean {
+function isUnobserved(measured: Measured, fault: FaultSpan): boolean {
   const { length, isOpen } = measured.outageOf(fault);
   const isServed = ({ type, invokeTime }: Operation): boolean => type === "ok" && invokeTime >= fault.doneBy;
   return length === 0 && isOpen && !measured.operations.some(isServed);
+}
+
+/** Whether the requests leave open if the fault has caused an outage at all. */
+export function isOutageUnknown(measured: Measured, fault: FaultSpan): boolean {
+  const { length, isUnresolved } = measured.outageOf(fault);
+  return (length === 0 && isUnresolved === true) || isUnobserved(measured, fault);
 }
 
 /** The mean of the outages that faults have caused. An outage that spans several faults counts once. */

@@ -10,6 +10,7 @@ import { type Interval, median, sumOf } from "../../core/statistics.ts";
 import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
 import {
   AFTERMATH,
+  isOutageUnknown,
   latency,
   leasesLost,
   meanOfOutages,
@@ -149,11 +150,10 @@ const TABLE = {
     awaits: "outage",
     measure(measured) {
       const { timeline, faults } = measured;
-      const outage =
-        timeline.longestOutage ??
-        faults.map((fault) => timeline.outageOf(fault)).find(({ isUnresolved }) => isUnresolved);
-      if (outage) return meanOfOutages(measured, [outage]);
-      return faults.length > 0 && meanOutage(measured) === undefined ? undefined : { value: 0 };
+      if (timeline.longestOutage) return meanOfOutages(measured, [timeline.longestOutage]);
+      if (faults.length > 0 && meanOutage(measured) === undefined) return undefined;
+      const isUnknown = faults.some((fault) => isOutageUnknown(measured, fault));
+      return { value: 0, ...(isUnknown && { isLowerBound: true, isRough: true }) };
     },
   },
   recovery: {

@@ -7,7 +7,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { playOf } from "../../../core/script/play.ts";
 import { median, pValue, sumOf } from "../../../core/statistics.ts";
 import type { Measured } from "../../metrics/measured.ts";
-import { isUnobserved } from "../../metrics/measurements.ts";
+import { isOutageUnknown } from "../../metrics/measurements.ts";
 import { ownOutageOf } from "../../metrics/shared-outages.ts";
 import { downtimeOf } from "../../metrics/statistics/ratio.ts";
 import type { Reading } from "./reading.ts";
@@ -32,7 +32,7 @@ export const FaultOutages = Subject.extend({
   /** How often the fault was injected, and how many of those injections interrupted the service. */
   injections: z.number(),
   interruptions: z.number(),
-  /** The injections after which no request was served, and none was seen to fail. Missing if there are none. */
+  /** The injections for which the requests do not show whether there was an outage. Missing if there are none. */
   unobserved: z.number().exactOptional(),
   /** The median and the maximum of those interruptions, in seconds. Both are 0 if there was none. */
   typical: z.number(),
@@ -53,7 +53,7 @@ export function outagesOfRun(measured: Measured, plan: Plan): InjectionOutage[] 
     const [entry] = entries.get(span.fault)?.shift() ?? [];
     if (!measured.faults.includes(span)) return [];
     const { length, isOpen, isShared } = ownOutageOf(measured, span);
-    const isLowerBound = length > 0 ? isOpen : !isShared && isUnobserved(measured, span);
+    const isLowerBound = length > 0 ? isOpen : !isShared && isOutageUnknown(measured, span);
     return {
       fault: span.fault,
       ...(entry !== undefined && { entry }),
