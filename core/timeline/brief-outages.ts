@@ -53,7 +53,7 @@ function hasSpike(time: Nanos, firstFault: Nanos, { late, latency, tail }: Track
     slowest(firstFault - UNUSUAL.windows * window, firstFault - tail),
     slowest(time + window, time + 2 * window),
   );
-  return slowest(time - tail, time + window) > usual + HANG.least + tail - latency;
+  return slowest(time - tail, time + window) > usual + Math.max(HANG.least, (tail - latency) / 2);
 }
 
 function hasUnusualGap(time: Nanos, firstFault: Nanos, tracks: readonly Track[]): boolean {
