@@ -13,6 +13,8 @@ const REPLY = /resp|repl(y|ies)|result|res$|ack$/i;
 /** Words of stores that have a type of reply for each outcome. They never decide which outcome it is. */
 export const REFUSAL = /reject|den(y|ied)|refus|declin|fail|nack|conflict/i;
 const CONSENT = /accept|grant|succe|voted|ok$/i;
+const AGREEMENT = /yes|agree|approv|flushed|synced|stored|persisted|^(vote|result)$/i;
+const NEGATION = /^(un|dis|no)|[-_ ](un|dis|no)|[a-z](Un|Dis|No)/;
 const REQUEST = /(vote|append|entries|entry|heartbeat)[-_ ]?(request|req|args|rpc|message|msg)?$/i;
 
 /** The message's type if that says what it is, or else the end of its route. */
@@ -26,6 +28,11 @@ function labelOf(message: Message): string {
 function rpcIn(label: string): Rpc | undefined {
   if (/snapshot/i.test(label)) return "snapshot";
   return /vote/i.test(label) ? "vote" : /append|heartbeat/i.test(label) ? "append" : undefined;
+}
+
+/** Whether the name of a flag or of a type says yes. A name such as "vote_reply" suits a refusal too. */
+export function namesConsent(name: string): boolean {
+  return (CONSENT.test(name) || AGREEMENT.test(name)) && !REFUSAL.test(name) && !NEGATION.test(name);
 }
 
 /** The RPC that the message's type or route names. */

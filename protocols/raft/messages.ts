@@ -6,7 +6,7 @@ import { hashLabel } from "../../core/runtime/random.ts";
 import type { Doubt } from "./breaches.ts";
 import type { RaftField, RaftProtocol } from "./declaration.ts";
 import { Fields, isTrue, type Message, numberIn, ownValuesOf, property } from "./fields.ts";
-import { isCertain, isPreVote, kindOf, OUTCOMES, REFUSAL, type Rpc, rpcOf } from "./kinds.ts";
+import { isCertain, isPreVote, kindOf, namesConsent, OUTCOMES, REFUSAL, type Rpc, rpcOf } from "./kinds.ts";
 import type { Position } from "./position.ts";
 
 export interface Entry extends Position {
@@ -166,16 +166,17 @@ export class Messages {
     };
   }
 
-  /** Returns the declaration that reads the message as a consent to this RPC, if it may be one. */
+  /** Returns the declaration that reads the message as a consent to this RPC, if one of its flags or its type says so. */
   advise(message: Message, rpc: "vote" | "append"): string | undefined {
     const { body, type, route, values } = message;
     if ((rpcOf(message) ?? rpc) !== rpc || REFUSAL.test(type || route)) return undefined;
-    const [flag] = [...values].find(([, value]) => value === true) ?? [];
+    const [flag] = [...values].find(([name, value]) => value === true && namesConsent(name)) ?? [];
     const [key] = Object.entries(body).find(([, value]) => value === type) ?? [];
-    const test = key ? `message${property(key)} === ${JSON.stringify(type)}` : "…";
+    const test = key && namesConsent(type) && `message${property(key)} === ${JSON.stringify(type)}`;
+    if (!flag && !test) return undefined;
     const reader = flag ? JSON.stringify(flag) : `(message) => ${test}`;
     const line = `fields: { ${OUTCOMES[rpc]}: ${finished(reader)} } in protocol`;
-    if (flag || (key && rpcOf(message))) this.advice.set(OUTCOMES[rpc], line);
+    if (flag || rpcOf(message)) this.advice.set(OUTCOMES[rpc], line);
     return line;
   }
 

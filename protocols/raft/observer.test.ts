@@ -1,9 +1,11 @@
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { describe, expect, it } from "vitest";
+import type { Verdict } from "../../core/checker.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { FrameType, PREFACE } from "../http2/frames.ts";
 import { type RaftProtocol, raftOf, withQuorum } from "./declaration.ts";
 import { BEAT, VOTE, Wire } from "./testing/wire.ts";
+import { coversVotesOrLogs } from "./verdict.ts";
 
 function withLength(message: object): Buffer {
   // The length is the byte of a brace.
@@ -230,5 +232,25 @@ describe("a declaration", () => {
     const system = { name: "kv", protocol: "raft" } as const;
     expect(withQuorum(system)).toMatchObject({ quorum: "majority" });
     expect(withQuorum({ ...system, quorum: "all" }).quorum).toBe("all");
+  });
+});
+
+describe("the advice on a reply without voteGranted", () => {
+  const withReply = (reply: object): Wire =>
+    new Wire()
+      .post("ab", "/vote", { term: 1, ...VOTE }, { term: 1, ...reply })
+      .post("ab", "/append", { term: 1, ...BEAT }, { term: 1, success: true });
+  const remedyFor = (reply: object): string | undefined =>
+    withReply(reply).verdict.notCompared?.find(({ what }) => what === "one vote per term")?.remedy;
+
+  it.each([{ type: "vote_reply", vote: "x" }, { rejected: true }, { notGranted: true }, { isLearner: true }])(
+    "has no mapping for %j, which may be a refusal",
+    (reply) => expect(remedyFor(reply)).toBe("Declare protocol.fields.voteGranted."),
+  );
+  it("names the flag that says yes", () =>
+    expect(remedyFor({ isLearner: true, granted: true })).toContain('voteGranted: "granted"'));
+  it("goes with a verdict that covers neither votes nor logs", () => {
+    const covers = (reply: object): boolean => coversVotesOrLogs(withReply(reply).verdict as Verdict);
+    expect([covers({ vote: "x" }), covers({ voteGranted: true })]).toEqual([false, true]);
   });
 });

@@ -137,6 +137,12 @@ export function isOfWire({ checker, evidence }: Verdict): boolean {
   return checker === RAFT_INVARIANTS && Object(evidence).isOnWire === true;
 }
 
+/** Whether a verdict on the messages covers the rules of votes or those of logs, and not only those of terms. */
+export function coversVotesOrLogs({ notCompared = [] }: Verdict): boolean {
+  const rules = [RULES["double vote"], RULES["log mismatch"]];
+  return rules.some(({ rule }) => !notCompared.some(({ what }) => what === rule));
+}
+
 /** Why the messages have shown no leader. */
 function whyUnread({ messages: { fields }, sightings, protocol }: Observed): Omission {
   const { bytes, samples, lacksSchema, hasVotes } = sightings;

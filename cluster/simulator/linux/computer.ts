@@ -54,7 +54,10 @@ export interface Neighbourhood {
 }
 
 /** Sees the system calls of the nodes, among them all that look up a file. */
-export type CallWatcher = Pick<Computer, "beforeCall" | "onCall">;
+export type CallWatcher = Pick<Computer, "beforeCall" | "onCall"> & {
+  /** The name that the watched machines have in place of their own. */
+  readonly hostname?: string;
+};
 
 interface CallRecorder {
   requested(node: string, end: End, length: number, locate: Locate | undefined): void;
@@ -91,7 +94,7 @@ export class LinuxComputer implements Computer {
       (node) => `${wire.addresses.of(node)} ${hostNames(node).join(" ")}`,
     );
     this.#name = name;
-    this.hostname = project?.hostname ?? name;
+    this.hostname = project?.hostname ?? around.watcher?.hostname ?? name;
     this.#sites = project && {
       go: new GoSites(name),
       python: new PythonSites(directoryOf(name), project),

@@ -2,6 +2,7 @@
  * Records what a shell script does, from the system calls of its processes: which commands it runs, and which files and
  * ports each of them uses. Nothing is parsed, so loops, functions, variables and further scripts need no rules.
  */
+import { isUtf8 } from "node:buffer";
 import fs from "node:fs";
 import { basename, dirname } from "node:path";
 import { unlessThrown } from "../../../core/attempt.ts";
@@ -31,6 +32,12 @@ export interface TracedCommand {
   readonly log: string;
   /** What it has read from its standard input. */
   input: string;
+  /** The beginning of what it has written to its standard output. */
+  output: string;
+  /** Whether it has drawn enough random bytes for a key. */
+  isRandom?: boolean;
+  /** The files that a random command has left, by their paths. Undefined if one is large, or is no regular file. */
+  results?: ReadonlyMap<string, { readonly bytes: Buffer; readonly mode: number }> | undefined;
   /** Undefined while it runs, and negative if a signal has ended it. */
   code?: number;
   /** The files that it has looked up, those that it has changed, and the folders that it has made. */
@@ -52,6 +59,8 @@ export interface TracedText {
   readonly offset: number;
   /** What followed those bytes when a command first looked at the file. Undefined if none has. */
   text?: string;
+  /** Whether the bytes are no text, such as those of a key, so that `text` has them encoded. */
+  isBase64?: boolean;
 }
 
 /** These only pass a command on. */
@@ -59,6 +68,8 @@ const TRANSPARENT = /^((ba|da|k|z)?sh|env|nohup|setsid|stdbuf|nice|xargs|timeout
 const CHANGING = /^(creat|rmdir|unlink|link|rename|truncate|f?chmod)(at2?)?$/;
 const VOLATILE = /^$|^\/(dev|proc|sys)(\/|$)/;
 const [AF_UNIX, MOST_BYTES] = [1, 256 * 1024];
+/** The C library draws fewer random bytes than this in every process. */
+const SHORTEST_KEY = 16;
 const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
 
 export class ScriptTrace implements CallWatcher {
@@ -66,9 +77,16 @@ export class ScriptTrace implements CallWatcher {
   readonly events: (TracedCommand | TracedText)[] = [];
   /** The variables with which the script's shell began. */
   env: Variables | undefined;
+  /** The script means all its servers by this name, and nodes find each other under no other common name. */
+  readonly hostname = "localhost";
+  /** The paths that a shell has looked up without opening them, as `[ -e db ]` does. */
+  readonly tested = new Set<string>();
+  /** The files that any process has opened to read what they hold. */
+  readonly loaded = new Set<string>();
   readonly #project: string;
   /** A process without a command is one of the script's shells. */
   readonly #commands = new Map<Process, TracedCommand | undefined>();
+  readonly #inputs = new Map<TracedCommand, unknown>();
   readonly #unread = new Map<string, TracedText>();
   /** Who listens at each TCP port, and at each path. */
   readonly #listeners = new Map<number | string, TracedCommand>();
@@ -122,9 +140,18 @@ export class ScriptTrace implements CallWatcher {
       return () => command.writes.add(path);
     }
     if (call === "read" && argument(0) === 0 && thread.process.onEnd !== undefined) {
+      // A program such as dd may put a file of its own in the place of its input.
+      if (inputOf(thread) !== this.#inputs.get(command)) return undefined;
       const address = argument(1);
       return (length) => {
         if (command.input.length < MOST_BYTES) command.input += thread.read(address, length);
+      };
+    }
+    if (call === "getrandom" && argument(1) >= SHORTEST_KEY) command.isRandom = true;
+    if (/^writev?$/.test(call) && argument(0) === 1 && command.output.length < MOST_BYTES) {
+      const bytes = call === "write" ? thread.read(argument(1), argument(2)) : gathered(thread);
+      return (length) => {
+        command.output += bytes.subarray(0, length || undefined);
       };
     }
     if (call === "listen" || call === "bind" || call === "connect")
@@ -153,6 +180,7 @@ export class ScriptTrace implements CallWatcher {
       log: targetOf(`${task.proc}/fd/2`) ?? "",
       // Linux itself serves the reads of a regular file.
       input: smallFile(`${task.proc}/fd/0`)?.toString() ?? "",
+      output: "",
       reads: new Set(),
       writes: new Set(),
       folders: new Set(),
@@ -160,14 +188,29 @@ export class ScriptTrace implements CallWatcher {
       sockets: new Set(),
       calls: new Set(),
     };
+    this.#inputs.set(command, inputOf(thread));
     return () => {
       this.events.push(command);
       this.#commands.set(process, command);
       for (const path of [cwd, file]) this.#reads(command, path);
       process.onEnd = (status) => {
         command.code = status & 0x7f ? -(status & 0x7f) : status >> 8;
+        if (command.isRandom) command.results = this.#resultsOf(command);
       };
     };
+  }
+
+  #resultsOf({ writes }: TracedCommand): TracedCommand["results"] {
+    const results = new Map<string, { bytes: Buffer; mode: number }>();
+    for (const path of writes) {
+      const file = this.#root + resolved(this.#root, path, false);
+      const stats = statOf(file);
+      if (stats === undefined || stats.isDirectory()) continue;
+      const bytes = stats.isFile() ? smallFile(file) : undefined;
+      if (bytes === undefined) return undefined;
+      results.set(path, { bytes, mode: stats.mode & 0o777 });
+    }
+    return results;
   }
 
   #lookup(thread: Thread, call: string, command: TracedCommand | undefined): (() => void) | undefined {
@@ -177,8 +220,12 @@ export class ScriptTrace implements CallWatcher {
       pathAt(thread, width === 1 ? AT_FDCWD : argument(start), argument(start + width - 1));
     // Without a path, the call is about a descriptor, such as that of the standard output.
     const path = thread.path(argument(width - 1)) && pathOf(0);
+    const isOpening = call.startsWith("open");
+    if (command && isOpening && /^\/dev\/u?random$/.test(path)) command.isRandom = true;
     if (VOLATILE.test(path)) return undefined;
-    const flags = call.startsWith("open") ? argument(width) : 0;
+    const flags = isOpening ? argument(width) : 0;
+    if (isOpening && !(flags & (O_WRONLY | O_TRUNC))) this.loaded.add(path);
+    if (command === undefined && /stat|access/.test(call)) this.tested.add(path);
     if (command === undefined) return flags & O_CREAT ? this.#redirection(path, flags) : undefined;
     this.#reads(command, path);
     // A folder that is left from a start by hand is missing in a fresh checkout.
@@ -208,7 +255,7 @@ export class ScriptTrace implements CallWatcher {
     if (unread === undefined || path === command.log) return;
     this.#unread.delete(path);
     const bytes = smallFile(this.#root + path);
-    if (bytes !== undefined) unread.text = bytes.subarray(unread.offset).toString();
+    if (bytes !== undefined) Object.assign(unread, contentOf(bytes.subarray(unread.offset)));
   }
 
   #socketCall(thread: Thread, call: string, command: TracedCommand): (() => void) | undefined {
@@ -238,8 +285,27 @@ export class ScriptTrace implements CallWatcher {
   }
 }
 
+function inputOf(thread: Thread): unknown {
+  return unlessThrown(() => thread.file(0));
+}
+
+/** The fields of a TracedText that has these bytes. */
+export function contentOf(bytes: Buffer): Pick<TracedText, "text" | "isBase64"> {
+  return isUtf8(bytes) && !bytes.includes(0)
+    ? { text: bytes.toString() }
+    : { text: bytes.toString("base64"), isBase64: true };
+}
+
 function lineageOf({ parent, pid }: Process): number[] {
   return [...(parent ? lineageOf(parent) : []), pid];
+}
+
+/** The bytes of the present call of `writev`. */
+function gathered(thread: Thread): Buffer {
+  const count = thread.task.argument(2);
+  const vectors = thread.read(thread.task.argument(1), 16 * count);
+  const partAt = (at: number): Buffer => thread.read(longAt(vectors, at), longAt(vectors, at + 8));
+  return Buffer.concat(Array.from({ length: count }, (_, i) => partAt(16 * i)));
 }
 
 function smallFile(file: string): Buffer | undefined {

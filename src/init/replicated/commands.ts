@@ -20,6 +20,13 @@ interface FoundNode {
   readonly program?: Program;
 }
 
+/** A text in the nodes' programs that holds for one run only. The definition refuses to run until the user replaces it. */
+export interface Gap {
+  readonly text: string;
+  /** It completes the sentence "the definition cannot …". */
+  readonly what: string;
+}
+
 export interface FoundCluster {
   /** Where the nodes were found, for the output. */
   readonly source: string;
@@ -42,6 +49,7 @@ export interface FoundCluster {
   readonly isExcerpt?: boolean;
   /** The PATH with which the start script ran, if the nodes are the servers of one. */
   readonly scriptPath?: string;
+  readonly gaps?: readonly Gap[];
   /** Whether the commands were typed, so that no file has them. */
   readonly isTyped?: boolean;
 }

@@ -27,6 +27,8 @@ const TRIAL_FILE = "faultline.trial.mjs";
 /** A step of a Dockerfile that would look for Faultline's tarball, which the image does not have. */
 const INSTALLING = /^\s*RUN\b.*\b(npm (ci|i|install)|pnpm|yarn)\b/im;
 
+const UNREADABLE_RAFT = `the nodes' messages look like Raft's, but neither their votes nor their logs could be read, so protocol was left out; to check Raft's rules, declare protocol.fields as in docs/guides/raft.md`;
+
 const FILL_IN = `const fillIn = (what) => {
   throw new UsageError(\`the definition cannot \${what} yet; complete the lines marked FILL IN in faultline.config.mjs\`);
 };`;
@@ -59,11 +61,12 @@ export async function replicatedStore(
   // The project has been built by now.
   const configOf = (client: Client, ports: readonly number[]): string =>
     config(name, { ...cluster, build: undefined }, client, ports, trial);
-  const protocol = trial.speaksRaft
-    ? proto.length > 0
-      ? `{ name: "raft", proto: ${literal(proto)} }`
-      : '"raft"'
-    : undefined;
+  const protocol =
+    trial.raft === "checked"
+      ? proto.length > 0
+        ? `{ name: "raft", proto: ${literal(proto)} }`
+        : '"raft"'
+      : undefined;
   const { client, ports } = trial.routes
     ? { client: httpClientOf(trial.routes), ports: trial.routes.ports }
     : await withoutRoutes(tree, cluster, trial, configOf);
@@ -87,6 +90,7 @@ export async function replicatedStore(
     ...(isStartable ? [] : [["to do", "say what a node runs: the first line marked FILL IN"] as const]),
     ...client.notes,
     ...(protocol ? [["protocol", "the nodes' messages were read as Raft's"] as const] : []),
+    ...(trial.raft === "unreadable" ? [["unsure", UNREADABLE_RAFT] as const] : []),
   ];
   const files = new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial, protocol)]]);
   // The next init then needs no answers.
@@ -196,12 +200,13 @@ async function readsBack(text: string, [port]: readonly number[]): Promise<boole
 }
 
 /** What a script has filled in on this machine has to be filled in again wherever the definition runs. */
-function expressionsOf({ scriptPath, variables = {} }: FoundCluster): Expressions {
+function expressionsOf({ scriptPath, variables = {}, gaps = [] }: FoundCluster): Expressions {
   if (scriptPath === undefined) return new Map();
   const secrets = Object.entries(variables).filter(([, value]) => value.length >= SHORTEST_SECRET);
   return new Map([
     [process.cwd(), "process.cwd()"],
     [scriptPath, "process.env.PATH"],
+    ...gaps.map(({ text, what }) => [text, `fillIn(${literal(what)}) /* FILL IN */`] as const),
     ...secrets.map(([name, value]) => [value, `variables[${literal(name)}]`] as const),
   ]);
 }
@@ -242,7 +247,7 @@ function config(
         ["defaults", `{ place: "simulated", nodes: ${count} }`],
         ["program", `({ id }) => ({ ...${program}, exposesLocalhost: true, worksIn: "project" })`],
       ];
-  const isUnfinished = client.isUnfinished || !isStartable;
+  const isUnfinished = client.isUnfinished || !isStartable || Boolean(cluster.gaps?.length);
   const imported = [
     "defineConfig",
     "defineSystem",

@@ -1,29 +1,27 @@
 /** Divides what a start script has done on one machine among its servers, so that each becomes a node with a machine of its own. */
-import { basename, dirname, relative, resolve } from "node:path";
+import { basename, relative, resolve } from "node:path";
 import { join as shellLine } from "shlex";
-import { isFile } from "../../../cluster/files.ts";
 import type { Program } from "../../../cluster/services/program.ts";
 import { isInside } from "../../../cluster/services/start/project.ts";
-import type {
-  ScriptTrace,
-  TracedCommand,
-  TracedText,
-} from "../../../cluster/simulator/linux/script-trace.ts";
+import type { ScriptTrace, TracedCommand } from "../../../cluster/simulator/linux/script-trace.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { Note } from "../application/server.ts";
 import { type FoundCluster, stemOf } from "./commands.ts";
+import { addedTo, changesOf, commandOf, type Event, isLocalTo, removedBy, uses } from "./script-events.ts";
+import { copiesOf, isCopyable, notesOnCopies } from "./script-secrets.ts";
+import { gapsIn, isCopiedInto, withFreshValues } from "./script-values.ts";
 
-type Event = TracedCommand | TracedText;
-type Variables = TracedCommand["env"];
-
-/** Every shell sets these for itself. */
-const OF_SHELL = /^(_|PWD|OLDPWD|SHLVL|BASH_FUNC_.*)$/;
-
-/** `root` is the folder in which the script has run. */
-export function nodesIn(trace: ScriptTrace, root: string): Pick<FoundCluster, "nodes"> & { notes: Note[] } {
-  const { events, commands } = trace;
-  const servers = serversAmong(commands);
+/** `root` is the folder in which the script has run, and `source` is the text of the project's scripts. */
+export function nodesIn(
+  trace: ScriptTrace,
+  root: string,
+  source: string,
+): Required<Pick<FoundCluster, "nodes" | "notes" | "gaps">> {
+  const servers = serversAmong(trace.commands);
+  const texts = servers.map(({ words }) => shellLine([...words]));
+  const events = withFreshValues(trace.events, servers, root, source);
+  const commands = events.filter((event) => "words" in event);
   const position = (event: Event): number => events.indexOf(event);
   const steps = commands.filter((command) => !servers.includes(command));
   const requests = lastOfEach(
@@ -56,20 +54,46 @@ export function nodesIn(trace: ScriptTrace, root: string): Pick<FoundCluster, "n
   const setups = hostsOf(
     requests.filter((request) => !ofServers.flat().includes(request)),
     servers,
-  );
+  ).map((own, i) => {
+    // A node repeats a request of another node if it needs the file with the response.
+    const needed = neededBy(own).filter((event) => !ofServers[i]?.includes(event));
+    return requests.filter((request) => own.includes(request) || needed.includes(request));
+  });
   const needs = setups.map((own, i) => [...(ofServers[i] ?? []), ...neededBy(own)]);
   // A server may first use a file long after its start, so what no server has used goes to all that start later.
   const unclaimed = preparations.filter(
     (event) => "words" in event && !needs.flat().includes(event) && !requests.includes(event),
   );
   const removals = steps.filter(({ words }) => basename(words[0] ?? "") === "rm" && words.length > 1);
-  const nodes = servers.map((server, i) => {
+  const owns = servers.map((server, i) => {
     const spare = unclaimed.filter((event) => position(event) < position(server)) as TracedCommand[];
-    const own = new Set([...(needs[i] ?? []), ...spare, ...neededBy(spare)]);
-    const awaited = servers.findLastIndex((other) => isUpAt(other, server.startedAt));
+    return [...(needs[i] ?? []), ...spare, ...neededBy(spare)];
+  });
+  // A random command has another result at each repetition. That matters if several nodes need the result, or if the
+  // definition has a copy of something that was made from it.
+  const kept = [...new Set([...servers, ...owns.flat(), ...setups.flat()])];
+  const origins = steps.filter((step) => isCopiedInto(kept, step, events, source));
+  const behindCopies = [...origins, ...neededBy(origins)];
+  const isShared = (step: TracedCommand, lists: readonly Event[][]): boolean =>
+    behindCopies.includes(step) || lists.filter((list) => list.includes(step)).length > 1;
+  const generators = steps.filter(
+    (step) => step.isRandom && kept.includes(step) && !requests.includes(step) && isShared(step, owns),
+  );
+  const copied = generators.filter(isCopyable);
+  const uncopied = generators.filter((step) => !copied.includes(step) && isShared(step, needs));
+  const nodes = servers.map((server, i) => {
+    const own = new Set(owns[i]);
+    const called = requests.filter((request) => own.has(request)).flatMap(({ calls }) => [...calls]);
+    const awaited = servers.findLastIndex(
+      (other, j) => isUpAt(other, server.startedAt) || (j < i && called.includes(other)),
+    );
     const early = removals.filter((removal) => position(removal) < position(server));
     const env = Object.fromEntries(addedTo(trace.env ?? {}, server.env));
-    const all = events.filter((event) => own.has(event) || early.includes(event as TracedCommand));
+    const all = events
+      .filter((event) => own.has(event) || early.includes(event as TracedCommand))
+      .flatMap((event) =>
+        "words" in event && copied.includes(event) ? copiesOf(event, server, root) : event,
+      );
     const program: Program = {
       ...preparationOf(all, server, root),
       command: commandOf({ ...server, input: "" }, server, root),
@@ -79,16 +103,18 @@ export function nodesIn(trace: ScriptTrace, root: string): Pick<FoundCluster, "n
       ...(awaited >= 0 && { startsAfter: [`n${awaited + 1}`] }),
     };
     return {
-      text: shellLine([...server.words]),
+      text: texts[i] as string,
       ports: [...new Set(portsOf(server).map(({ port }) => port))],
       program,
     };
   });
-  return { nodes, notes: [...unfinished(steps), ...oldData(servers, removals, root)] };
+  const stale = gapsIn(kept, events, servers, source);
+  const unshared = notesOnCopies(copied, uncopied, root);
+  return { nodes, notes: [...unfinished(steps), ...unshared, ...stale.notes], gaps: stale.gaps };
 }
 
 /** The last command that has listened at each address, and those like them that have failed before they could. */
-function serversAmong(commands: readonly TracedCommand[]): TracedCommand[] {
+export function serversAmong(commands: readonly TracedCommand[]): TracedCommand[] {
   const listeners = new Set(
     new Map(
       commands.flatMap((command) => [...command.ports.keys()].map((address) => [address, command])),
@@ -124,29 +150,12 @@ function lastOfEach(commands: readonly TracedCommand[]): TracedCommand[] {
   return commands.filter((_, i) => keys.lastIndexOf(keys[i] as string) === i);
 }
 
-function changesOf(event: Event): string[] {
-  return "path" in event ? [event.path] : [...event.writes, ...event.folders];
-}
-
-/** Whether the user has looked at a file that the event has changed, or at a file within a folder that it has made. */
-function uses(user: Event, event: Event): boolean {
-  const paths = "path" in user ? [user.offset > 0 ? user.path : dirname(user.path)] : [...user.reads];
-  const changes = new Set(changesOf(event));
-  const isChanged = (path: string): boolean =>
-    changes.has(path) || (path !== "/" && isChanged(dirname(path)));
-  return paths.some(isChanged);
-}
-
 /** For each server, the requests that its node sends. Nodes send theirs in turn, so the order stays where it can. */
 function hostsOf(requests: readonly TracedCommand[], servers: readonly TracedCommand[]): TracedCommand[][] {
   const hosts = servers.map((): TracedCommand[] => []);
   let latest = 0;
   for (const request of requests) {
-    // A Unix socket, or a file such as a generated token, exists only on the machine of its server.
-    const isLocalTo = (server: TracedCommand): boolean =>
-      request.calls.has(server) &&
-      [...request.reads].some((path) => server.sockets.has(path) || server.writes.has(path));
-    const local = servers.findIndex(isLocalTo);
+    const local = servers.findIndex((server) => request.calls.has(server) && isLocalTo(server, request));
     latest = Math.max(latest, local);
     hosts[local < 0 ? latest : local]?.push(request);
   }
@@ -169,10 +178,11 @@ function preparationOf(
     );
   for (const event of events) {
     if ("path" in event) {
-      const { path, offset, text = "" } = event;
-      if (offset === 0 && isInside(root, path) && !isTouched(path)) files.set(shown(path), text);
+      const { path, offset, text = "", isBase64 } = event;
+      if (offset === 0 && !isBase64 && isInside(root, path) && !isTouched(path)) files.set(shown(path), text);
       else {
-        init.push(["sh", "-c", `printf %s "$1" ${offset > 0 ? ">>" : ">"}"$0"`, shown(path), text]);
+        const sink = `${isBase64 ? "| base64 -d " : ""}${offset > 0 ? ">>" : ">"}`;
+        init.push(["sh", "-c", `printf %s "$1" ${sink}"$0"`, shown(path), text]);
         replayed.push(event);
       }
     } else if (basename(event.words[0] ?? "") === "rm") {
@@ -200,29 +210,6 @@ function preparationOf(
   return { hides: [...hides], files: Object.fromEntries(files), init };
 }
 
-function removedBy({ words, cwd }: TracedCommand): string[] {
-  return words.slice(1).flatMap((word) => (/^-|\*/.test(word) ? [] : resolve(cwd, word)));
-}
-
-/** With a shell where the step needs an input or another folder. It inherits the variables of the node's `server`. */
-function commandOf({ words, env, cwd, input }: TracedCommand, server: TracedCommand, root: string): string[] {
-  const added = addedTo(server.env, env).map((pair) => pair.join("="));
-  const command = added.length > 0 ? ["env", ...added, ...words] : [...words];
-  if (cwd === root && input === "") return command;
-  const folder = isInside(root, cwd) ? `./${relative(root, cwd)}` : cwd;
-  const entry = cwd === root ? "" : `cd ${shellLine([folder])} && `;
-  return [
-    "sh",
-    "-c",
-    ...(input === "" ? [`${entry}exec "$@"`, "sh"] : [`${entry}printf %s "$0" | "$@"`, input]),
-    ...command,
-  ];
-}
-
-function addedTo(usual: Variables, env: Variables): [string, string][] {
-  return Object.entries(env).filter(([name, value]) => usual[name] !== value && !OF_SHELL.test(name));
-}
-
 /** The requests that never succeeded, such as one to join the cluster. */
 function unfinished(steps: readonly TracedCommand[]): Note[] {
   return lastOfEach(steps.filter(({ calls }) => calls.size > 0))
@@ -231,20 +218,4 @@ function unfinished(steps: readonly TracedCommand[]): Note[] {
       "unsure",
       `${shellLine([...words])} ${code ? "failed" : "did not end"} in the simulator, and was left out; if the cluster needs it, add it to a node's setup`,
     ]);
-}
-
-/** The files of the project that servers have changed are usually left from a start by hand. */
-function oldData(
-  servers: readonly TracedCommand[],
-  removals: readonly TracedCommand[],
-  root: string,
-): Note[] {
-  const removed = removals.flatMap(removedBy);
-  const old = servers
-    .flatMap(({ writes }) => [...writes])
-    .filter((path) => isInside(root, path) && isFile(path) && !/\.(log|pid)$/.test(path))
-    .filter((path) => !removed.some((each) => isInside(each, path)))
-    .map((path) => relative(root, path).split("/")[0]);
-  const text = `the nodes start with the old data in ${[...new Set(old)].join(", ")}; for an empty store, move that data away, delete faultline.config.mjs and run init again`;
-  return old.length > 0 ? [["unsure", text]] : [];
 }

@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import { ScriptTrace, type TracedCommand } from "../../../cluster/simulator/linux/script-trace.ts";
 import { lacksSupervisor } from "../../../cluster/simulator/linux/supervisor/sandbox.ts";
 import { OBSERVER, type Observed } from "../../../cluster/simulator/programs/observer.ts";
+import type { NodeId } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import type { ClientContext } from "../../../core/system.ts";
@@ -11,8 +12,10 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { Note } from "../application/server.ts";
 import type { Tree } from "../application/tree.ts";
 import { FEWEST_NODES, type FoundCluster, groups, stemOf } from "./commands.ts";
+import { oldDataError } from "./old-data.ts";
 import { procfileAsScript } from "./procfile.ts";
 import { nodesIn } from "./script-nodes.ts";
+import { patternOf } from "./script-values.ts";
 import { bootOnce } from "./trial.ts";
 
 export interface Script {
@@ -34,8 +37,12 @@ const NEEDS_HOST =
 const MOST_SCRIPTS = 3;
 
 const [LOG, STATUS] = ["/dev/shm/script.log", "/dev/shm/script.status"];
-/** A simulated machine has one user, who is not root. So these programs only run their command, and `chown` does nothing. */
+/**
+ * A simulated machine has one user, who is not root. So these programs only run their command, and `chown` does nothing.
+ * The real `hostname -I` finds no address there.
+ */
 const AS_USER = `#!/bin/sh
+case $0$1 in */hostname-[iI]) echo 127.0.0.1; exit;; */hostname*) echo localhost; exit;; esac
 case $0 in */chown) exit;; */sudo) named=yes;; *) named=;; esac
 while [ $# -gt 0 ]; do
   case $1 in
@@ -50,7 +57,7 @@ exec env "$@"`;
 /** The machine outlasts the script, since the script may leave its servers behind, or signal its whole group. */
 const WRAPPER = `trap : TERM INT HUP
 mkdir /dev/shm/bin
-for name in sudo su runuser gosu chown; do printf %s "$0" >/dev/shm/bin/$name; done
+for name in sudo su runuser gosu chown hostname; do printf %s "$0" >/dev/shm/bin/$name; done
 chmod +x /dev/shm/bin/*
 PATH=/dev/shm/bin:$PATH "$@" >${LOG} 2>&1
 echo $? >${STATUS}
@@ -85,7 +92,8 @@ function startScriptsIn({ files, text }: Tree, isStore: boolean): Script[] {
 
 /**
  * The cluster of the first script that starts one, or else why the first has started none. Undefined if there is no
- * script. `found` is what the project's files have shown, which a script has to improve on.
+ * script. `found` is what the project's files have shown, which a script has to improve on. Rejects with UsageError if
+ * the project has the data of an earlier start.
  */
 export async function observedCluster(
   tree: Tree,
@@ -105,7 +113,10 @@ export async function observedCluster(
       ? new UsageError(`${script.name} uses ${tool}, which init does not run in the simulator.`)
       : await clusterOfScript(tree, script);
     if (cluster instanceof UsageError) failure ??= cluster;
-    else if (isStore || arePeers(cluster)) return cluster;
+    else if (isStore || arePeers(cluster)) {
+      if (cluster.obstacle) throw cluster.obstacle;
+      return cluster;
+    }
   }
   return failure;
 }
@@ -116,12 +127,16 @@ function arePeers({ nodes }: FoundCluster): boolean {
 }
 
 /** A node for each server that the script starts, or else the error that says why it has started fewer than two. */
-async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster | UsageError> {
+async function clusterOfScript(
+  tree: Tree,
+  script: Script,
+): Promise<(FoundCluster & { obstacle: UsageError | undefined }) | UsageError> {
   const { name, command, settings } = script;
   const lack = lacksSupervisor();
   if (lack !== undefined) return new UsageError(`init cannot run ${name} in the simulator: ${lack}`);
   const trace = new ScriptTrace(tree.root);
   let [status, log]: [number, string[]] = [0, []];
+  let address = "";
   const observed: Observed = { [OBSERVER]: { attach() {}, watcher: trace } };
   const failure = await bootOnce({
     ...observed,
@@ -134,6 +149,7 @@ async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster
     }),
     async setup(context) {
       await untilQuiet(context, trace);
+      address = context.addressOf(context.nodes[0] as NodeId);
       status = Number(trace.textOf(STATUS) ?? 0);
       const logs = trace.commands.flatMap(({ words, ports, code, log: file }) =>
         code === 0 || IDLE.test(words[0] ?? "") || ports.size > 0 ? [] : file,
@@ -142,7 +158,11 @@ async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster
     },
   });
   if (failure instanceof UsageError) return new UsageError(`${name} cannot be run: ${failure.message}`);
-  const { nodes, notes } = nodesIn(trace, tree.root);
+  const source = [script.text, ...tree.files.filter((file) => file.endsWith(".sh")).map(tree.text)].join(
+    "\n",
+  );
+  const obstacle = oldDataError(trace, tree.root, name);
+  const { nodes, notes, gaps } = nodesIn(trace, tree.root, source);
   const ending = status === 0 ? "" : `, and exited with ${status}`;
   const quoted =
     log.length === 0 ? ["It printed nothing."] : ["Its output ends:", ...log.map((line) => `  ${line}`)];
@@ -158,7 +178,10 @@ async function clusterOfScript(tree: Tree, script: Script): Promise<FoundCluster
       : [`${name} started ${nodes.length} servers${ending}, so nodes or steps may be missing.`, ...quoted];
   return {
     source: `the ${nodes.length} servers that ${name} started`,
-    nodes,
+    // The machine's own address, if the script has looked it up, would lead to the first node alone.
+    nodes: JSON.parse(JSON.stringify(nodes).replace(patternOf(address), "127.0.0.1")),
+    gaps,
+    obstacle,
     build: undefined,
     ...settings,
     scriptPath: trace.env?.PATH ?? "",

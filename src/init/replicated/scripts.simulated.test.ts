@@ -1,6 +1,6 @@
 /** What `init` makes of start scripts and Procfiles whose servers are installed on the PATH. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are shell scripts
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { CommandLine } from "../../cli/testing/command-line.ts";
@@ -19,6 +19,26 @@ const write = (home, files) => {
 const bin = folder().home;
 write(bin, {
   kvd: `#!/bin/sh\nexec ${process.execPath} ${import.meta.dirname}/testdata/kvd.cjs "$@"\n`,
+  // "idd PORT" has a random id, which it also writes to a file. "idd PORT FIRST ID" starts only with the id of FIRST.
+  idd: `#!/usr/bin/perl
+use IO::Socket::INET;
+if ($ARGV[0] eq "ask") {
+  my (undef, $port, @words) = @ARGV;
+  my $peer = IO::Socket::INET->new("127.0.0.1:$port") or die $!;
+  print $peer "@words\\n";
+  print my $reply = <$peer>;
+  exit($reply =~ /^no/ ? 1 : 0);
+}
+my ($port, $first, $token) = @ARGV;
+exit 1 if $first && system "idd", "ask", $first, "join", $token;
+my $id = join "", map { int rand 10 } 1..20;
+open my $file, ">", "id$port"; print $file $id; close $file;
+my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:$port", Listen => 9, ReuseAddr => 1) or die $!;
+$SIG{PIPE} = "IGNORE";
+while (my $client = $server->accept) {
+  sysread $client, my $request, 999;
+  print $client $request eq "id\\n" ? "id=$id\\n" : $request eq "join $id\\n" ? "yes\\n" : "no\\n";
+}`,
   // It puts itself into the background, and replies as a store with RESP does.
   respd: `#!/usr/bin/perl
 use IO::Socket::INET;
@@ -133,4 +153,56 @@ const broken = projectWith({ "start.sh": "for i in 1 2 3; do no-such-server $i &
 it("writes no example project beside a script that starts nothing", async () => {
   expect(await broken.run("init", 254)).toMatch(/started no server.*no-such-server: command not found/s);
   expect(existsSync(join(broken.home, "suite.yaml"))).toBe(false);
+});
+
+const asking = projectWith({
+  "start.sh": `idd 7001 & sleep 1
+first=$(idd ask 7001 id | cut -d= -f2)
+idd 7002 7001 $first & sleep 1
+idd ask 7002 join "$(idd ask 7002 id | cut -d= -f2)"
+wait`,
+});
+it("reads the ids of running servers again in each run", async () => {
+  expect(await asking.run("init store")).not.toContain("does not run yet");
+  expect(asking.config()).not.toMatch(/\d{20}/);
+});
+
+const peeking = projectWith({ "start.sh": "idd 7001 & sleep 1; idd 7002 7001 $(cat id7001) & wait" });
+it("leaves an id to fill in if only the machine of another node has it", async () => {
+  expect(await peeking.run("init store")).toContain("takes a value from cat id7001");
+  expect(peeking.config()).not.toMatch(/\d{20}/);
+  expect(await peeking.run(CALM, 254)).toContain("cannot get the value of cat id7001");
+});
+
+const secretive = projectWith({
+  "start.sh": `mkdir keys
+dd if=/dev/urandom of=keys/shared bs=32 count=1
+for i in 1 2; do
+  dd if=/dev/urandom of=keys/own$i bs=32 count=1
+  perl -e 'open F, $_ or die for splice @ARGV, 0, 2; exec @ARGV' keys/shared keys/own$i respd 700$i $(hostname):7002 $(hostname -I)
+done`,
+});
+it("gives all nodes the same generated secret, and a host name by which they find each other", async () => {
+  const output = await secretive.run("init store");
+  expect(output).toContain("has a copy of keys/shared, so");
+  expect(output).not.toContain("does not run yet");
+  const config = secretive.config();
+  const copies = config.match(/"keys\/shared", "[\w+/]{43}="/g);
+  expect(copies).toEqual([copies[0], copies[0]]);
+  expect(config.match(/of=keys\/\w+/g)).toEqual(["of=keys/own1", "of=keys/own2"]);
+  expect(config.match(/\w+:7002/g)).toEqual(["localhost:7002", "localhost:7002"]);
+  expect(config).toContain('"localhost:7002", "127.0.0.1"');
+});
+
+const used = projectWith({
+  "start.sh": `for i in 1 2; do [ -e id700$i ] || touch made$i; idd 700$i & done
+sleep 1; [ -e .joined ] || idd ask 7001 id`,
+  id7001: "1",
+  ".joined": "",
+});
+it("refuses the data of an earlier start, which makes a script skip steps", async () => {
+  expect(await used.run("init store", 254)).toContain("an earlier start: id7001, .joined.");
+  for (const file of ["id7001", ".joined"]) rmSync(join(used.home, file));
+  await used.run("init store");
+  expect(used.config()).toMatch(/"touch", "made1".*"ask", "7001"/s);
 });

@@ -12,7 +12,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import type { ClientContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { isOfWire } from "../../../protocols/raft/verdict.ts";
+import { coversVotesOrLogs, isOfWire } from "../../../protocols/raft/verdict.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { httpClient } from "../../../workloads/http/client.ts";
 import type { HttpResponse } from "../../../workloads/http/protocol.ts";
@@ -45,8 +45,8 @@ export interface Trial {
   /** For each node, the ports that it has opened. */
   ports: readonly (readonly OpenPort[])[];
   routes?: Routes;
-  /** Whether Raft's rules could be checked on the nodes' messages. */
-  speaksRaft?: boolean;
+  /** Set if the nodes' messages look like Raft's. They are "unreadable" if neither votes nor logs could be checked. */
+  raft?: "checked" | "unreadable";
   /** Whether all nodes have run as Node programs, without any other program of this machine. */
   areGuests?: boolean;
   /** Why the cluster did not start, or did not last. */
@@ -105,7 +105,8 @@ export async function tryCluster(
       if (explorer?.latest !== undefined) harmful.add(explorer.latest);
       else if (wasProbed || !hasProbed) break;
     } else {
-      trial.speaksRaft = result.verdicts.some(isOfWire);
+      const ofRaft = result.verdicts.find(isOfWire);
+      if (ofRaft) trial.raft = coversVotesOrLogs(ofRaft) ? "checked" : "unreadable";
       trial.areGuests = result.platform === undefined;
       delete trial.failure;
       break;
