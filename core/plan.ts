@@ -13,7 +13,7 @@ import { between, int, positive, share } from "./plan/bounds.ts";
 import { Case } from "./plan/case.ts";
 import { declaredFields, type Facts, marks, ROLES, seconds, setting, spelled } from "./plan/facts.ts";
 import { inert } from "./plan/inert.ts";
-import { marked } from "./plan/option-marks.ts";
+import { markOption } from "./plan/option-marks.ts";
 import { BANDWIDTH, CPU_SHARE, DATA_SIZE, VALUE_SIZE } from "./plan/quantities.ts";
 import { RegionOptions } from "./plan/regions.ts";
 import { Target } from "./plan/target.ts";
@@ -368,7 +368,7 @@ export const PlanFields = declaredFields({
     "in the simulator, a separate random seed for booting the system and for the workload's `setup`; the rest of the run uses `seed`",
   ),
   bug: setting("name")(
-    marked(
+    markOption(
       {
         givesUp: (bug) =>
           bug !== "" && { guarantee: "correctness", risk: `the planted bug ${bug} is switched on` },

@@ -96,6 +96,12 @@ export {
 export type { Observed, Place, Stage } from "../core/place.ts";
 export type { Intended } from "../core/plan/case.ts";
 export type { ShrinkingHints, SwarmDraw, SwarmHints } from "../core/plan/hints.ts";
+export {
+  markOption,
+  type OptionContext,
+  type OptionMarks,
+  type Weakening,
+} from "../core/plan/option-marks.ts";
 export { CLIENTS, type Regions } from "../core/plan/regions.ts";
 export { nodeNames, type ServiceAddress, type ServiceNodes, type ServiceTls } from "../core/plan/services.ts";
 export type { Plan, PlanInput } from "../core/plan.ts";

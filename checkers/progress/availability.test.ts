@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { historyOf, killed, steady, TIMEOUT } from "../../core/timeline/testing/model-server.ts";
 import { availability } from "./availability.ts";
 
 const history = parseHistory(`
@@ -144,4 +145,17 @@ it.each([
     1s nemesis ok     heal-all {"nodes":["n1"],"recovered":0}
     ${reads.join("\n")}`);
   expect(availability({ outage: 2 * SECOND }).check(healed, new Budget(1)).validity).toBe(validity);
+});
+
+it("does not let a habit of brief waits excuse an outage of writes, and names the timeouts that it excuses", () => {
+  const checked = (unconditional) => {
+    const answer = ({ at, f }) =>
+      f !== "write" ? {} : at >= 30 && at < 50 ? TIMEOUT : { took: Math.floor(at) % 4 === 0 ? 1 : 0.01 };
+    const load = steady(70, 0.25, ["n1", "n2", "n3"], ["read", "write"]);
+    const calls = [...killed(["n1"], 30, 50, "pause"), [70, "heal-all", { unconditional }]];
+    const checker = availability({ outage: 2 * SECOND, recovery: undefined });
+    return checker.check(historyOf(load, answer, calls), new Budget(1));
+  };
+  expect(checked(["write"]).anomalies).toMatchObject([{ name: "long outage" }]);
+  expect(checked([])).toMatchObject({ validity: "valid", notCompared: [{ what: "errors of write" }] });
 });

@@ -74,7 +74,14 @@ export function availability({ outage = Infinity, recovery = Infinity, timeout =
           slowestRecoveryMs: milliseconds(longest(recoveries)),
         },
       });
-      return excusing(verdict, "they look like deliberate refusals, so they count as responses", refused);
+      const blocked = timeline.tracks.flatMap(({ f, blocked = [] }) =>
+        blocked.map((miss) => ({ ...miss, f })),
+      );
+      return excusing(
+        excusing(verdict, "they look like deliberate refusals, so they count as responses", refused),
+        "the operation also waits while there is no fault, so its timeouts count as no outage",
+        blocked,
+      );
     },
   };
 }

@@ -245,7 +245,7 @@ describe("watch checker", () => {
     };
     expect(split(false).found).toEqual([["revision split over responses", "watch: atomic", [7, 9]]]);
     expect(split(false).verdict.anomalies[0]?.explanation).toMatch(
-      /in several responses: "put b = \w+", then "\w+ a.*"\. .* made by one transaction of process/,
+      /in several responses: "put b = \w+", then "\w+ a.*"\. .* made by one transaction of client/,
     );
     expect(split(true).found).toEqual([]);
   });

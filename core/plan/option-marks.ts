@@ -3,25 +3,46 @@ import { z } from "zod";
 
 /** A guarantee that a value gives up, such as "durability", and a clause that says what may happen then. */
 export interface Weakening {
+  /** The name of the guarantee. */
   readonly guarantee: string;
+  /** What may happen without it, as in "a power failure may lose acknowledged writes". */
   readonly risk: string;
 }
 
 /** The fields of a plan on which the meaning of an option may depend. */
-export interface Setup {
+export interface OptionContext {
+  /** The number of nodes. */
   readonly nodes: number;
+  /** The name of the workload. */
   readonly workload: string;
 }
 
-interface OptionMarks<Value, Options> {
+/** What an option declares about its values. */
+export interface OptionMarks<Value, Options> {
   /** What this value gives up, although a run may pass its checks. A study warns of it. */
-  givesUp?(value: Value, options: Options, plan: Setup): Weakening | readonly Weakening[] | false | undefined;
+  givesUp?(
+    value: Value,
+    options: Options,
+    plan: OptionContext,
+  ): Weakening | readonly Weakening[] | false | undefined;
   /** Why this value leaves another option of its group without an effect, if it does. */
   overrides?(value: Value, option: string, options: Options): string | undefined;
 }
 
-/** `schema.meta(marks)`, with the types of the marks. */
-export function marked<S extends z.ZodType, Options = unknown>(
+/**
+ * Does the same as `schema.meta(marks)`, but checks the types of the marks.
+ *
+ * @example
+ * ```ts
+ * import { markOption, z } from "faultline";
+ *
+ * const loss = { guarantee: "durability", risk: "a power failure may lose acknowledged writes" };
+ * const options = z.object({
+ *   fsync: markOption({ givesUp: (isOn) => !isOn && loss }, z.boolean().default(true)),
+ * });
+ * ```
+ */
+export function markOption<S extends z.ZodType, Options = unknown>(
   marks: NoInfer<OptionMarks<z.output<S>, Options>>,
   schema: S,
 ): S {
@@ -30,7 +51,7 @@ export function marked<S extends z.ZodType, Options = unknown>(
 
 /** Marks an option that gives up a guarantee with this one value. */
 export function weakerAt<S extends z.ZodType>(weak: NoInfer<z.output<S>>, loss: Weakening, schema: S): S {
-  return marked<S>({ givesUp: (value) => value === weak && loss }, schema);
+  return markOption<S>({ givesUp: (value) => value === weak && loss }, schema);
 }
 
 export const STALE_READS: Weakening = { guarantee: "linearizability", risk: "a read may return stale data" };
@@ -51,7 +72,10 @@ export interface OptionGroup {
 }
 
 /** What the options of a group give up, each with the path of its option. */
-export function weakeningsIn(group: OptionGroup, plan: Setup): (Weakening & { readonly path: string })[] {
+export function weakeningsIn(
+  group: OptionGroup,
+  plan: OptionContext,
+): (Weakening & { readonly path: string })[] {
   return optionsIn(group).flatMap(({ path, value, marks }) =>
     [marks.givesUp?.(value, group.values, plan) || []].flat().map((each) => ({ ...each, path })),
   );

@@ -14,7 +14,6 @@ import type { MissedStep } from "../result.ts";
 import { type Runtime, SECOND } from "../runtime/runtime.ts";
 import { boundOfSteps, Player } from "../script/player.ts";
 import type { OptionsOf, Scene } from "../script/scene.ts";
-import { isPlain, symptomOf } from "../timeline/symptoms.ts";
 import type { Arrivals } from "./arrivals.ts";
 import { beginsInvalid, EarlyCheck } from "./early-check.ts";
 import type { EndingScene } from "./ending.ts";
@@ -278,19 +277,12 @@ export class OngoingRun {
     if (call.f === "heal-core") return this.healer.healCore(this.store?.servesAmong);
     if (call.f !== "heal-all") return this.recording.injectors.invoke(call);
     this.recording.ownership.clear();
-    return { ...(await this.healer.healAll()), ...this.#failedWrites() };
+    return { ...(await this.healer.healAll()), ...this.#unconditionalWrites() };
   }
 
-  /** The timeline has only the history, so the heal records which of the refused functions are unconditional writes. */
-  #failedWrites(): { readonly unconditional?: string[] } {
-    const unconditional = unconditionalAmong(this.test.workload.probes?.()).filter((f) =>
-      this.recording.events.some(
-        (event) =>
-          event.f === f &&
-          (event.type === "fail" || event.type === "info") &&
-          !isPlain(symptomOf(event.type, event.error) ?? "silent"),
-      ),
-    );
+  /** The timeline has only the history, so the heal records which functions are unconditional writes. */
+  #unconditionalWrites(): { readonly unconditional?: string[] } {
+    const unconditional = unconditionalAmong(this.test.workload.probes?.());
     return unconditional.length > 0 ? { unconditional } : {};
   }
 

@@ -49,6 +49,8 @@ export interface Track {
   readonly isServedByAll: boolean;
   /** In the order of `seen`. */
   readonly misses: readonly Miss[];
+  /** The requests that got no response, but are no misses, since the kind blocks on purpose. */
+  readonly blocked?: readonly Miss[];
   /** If the kind is slow, the successes that took longer than `tail` but did not hang, in the order of `sent`. */
   readonly late: readonly Miss[];
 }

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { int } from "../../core/plan/bounds.ts";
 import { type MechanismName, through } from "../../core/plan/mechanisms.ts";
-import { marked, RENEWED_LEASES } from "../../core/plan/option-marks.ts";
+import { markOption, RENEWED_LEASES } from "../../core/plan/option-marks.ts";
 import { checkpointsLeases, overridingFlag, weakeningsOfFlags } from "./extra-flags.ts";
 
 /** The mechanisms of the flags that operators tune. */
@@ -53,7 +53,7 @@ export const EtcdOptions = z.strictObject({
   preVote: through("campaigns", z.boolean().optional().describe("Pre-Vote")),
   leaseCheckpoints: through(
     "inherited leases",
-    marked(
+    markOption(
       {
         givesUp: (isOn, { flags }: { flags: readonly string[] }) =>
           !checkpointsLeases(isOn, flags) && RENEWED_LEASES,
@@ -72,7 +72,7 @@ export const EtcdOptions = z.strictObject({
     .describe("whether clients connect by TLS; with `mutual` they need a certificate"),
   flags: through(
     mechanismsOfFlags,
-    marked(
+    markOption(
       { givesUp: weakeningsOfFlags, overrides: overridingFlag },
       z
         .array(z.string())

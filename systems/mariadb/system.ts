@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
-import { marked } from "../../core/plan/option-marks.ts";
+import { markOption } from "../../core/plan/option-marks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { defineSystem } from "../define.ts";
 import { sqlClients } from "../sql/clients.ts";
@@ -25,7 +25,7 @@ import { mariadbTenancy } from "./tenancy.ts";
 
 const MariadbOptions = z.object({
   ...sqlOptions,
-  snapshotIsolation: marked(
+  snapshotIsolation: markOption(
     {
       givesUp: (isOn, { isolation }: { isolation: string }) =>
         !isOn && isolation === "repeatable-read" && LOST_UPDATES,

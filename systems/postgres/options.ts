@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { marked, type Setup, UNSYNCED_WRITES, type Weakening } from "../../core/plan/option-marks.ts";
+import { markOption, type OptionContext, type Weakening } from "../../core/plan/option-marks.ts";
 import { sqlOptions } from "../sql/levels.ts";
 import { migrationOptions } from "../sql/migrations/dialect.ts";
 
@@ -13,9 +13,9 @@ const OFF = /^(off?|f(alse)?|no?|0)$/i;
 
 /** The server's settings that give up a guarantee, with the values that do. */
 const WEAKER_SETTINGS: readonly (readonly [name: string, values: RegExp, loss: Weakening])[] = [
-  ["fsync", OFF, { ...UNSYNCED_WRITES, risk: "a power failure may corrupt the database" }],
-  ["full_page_writes", OFF, { ...UNSYNCED_WRITES, risk: "a power failure may leave torn pages" }],
-  ["synchronous_commit", OFF, { ...UNSYNCED_WRITES, risk: "a crash may lose acknowledged commits" }],
+  ["fsync", OFF, { guarantee: "durability", risk: "a power failure may corrupt the database" }],
+  ["full_page_writes", OFF, { guarantee: "durability", risk: "a power failure may leave torn pages" }],
+  ["synchronous_commit", OFF, { guarantee: "durability", risk: "a crash may lose acknowledged commits" }],
   ["synchronous_commit", /^local$/i, LOST_IN_FAILOVER],
   [
     "synchronous_commit",
@@ -28,7 +28,7 @@ const WEAKER_SETTINGS: readonly (readonly [name: string, values: RegExp, loss: W
   ["synchronous_standby_names", /^$/, LOST_IN_FAILOVER],
 ];
 
-function weakeningsOf(settings: object = {}, _options: unknown, { nodes }: Setup): Weakening[] {
+function weakeningsOf(settings: object = {}, _options: unknown, { nodes }: OptionContext): Weakening[] {
   return Object.entries(settings).flatMap(([given, value]) =>
     WEAKER_SETTINGS.filter(([name, values]) => name === given.toLowerCase() && values.test(String(value)))
       .map(([, , loss]) => loss)
@@ -38,7 +38,7 @@ function weakeningsOf(settings: object = {}, _options: unknown, { nodes }: Setup
 
 export const PostgresOptions = z.object({
   ...sqlOptions,
-  synchronous: marked(
+  synchronous: markOption(
     { givesUp: (waits, _, { nodes }) => !waits && nodes > 1 && LOST_IN_FAILOVER },
     z.boolean().default(true).describe("with two nodes: a commit waits for the standby"),
   ),
@@ -49,7 +49,7 @@ export const PostgresOptions = z.object({
     .max(3_600_000)
     .default(2_000)
     .describe("with two nodes: how long the standby is without its primary before it is promoted"),
-  settings: marked(
+  settings: markOption(
     { givesUp: weakeningsOf },
     z
       .record(z.string().regex(/^[\w.]+$/), z.union([z.string(), z.number(), z.boolean()]))

@@ -1,6 +1,6 @@
 /** How Redis is set up, and how its clients use it. */
 import { z } from "zod";
-import { marked, type Setup, type Weakening, weakerAt } from "../../core/plan/option-marks.ts";
+import { markOption, type OptionContext, type Weakening } from "../../core/plan/option-marks.ts";
 import type { Plan } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
@@ -20,13 +20,13 @@ function lossOfWrites(risk: string | false | undefined): Weakening | undefined {
 
 /** Marks a number of replicas that protects nothing if it is 0. */
 function replicasAgainst(risk: string, schema: z.ZodDefault<z.ZodNumber>): z.ZodDefault<z.ZodNumber> {
-  const givesUp = (count: number, options: Connected, plan: Setup): Weakening | undefined =>
+  const givesUp = (count: number, options: Connected, plan: OptionContext): Weakening | undefined =>
     lossOfWrites(count === 0 && topologyOf(plan, options) === "sentinel" && risk);
-  return marked({ givesUp }, schema);
+  return markOption({ givesUp }, schema);
 }
 
 export const RedisOptions = z.object({
-  topology: marked(
+  topology: markOption(
     {
       givesUp: (topology, _, plan) =>
         lossOfWrites(
@@ -38,7 +38,7 @@ export const RedisOptions = z.object({
       .optional()
       .describe("how nodes are connected (by default `single` for one node, and `sentinel` for more)"),
   ),
-  persistence: marked(
+  persistence: markOption(
     { givesUp: (persistence) => lossOfWrites(LOST_IN_CRASH[persistence]) },
     z
       .enum(["aof-always", "aof-everysec", "rdb", "none", "stock"])
@@ -74,9 +74,11 @@ export const RedisOptions = z.object({
     .max(1)
     .default(0)
     .describe("share of the counter's adds that pause for twice `lockMs` before they write"),
-  fencing: weakerAt(
-    false,
-    { guarantee: "mutual exclusion", risk: "a client whose lock has expired may still write" },
+  fencing: markOption(
+    {
+      givesUp: (isOn) =>
+        !isOn && { guarantee: "mutual exclusion", risk: "a client whose lock has expired may still write" },
+    },
     z
       .boolean()
       .default(true)

@@ -2,7 +2,7 @@
 import { z } from "zod";
 import type { Phenomenon } from "../../checkers/isolation/phenomena.ts";
 import type { Json } from "../../core/history/op.ts";
-import { marked } from "../../core/plan/option-marks.ts";
+import { markOption } from "../../core/plan/option-marks.ts";
 
 export const LEVELS = ["read-uncommitted", "read-committed", "repeatable-read", "serializable"] as const;
 
@@ -18,7 +18,7 @@ export const LOST_UPDATES = {
 };
 
 export const sqlOptions = {
-  isolation: marked(
+  isolation: markOption(
     {
       givesUp(level) {
         const risk = WEAKER_LEVELS[level];
@@ -27,7 +27,7 @@ export const sqlOptions = {
     },
     z.enum(LEVELS).default("serializable").describe("the isolation level"),
   ),
-  forUpdate: marked(
+  forUpdate: markOption(
     {
       givesUp: (locks, { isolation }: { isolation: string }, { workload }) =>
         workload === "bank" && locks === false && isolation.startsWith("read-") && LOST_UPDATES,

@@ -1,16 +1,19 @@
 /** How ZooKeeper is set up, and how its clients use it. */
 import { z } from "zod";
-import { marked, STALE_READS, UNSYNCED_WRITES, weakerAt } from "../../core/plan/option-marks.ts";
+import { markOption } from "../../core/plan/option-marks.ts";
 
 export const ZooKeeperOptions = z.object({
-  read: marked(
+  read: markOption(
     {
       givesUp: (read, _, { workload }) =>
         workload === "register" &&
-        read !== "quorum" &&
-        (read === "local"
-          ? STALE_READS
-          : { ...STALE_READS, risk: "a read after a sync may be stale while the leader changes" }),
+        read !== "quorum" && {
+          guarantee: "linearizability",
+          risk:
+            read === "local"
+              ? "a read may return stale data"
+              : "a read after a sync may be stale while the leader changes",
+        },
     },
     z
       .enum(["quorum", "sync", "local"])
@@ -35,9 +38,11 @@ export const ZooKeeperOptions = z.object({
     .default(5)
     .describe("ticks of silence until leader and follower disconnect"),
   snapCount: z.number().int().min(2).default(100_000).describe("transactions between snapshots"),
-  forceSync: weakerAt(
-    false,
-    UNSYNCED_WRITES,
+  forceSync: markOption(
+    {
+      givesUp: (syncs) =>
+        !syncs && { guarantee: "durability", risk: "a power failure may lose acknowledged writes" },
+    },
     z.boolean().default(true).describe("sync the log before a write is acknowledged"),
   ),
   home: z.string().min(1).optional().describe("an unpacked binary release, in place of Debian's package"),

@@ -6,7 +6,6 @@ import { afterAll, expect, it, vi } from "vitest";
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { Scope } from "../../../core/scope.ts";
 import { systemTest } from "../../../core/testing/thorough.ts";
-import { amount } from "../../../reports/html/format.ts";
 import { hunt, merge, suite } from "../from-code.ts";
 import { type Accounts, runsIn, totalOf } from "./accounts.ts";
 import type { HuntOutcome } from "./outcome.ts";
@@ -51,7 +50,9 @@ function expectAgreement(
   expect(runsIn({ runs: trials })).toBe(runs);
   const faults = accounts.uses.filter(({ kind }) => kind === "fault");
   expect(faults.filter(({ count }) => count === 0).map(({ name }) => name)).toEqual(coverage.faults.missed);
-  expect(readFileSync(page, "utf8")).toContain(`>${amount(sum(faults))} took effect`);
+  const text = readFileSync(page, "utf8").replace(/<[^>]*>/g, " ");
+  for (const { name, count } of faults.filter(({ count }) => count > 0))
+    expect(text).toMatch(new RegExp(`\\b${name} \\D*\\b${count}\\b`));
 }
 
 it("agree with the journal after a resumption and a merge, and are left out for the journal of an earlier release", async () => {

@@ -105,7 +105,7 @@ it("counts the runs that it lacks alike in its answer and its scope", async () =
   expect(missing.map(({ what }) => Number(what.replace(/\D/g, "")))).toEqual([
     outOfTime.needed - outOfTime.done,
   ]);
-  expect(readFileSync(page, "utf8")).not.toContain(missing[0].what);
+  expect(readFileSync(page, "utf8")).not.toMatch(new RegExp(`(?<!of )\\b${missing[0].what}`));
 });
 
 it("says what the settings of a configuration give up, although its runs were valid", async () => {

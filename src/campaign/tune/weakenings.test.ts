@@ -4,14 +4,21 @@ import { defineSystem } from "../../../systems/define.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { postgres } from "../../../systems/postgres/service.ts";
 import { builtins } from "../../registry.ts";
-import { resolve, withDefaults } from "../../run/resolve.ts";
+import { resolve } from "../../run/resolve.ts";
 import { planOf } from "../../settings/spellings.ts";
 import { givenUpBy } from "./weakenings.ts";
 
+// The workload is named, since finding the defaults would ask whether the servers are installed.
 const lost = (settings): string[] =>
-  givenUpBy(parsePlan(withDefaults(planOf([settings], "test"), builtins)), builtins).map(
-    ({ path, guarantee }) => `${path}: ${guarantee}`,
-  );
+  givenUpBy(
+    parsePlan(
+      planOf(
+        [{ workload: /postgres|mariadb/.test(settings.system) ? "append" : "register" }, settings],
+        "test",
+      ),
+    ),
+    builtins,
+  ).map(({ path, guarantee }) => `${path}: ${guarantee}`);
 
 it.each([
   [{}, "raftkv.readMode", "lease", "linearizability"],

@@ -5,7 +5,7 @@ import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
 import type { Client } from "../../../core/client.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/history/op.ts";
-import { marked, STALE_READS, weakerAt } from "../../../core/plan/option-marks.ts";
+import { markOption, STALE_READS, weakerAt } from "../../../core/plan/option-marks.ts";
 import type { Functions } from "../../../core/script/functions.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { deferred } from "../../deferred.ts";
@@ -54,7 +54,7 @@ type RegisterSignature = {
 
 const Options = z.strictObject({
   ...registerOptions,
-  staleRead: marked(
+  staleRead: markOption(
     {
       givesUp: (share) =>
         share > 0 && { ...STALE_READS, risk: "the workload's serializable reads may be stale" },
