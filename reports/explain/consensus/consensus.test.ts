@@ -22,9 +22,9 @@ const exchange = (at, type, request, reply) => [
   ...(reply ? [sent(at + 0.1, "n2", "n1", { type: `${type}Reply`, ...reply })] : []),
 ];
 
-function outage({ trace = [], messages = [] }, key = "x") {
+function outage({ trace = [], messages = [], start = 1 }, key = "x") {
   const history = parseHistory(
-    `1s 0@n1 invoke write 1\n1s 0@n1 fail write 1 ! refused\n12s 1@n2 invoke write 2\n12s 1@n2 fail write 2 ! refused`,
+    `${start * 1000}ms 0@n1 invoke write 1\n${start * 1000}ms 0@n1 fail write 1 ! refused\n12s 1@n2 invoke write 2\n12s 1@n2 fail write 2 ! refused`,
   );
   const anomalies = [
     { name: "stuck", guarantee: "liveness", explanation: `n2 lacks "n1" in ${key}`, witness: [0, 3] },
@@ -77,6 +77,30 @@ describe("an outage", () => {
     ["no node hears from another", { messages: [sent(1, "n1", "n2", {}), sent(11, "clients", "n2", {})] }],
   ])("says: %s", (text, parts) => {
     expect(told(parts)).toContain(text);
+  });
+
+  it("says when a silence ends", () => {
+    const messages = [sent(2, "n1", "n2", {}), sent(11, "clients", "n2", {}), sent(13, "n1", "n2", {})];
+    expect(told({ messages })).toMatch(/From 2[.0]* s to 12[.0]* s, no node hears/);
+  });
+
+  const pending = (at) => nineTimes(() => exchange(at, "Append", {}));
+  const answered = exchange(0.5, "Append", {}, { success: true });
+  it.each([
+    ["a short pause", 11.9, [sent(11.5, "n1", "n2", {}), sent(11.99, "clients", "n2", {})]],
+    ["a slow message", 1, [{ ...sent(1, "n1", "n2", {}), arrived: 10e9 }, sent(11, "clients", "n2", {})]],
+    ["requests that have only just arrived", 11.9, [...answered, ...pending(11.99)]],
+    [
+      "requests that get their replies after the outage",
+      1,
+      [
+        ...answered,
+        ...pending(9),
+        ...nineTimes(() => sent(13, "n2", "n1", { type: "AppendReply", success: true })),
+      ],
+    ],
+  ])("claims no silence for %s", (_, start, messages) => {
+    expect(told({ start, messages })).toBe(told({ start }));
   });
 
   it("says nothing of heartbeats, or of snapshots that advance", () => {

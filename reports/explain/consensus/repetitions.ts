@@ -4,6 +4,7 @@ import { groupBy } from "../../../core/history/group.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { describeLivelock } from "../../../core/result/livelock/livelock.ts";
 import type { MessageRecord } from "../../../core/result.ts";
+import { SECOND } from "../../../core/runtime/runtime.ts";
 import { type Gist, gistOf } from "../../../protocols/wire/gist.ts";
 import { at, listed } from "../../html/format.ts";
 import type { Incident, Recording } from "../incident.ts";
@@ -11,6 +12,8 @@ import { RANK, type Row } from "../row.ts";
 
 /** Fewer repetitions also happen in a healthy failover. */
 const LEAST_REPEATS = 4;
+/** A shorter wait for a message or a reply also happens between healthy nodes. */
+const LEAST_WAIT: Nanos = 2 * SECOND;
 const MOST_ROWS = 2;
 const MOST_FIELDS = 3;
 /** How many one-way requests of a kind may wait for their replies. */
@@ -134,13 +137,16 @@ function isAnswered({ reply }: Exchange): boolean {
   return reply?.hasResult === true;
 }
 
-/** The requests that arrived at a node. A one-way reply belongs to the last one whose name begins its own. */
-function exchangesOf({ run: { messages = [] }, scene: { nodes }, until }: Incident<Recording>): Exchange[] {
+/**
+ * The requests that arrived at a node in the whole run, since a reply may come after the outage. A one-way reply belongs
+ * to the last request whose name begins its own.
+ */
+function exchangesOf({ run: { messages = [] }, scene: { nodes } }: Incident<Recording>): Exchange[] {
   const exchanges: Exchange[] = [];
   const open = new Map<number | string, Exchange[]>();
   for (const message of messages) {
     const { from, to, sent, arrived, decoded } = message;
-    if (sent > until || !nodes.includes(from) || !nodes.includes(to)) continue;
+    if (!nodes.includes(from) || !nodes.includes(to)) continue;
     const gist = gistOf(message);
     if (gist.isReply) {
       const exchange = open
@@ -159,7 +165,7 @@ function exchangesOf({ run: { messages = [] }, scene: { nodes }, until }: Incide
 
 /** Requests that were mostly refused, or not answered although others of their kind were, and snapshots. */
 function futileExchanges(incident: Incident<Recording>): Row[] {
-  const { scene, from } = incident;
+  const { scene, from, until } = incident;
   const all = exchangesOf(incident);
   const answered = new Set(all.filter(isAnswered).map(({ request }) => request.name));
   const isFaulty = ({ message: { from: sender, to, sent } }: Exchange): boolean =>
@@ -168,14 +174,16 @@ function futileExchanges(incident: Incident<Recording>): Row[] {
       (span) =>
         span.from <= sent && sent <= span.until && span.cut.some(([a, b]) => a === to && b === sender),
     );
-  const during = all.filter((each) => each.message.sent >= from && !isFaulty(each));
+  const during = all.filter(
+    (each) => each.message.sent >= from && each.message.sent <= until && !isFaulty(each),
+  );
   const groups = repeated(during, ({ message, request }) => `${message.from} ${message.to} ${request.name}`);
   return groups.flatMap((group) => {
     const [same] = repeated(group, (each) => `${isAnswered(each)} ${each.reply?.refusal}`);
     if (same === undefined || 2 * same.length <= group.length) return [];
     const [{ message, request, reply }] = same;
     const asked = constantsOf(same.map((each) => each.request));
-    const isIgnored = !reply?.hasResult && answered.has(request.name);
+    const isIgnored = !reply?.hasResult && answered.has(request.name) && until - message.sent >= LEAST_WAIT;
     const isResent = asked.some((each) => each.startsWith(`${request.snapshotIndex}=`));
     if (reply?.refusal === undefined && !isIgnored && !isResent) return [];
     const told = [reply?.refusal ?? [], constantsOf(same.map((each) => each.reply))]
@@ -200,13 +208,21 @@ function constantsOf(gists: readonly (Gist | undefined)[]): string[] {
     .map((pair) => pair.join("="));
 }
 
-/** For most of the outage, only the messages of clients arrived. */
-function silence({ run: { messages = [] }, scene: { nodes }, from, until }: Incident<Recording>): Row[] {
-  const kept = messages.filter(({ sent, arrived }) => sent <= until && arrived !== null && arrived <= until);
-  const last = kept.findLast((each) => nodes.includes(each.from) && nodes.includes(each.to))?.sent;
-  const middle = (from + until) / 2;
-  if (last === undefined || last >= middle || Number(kept.at(-1)?.sent) <= middle) return [];
-  const time = Math.max(from, last);
-  const text = `From ${at(time)}, no node hears from another, even where no fault separates them.`;
+/** For most of the outage, only the messages of clients arrived, although two running nodes could reach each other. */
+function silence({ run: { messages = [] }, scene, from, until }: Incident<Recording>): Row[] {
+  const { nodes, outages, spans } = scene;
+  const latest = (own: readonly MessageRecord[]): Nanos =>
+    own.reduce((most, { arrived }) => Math.max(most, Number(arrived)), -Infinity);
+  const heard = messages.filter(({ arrived }) => arrived !== null && arrived <= until);
+  const last = latest(heard.filter((each) => nodes.includes(each.from) && nodes.includes(each.to)));
+  const [time, middle] = [Math.max(from, last), (from + until) / 2];
+  if (last === -Infinity || last >= middle || latest(heard) <= middle || until - time < LEAST_WAIT) return [];
+  const covers = (period: { from: Nanos; until: Nanos }): boolean =>
+    period.from <= middle && middle <= period.until;
+  const running = nodes.filter((node) => !outages.some((each) => each.node === node && covers(each)));
+  const cut = spans.filter(covers).flatMap((span) => span.cut);
+  const reaches = (a: string, b: string): boolean => a !== b && !cut.some(([x, y]) => x === a && y === b);
+  if (!running.some((a) => running.some((b) => reaches(a, b)))) return [];
+  const text = `From ${at(time)} to ${at(until)}, no node hears from another, even where no fault separates them.`;
   return [row(text, undefined, time, "")];
 }
