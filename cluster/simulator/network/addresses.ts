@@ -172,12 +172,33 @@ export class Addresses {
     if (!isLocal(address) && this.#network.moves.isStale(from, host, destination))
       return { host, port: `${port}@${destination}` };
     if (!this.isOpen(host, port)) this.#explainRefusal(host, transport, number, address);
-    else if (isLocal(address) && host !== from && from !== CLIENTS && !this.#exposes(host, number))
-      this.#remarks.add(
-        "shared loopback",
-        `${from} reached ${host} at ${address} port ${number}, which works only where nodes share one network interface; give the program the addresses of its peers.`,
-      );
+    else if (isLocal(address) && host !== from && from !== CLIENTS)
+      this.#remarkOnLoopback(from, host, transport, { address, port: number });
     return { host, port };
+  }
+
+  /** `ports` cannot list a UDP port or one that Linux has chosen, and a datagram may be a mere reply. */
+  #remarkOnLoopback(from: string, host: string, transport: Transport, { address, port }: Name): void {
+    const isDeclared = this.#exposed.has(host) || (transport === "udp" && this.#exposed.has(from));
+    if (isDeclared && (transport === "udp" || this.#exposes(host, port) || this.isEphemeral(host, port)))
+      return;
+    const remedy = isDeclared
+      ? `add ${port} to the ports of ${host}`
+      : "give the program the addresses of its peers";
+    this.#remarks.add(
+      "shared loopback",
+      `${from} reached ${host} at ${address} port ${port}, which works only where nodes share one network interface; ${remedy}.`,
+    );
+  }
+
+  /**
+   * The name under which a socket that listens at `server` sees a peer. An exposed socket sees Faultline's clients on
+   * loopback, as it would in a shell, at ports below those of the nodes' own connections. Other nodes keep their
+   * addresses, since a server may call them back there.
+   */
+  seenBy(server: Name, peer: Name): Name {
+    const isRelayed = server.address.startsWith("127.") && peer.address === this.of(CLIENTS);
+    return isRelayed ? { address: LOOPBACK, port: 2 * FIRST_EPHEMERAL - 1 - peer.port } : peer;
   }
 
   /** Many programs put all nodes on localhost, each with a port or an address of its own: what only one host has ever opened is that host's. */

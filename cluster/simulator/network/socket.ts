@@ -188,7 +188,9 @@ export class StreamSocket {
     this.#peer = peer;
     if (peer !== undefined) peer.#peer = this;
     this.local = mapped(peer?.remote);
-    this.remote = mapped(peer?.local);
+    this.remote = mapped(
+      server && peer?.local && this.process.surroundings.addresses.seenBy(server, peer.local),
+    );
     this.#attach(connection);
     return this.#handlers();
   }

@@ -14,7 +14,7 @@ import { Guests } from "./guests.ts";
 /** Runs one source on every node, and gives the lines as "n1 text". `files` are on each node's disk. */
 async function play(
   source,
-  { options = [], files = {}, plan = {}, seconds = 200, during = async () => {} } = {},
+  { options = [], files = {}, plan = {}, seconds = 200, during = async () => {}, exposed = undefined } = {},
 ) {
   const lines = [];
   const started = new Map();
@@ -23,6 +23,8 @@ async function play(
     simulation: {
       attach(simulation) {
         const guests = new Guests(simulation);
+        for (const host of exposed ? simulation.nodes : [])
+          guests.surroundings.addresses.expose(host, exposed);
         const node = (runtime) => {
           for (const [name, text] of Object.entries({ "main.js": source, ...files }))
             if (!runtime.disk.exists(name)) runtime.disk.open(name).append(Buffer.from(text));
@@ -354,6 +356,17 @@ describe("the network", () => {
       expect.stringMatching(/^n2 reached n1 at 127.0.0.1 port 80/),
     ]);
     expect(await remarks("n1")).toEqual([]);
+  });
+
+  it("gives no advice on localhost that exposesLocalhost has made needless", async () => {
+    const echo = `const socket = require("dgram").createSocket("udp4");
+      if (process.env.NODE === "n1") socket.on("message", (data, { port, address }) => socket.send(data, port, address)).bind(53, "127.0.0.1");
+      else setTimeout(() => socket.on("message", (data) => console.log(String(data))).send("hello", 53, "127.0.0.1"), 2000);`;
+    const plan = { nodes: 2 };
+    expect(await play(echo, { plan, exposed: [80] })).toMatchObject({ lines: ["n2 hello"], remarks: [] });
+    expect((await play(talk("localhost"), { plan, exposed: [81] })).remarks).toEqual([
+      expect.stringMatching(/; add 80 to the ports of n1\.$/),
+    ]);
   });
 
   it("does not lead to another node's loopback", async () => {
