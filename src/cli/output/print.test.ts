@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { reasonOf } from "./print.ts";
+import { failedLine, reasonOf } from "./print.ts";
 
 it("does not present the last log line as the cause of a segmentation fault", () => {
   expect(reasonOf({ signal: "SIGSEGV", reason: "ended (SIGSEGV): elected" })).toBe(
@@ -13,4 +13,16 @@ it.each([
   { reason: "ended (code 1): bad checksum" },
 ])("leaves $reason as it is", (crash) => {
   expect(reasonOf(crash)).toBe(crash.reason);
+});
+
+it.each([
+  ["valid", "violated: no errors without a fault"],
+  ["invalid", "violated: liveness"],
+])("names liveness as violated only if its checker has not passed: %s", (validity, line) => {
+  const anomalies = [{ guarantee: "liveness: no errors without a fault" }];
+  const verdicts = [
+    { checker: "liveness", validity, anomalies: [] },
+    { checker: "errors", validity: "invalid", anomalies },
+  ];
+  expect(failedLine(verdicts)).toEqual([line]);
 });

@@ -248,11 +248,19 @@ export function repeatLabel(plan: Pick<PlanInput, "place">): string {
   return isDeterministic(plan) ? "repeat" : "rerun (not deterministic)";
 }
 
-/** The guarantees that were violated. The checkers' own names for the failure would read like further bugs. */
-function failedLine(verdicts: readonly Verdict[]): readonly string[] {
+/**
+ * The guarantees that were violated. The checkers' own names for the failure would read like further bugs. A family such
+ * as liveness is not named if the checker of that name has passed, since tables of checkers show it as kept.
+ */
+export function failedLine(verdicts: readonly Verdict[]): readonly string[] {
+  const nameOf = (guarantee: string, own: string): string => {
+    const family = familyOf(guarantee);
+    const isKept = verdicts.some(({ checker, validity }) => checker === family && validity === "valid");
+    return isKept ? guarantee.slice(family.length + 1).trim() || own : family;
+  };
   const violated = verdicts
     .filter(({ validity }) => validity === "invalid")
-    .flatMap(({ checker, anomalies: [first] }) => (first ? familyOf(first.guarantee) : checker));
+    .flatMap(({ checker, anomalies: [first] }) => (first ? nameOf(first.guarantee, checker) : checker));
   return violated.length === 0 ? [] : [`violated: ${printable([...new Set(violated)].join(", "))}`];
 }
 
