@@ -89,6 +89,17 @@ it("have the CPU time of the whole process, and not only that of the runs", asyn
   expect(total).toBeLessThanOrEqual(used());
 });
 
+it("are on a page whose duration includes what follows the search", async () => {
+  const { now } = Date;
+  const onEvent = ({ kind }) => {
+    if (kind === "hunted") vi.spyOn(Date, "now").mockImplementation(() => now() + 600 * 60_000);
+  };
+  const { page } = await hunt({ ...plan, seed: 1 }, { ...options("late"), trials: 1, onEvent }).finally(() =>
+    vi.restoreAllMocks(),
+  );
+  expect(readFileSync(page, "utf8")).toMatch(/took 6\d\d min/);
+});
+
 it("add up over shards", async () => {
   const shards = [await begin("two", 4, "1/2"), await begin("two", 4, "2/2")];
   const whole = await merged("two");

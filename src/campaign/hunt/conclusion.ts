@@ -55,7 +55,7 @@ export async function concludeHunt(
   { seconds, cpuSeconds }: Spent,
   budget: number | undefined,
 ): Promise<HuntOutcome> {
-  const reviewing = cpuClock();
+  const [reviewing, searchEnd] = [cpuClock(), Date.now()];
   const ending = (): Ending => (isInterrupted(session) ? "interrupted" : budget);
   const summary = summarize(hunter, ending());
   session.notify({ kind: "hunted", summary, cpuSeconds, isInterrupted: isInterrupted(session) });
@@ -87,7 +87,8 @@ export async function concludeHunt(
   };
   if (!scope.isWhole) return outcome;
   return publish(HUNTS, outcome, session, async () => {
-    const page = await pageOfHunt(outcome, session.store, seconds);
+    // Shrinking and the retests of earlier findings may take far longer than the search.
+    const page = await pageOfHunt(outcome, session.store, seconds + (Date.now() - searchEnd) / 1_000);
     return { ...page, findings: withPictures(page.findings, pictures) };
   });
 }
