@@ -1,13 +1,12 @@
 /** The definition that `init` writes for a replicated store. */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { basename, join } from "node:path";
-import { packageAt } from "../../../cluster/services/start/packages.ts";
+import { join } from "node:path";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { loadProject } from "../../project/load.ts";
 import { runInMemory } from "../../run/stored-run.ts";
-import { type Application, nameOf } from "../application/definition.ts";
+import type { Application } from "../application/definition.ts";
 import { pythonToolchain } from "../application/readers/python.ts";
 import type { Note, Toolchain } from "../application/server.ts";
 import { type Field, fieldOf, literal, objectOf } from "../application/source.ts";
@@ -19,7 +18,7 @@ import { numbersOf } from "./ports.ts";
 import { type Expressions, sourceOf } from "./program-source.ts";
 import { candidatesIn } from "./requests.ts";
 import { skeletonFor } from "./skeleton.ts";
-import { columnsOf, type Trial, tryCluster } from "./trial.ts";
+import { columnsOf, systemNameIn, type Trial, tryCluster } from "./trial.ts";
 
 /** A shorter value of a variable is no secret, and may occur in a command by chance. */
 const SHORTEST_SECRET = 8;
@@ -54,10 +53,10 @@ export async function replicatedStore(
   const isStartable = nodes.length > 0;
   if (isStartable && build) announce(`Building the project on this machine: ${build.join(" ")}`);
   if (isStartable) announce(`Starting ${nodes.length} nodes in the simulator, to try a write and a read.`);
+  const name = systemNameIn(tree);
   const trial: Trial = isStartable
-    ? await tryCluster(cluster, candidatesIn(documents, code), proto)
+    ? await tryCluster(name, cluster, candidatesIn(documents, code), proto)
     : { ports: [] };
-  const name = nameOf(String(packageAt(tree.root).manifest.name ?? basename(tree.root)));
   // The project has been built by now.
   const configOf = (client: Client, ports: readonly number[]): string =>
     config(name, { ...cluster, build: undefined }, client, ports, trial);

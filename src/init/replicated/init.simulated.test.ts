@@ -184,6 +184,34 @@ describe("init with three start commands", () => {
     await expectEnd(python, "init", 0, /at port 7011, 7021, 7031/);
   });
 
+  const onLoopback = (source: string): Folder =>
+    projectWith(
+      {
+        "package.json": '{ "name": "ledger", "devDependencies": { "faultline": "npm:@example/faultline" } }',
+        Procfile: [1, 2, 3].map((id) => `n${id}: python3 kv.py 700${id}\n`).join(""),
+        "kv.py": source,
+      },
+      "",
+    );
+  const guarded = onLoopback(`import socket, sys
+server = socket.create_server(("127.0.0.1", int(sys.argv[1])))
+server.setsockopt(socket.SOL_SOCKET, 29, 1)  # SO_TIMESTAMP
+while True:
+    client, (address, _) = server.accept()
+    if address == "127.0.0.1" and client.recv(999): client.send(b"HTTP/1.1 404 Not Found\\r\\nContent-Length: 0\\r\\n\\r\\n")
+    client.close()`);
+  it("reaches a server that admits only loopback, and says what keeps it from running as processes", async () => {
+    await expectEnd(guarded, "init store", 0, /has opened 7001 \(HTTP\)/);
+    const filled = variant(guarded, (text) => text.replace(/fillIn\("(write|read)"\)/g, "() => null"));
+    const line = `run ${filled}${CALM} --workload none --verbose`;
+    const { out } = await commands.run(line.split(" "), { cwd: guarded.home });
+    expect(out.replace(/\s+/g, " ")).toMatch(/SO_TIMESTAMP.*Before you can use `--place processes`, replace/);
+  });
+
+  const failing = onLoopback("raise SystemExit(3)");
+  it("names the project's system in a boot error", () =>
+    expectEnd(failing, "init store", 0, /of system ledger/));
+
   const [asked, unasked] = [projectWith({}), projectWith({})];
   it("asks for them at a terminal", async () => {
     const input = ["perhaps", "y", ...lines, "", ""].join("\n");

@@ -2,6 +2,7 @@
 // biome-ignore-all lint/suspicious/noControlCharactersInRegex: the protocols are binary
 import { replies } from "../../../cluster/services/probes.ts";
 import type { Addresses, Listening } from "../../../cluster/simulator/network/addresses.ts";
+import { groupBy } from "../../../core/history/group.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import type { ClientContext, ServiceContext } from "../../../core/system.ts";
@@ -56,17 +57,39 @@ export async function openPorts(
     }
     return "plain TCP";
   };
-  // Many stores forward HTTP and RESP to their peers, and usually the lowest port is that of the clients.
-  const isInternal = ({ isOfPeers, protocol }: OpenPort): number =>
-    Number(isOfPeers && protocol !== "HTTP" && protocol !== "RESP");
-  return Promise.all(
-    nodes.map(async (node) => {
-      const ports = addresses
+  const portsOf = (node: string): Promise<OpenPort[]> =>
+    Promise.all(
+      addresses
         .listening(node)
-        .map(async (each) => ({ ...each, protocol: await protocolOf(addressOf(node), each.port) }));
-      return (await Promise.all(ports)).sort((a, b) => isInternal(a) - isInternal(b));
+        .map(async (each) => ({ ...each, protocol: await protocolOf(addressOf(node), each.port) })),
+    );
+  return clientsFirst(await Promise.all(nodes.map(portsOf)));
+}
+
+/**
+ * Sorts the ascending ports of all nodes alike, so that their first ports are of one kind. Ports are of one kind if all
+ * nodes have that number, or else if they have the same protocol and the same rank within that protocol.
+ */
+export function clientsFirst(lists: readonly (readonly OpenPort[])[]): OpenPort[][] {
+  const isCommon = ({ port }: OpenPort): boolean =>
+    lists.every((own) => own.length === 0 || numbersOf(own).includes(port));
+  const all = lists.flatMap((own, node) =>
+    own.map((open) => {
+      const alike = own.filter((each) => each.protocol === open.protocol && !isCommon(each));
+      return {
+        node,
+        open,
+        kind: isCommon(open) ? `${open.port}` : `${open.protocol} ${alike.indexOf(open)}`,
+      };
     }),
   );
+  // Many stores forward HTTP and RESP to their peers, and usually the lowest port is that of the clients.
+  const isInternal = (kind: typeof all): number =>
+    Number(kind.some(({ open }) => open.isOfPeers && open.protocol !== "HTTP" && open.protocol !== "RESP"));
+  const sorted = [...groupBy(all, ({ kind }) => kind).values()]
+    .sort((a, b) => isInternal(a) - isInternal(b) || b.length - a.length)
+    .flat();
+  return lists.map((_, i) => sorted.flatMap(({ node, open }) => (node === i ? open : [])));
 }
 
 export function numbersOf(ports: readonly OpenPort[] = [], protocol?: OpenPort["protocol"]): number[] {

@@ -4,6 +4,7 @@ import { treeAt } from "../application/tree.ts";
 import { deletesFor } from "./deletes.ts";
 import { grpcClientIn } from "./grpc-client.ts";
 import { clusterIn } from "./nodes.ts";
+import { clientsFirst, numbersOf } from "./ports.ts";
 import { candidatesIn, type Request } from "./requests.ts";
 import { columnsOf } from "./trial.ts";
 
@@ -202,6 +203,17 @@ it("pairs the ports of nodes by their rank, in whatever order they were found", 
       [9082, 8082],
     ]).map(String),
   ).toEqual(["8081,8082", "9081,9082"]);
+});
+
+it("puts ports of one kind first, also if peers have connected to only one node", () => {
+  const open = (port, protocol, isOfPeers = false) => ({ port, protocol, isOfPeers });
+  const sorted = (lists) => clientsFirst(lists).map((own) => String(numbersOf(own)));
+  for (const protocol of ["HTTP", "plain TCP"])
+    for (const primary of [1, 2])
+      expect(
+        sorted([1, 2].map((id) => [open(5300 + id, "plain TCP", id === primary), open(8080 + id, protocol)])),
+      ).toEqual(["8081,5301", "8082,5302"]);
+  expect(sorted([[open(70, "HTTP"), open(80, "HTTP")], [open(80, "HTTP")], []])).toEqual(["80,70", "80", ""]);
 });
 
 it("takes no request that deletes for a read", () => {

@@ -16,7 +16,7 @@ import { oldDataError } from "./old-data.ts";
 import { procfileAsScript } from "./procfile.ts";
 import { nodesIn } from "./script-nodes.ts";
 import { patternOf } from "./script-values.ts";
-import { bootOnce } from "./trial.ts";
+import { bootOnce, systemNameIn } from "./trial.ts";
 
 export interface Script {
   /** What the output calls it. */
@@ -138,7 +138,7 @@ async function clusterOfScript(
   let [status, log]: [number, string[]] = [0, []];
   let address = "";
   const observed: Observed = { [OBSERVER]: { attach() {}, watcher: trace } };
-  const failure = await bootOnce({
+  const failure = await bootOnce(systemNameIn(tree), {
     ...observed,
     defaults: { place: "simulated", nodes: 1 },
     program: () => ({

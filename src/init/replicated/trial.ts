@@ -3,6 +3,8 @@
  * until a read returns what was written. It then tries to delete a key.
  */
 
+import { basename } from "node:path";
+import { packageAt } from "../../../cluster/services/start/packages.ts";
 import type { Addresses } from "../../../cluster/simulator/network/addresses.ts";
 import { OBSERVER, type Observed } from "../../../cluster/simulator/programs/observer.ts";
 import { isObject } from "../../../core/history/json.ts";
@@ -18,6 +20,8 @@ import { httpClient } from "../../../workloads/http/client.ts";
 import type { HttpResponse } from "../../../workloads/http/protocol.ts";
 import { projectOf } from "../../project/config.ts";
 import { runInMemory } from "../../run/stored-run.ts";
+import { nameOf } from "../application/definition.ts";
+import type { Tree } from "../application/tree.ts";
 import type { FoundCluster } from "./commands.ts";
 import { deletesFor } from "./deletes.ts";
 import { numbersOf, type OpenPort, openPorts } from "./ports.ts";
@@ -64,6 +68,7 @@ const BOOTS = 4;
 
 /** `proto` are the files that may define the nodes' messages. No request leaves the simulator. */
 export async function tryCluster(
+  name: string,
   cluster: FoundCluster,
   candidates: Candidates,
   proto: readonly string[],
@@ -99,7 +104,7 @@ export async function tryCluster(
       if (deletion !== undefined) trial.routes = { ...routes, deletion };
     };
     const protocol = { name: "raft", ...(proto.length > 0 && { proto }) } as const;
-    const result = await bootOnce({ ...observed, ...nodesOf(cluster), protocol, setup });
+    const result = await bootOnce(name, { ...observed, ...nodesOf(cluster), protocol, setup });
     if (result instanceof UsageError) {
       trial.failure = result.message;
       if (explorer?.latest !== undefined) harmful.add(explorer.latest);
@@ -115,17 +120,25 @@ export async function tryCluster(
   return trial;
 }
 
+/** The name of the project's system, in its definition and in the errors of a trial. */
+export function systemNameIn({ root }: Tree): string {
+  return nameOf(String(packageAt(root).manifest.name ?? basename(root)));
+}
+
 /** Boots the nodes in the simulator, and runs nothing but the system's `setup`. */
-export async function bootOnce(nodes: Partial<SystemDefinition>): Promise<RunResult | UsageError> {
+export async function bootOnce(
+  name: string,
+  nodes: Partial<SystemDefinition>,
+): Promise<RunResult | UsageError> {
   const system: SystemDefinition = {
-    name: "trial",
+    name,
     bootTimeoutMs: LIMIT_SECONDS * 1000,
     ready: async () => {},
     clients: { register: () => ({ read: () => null, write: () => {} }) },
     ...nodes,
   };
   const plan = {
-    system: "trial",
+    system: name,
     workload: "none",
     seed: 1,
     faults: [],
