@@ -121,7 +121,7 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
         corpus?.remember(hunter);
         const budget =
           hunter.ledger.total >= (settings.trials ?? Infinity) ? undefined : budgetOf(settings, space);
-        return concludeHunt(hunter, scope, session, spent, budget);
+        return concludeHunt(hunter, scope, session, spent, budget, stopwatch());
       },
     };
   },
@@ -322,8 +322,14 @@ export class Hunt implements Campaign<Entry, HuntOutcome | undefined> {
     if (broken[0]?.refused && trials.broken === total) throw new UsageError(broken[0].summary);
     if (this.#planned === 0) return undefined;
     const budget = total >= (this.#planned ?? Infinity) ? undefined : this.budget;
-    return concludeHunt(this.hunter, this.#scope, this.#session, spent, budget);
+    return concludeHunt(this.hunter, this.#scope, this.#session, spent, budget, stopwatch());
   }
+}
+
+/** Returns the seconds that have passed since this call. */
+function stopwatch(): () => number {
+  const began = Date.now();
+  return () => (Date.now() - began) / 1_000;
 }
 
 function budgetOf({ budget, trials }: HuntSettings, { deterministic }: Space): number | undefined {

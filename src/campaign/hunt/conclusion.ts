@@ -47,15 +47,16 @@ export type HuntEvent =
       readonly isInterrupted: boolean;
     };
 
-/** `budget` is the one that ended the hunt, in seconds. */
+/** `budget` is the one that ended the hunt, and `sinceSearch` gives the real time since then, both in seconds. */
 export async function concludeHunt(
   hunter: Hunter,
   scope: Scope,
   session: Session<HuntEvent>,
   { seconds, cpuSeconds }: Spent,
   budget: number | undefined,
+  sinceSearch: () => number,
 ): Promise<HuntOutcome> {
-  const [reviewing, searchEnd] = [cpuClock(), Date.now()];
+  const reviewing = cpuClock();
   const ending = (): Ending => (isInterrupted(session) ? "interrupted" : budget);
   const summary = summarize(hunter, ending());
   session.notify({ kind: "hunted", summary, cpuSeconds, isInterrupted: isInterrupted(session) });
@@ -88,7 +89,7 @@ export async function concludeHunt(
   if (!scope.isWhole) return outcome;
   return publish(HUNTS, outcome, session, async () => {
     // Shrinking and the retests of earlier findings may take far longer than the search.
-    const page = await pageOfHunt(outcome, session.store, seconds + (Date.now() - searchEnd) / 1_000);
+    const page = await pageOfHunt(outcome, session.store, seconds + sinceSearch());
     return { ...page, findings: withPictures(page.findings, pictures) };
   });
 }
