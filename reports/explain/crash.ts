@@ -54,7 +54,7 @@ export function lossBefore(crash: NodeEnd, scene: Scene): DataLoss | undefined {
   );
   for (const loss of losses.toReversed()) {
     const file = loss.files.find((path) => mentions(crash.reason, path.slice(path.lastIndexOf("/") + 1)));
-    if (file !== undefined) return ofOneFile(loss, file);
+    if (file !== undefined) return { ...ofOneFile(loss, file), isBlamed: true };
   }
   const last = losses.at(-1);
   const outages = scene.outages.filter(

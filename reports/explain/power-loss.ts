@@ -1,6 +1,7 @@
 /** Finds what each power loss destroyed on a node's disk. */
 import type { FileOperation } from "../../core/cluster/call-site.ts";
 import { type FaultSpan, type Fields, fields, strings } from "../../core/history/fault-spans.ts";
+import { groupBy } from "../../core/history/group.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Traced } from "../../core/timeline/node-outages.ts";
 import { counted, listed, where } from "../html/format.ts";
@@ -17,7 +18,14 @@ export interface DataLoss {
   readonly isGone: boolean;
   /** Those of them that lost their names. */
   readonly gone?: readonly string[];
+  /** How many pages the other files lost in all, wholly or in part. */
+  readonly pages?: number;
+  /** Set if the error of a crash names its file. */
+  readonly isBlamed?: boolean;
 }
+
+/** Further files are only counted. */
+const MOST_FILES = 8;
 
 /**
  * The power losses that destroyed something, by time. The simulator traces them; real backends have them in a fault's
@@ -44,6 +52,7 @@ export function dataLosses({ trace }: Traced, spans: readonly FaultSpan[]): Data
               files: [...strings(detail.gone), ...strings(detail.files)],
               isGone: strings(detail.gone).length > 0,
               gone: strings(detail.gone),
+              pages: Number(detail.lostPages ?? 0) + Number(detail.tornPages ?? 0),
             },
           ];
     },
@@ -63,11 +72,48 @@ function taken({ lostPages = 0, tornPages = 0, lostNames = 0, files, gone }: Fie
 }
 
 function named(files: readonly string[]): string {
+  const shown = files.slice(0, files.length > MOST_FILES ? MOST_FILES - 1 : undefined).map(shortPath);
   return listed(
-    files.length > 2
-      ? [shortPath(files[0] as string), `${files.length - 1} other files`]
-      : files.map(shortPath),
+    shown.length < files.length ? [...shown, `${files.length - shown.length} other files`] : shown,
   );
+}
+
+/**
+ * All that the losses of one fault destroyed, the worst first, since a run does not show which file mattered. The nodes
+ * are named unless all the fault's `victims` lost the same.
+ */
+export function damageOf(
+  losses: readonly DataLoss[],
+  victims: number,
+  operations?: readonly FileOperation[],
+): string {
+  const pagesPerFile = ({ pages = 0, files }: DataLoss): number => pages / (files.length || 1);
+  const ofFiles = losses.filter(({ files }) => files.length > 0);
+  const ranked = (ofFiles.length > 0 ? ofFiles : losses).toSorted(
+    (a, b) => Number(b.isGone) - Number(a.isGone) || pagesPerFile(b) - pagesPerFile(a),
+  );
+  const [worst] = ranked;
+  if (worst === undefined) return "";
+  const byNode = [...groupBy(ranked, ({ node }) => node)].map(([node, own]) => ({
+    node,
+    text: takenInAll(own),
+  }));
+  const parts = [...groupBy(byNode, ({ text }) => text)].map(([text, alike]) =>
+    alike.length === victims ? text : `${text} on ${listed(alike.map(({ node }) => node))}`,
+  );
+  const call = unsyncedCall(worst, operations);
+  if (call === undefined) return parts.join("; ");
+  const isAlone = new Set(ranked.flatMap(({ files }) => files)).size === 1;
+  return `${parts.join("; ")}${isAlone ? "," : `; ${shortPath(worst.files[0] as string)} was`} ${call}`;
+}
+
+/** What one node lost in one or more power losses. */
+function takenInAll(losses: readonly [DataLoss, ...DataLoss[]]): string {
+  if (losses.length === 1) return losses[0].text;
+  const gone = [...new Set(losses.flatMap((each) => each.gone ?? []))];
+  const files = [...new Set(losses.flatMap((each) => each.files.slice(each.gone?.length)))];
+  const lostPages = losses.reduce((sum, { pages = 0 }) => sum + pages, 0);
+  return taken({ gone, files, lostPages }) ?? losses[0].text;
 }
 
 /** A long path keeps its file's name. */
@@ -77,7 +123,7 @@ export function shortPath(path: string): string {
 }
 
 /** Which call on the loss's first file was not made durable, if its line is known: "written without fsync at db.js:7". */
-export function unsyncedCall(loss: DataLoss, operations: readonly FileOperation[] = []): string | undefined {
+function unsyncedCall(loss: DataLoss, operations: readonly FileOperation[] = []): string | undefined {
   const own = operations.filter(({ node, time }) => node === loss.node && time <= loss.time).reverse();
   let [name = ""] = loss.files;
   const directory = name.includes("/") ? name.slice(0, name.lastIndexOf("/")) : ".";

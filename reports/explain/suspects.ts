@@ -18,7 +18,7 @@ import { lossBeforeCrash } from "./crash.ts";
 import { faultLabel, outageBy, victimsOf } from "./fault-effects.ts";
 import { DISK_LOSS } from "./faults/lost-disks.ts";
 import { culpritsOfKey, factsOf, type Incident, type Recording } from "./incident.ts";
-import { unsyncedCall } from "./power-loss.ts";
+import { damageOf } from "./power-loss.ts";
 import { RANK, type Row } from "./row.ts";
 import { clipped, literal } from "./values.ts";
 import { SHORTLY } from "./window.ts";
@@ -242,21 +242,15 @@ export function effectOf(incident: Incident<Recording>, span: FaultSpan, { withC
   const { run, scene } = incident;
   if (span.fault === DISK_LOSS)
     return span.nodes.length > 1 ? ", which lose all their data" : ", which loses all its data";
-  const own = scene.losses.filter(({ node, time }) => isCausedBy(span, node, time));
-  const losses = own.filter(
-    ({ time }) => span.nodes.length > 0 || (time >= incident.window.from && time <= incident.window.until),
+  // Damage outlasts its moment, so a loss before the window counts too.
+  const losses = scene.losses.filter(
+    ({ node, time }) =>
+      isCausedBy(span, node, time) && (span.nodes.length > 0 || time <= incident.window.until),
   );
   const fatal = lossBeforeCrash(incident);
-  const loss =
-    fatal !== undefined && isCausedBy(span, fatal.node, fatal.time)
-      ? fatal
-      : (losses.find(({ files }) => files.length > 0) ?? losses[0]);
-  if (loss !== undefined) {
-    const alike = new Set([loss, ...losses].filter(({ text }) => text === loss.text).map(({ node }) => node));
-    const call = unsyncedCall(loss, run.files);
-    const on = alike.size === victimsOf(span).length ? "" : ` on ${listed([...alike])}`;
-    return `; ${loss.text}${on}${call === undefined ? "" : `, ${call}`}`;
-  }
+  const isFatal = fatal !== undefined && isCausedBy(span, fatal.node, fatal.time);
+  const shown = isFatal && (fatal.isBlamed || losses.length === 0) ? [fatal] : losses;
+  if (shown.length > 0) return `; ${damageOf(shown, victimsOf(span).length, run.files)}`;
   const { returned } = fields(span.did);
   if (typeof returned === "string") return `, which returned ${clipped(returned, RESULT_LENGTH)}`;
   const offset = Object.values(fields(fields(span.did).offsets ?? null)).find(Boolean);

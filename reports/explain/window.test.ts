@@ -103,6 +103,22 @@ describe("a lost element", () => {
     );
   });
 
+  it("names every file that a repeated fault damaged, also before the window, and the worst damage first", () => {
+    const script = [
+      ...added,
+      ["invoke", "ok"].map((type) => `3s nemesis ${type} start-restart {}`),
+      op(5, "n1", "read", null, [1, 2]),
+      ["8s nemesis invoke heal-restart {}", '8s nemesis ok heal-restart {"struck":["n1"],"bites":3}'],
+      ...gone,
+    ];
+    const trace = [
+      outage(3, "power-lost", { lostPages: 1, files: ["lock"] }),
+      outage(4, "power-lost", { lostPages: 6, files: ["zone", "lock", "pid"] }),
+      outage(6, "power-lost", { lostPages: 1, files: ["lock"] }),
+    ].flat();
+    expect(stepsOf(runOf(set, script, { trace })).join()).toContain("; zone, lock and pid lost 8 pages");
+  });
+
   it("says so if all is lost", () => {
     const run = runOf(set, [...added, op(3, "n1", "read", null, [1, 2]), op(4, "n1", "read", null, [])]);
     expect(storyOf(run)?.headline).toContain("(all 2 lost)");
