@@ -55,6 +55,20 @@ const share = (plans: PlanInput[], has: (plan: PlanInput) => boolean | undefined
 const memoryOf = ({ ledger }: Hunter): Memory => ({ failing: ledger.failingDrafts });
 const isBuffered = (plan: PlanInput) => Object(plan).tiny.buffered;
 
+it("counts what only a script has reached", () => {
+  const hunter = new Hunter(spaceFor(), 1);
+  const task = hunter.next();
+  const { workload } = task.draft;
+  const faults = [{ fault: hunter.space.faults[0].name, starts: 1, bites: 1 }];
+  hunter.countCase({ ...valid(task), workload, faults, validity: "unknown" }, "scripts");
+  expect(summarize(hunter).coverage.workloads.covered).toEqual([]);
+  hunter.countCase({ ...valid(task), workload, faults }, "scripts");
+  expect(summarize(hunter).coverage).toMatchObject({
+    workloads: { covered: [workload] },
+    pairs: { covered: 1 },
+  });
+});
+
 describe("the space of the built-in store", () => {
   const space = spaceOf({}, builtins);
 

@@ -85,6 +85,8 @@ export class Ledger {
   explored: Explored | undefined;
   /** The faults that took effect in a decided case. */
   readonly exploredFaults = new Set<string>();
+  /** The workloads of the decided cases, each with the faults that took effect under it. */
+  readonly exploredWorkloads = new Map<string, ReadonlySet<string>>();
   operations = 0;
   /** The checked rounds of the trials that were decided. Most trials have one. */
   rounds = 0;
@@ -166,11 +168,16 @@ export class Ledger {
 
   /** Only the script of a store has a `strategy`. */
   coverCase(result: Observation, strategy: string | undefined): void {
-    const { faults, points, counts } = result;
+    const { faults, points, counts, workload, assertions } = result;
     const effective = faults.filter((each) => hitsOf(each) > 0);
     const isWhole = "isHit" in result && result.isHit === true;
     if (strategy !== undefined && isWhole && effective.length > 0 && counts.succeeded) this.scripts++;
     for (const { fault } of effective) this.exploredFaults.add(fault);
+    if (workload !== undefined) {
+      const before = this.exploredWorkloads.get(workload) ?? [];
+      this.exploredWorkloads.set(workload, new Set([...before, ...effective.map(({ fault }) => fault)]));
+    }
+    if (assertions !== undefined) this.assertions = mergeAssertions([this.assertions, assertions]);
     this.#reach(points);
   }
 

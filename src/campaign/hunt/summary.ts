@@ -191,6 +191,14 @@ export function coverageOf({ space, ledger, features, growth, unreached }: Hunte
   const effective = tallies.flatMap(([, { faults }]) =>
     [...faults].filter(([, tally]) => tally.effective > 0).map(([fault]) => fault),
   );
+  const pairs = new Set([
+    ...tallies.flatMap(([workload, { faults }]) =>
+      [...faults].flatMap(([fault, tally]) => (tally.effective > 0 ? `${workload} ${fault}` : [])),
+    ),
+    ...[...ledger.exploredWorkloads].flatMap(([workload, faults]) =>
+      space.faults.flatMap(({ name }) => (faults.has(name) ? `${workload} ${name}` : [])),
+    ),
+  ]).size;
   const successes = new Map(
     tallies.flatMap(([workload, tally]) =>
       [...tally.successes].map(([f, count]) => [`${workload} ${f}`, count]),
@@ -208,7 +216,10 @@ export function coverageOf({ space, ledger, features, growth, unreached }: Hunte
     (point) => point.workloads?.some((each) => workloads.includes(each)) ?? true,
   );
   return {
-    workloads: split(workloads, (name) => (ledger.workloads.get(name)?.checked ?? 0) > 0),
+    workloads: split(
+      workloads,
+      (name) => (ledger.workloads.get(name)?.checked ?? 0) > 0 || ledger.exploredWorkloads.has(name),
+    ),
     faults: split(
       space.faults.map(({ name }) => name),
       (name) => injected.has(name),
@@ -222,15 +233,19 @@ export function coverageOf({ space, ledger, features, growth, unreached }: Hunte
       [...ledger.points].filter(([point]) => reachable.some(({ name }) => name === point)).sort(),
     ),
     milestones: MILESTONES.filter((each) => ledger.explored?.reached?.includes(each)),
-    unsuccessful: Object.assign({}, ...[...ledger.workloads.values()].map((each) => each.unsuccessful)),
+    unsuccessful: Object.fromEntries(
+      tallies.flatMap(([workload, { unsuccessful = {} }]) =>
+        Object.entries(unsuccessful).filter(([f]) => !successes.get(`${workload} ${f}`)),
+      ),
+    ),
     assertions: {
       count: ledger.assertions.length,
       unmet: unmetAssertions(ledger.assertions).map(describeUnmet),
     },
     pairs: {
-      covered: effective.length,
+      covered: pairs,
       of: Math.max(
-        effective.length,
+        pairs,
         workloads.flatMap((name) => space.faults.filter((fault) => applies(space, fault, name))).length,
       ),
     },
