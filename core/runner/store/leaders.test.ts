@@ -202,6 +202,15 @@ describe("after the leader was cut off", () => {
     expect(roles().at(-1)).toEqual(["n3", 2_000, true]);
   });
 
+  it("a node that polls its peer, and refuses every request, is not shown as a leader", () => {
+    const { ask, every100, write, roles } = cutOff({ server: "n1" });
+    every100(2_000, 3_000, (at) => ask("n2", ["n3"], at));
+    expect(roles().at(-1)).toEqual(["n2", 2_000, true]);
+    write(3_000, "n2", REFUSED);
+    write(3_100, "n3");
+    expect(roles().flatMap(([node, , leads]) => (leads ? node : []))).toEqual(["n1", "n3"]);
+  });
+
   it("the first write dates the takeover, once the other node is seen to refuse", () => {
     const { leaders, write, roles } = cutOff();
     write(2_000, "n3");

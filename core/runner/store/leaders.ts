@@ -26,6 +26,8 @@ interface Leadership {
   diedAt?: Nanos;
   /** Whether it has a successor, and is known to have stepped down. */
   isOver?: boolean;
+  /** Whether it has served a read, or the store a write under it. False if it has only refused them. */
+  readonly serves: { reads?: boolean; writes?: boolean };
 }
 
 type Sources = Pick<StoreTraits, "boot"> & {
@@ -101,12 +103,18 @@ export class InferredLeaders {
     this.#invoked.delete(process);
     if (asked !== node) this.#refuses(asked);
     if (type !== "ok" && isResponse(event)) this.#refuses(node, invoked);
+    const last = this.#leaderships.at(-1);
+    if (last?.node === node && (type === "ok" || (invoked >= last.knownAt && isResponse(event))))
+      last.serves[isWrite ? "writes" : "reads"] ||= type === "ok";
     if (type !== "ok") return void this.#owners.recordFailure();
     this.#serves(node, invoked, time);
     if (!isWrite) return;
     this.#owners.recordWrite(asked, node, this.#hasHeartbeats);
     this.#masters.recordWrite(asked, node, !this.#hasTakenPart(node, invoked), this.#owners.isCalm);
     this.#acknowledges(node, invoked, time, asked !== node);
+    const under = this.#leaderships.at(-1);
+    if (under && (under.node === node || (invoked >= under.knownAt && this.#lost === undefined)))
+      under.serves.writes = true;
   }
 
   /** The trace with the leaderships as changes of role, unless the logs or the nodes have told who leads. */
@@ -115,7 +123,10 @@ export class InferredLeaders {
       ({ kind, detail }) => kind === "role" || kind === "seen-leading" || detail.event === "become-leader",
     );
     if (isTold || this.#isLeaderless || this.#leaderships.length === 0) return trace;
-    const roles = this.#leaderships.flatMap(({ node, from, seenAt }, i) => {
+    const roles = this.#leaderships.flatMap(({ node, from, seenAt, serves }, i) => {
+      // A follower that polls its leader seems to send heartbeats, but turns its clients away.
+      const isOfBoot = i === 0 && node === this.#sources.boot.server;
+      if (!isOfBoot && (serves.writes ?? serves.reads) === false) return [];
       const next = this.#leaderships[i + 1];
       return [roleAt(from, node, true), ...(next ? [roleAt(Math.max(seenAt, next.from), node, false)] : [])];
     });
@@ -212,7 +223,7 @@ export class InferredLeaders {
     const earliest = Math.max(last?.seenAt ?? 0, own?.diedAt ?? own?.seenAt ?? 0);
     if (last !== undefined && last.node !== node) this.#heartbeats.forget(last.node);
     const from = Math.max(start, earliest);
-    this.#leaderships.push({ node, from, earliest, knownAt: time, seenAt: Math.max(from, time) });
+    this.#leaderships.push({ node, from, earliest, knownAt: time, seenAt: Math.max(from, time), serves: {} });
   }
 
   #stepDown(node: NodeId): void {
