@@ -1,5 +1,6 @@
 /** What every output says of a finding. */
 import type { Validity } from "../../../core/checker.ts";
+import { nameOf } from "../../../reports/explain/name.ts";
 import { extentOf, labelOf, remarksOn } from "../../findings/words.ts";
 import type { Shown } from "./summary.ts";
 
@@ -30,8 +31,12 @@ export function factsOf(finding: Shown): [string, ...string[]] {
 }
 
 /** The keys by which a suite's `known` matches the finding. They are no names, so only the details have them. */
-export function signatureLine({ signature, also = [] }: Shown, id = ""): string {
-  return `signature${id && ` of ${id}`}: ${[signature, ...also.map((each) => each.signature)].map((each) => `"${each}"`).join(", ")}`;
+export function signatureLine({ signature, headline, also = [] }: Shown, id = ""): string {
+  const keys = [signature, ...also.map((each) => each.signature)].map((each) => `"${each}"`);
+  const name = nameOf({ signature, headline });
+  const note =
+    name === nameOf({ signature }) ? "" : ` (the checker's name for what the report calls "${name}")`;
+  return `signature${id && ` of ${id}`}: ${keys.join(", ")}${note}`;
 }
 
 export function commandsOf({
