@@ -29,5 +29,5 @@ function isRough({ length, least, most = Infinity }: OutageSummary): boolean {
 /** Words that follow the length of an outage; empty if the faults always left a majority. */
 export function describeUnavoidable(length: number, unavoidable: number): string {
   if (unavoidable === 0) return "";
-  return ` (${lasting(unavoidable) === lasting(length) ? "all" : lasting(unavoidable)} of it without a majority)`;
+  return ` (${lasting(Math.min(unavoidable, length)) === lasting(length) ? "all" : lasting(unavoidable)} of it without a majority)`;
 }

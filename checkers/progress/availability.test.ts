@@ -159,3 +159,29 @@ it("does not let a habit of brief waits excuse an outage of writes, and names th
   expect(checked(["write"]).anomalies).toMatchObject([{ name: "long outage" }]);
   expect(checked([])).toMatchObject({ validity: "valid", notCompared: [{ what: "errors of write" }] });
 });
+
+it("gives no more time without a majority than the length of the outage that it reports", () => {
+  const hanging = parseHistory(`
+    0s 0@n1 invoke read
+    0s 0@n1 ok     read 1
+    0s 1@n2 invoke read
+    0s 1@n2 ok     read 1
+    0s 2@n3 invoke read
+    0s 2@n3 ok     read 1
+    1s nemesis invoke start-kill {}
+    1s nemesis ok     start-kill {"nodes":["n1","n2"]}
+    1s 2@n3 invoke read
+    6s 2@n3 fail   read ! timed out
+    6s 2@n3 invoke read
+    11s 2@n3 fail   read ! timed out
+    11s 2@n3 invoke read
+    15s nemesis invoke heal-kill
+    15s nemesis ok     heal-kill {}
+    21s 2@n3 fail   read ! timed out
+    21s 2@n3 invoke read
+    21s 2@n3 ok     read 1
+  `);
+  const [{ facts }] = availability({ outage: 2 * SECOND }).check(hanging, new Budget(1)).anomalies;
+  expect(facts.elapsedNs).toBeLessThan(14 * SECOND);
+  expect(facts.unavoidableNs).toBe(facts.elapsedNs);
+});

@@ -95,7 +95,8 @@ function addLongOutage(history: History, limit: Nanos, findings: Findings): void
   // The clients may have waited for lost requests long after the system was back.
   const length = isPrecise({ ...outage, most: 0, isOpen: false }) ? outage.length : least;
   const mayBeLonger = isOpen || most > 1.1 * length;
-  const [error, unavoidable] = [commonestErrorOf(misses), timeline.unavoidable(outage)];
+  const error = commonestErrorOf(misses);
+  const unavoidable = timeline.unavoidable({ ...outage, until: Math.min(outage.until, from + length) });
   const sentences = [
     `From ${seconds(from, 1)} on, no ${f ?? "request"} was served for ${mayBeLonger ? "at least " : ""}${seconds(length, 1)}${error ? ` (${error})` : ""}; ${seconds(limit, 1)} are allowed.`,
     unavoidable > 0 ? `The faults left no majority for ${seconds(unavoidable, 1)} of that time.` : [],

@@ -25,7 +25,9 @@ export const outage: Narrator = ({ scene, anomaly }, { invokeTime }) => {
     unserved = "request",
   } = anomaly.facts ?? {};
   if (typeof elapsedNs !== "number" || typeof from !== "number") return undefined;
-  const part = typeof unavoidableNs === "number" ? ` (${lasting(unavoidableNs)} without a majority)` : "";
+  // A stored verdict may have measured this part over a longer period.
+  const isPart = typeof unavoidableNs === "number" && unavoidableNs <= elapsedNs;
+  const part = isPart ? ` (${lasting(unavoidableNs)} without a majority)` : "";
   const until = from + elapsedNs;
   const deaf = deafLeader(scene, from, until);
   const hasElection = scene.leaderships.some(
