@@ -161,27 +161,20 @@ it("does not let a habit of brief waits excuse an outage of writes, and names th
 });
 
 it("gives no more time without a majority than the length of the outage that it reports", () => {
+  const reads = (from: number, until: number, type: string, result: string) =>
+    [1, 2, 3].map((n) => `${from}s ${n}@n${n} invoke read`).join("\n") +
+    [1, 2, 3].map((n) => `\n${until}s ${n}@n${n} ${type} read ${result}`).join("");
   const hanging = parseHistory(`
-    0s 0@n1 invoke read
-    0s 0@n1 ok     read 1
-    0s 1@n2 invoke read
-    0s 1@n2 ok     read 1
-    0s 2@n3 invoke read
-    0s 2@n3 ok     read 1
+    ${reads(0, 0, "ok", "1")}
     1s nemesis invoke start-kill {}
     1s nemesis ok     start-kill {"nodes":["n1","n2"]}
-    1s 2@n3 invoke read
-    6s 2@n3 fail   read ! timed out
-    6s 2@n3 invoke read
-    11s 2@n3 fail   read ! timed out
-    11s 2@n3 invoke read
+    ${[1, 2, 3, 4, 5, 6].map((at) => reads(at, at, "fail", "! UNAVAILABLE: no leader")).join("\n")}
+    ${reads(6, 14, "fail", "! timed out")}
     15s nemesis invoke heal-kill
     15s nemesis ok     heal-kill {}
-    21s 2@n3 fail   read ! timed out
-    21s 2@n3 invoke read
-    21s 2@n3 ok     read 1
+    ${reads(15, 15, "ok", "1")}
   `);
   const [{ facts }] = availability({ outage: 2 * SECOND }).check(hanging, new Budget(1)).anomalies;
-  expect(facts.elapsedNs).toBeLessThan(14 * SECOND);
+  expect(facts.elapsedNs).toBeLessThan(13 * SECOND);
   expect(facts.unavoidableNs).toBe(facts.elapsedNs);
 });
