@@ -95,6 +95,11 @@ const STYLES: { readonly [protocol in OpenPort["protocol"]]: Style } = {
     'db.query("INSERT INTO kv VALUES ($1, $2) ON CONFLICT (k) DO UPDATE SET v = $2", [key, value])',
     '(await db.query("SELECT v FROM kv WHERE k = $1", [key])).rows[0]?.v',
   ),
+  MongoDB: withDriver(
+    "Use the package mongodb, with directConnection: true and retryWrites: false.",
+    'kv.updateOne({ _id: key }, { $set: { value } }, { upsert: true, writeConcern: { w: "majority" } })',
+    '(await kv.findOne({ _id: key }, { readConcern: { level: "linearizable" } }))?.value',
+  ),
   TLS: withDriver(
     "Use the store's own driver, or node:tls.",
     "client.put(key, value)",
