@@ -22,7 +22,12 @@ import type { SystemDefinition } from "../../../systems/define.ts";
 
 const SEEDS = [0, 1];
 /** A study would set these itself, and so make other runs. */
-const AS_IN_A_STUDY: PlanInput = { clientFailover: false, concurrency: 6, network: { latencyMs: 0.25 } };
+const AS_IN_A_STUDY: PlanInput = {
+  clientFailover: false,
+  concurrency: 6,
+  network: { latencyMs: 0.25, steady: true },
+  disk: { steady: true },
+};
 
 /** A test of the suite, or a configuration of the study, with its single runs. */
 export interface Part {
