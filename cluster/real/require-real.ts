@@ -10,8 +10,12 @@ export function requireReal(plan: Plan): void {
       `${plan.future ? "future" : "branches"}: only a simulated run can be reseeded; backend ${plan.place} has real nodes`,
     );
   for (const group of ["network", "disk", "processor"] as const)
+    // Real disks get no added stalls, except under a disk fault, where `disk.steady` turns them off.
     for (const [name, value] of Object.entries(plan[group]))
-      if (value !== (simulated[group] as { readonly [name: string]: unknown })[name])
+      if (
+        `${group}.${name}` !== "disk.steady" &&
+        value !== (simulated[group] as { readonly [name: string]: unknown })[name]
+      )
         throw new UsageError(
           `${group}.${name} describes simulated machines; backend ${plan.place} has real ones: leave it out`,
         );
