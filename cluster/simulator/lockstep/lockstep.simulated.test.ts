@@ -33,7 +33,9 @@ function start(line: string, variables: NodeJS.ProcessEnv = {}): Started {
 }
 
 it("repeats the starter's seeds in processes that run side by side, with one template or two", async () => {
-  const faults = "--faults kill,stop,pause,partition,clock --fault-interval 0.5";
+  // With slow readings, virtual time would move if Faultline watched the server by the node's clock.
+  const faults =
+    "--faults kill,stop,pause,partition,clock --fault-interval 0.5 --set simulatedClock.readMs=0.1";
   const hashOf = async (seed: number, cache: string): Promise<string> => {
     const line = `run --system ./system.ts --seed ${seed} --duration 4 --rate 20 ${faults} --json`;
     const { status, stdout, stderr } = await start(line, { XDG_CACHE_HOME: join(home, cache) }).ended;

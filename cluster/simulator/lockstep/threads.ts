@@ -8,6 +8,7 @@ import type { Nanos } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import { type Clock, SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { realNow } from "../../cpu-time.ts";
 import { cpuSeconds, statusOf, threadsOf } from "../../proc.ts";
 import {
   channelName,
@@ -33,8 +34,6 @@ const MOST_CPU_SECONDS = 5;
 const MOST_IDLE_BEATS = 15;
 /** Older heartbeats may be queued; a look at /proc is worth its time only after so long. */
 const LOOK_MS = 100;
-/** Taken before the clock is patched. */
-const realNow = performance.now.bind(performance);
 
 interface Thread {
   readonly pid: number;

@@ -1,5 +1,7 @@
 /** Patches Node's modules, once for a thread, when its first guests are about to run. */
 import { syncBuiltinESMExports } from "node:module";
+// This module keeps the real clocks for code that is loaded later, so it has to be loaded before the patches.
+import "../../../cpu-time.ts";
 import { patchCluster } from "../children/modules.ts";
 import { interceptInput } from "../current.ts";
 import { patchRequests } from "../stalls/requests.ts";
