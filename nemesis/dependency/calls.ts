@@ -142,8 +142,6 @@ export const SLOW_COMMIT = "slow-commit";
 const COMMIT_MS = [100, 1_500] as const;
 /** How long a heal waits for the reply that proves a commit, in milliseconds. */
 const REPLY_MS = 200;
-/** The results after which nothing was committed. */
-const NO_WRITE = /^(ROLLBACK|(INSERT|UPDATE|DELETE|MERGE|REPLACE)( 0)+)$/;
 
 /** Only a reply shows that the transaction which has waited did commit, so the hit is recorded with that reply. */
 const slowCommit = callFault({
@@ -160,14 +158,13 @@ const slowCommit = callFault({
   act(call, value, random, record, { runtime, lasting }) {
     if (value.nth === undefined && !random.fork("chance").chance(Number(value.chance ?? 1))) return;
     const delayMs = Number(value.delayMs ?? logUniform(random, ...COMMIT_MS));
-    const since = runtime.clock.monotonic();
-    let held = call.holdCommit?.();
-    let heldMs = 0;
-    const release = (): void => {
+    const held = call.holdCommit?.();
+    /** Returns for how many milliseconds a write was held. */
+    const release = (): number => {
       timer.cancel();
-      if (held?.()) heldMs = Math.round((runtime.clock.monotonic() - since) / MILLISECOND);
-      held = undefined;
+      const heldMs = Math.round((held?.() ?? 0) / MILLISECOND);
       if (heldMs === 0) lasting.delete(undo);
+      return heldMs;
     };
     const undo = async (): Promise<void> => {
       release();
@@ -176,9 +173,8 @@ const slowCommit = callFault({
     const timer = runtime.timer(Math.round(delayMs * MILLISECOND), release);
     lasting.add(undo);
     call.onReply(({ isError, text }) => {
-      if (heldMs > 0 && !isError && !NO_WRITE.test(text)) record({ action: SLOW_COMMIT, delayMs, heldMs });
-      // An error may come early, and so may a long result.
-      release();
+      const heldMs = release();
+      if (heldMs > 0 && !isError && text !== "ROLLBACK") record({ action: SLOW_COMMIT, delayMs, heldMs });
       lasting.delete(undo);
     });
   },

@@ -62,10 +62,10 @@ export interface WireCall extends WireMessage {
   fail(error: string, took?: (isApplied: boolean) => void): void;
   /**
    * Keeps the SQL transaction that this request commits from committing, after its writes are done. It is missing if the
-   * request commits no writes, or cannot be held. The function returned lets the transaction commit, and says whether
-   * the transaction was waiting for that.
+   * request commits no writes, or cannot be held. The function returned lets the transaction commit, and says how long
+   * its writes have waited for that. Once the server has shown that no write is committed, the function returns 0.
    */
-  readonly holdCommit?: (() => () => boolean) | undefined;
+  readonly holdCommit?: (() => () => Nanos) | undefined;
   /** Calls `listener` within the write that completes the first reply. */
   onReply(listener: (reply: WireReply) => void): void;
 }

@@ -47,10 +47,12 @@ require("node:http")
       return (await other("select id from t order by id")).rows.map(({ id }) => id);
     });
     const results = [];
+    const began = Date.now();
     for (const statement of statements) results.push(await own(...[statement].flat(1)));
+    const isDelayed = Date.now() - began > 100;
     const visible = await meanwhile;
     results.push(await other("select n from t order by n"));
     await Promise.all([close(), closeOther()]);
-    response.setHeader("content-type", "application/json").end(JSON.stringify({ results, visible }));
+    response.setHeader("content-type", "application/json").end(JSON.stringify({ results, visible, isDelayed }));
   })
   .listen(8080);

@@ -9,7 +9,7 @@ export interface Split {
   readonly statement: Buffer;
   /** What commits that transaction, and leaves the session as the statement alone would. */
   readonly commit: Buffer;
-  /** Whether the server has replied to the statement that there is nothing to commit, as after an error. */
+  /** Whether the server has replied to the statement that no write is committed, as after an error. */
   readonly isVoid: boolean;
   /** Whether the server has run the statement, and its writes wait for the commit. */
   readonly isWaiting: boolean;
@@ -19,8 +19,8 @@ export interface Split {
   join(written: Buffer): Buffer;
 }
 
-/** The request is itself the commit, or the caller's later frames commit it, or it has to be split. */
-export type Commit = "itself" | "later" | (() => Split);
+/** The request is itself the commit of writes that the server has confirmed, or it has to be split. */
+export type Commit = "itself" | (() => Split);
 
 /** Cuts what a server writes into frames. */
 export class Frames {

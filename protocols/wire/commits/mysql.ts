@@ -1,5 +1,5 @@
 /**
- * The commits of MariaDB's statements in autocommit mode. Such a statement runs with autocommit switched off, and a
+ * The commits of MariaDB. To hold a statement in autocommit mode, it runs with autocommit switched off, and a
  * COMMIT follows. Only the server's own status says whether a session is in that mode, since a wrong guess would commit
  * the caller's transaction.
  */
@@ -10,26 +10,38 @@ const [OK, EOF, ERROR] = [0, 0xfe, 0xff];
 const [IN_TRANSACTION, AUTOCOMMIT] = [1, 2];
 const PREPARE = 22;
 const WRITES = /^(insert|update|delete|replace)\b/;
+const ENDS = /^(commit|rollback(?!.* to )|begin|start transaction)\b/;
 const ROW_COUNT = /\brow_count\b/i;
 
-export class MysqlAutocommits {
+export class MysqlCommits {
   /** The server's last packet, unless that belongs to a prepared statement's description, which may have no status. */
   #last: Buffer | undefined;
   #isPreparing = false;
   #split: SplitCommand | undefined;
   #readsRowCount = false;
+  /** Whether the next packet begins the reply to a write. */
+  #awaitsWrite = false;
+  /** Whether the server has reported rows that the open transaction has written. */
+  #hasRows = false;
 
   replied(packet: Buffer): void {
+    if (this.#awaitsWrite) this.#hasRows ||= packet[4] !== ERROR && endOf(packet)?.affected !== 0;
+    this.#awaitsWrite = false;
     if (!this.#isPreparing) this.#last = packet;
   }
 
   /** To be called with every request, and the code of its statements. */
   request([code = "", second]: readonly string[], packet: Buffer, isAlone: boolean): Commit | undefined {
-    const { status = 0 } = (isAlone && this.#last && endOf(this.#last)) || {};
+    const { status } = (isAlone && this.#last && endOf(this.#last)) || {};
     this.#isPreparing = packet[4] === PREPARE;
     if (!isAlone || !this.#isPreparing) this.#last = undefined;
     if (!this.#isPreparing) this.#split = undefined;
-    const autocommits = (status & (IN_TRANSACTION | AUTOCOMMIT)) === AUTOCOMMIT;
+    if (status !== undefined && (status & IN_TRANSACTION) === 0) this.#hasRows = false;
+    const commitsRows = isAlone && this.#hasRows && /^commit\b/.test(code);
+    this.#awaitsWrite = isAlone && !this.#isPreparing && WRITES.test(code);
+    if (!this.#isPreparing && ENDS.test(code)) this.#hasRows = false;
+    if (commitsRows && !this.#isPreparing) return "itself";
+    const autocommits = ((status ?? 0) & (IN_TRANSACTION | AUTOCOMMIT)) === AUTOCOMMIT;
     if (!autocommits || second !== undefined || !WRITES.test(code) || ROW_COUNT.test(code)) return undefined;
     return () => {
       this.#split = new SplitCommand(packet);

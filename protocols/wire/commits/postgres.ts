@@ -1,8 +1,9 @@
 /**
- * The commits of PostgreSQL's statements outside of a transaction. In the extended protocol, the Sync that follows a
- * statement commits it. A simple query commits by itself, so it is put between a BEGIN and a COMMIT.
+ * The commits of PostgreSQL. In the extended protocol, the Sync that follows a statement outside of a transaction commits
+ * it. A simple query commits by itself, so it is put between a BEGIN and a COMMIT. Only the server can say whether rows
+ * were written: by the tag of its reply, or else in reply to a probe.
  */
-import { queryOf, typeOf } from "../errors/postgres-frames.ts";
+import { frameOf, queryOf, typeOf } from "../errors/postgres-frames.ts";
 import { type Commit, Frames, type Split } from "./commit.ts";
 
 const WRITES = /^(with\b.*\b)?(insert into|update(?<!(for|key) update)|delete from|merge into) /;
@@ -11,18 +12,129 @@ const CALLS =
   /^(select (\* from )?|call )(?!pg_|current_|txid_|(now|version|set_config|nextval|currval|lastval) ?\()[\w."]+ ?\((?!.*\bfrom\b)/;
 /** These do the same within a transaction block as outside. A procedure may commit, which it cannot within a block. */
 const FITS_BLOCK = /^(select|with|insert|update|delete|merge)\b/;
-const NO_ROWS = /^(INSERT 0|UPDATE|DELETE|MERGE) 0\0/;
+const COUNTS_ROWS = /^(insert|update|delete|merge) /;
+
+const PROBE = "probe_by_faultline";
+/** A transaction that has written has an id and a lock for writing on a table. Other locks give it only one of the two. */
+const HAS_WRITTEN = `(select count(distinct locktype) = 2 from pg_catalog.pg_locks left join pg_catalog.pg_class c
+  on c.oid = relation where pid = pg_backend_pid()
+  and (locktype = 'transactionid' or mode = 'RowExclusiveLock' and relkind = 'r'))`;
+
+function probeOf(asks: boolean): string {
+  return `select '${PROBE} ' || ${asks ? HAS_WRITTEN : "false"}::text`;
+}
 
 /** Whether the code of a statement may write rows. */
 export function mayWrite(code: string): boolean {
   return WRITES.test(code) || CALLS.test(code);
 }
 
-/** `isIdle` says that the server has answered all that came before the request's last `frame`. */
-export function autocommitOf(codes: readonly string[], frame: Buffer, isIdle: boolean): Commit | undefined {
+/** Whether the tags of the replies cannot tell, after this statement, if the transaction has written rows. */
+export function hidesWrites(code: string): boolean {
+  return (mayWrite(code) && !COUNTS_ROWS.test(code)) || /^rollback\b.* to /.test(code);
+}
+
+/** Whether the server's tags prove, after its `frame`, that the open transaction has written rows. */
+export function hasRowsAfter(hadRows: boolean, frame: Buffer): boolean {
+  if (typeOf(frame) === "Z") return hadRows && frame.toString("latin1", 5) !== "I";
+  const tag = typeOf(frame) === "C" ? frame.toString("latin1", 5) : "";
+  return /^(INSERT 0|UPDATE|DELETE|MERGE) [1-9]/.test(tag) || (hadRows && !/^(COMMIT|ROLLBACK)/.test(tag));
+}
+
+/** `awaited` counts the earlier batches that have no complete reply yet. `isIdle` says that no batch is open either. */
+export function autocommitOf(
+  codes: readonly string[],
+  frame: Buffer,
+  awaited: number,
+  isIdle: boolean,
+): Commit | undefined {
   if (!codes.some(mayWrite)) return undefined;
-  if (typeOf(frame) === "E") return "later";
-  return isIdle && codes.every((code) => FITS_BLOCK.test(code)) ? () => new SplitQuery(frame) : undefined;
+  const asks = codes.some(hidesWrites);
+  if (typeOf(frame) === "E") {
+    // With a limit on its rows, a statement may be suspended without a tag.
+    const isLimited = frame.readUInt32BE(frame.length - 4) > 0;
+    return () => new SplitBatch([frame], [], asks || isLimited, awaited);
+  }
+  return isIdle && codes.every((code) => FITS_BLOCK.test(code))
+    ? () => new SplitQuery(frame, asks)
+    : undefined;
+}
+
+/** The `frame` of a COMMIT, which is held only if a probe finds writes. All earlier batches must have their replies. */
+export function probedCommitOf(frame: Buffer): Commit {
+  return () => new SplitBatch([], [frame], true, 0);
+}
+
+function serverFrames(): Frames {
+  return new Frames(5, (header) => 1 + header.readUInt32BE(1));
+}
+
+/**
+ * Puts a probe between the caller's frames, without ending their batch. The probe's statement and portal have a name, so
+ * the caller's unnamed ones stay.
+ */
+class SplitBatch implements Split {
+  readonly statement: Buffer;
+  readonly commit: Buffer;
+  isVoid = false;
+  isOver = false;
+  readonly #frames = serverFrames();
+  readonly #reply: Buffer[] = [];
+  #earlierBatches: number;
+  #hasRows = false;
+  /** How many CloseComplete are to come, once the probe's row has. The last one shows that the hold is over. */
+  #closes: number | undefined;
+
+  constructor(before: readonly Buffer[], after: readonly Buffer[], asks: boolean, earlierBatches: number) {
+    const close = frameOf("C", `S${PROBE}\0`);
+    this.statement = Buffer.concat([
+      ...before,
+      close,
+      frameOf("P", `${PROBE}\0${probeOf(asks)}\0\0\0`),
+      frameOf("B", `${PROBE}\0${PROBE}\0\0\0\0\0\0\0`),
+      frameOf("E", `${PROBE}\0\0\0\0\0`),
+      frameOf("C", `P${PROBE}\0`),
+      frameOf("H"),
+    ]);
+    this.commit = Buffer.concat([close, ...after]);
+    this.#earlierBatches = earlierBatches;
+  }
+
+  get isWaiting(): boolean {
+    return this.#closes === 1 && !this.isVoid;
+  }
+
+  join(written: Buffer): Buffer {
+    const passed: Buffer[] = [];
+    for (const frame of this.#frames.of(written)) {
+      if (this.#earlierBatches === 0 && !this.isOver) {
+        this.#take(frame);
+        if (this.isOver) passed.push(Buffer.concat(this.#reply));
+        continue;
+      }
+      // The commit follows the statement's own reply, and a deferred constraint may fail it.
+      this.isVoid ||= this.#earlierBatches === 0 && typeOf(frame) === "E";
+      if (typeOf(frame) === "Z") this.#earlierBatches--;
+      passed.push(frame);
+    }
+    return Buffer.concat(this.isOver ? [...passed, this.#frames.rest] : passed);
+  }
+
+  #take(frame: Buffer): void {
+    const type = typeOf(frame);
+    if (this.#closes !== undefined && "3C".includes(type)) this.isOver = type === "3" && --this.#closes === 0;
+    else if (type === "D" && frame.includes(`${PROBE} `)) {
+      // Those are the replies to the probe's Close, Parse and Bind.
+      this.#reply.splice(-3);
+      this.#closes = 2;
+      this.isVoid = !this.#hasRows && !frame.includes(`${PROBE} true`);
+    } else {
+      this.#reply.push(frame);
+      this.#hasRows = hasRowsAfter(this.#hasRows, frame);
+      // After an error, the server skips the rest of the batch.
+      if (type === "E") this.isVoid = this.isOver = true;
+    }
+  }
 }
 
 class SplitQuery implements Split {
@@ -30,12 +142,13 @@ class SplitQuery implements Split {
   readonly commit = queryOf("commit");
   isVoid = false;
   isOver = false;
-  readonly #frames = new Frames(5, (header) => 1 + header.readUInt32BE(1));
+  readonly #frames = serverFrames();
   readonly #reply: Buffer[] = [];
-  readonly #awaited = ["begin", "statement", "commit"];
+  readonly #awaited = ["begin", "statement", "probe", "commit"];
+  #hasRows = false;
 
-  constructor(query: Buffer) {
-    this.statement = Buffer.concat([queryOf("begin"), query]);
+  constructor(query: Buffer, asks: boolean) {
+    this.statement = Buffer.concat([queryOf("begin"), query, queryOf(probeOf(asks))]);
   }
 
   get isWaiting(): boolean {
@@ -46,19 +159,21 @@ class SplitQuery implements Split {
     const reply = this.#reply;
     for (const frame of this.#frames.of(written)) {
       const [type, part] = [typeOf(frame), this.#awaited[0]];
+      // The probe fails if the statement has failed.
+      const isHidden =
+        part === "probe" ? "TDC".includes(type) || this.isVoid : type === "C" && part !== "statement";
       if (type === "E") {
         this.isVoid = true;
         // A query is complete only after its commit, which a deferred constraint may fail.
         const completion = reply.findLastIndex((each) => typeOf(each) === "C");
         if (part === "commit" && completion >= 0) reply.splice(completion, 1);
       }
-      if (type === "Z" && this.#awaited.shift() === "statement")
-        this.isVoid ||= reply.every(
-          (each) => typeOf(each) !== "C" || NO_ROWS.test(each.toString("latin1", 5)),
-        );
+      this.#hasRows =
+        hasRowsAfter(this.#hasRows, frame) || (part === "probe" && frame.includes(`${PROBE} true`));
+      if (type === "Z" && this.#awaited.shift() === "probe") this.isVoid ||= !this.#hasRows;
       this.isOver = this.#awaited.length === 0 || (type === "E" && frame.includes("\0VFATAL\0"));
       if (this.isOver) return Buffer.concat([...reply, frame, this.#frames.rest]);
-      if (type !== "Z" && (type !== "C" || part === "statement")) reply.push(frame);
+      if (type !== "Z" && !isHidden) reply.push(frame);
     }
     return Buffer.alloc(0);
   }

@@ -3,7 +3,7 @@
  * `read_only`.
  */
 import type { Commit } from "../commits/commit.ts";
-import { MysqlAutocommits } from "../commits/mysql.ts";
+import { MysqlCommits } from "../commits/mysql.ts";
 import { statementsIn } from "../mysql.ts";
 import type { Side } from "../parser.ts";
 import { packetOf, queryOf } from "./mysql-packets.ts";
@@ -45,7 +45,7 @@ const READS_VARIABLES = /^.{3}\0[\cC\cV](?:\s|\/\*.*?\*\/)*(?:select\b.*@@|show\
  */
 export class MysqlSession implements Session {
   commit: Commit | undefined;
-  readonly #commits = new MysqlAutocommits();
+  readonly #commits = new MysqlCommits();
   #autocommits = true;
   #hasBegun = false;
   #hasLocks = false;
@@ -62,8 +62,9 @@ export class MysqlSession implements Session {
     const statements = statementsIn(source);
     const [sql = "", second] = statements;
     const isDemoted = this.#demotion !== undefined;
-    const autocommit = this.#commits.request(statements, frame, isAlone);
-    this.commit = this.#hasLocks && /^commit\b/.test(sql) ? "itself" : autocommit;
+    const commit = this.#commits.request(statements, frame, isAlone);
+    // A deadlock that is injected has rolled the rows back.
+    this.commit = commit === "itself" && !this.#hasLocks ? undefined : commit;
     const mayDeadlock = second === undefined && this.#hasLocks && LOCKS.test(sql) && !NEVER_WAITS.test(sql);
     for (const each of statements) this.#follow(each);
     const isRefused = isDemoted && /^start transaction\b.*\bread write\b/.test(sql);

@@ -3,7 +3,7 @@
  * the locks that its transaction holds, so both are followed from the statements.
  */
 import type { Commit } from "../commits/commit.ts";
-import { autocommitOf, mayWrite } from "../commits/postgres.ts";
+import { autocommitOf, hasRowsAfter, hidesWrites, mayWrite, probedCommitOf } from "../commits/postgres.ts";
 import type { Side } from "../parser.ts";
 import { Asides, frameOf, queryOf, statementsIn, typeOf } from "./postgres-frames.ts";
 import { type Refusal, refusalOf, SERIALIZABLE, Standby } from "./postgres-standby.ts";
@@ -36,7 +36,11 @@ export class PostgresSession implements Session {
   readonly #asides = new Asides();
   readonly #standby = new Standby();
   #level = "read";
-  #transaction: { level: string; hasLocks: boolean; hasWritten?: boolean; isAborted?: boolean } | undefined;
+  #transaction:
+    | { level: string; hasLocks: boolean; mayWrite?: boolean; hidesWrites?: boolean; isAborted?: boolean }
+    | undefined;
+  /** Whether the server has reported rows that the open transaction has written. */
+  #hasRows = false;
   /** How many ReadyForQuery are to come. The first ends the start of the session. */
   #awaited = 1;
   /** Whether the caller's last frame was a query or a Sync. */
@@ -50,6 +54,7 @@ export class PostgresSession implements Session {
       if (type === "Q" || type === "S") this.#awaited++;
       return type === "S";
     }
+    this.#hasRows = hasRowsAfter(this.#hasRows, frame);
     if (type !== "Z") return false;
     this.#awaited = Math.max(0, this.#awaited - 1);
     if (this.#awaited > 0 || !this.#isBetweenBatches) return true;
@@ -60,7 +65,7 @@ export class PostgresSession implements Session {
   }
 
   /** Of several statements in a query, a standby refuses the first that it must, and a conflict hits the last that it can. */
-  request({ source, frame }: SentRequest): Failures {
+  request({ source, frame, isAlone }: SentRequest): Failures {
     const failures: { [error: string]: () => Failure } = {};
     // What an earlier statement has committed would stay applied.
     let hasEnded = false;
@@ -68,6 +73,7 @@ export class PostgresSession implements Session {
     this.commit = this.#commitOf(
       statements.map(({ code }) => code),
       frame,
+      isAlone,
     );
     for (const { code, start } of statements) {
       const earlier = typeOf(frame) === "Q" ? source.slice(0, start) : undefined;
@@ -103,13 +109,14 @@ export class PostgresSession implements Session {
     return side === "client" ? this.#standby.rewrite(frame) : undefined;
   }
 
-  #commitOf(codes: readonly string[], frame: Buffer): Commit | undefined {
-    const transaction = this.#transaction;
+  #commitOf(codes: readonly string[], frame: Buffer, isAlone: boolean): Commit | undefined {
+    const [transaction, awaited] = [this.#transaction, this.#awaited];
     if (transaction === undefined)
-      return autocommitOf(codes, frame, this.#awaited === 0 && this.#isBetweenBatches);
-    return transaction.hasWritten && !transaction.isAborted && COMMIT.test(codes[0] ?? "")
-      ? "itself"
-      : undefined;
+      return autocommitOf(codes, frame, awaited, awaited === 0 && this.#isBetweenBatches);
+    if (!transaction.mayWrite || transaction.isAborted || !COMMIT.test(codes[0] ?? "")) return undefined;
+    if (isAlone && this.#hasRows) return "itself";
+    // If an earlier batch aborted the transaction, the probe would fail, and the server would skip the COMMIT.
+    return awaited === 0 && (transaction.hidesWrites || !isAlone) ? probedCommitOf(frame) : undefined;
   }
 
   #refusal(sql: string): Refusal | undefined {
@@ -167,7 +174,8 @@ export class PostgresSession implements Session {
     else if (transaction !== undefined) {
       transaction.level = level ?? transaction.level;
       transaction.hasLocks ||= CHANGES.test(sql) || LOCKS.test(sql);
-      transaction.hasWritten ||= mayWrite(sql);
+      transaction.mayWrite ||= mayWrite(sql);
+      transaction.hidesWrites ||= hidesWrites(sql);
     }
   }
 }

@@ -52,6 +52,13 @@ interface Exchange {
   isHeld?: boolean;
 }
 
+interface Held {
+  readonly split: Split;
+  readonly release: () => boolean;
+  /** When the server's writes began to wait for their commit. */
+  since?: Nanos;
+}
+
 type Replace = (bytes: Buffer) => void;
 
 /** The number of the one open exchange in a protocol that is not understood. */
@@ -75,7 +82,7 @@ export class Wiretap implements WireConnection {
   /** The error that the server's state gives to the rest of a pipeline. */
   #state: { readonly error: string; readonly until: Exchange } | undefined;
   /** The statement that is held apart from its commit, until the caller has its reply. */
-  #held: { readonly split: Split; readonly release: () => boolean } | undefined;
+  #held: Held | undefined;
 
   constructor(dialler: End, shared: Shared) {
     this.from = dialler.endpoint.name;
@@ -140,9 +147,10 @@ export class Wiretap implements WireConnection {
     if (this.#held === undefined) return written;
     const { split, release } = this.#held;
     const bytes = split.join(written);
+    if (split.isWaiting) this.#held.since ??= this.#world.now;
     if (split.isOver) this.#held = undefined;
-    // A statement that has failed must not keep its locks.
-    else if (split.isVoid)
+    // A statement that has failed or has written nothing must not keep its locks.
+    if (split.isVoid)
       this.#world.at(this.#world.now, this.#flows.server.end.endpoint.lane, {
         kind: "released",
         fire: release,
@@ -152,22 +160,26 @@ export class Wiretap implements WireConnection {
 
   /** Returns how to hold the commit of the request that was decoded last. */
   #commitHolder(exchange: Exchange): WireCall["holdCommit"] {
-    const flow = this.#flows.client;
+    const { client: flow, server } = this.#flows;
     const commit = this.#session?.commit;
     if (commit === undefined || this.isDemoted || !flow.isLastOnItsWay) return undefined;
-    const { gate, start, decoded } = flow;
+    const { gate, start } = flow;
     const splitLast = flow.splitter();
     return () => {
-      if (exchange.error !== undefined || exchange.isHeld) return () => false;
+      if (exchange.error !== undefined || exchange.isHeld) return () => 0;
+      // Replies are joined frame by frame, and for one statement at a time.
+      if (this.#held !== undefined || server.decoded !== server.written) return () => 0;
       exchange.isHeld = true;
-      if (commit === "itself") return flow.hold(Math.max(start, gate.passed));
-      if (commit === "later") return flow.hold(decoded);
-      const split = commit();
-      const release = splitLast(split.statement, split.commit);
-      this.#held = { split, release };
+      const split = commit === "itself" ? undefined : commit();
+      const release = split
+        ? splitLast(split.statement, split.commit)
+        : flow.hold(Math.max(start, gate.passed));
+      this.#held = split && { split, release };
+      const wait: Pick<Held, "since"> = this.#held ?? { since: this.#world.now };
+      let waited: Nanos | undefined;
       return () => {
-        const { isWaiting } = split;
-        return release() && isWaiting;
+        waited ??= release() ? this.#world.now - (wait.since ?? this.#world.now) : 0;
+        return split?.isVoid ? 0 : waited;
       };
     };
   }
