@@ -66,7 +66,13 @@ const CASES = [
   ["mariadb", ["/*!40101 set autocommit = 0 */", INSERT, "rollback", STATE], !HELD],
   ["mariadb", ["delete from t where n = 5", STATE], !HELD],
   ["mariadb", ["create or replace table m (n int) engine = myisam", "insert into m values (1)"], !HELD],
-].map(([server, statements, isHeld, isDelayed = isHeld]) => ({ server, statements, isHeld, isDelayed, seen: [] }));
+].map(([server, statements, isHeld, isDelayed = isHeld]) => ({
+  server,
+  statements,
+  isHeld,
+  isDelayed,
+  seen: [],
+}));
 
 let heals = [];
 

@@ -208,12 +208,14 @@ export function rowOf(call: Call, rank: number, focus: Focus): Row {
   };
 }
 
-/** When it arrived, or was answered if it had to wait, as for a lock; but before the end of a caller that died meanwhile. */
-function orderOf({ request, replies: [reply] }: Call, { incident }: Focus): Nanos {
+/**
+ * When it arrived, or was answered if it had to wait, as for a lock; but before the end of a caller that died meanwhile.
+ * A write whose commit was held stands before the calls that have overtaken it.
+ */
+function orderOf({ request, replies: [reply], held = 0 }: Call, { incident }: Focus): Nanos {
   const end = incident.scene.outages.find(({ node, from }) => node === request.from && from >= request.sent);
-  const arrived = request.arrived ?? request.sent;
-  return Math.min(
-    reply !== undefined && reply.sent > arrived + PROMPTLY ? reply.sent : arrived,
-    end?.from ?? Infinity,
-  );
+  // The end of a held request arrives only with its commit.
+  const arrived = held > 0 ? request.sent : (request.arrived ?? request.sent);
+  const done = reply === undefined ? arrived : reply.sent - held;
+  return Math.min(done > arrived + PROMPTLY ? done : arrived, end?.from ?? Infinity);
 }

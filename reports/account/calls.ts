@@ -21,6 +21,8 @@ export interface Call {
   fate?: string | undefined;
   /** The fault that says that it hit this call. */
   hitBy?: string;
+  /** For how long at most its write was done but not yet committed, because of a fault. */
+  held?: Nanos;
 }
 
 /** A message is late if it takes this long, and this many times as long as most. */
@@ -56,6 +58,8 @@ export function callsOf(run: Recording, scene: Scene): Call[] {
     const hit = kind === "fault-call" ? hitAt(time, detail, calls) : undefined;
     if (hit === undefined) continue;
     hit.hitBy = String(detail.fault);
+    // The trace has whole milliseconds.
+    if (typeof detail.heldMs === "number") hit.held = (detail.heldMs + 1) * 1e6;
     hit.fate =
       (detail.action === "slow-commit" ? slowCommit(hit, detail, calls) : injected(hit, detail)) ?? hit.fate;
   }

@@ -19,7 +19,9 @@ it("a held insert is skipped, the steps name it, and the fixed relay passes", as
     args,
     code: 1,
     anomaly: LOST,
-    prints: [/add 1 +insert into outbox.*is held for 500 ms before its commit/],
+    prints: [
+      /add 1 +insert into outbox.*is held for (49\d|500) ms before its commit[\s\S]*add 2 +insert into outbox/,
+    ],
   });
   await project.check({ args: `${args} --set fixed=true`, code: 0 });
 });
