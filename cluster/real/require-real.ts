@@ -9,8 +9,8 @@ export function requireReal(plan: Plan): void {
     throw new UsageError(
       `${plan.future ? "future" : "branches"}: only a simulated run can be reseeded; backend ${plan.place} has real nodes`,
     );
+  // Real disks get no added stalls, except under a disk fault, where `disk.steady` turns them off.
   for (const group of ["network", "disk", "processor"] as const)
-    // Real disks get no added stalls, except under a disk fault, where `disk.steady` turns them off.
     for (const [name, value] of Object.entries(plan[group]))
       if (
         `${group}.${name}` !== "disk.steady" &&
