@@ -4,7 +4,7 @@ import { MARKS } from "../../../reports/account/text.ts";
 import { amount } from "../../../reports/html/format.ts";
 import { abridged, wordsWithin } from "../../../reports/html/remedy.ts";
 import { withoutStated } from "../../../reports/scope/words.ts";
-import { backendsOf, changesOf, conditionsInWords, labelOf } from "../../findings/words.ts";
+import { backendsOf, changesOf, commitsOf, conditionsInWords, labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, signatureLine, toneOfFinding } from "./finding.ts";
 import {
   accountBlocks,
@@ -137,6 +137,8 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
     [span(toneOfFinding(finding), `${id} ${labelOf(finding)}`), ": ", span("strong", brief(headline))],
     ...indented(changes),
   ]);
+  // The range of commits leads to the cause, so it counts as much as what the finding needs.
+  const commits = finding.appeared?.after === undefined ? undefined : commitsOf(finding);
   const offered = commands.filter((each) => isVerbose || (isFirst && each === next));
   const body: Block[] = [
     // It gives way to the steps of an account, and to what the finding needs.
@@ -148,7 +150,9 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
     ...(steps ? accountBlocks(under(steps.map(marked)), finding.lesserSteps) : []),
     ...ranked(RANKS.name, under(needed ? [needed] : [])),
     ...ranked(RANKS.settings, under(finding.otherSettings ? [finding.otherSettings] : [])),
-    ...ranked(RANKS.remarks, under(remarks.filter((each) => !changes.includes(each)))),
+    ...remarks
+      .filter((each) => !changes.includes(each))
+      .flatMap((each) => ranked(each === commits ? RANKS.name : RANKS.remarks, under([each]))),
     ...ranked(RANKS.notes, under(finding.notes ?? [])),
     { lines: under([...(run ? [`report: ${run.report}`] : []), ...offered.map((each) => each.join(": "))]) },
   ];

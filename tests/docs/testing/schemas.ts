@@ -107,7 +107,10 @@ function settingDefinitions(): { [name: string]: JsonSchema } {
     .map(([name]) => name);
   const patterns: [string, JsonSchema][] = [
     [`${own}$`, { type: "object" }],
-    [`${own}\\.|^(${[...maps, "regions\\.roundTripMs", "upgrade\\.to"].join("|")})\\.`, {}],
+    [
+      `${own}\\.|^(${[...maps, "regions\\.roundTripMs", "upgrade\\.to", "faultSchedule\\.\\d+"].join("|")})\\.`,
+      {},
+    ],
   ];
   const list = (items: JsonSchema): JsonSchema => ({ type: "array", minItems: 1, items });
   const workloads = [...new Set(names(variants))];
