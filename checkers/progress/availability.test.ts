@@ -147,17 +147,35 @@ it.each([
   expect(availability({ outage: 2 * SECOND }).check(healed, new Budget(1)).validity).toBe(validity);
 });
 
-it("does not let a habit of brief waits excuse an outage of writes, and names the timeouts that it excuses", () => {
-  const checked = (unconditional) => {
+it.each([
+  ["time out", () => TIMEOUT],
+  ["succeed at its end", (at) => ({ took: 50.01 - at })],
+])("does not let a habit of brief waits excuse an outage in which the writes %s", (_, during) => {
+  const checked = (unconditional, limit = 2) => {
     const answer = ({ at, f }) =>
-      f !== "write" ? {} : at >= 30 && at < 50 ? TIMEOUT : { took: Math.floor(at) % 4 === 0 ? 1 : 0.01 };
+      f !== "write" ? {} : at >= 30 && at < 50 ? during(at) : { took: Math.floor(at) % 4 === 0 ? 1 : 0.01 };
     const load = steady(70, 0.25, ["n1", "n2", "n3"], ["read", "write"]);
     const calls = [...killed(["n1"], 30, 50, "pause"), [70, "heal-all", { unconditional }]];
-    const checker = availability({ outage: 2 * SECOND, recovery: undefined });
+    const checker = availability({ outage: limit * SECOND, recovery: undefined });
     return checker.check(historyOf(load, answer, calls), new Budget(1));
   };
   expect(checked(["write"]).anomalies).toMatchObject([{ name: "long outage" }]);
-  expect(checked([])).toMatchObject({ validity: "valid", notCompared: [{ what: "errors of write" }] });
+  expect(checked([])).toMatchObject({
+    validity: "unknown",
+    reason: expect.stringContaining("waits for at most 1.0 s without faults"),
+  });
+  expect(checked([], 25).validity).toBe("valid");
+});
+
+it("names the waits beyond the limit that a habit excuses", () => {
+  const answer = ({ at, f }) => ({ took: f === "write" && Math.floor(at) % 8 === 0 ? 3 : 0.01 });
+  const history = historyOf(steady(70, 0.25, ["n1", "n2", "n3"]), answer);
+  expect(
+    availability({ outage: 2 * SECOND, recovery: undefined }).check(history, new Budget(1)),
+  ).toMatchObject({
+    validity: "valid",
+    notCompared: [{ what: "waits of write", detail: "the longest took 3.0 s" }],
+  });
 });
 
 it("gives no more time without a majority than the length of the outage that it reports", () => {

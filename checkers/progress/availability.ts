@@ -1,6 +1,6 @@
 /** Availability: limits on the outages and the recoveries in the timeline of service. */
 
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { operationAt } from "../../core/history/operation.ts";
@@ -10,7 +10,7 @@ import { periodAt } from "../../core/timeline/periods.ts";
 import type { Recovery } from "../../core/timeline/recovery.ts";
 import { isPlain, symptomOf } from "../../core/timeline/symptoms.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
-import { commonestErrorOf, gapsOf, latestOf } from "../../core/timeline/tracks.ts";
+import { commonestErrorOf, gapsOf, JITTER, latestOf } from "../../core/timeline/tracks.ts";
 import { waitsIn } from "../../core/timeline/waits.ts";
 import { Findings, who } from "../findings.ts";
 import { CLARIFY_ERROR, excusing } from "./excused.ts";
@@ -65,6 +65,7 @@ export function availability({ outage = Infinity, recovery = Infinity, timeout =
       const verdict = findings.verdict("availability", asked.length, "operations", {
         doubt:
           unclearErrors(timeline, outage, recovery) ??
+          unusualWait(timeline, outage) ??
           unprovenOutage(timeline, outage) ??
           unprovenRecovery(recoveries, recovery) ??
           ofWaits,
@@ -74,16 +75,45 @@ export function availability({ outage = Infinity, recovery = Infinity, timeout =
           slowestRecoveryMs: milliseconds(longest(recoveries)),
         },
       });
-      const blocked = timeline.tracks.flatMap(({ f, blocked = [] }) =>
-        blocked.map((miss) => ({ ...miss, f })),
+      const excused = excusing(
+        verdict,
+        "they look like deliberate refusals, so they count as responses",
+        refused,
       );
-      return excusing(
-        excusing(verdict, "they look like deliberate refusals, so they count as responses", refused),
-        "the operation also waits while there is no fault, so its timeouts count as no outage",
-        blocked,
-      );
+      const waits = excusedWaits(timeline, Math.min(outage, recovery));
+      return waits.length === 0
+        ? excused
+        : { ...excused, notCompared: [...(excused.notCompared ?? []), ...waits] };
     },
   };
+}
+
+/** The kinds that block on purpose, if one of their requests got no response or waited beyond the limit. */
+function excusedWaits({ tracks }: Timeline, limit: Nanos): NonNullable<Verdict["notCompared"]> {
+  return tracks.flatMap(({ f, habit }) => {
+    const waits = habit?.waits.filter(
+      ({ symptom, sent, ended }) => symptom !== "held" || ended - sent > limit,
+    );
+    if (!waits?.length) return [];
+    const most = waits.reduce((length, { sent, ended }) => Math.max(length, ended - sent), 0);
+    return {
+      what: `waits of ${f}`,
+      why: "the operation also waits while there is no fault, so its waits count as no outage",
+      detail: `the longest took ${seconds(most, 1)}`,
+    };
+  });
+}
+
+/** The doubt about a kind that blocks on purpose, and that no node served for far longer than it waits without faults. */
+function unusualWait({ tracks }: Timeline, limit: Nanos): string | undefined {
+  for (const { f, served, habit } of tracks)
+    for (const gap of gapsOf({ served, misses: habit?.waits ?? [] })) {
+      const [usual, from] = [habit?.longest ?? 0, Math.max(gap.from, gap.misses[0].sent)];
+      const length = Math.min(gap.until, latestOf(gap.misses, "proven")) - from;
+      if (length > Math.max(limit, JITTER * usual))
+        return `from ${seconds(from, 1)} on, no ${f} was served for ${seconds(length, 1)}, whereas it waits for at most ${seconds(usual, 1)} without faults; that may be an outage or a wait for another client, as for a lock; allow that time in availability.outage if it is such a wait`;
+    }
+  return undefined;
 }
 
 function addLongOutage(history: History, limit: Nanos, findings: Findings): void {

@@ -29,6 +29,24 @@ it.each([holding, refusing])("recovers the length of an outage at any latency: %
     }
 });
 
+it.each([holding, refusing])("recovers the length of an outage that no fault explains: %o", (way) => {
+  for (const latency of [0.002, 0.05, 0.15, 0.3, 0.6, 1.5])
+    for (const length of [0.5, 1, 2, 4]) {
+      const { longestOutage } = timelineOf(
+        historyOf(steady(30, 0.04, NODES), ({ at }) => way(latency, length)(at)),
+      );
+      const found = (longestOutage?.length ?? 0) / 1e9;
+      expect.soft(Math.abs(found - length), `${length} s at a latency of ${latency} s`).toBeLessThan(0.21);
+    }
+});
+
+it("leaves a gap unresolved if no fault explains it, and few requests were due in it", () => {
+  const { outages, possibleOutages } = timelineOf(
+    historyOf(steady(60, 0.3, NODES), ({ at }) => holding(0.6, 1.2)(at)),
+  );
+  expect([outages, possibleOutages]).toMatchObject([[], [{ isUnresolved: true }]]);
+});
+
 it("finds no outage in a slow store, however its latency varies or rises", () => {
   const random = seededRandom(1);
   const latencies = [

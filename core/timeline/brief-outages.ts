@@ -1,17 +1,34 @@
 /**
  * Finds the outages of a slow system that are too brief for any request to hang. Such an outage shows as a gap between
- * successes, in which responses were due. Chance makes such gaps too, so they count only where a fault began or ended,
- * and their lower bound is 0: they give figures, and never verdicts.
+ * successes, in which responses were due. Chance makes such gaps too, so a gap that no fault explains needs more of those
+ * responses. The lower bound is always 0: these outages give figures, and never verdicts.
  */
 import type { Nanos } from "../history/op.ts";
+import { sumOf } from "../statistics.ts";
 import type { Outage, Setting } from "./outages.ts";
 import { type Period, partitionPoint, periodAt } from "./periods.ts";
 import { ofWitnesses } from "./proof.ts";
 import { isPlain } from "./symptoms.ts";
-import { HANG, isAnyServed, isSlow, type Miss, patienceFor, type Track, workingAmong } from "./tracks.ts";
+import {
+  HANG,
+  isAnyServed,
+  isSlow,
+  type Miss,
+  patienceFor,
+  TAIL,
+  type Track,
+  workingAmong,
+} from "./tracks.ts";
 
-/** Fewer requests that were due in a gap leave open whether it was an outage. */
-const WITNESSES = 3;
+/** How many requests must have been due in a gap, so that it may have been an outage, and so that it was one. */
+interface Witnesses {
+  readonly possible: number;
+  readonly certain: number;
+}
+
+const AT_A_FAULT: Witnesses = { possible: 1, certain: 3 };
+/** Chance may make an outage in this share of the runs. */
+const CHANCE = 0.01;
 /** An outage that is known already stands for a gap if it has this share of the gap's length. */
 const KNOWN_SHARE = 0.75;
 /** A gap is unusual if it is so many times the longest gap in so many windows before the first fault. */
@@ -22,19 +39,43 @@ export function withBriefOutages(proven: readonly Outage[], setting: Setting): r
   const working = workingAmong(setting.tracks);
   if (!working.some(({ latency }) => isSlow(latency))) return proven;
   const groups = [working, ...(working.length > 1 ? working.map((track) => [track]) : [])];
+  const atFaults = setting.faults
+    .flatMap(({ doneBy, until }) => [doneBy, until])
+    .flatMap((time) =>
+      groups
+        .flatMap((tracks) =>
+          gapsAfter(time, tracks).flatMap((gap) => outageIn(gap, tracks, setting, AT_A_FAULT) ?? []),
+        )
+        .sort(byWeight)
+        .slice(0, 1),
+    );
+  const elsewhere = groups
+    .filter((tracks) => tracks.some(({ habit }) => habit === undefined))
+    .flatMap((tracks) => unexplainedOutages(tracks, setting))
+    .sort(byWeight);
   let all = proven;
-  for (const time of setting.faults.flatMap(({ doneBy, until }) => [doneBy, until])) {
-    const [brief] = groups
-      .flatMap((tracks) => gapsAfter(time, tracks).flatMap((gap) => outageIn(gap, tracks, setting) ?? []))
-      .sort((a, b) => Number(b.isOfAllNodes) - Number(a.isOfAllNodes) || b.length - a.length);
-    if (brief === undefined) continue;
+  for (const brief of [...atFaults, ...elsewhere]) {
     const met = all.filter(({ from, until }) => from < brief.until && until > brief.from);
     const isKnown = ({ isOfAllNodes, least, length }: Outage): boolean =>
       isOfAllNodes && (least > 0 || !brief.isOfAllNodes || length >= KNOWN_SHARE * brief.length);
-    if (!met.some(isKnown))
+    if (!met.some((each) => isKnown(each) || (each.isUnresolved && !brief.isOfAllNodes)))
       all = [...all.filter((each) => !(brief.isOfAllNodes && met.includes(each))), brief];
   }
   return all;
+}
+
+function byWeight(a: Outage, b: Outage): number {
+  return Number(b.isOfAllNodes) - Number(a.isOfAllNodes) || b.length - a.length;
+}
+
+/** Each request is late by chance with the probability `1 - TAIL`, and each success may be followed by such requests. */
+function unexplainedOutages(tracks: readonly Track[], setting: Setting): Outage[] {
+  const successes = sumOf(tracks.map(({ served }) => served.size));
+  const certain = Math.log(CHANCE / successes) / Math.log(1 - TAIL);
+  const needed = { possible: AT_A_FAULT.certain, certain };
+  return setting.load
+    .flatMap((load) => longGapsIn(load, tracks))
+    .flatMap((gap) => outageIn(gap, tracks, setting, needed) ?? []);
 }
 
 /** Whether a slow system may have had an outage after `time` that the spread of its latency hides. */
@@ -71,8 +112,11 @@ function windowOf(tracks: readonly Track[]): Nanos {
 }
 
 function gapsAfter(time: Nanos, tracks: readonly Track[]): Period[] {
-  const gaps = gapsIn({ from: time, until: time + windowOf(tracks) }, tracks);
-  return gaps.filter(({ from, until }) => until - from > HANG.least);
+  return longGapsIn({ from: time, until: time + windowOf(tracks) }, tracks);
+}
+
+function longGapsIn(period: Period, tracks: readonly Track[]): Period[] {
+  return gapsIn(period, tracks).filter(({ from, until }) => until - from > HANG.least);
 }
 
 /** The finite gaps in which none of these kinds was served. */
@@ -87,12 +131,18 @@ function gapsIn(period: Period, tracks: readonly Track[]): Period[] {
   return gaps;
 }
 
-function outageIn(gap: Period, tracks: readonly Track[], setting: Setting): Outage | undefined {
+function outageIn(
+  gap: Period,
+  tracks: readonly Track[],
+  setting: Setting,
+  needed: Witnesses,
+): Outage | undefined {
   const { faults, nodes } = setting;
   const { until } = gap;
   const due = tracks.flatMap((track) => dueIn(gap, track)).sort((a, b) => a.seen - b.seen);
   const [first, ...others] = due;
   const witnesses = ofWitnesses(due, faults, [...nodes]);
+  if (witnesses.length < needed.possible) return undefined;
   // The more the latency varies, the longer are the gaps that chance makes.
   const least = HANG.least + Math.max(...tracks.map(({ tail, latency }) => tail - latency));
   if (first === undefined || !witnesses.some(({ seen }) => until - seen >= least)) return undefined;
@@ -102,7 +152,7 @@ function outageIn(gap: Period, tracks: readonly Track[], setting: Setting): Outa
   const length = until - from;
   if (tracks.every((track) => staysSlow(track, { from, until }))) return undefined;
   const isOfAllNodes =
-    witnesses.length >= WITNESSES && 2 * new Set(due.map(({ node }) => node)).size > nodes.size;
+    witnesses.length >= needed.certain && 2 * new Set(due.map(({ node }) => node)).size > nodes.size;
   const outer = { from: Math.max(load.from, Math.min(first.sent, gap.from)), until };
   return {
     from,

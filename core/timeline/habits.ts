@@ -3,7 +3,6 @@
  * may be an everyday response, and a follower may refuse with any error.
  */
 import { groupBy } from "../history/group.ts";
-import type { Nanos } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { type Period, periodAt } from "./periods.ts";
 import { isPlain } from "./symptoms.ts";
@@ -43,24 +42,20 @@ export function withoutHabits(
       isAnyServed(tracks, (sent + ended) / 2, ended - (seen - sent));
     const isBlocking = isHabit(track, calm, (miss) => isCalm(miss) && isWaiting(miss));
     const habits = isBlocking ? track.misses.filter((miss) => isCalm(miss) && isWaiting(miss)) : [];
-    const longest = unconditional.includes(track.f) ? longestWaitOfWrite(habits) : Infinity;
-    const [misses, blocked]: [Miss[], Miss[]] = [[], []];
+    const longest = habits.reduce((most, { sent, ended }) => Math.max(most, ended - sent), 0);
+    // Such a write has nothing to wait for on purpose, so a habit excuses only waits like its own.
+    const excused = unconditional.includes(track.f) ? JITTER * longest : Infinity;
+    const [misses, waits]: [Miss[], Miss[]] = [[], []];
     for (const miss of track.misses) {
-      if (isBlocking && isWaiting(miss) && miss.ended - miss.sent <= longest) {
-        if (miss.symptom !== "held") blocked.push(miss);
-      } else if (isPlain(miss.symptom)) misses.push(miss);
+      if (isBlocking && isWaiting(miss) && miss.ended - miss.sent <= excused) waits.push(miss);
+      else if (isPlain(miss.symptom)) misses.push(miss);
       // A client has refused such a call by itself, as when it releases a lock that it does not hold.
       else if (miss.ended === miss.sent) continue;
       else if (ofNodes.has(miss.error) || stopped.has(miss)) misses.push({ ...miss, symptom: "unavailable" });
       else misses.push(everyday.has(miss.error) ? { ...miss, symptom: "refused" } : miss);
     }
-    return withRefusalsServed({ ...track, misses, blocked });
+    return withRefusalsServed({ ...track, misses, ...(isBlocking && { habit: { longest, waits } }) });
   });
-}
-
-/** Such a write has nothing to wait for on purpose, so a habit excuses only waits like its own. */
-function longestWaitOfWrite(habits: readonly Miss[]): Nanos {
-  return JITTER * habits.reduce((most, { sent, ended }) => Math.max(most, ended - sent), 0);
 }
 
 /** The requests of the long gaps after a kind's first success. A gap of conflicts is over sooner. */

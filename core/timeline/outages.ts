@@ -185,12 +185,13 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
   const waiting = lasting.map(({ miss }) => miss);
 
   // Only the kinds that were not served in between bound it. A stale read may succeed on one node and fail on another.
+  const lastFailed = lastFailureOf(lasting);
   const shown = lasting.reduce(
     (time, { miss, gap }) => Math.max(time, Math.min(miss.proven, gap.until)),
-    last.miss.seen,
+    lastFailed,
   );
   const spanning = lasting.filter(
-    ({ gap }) => gap.from <= first.miss.seen && gap.until > last.miss.seen && gap.until + BLINK >= shown,
+    ({ gap }) => gap.from <= first.miss.seen && gap.until > lastFailed && gap.until + BLINK >= shown,
   );
   const ending = [...new Map(spanning.map((sign) => [sign.track, sign])).values()];
   const before = ending.length > 0 ? ending : [first];
@@ -266,12 +267,17 @@ function withoutLateVictims(signs: readonly Sign[], setting: Setting): readonly 
       (gap.from <= began || gap.until - gap.from > REACH) &&
       !victimsAt(miss.sent, miss.seen, setting).has(miss.node),
   );
-  const last = telling.at(-1)?.miss.seen ?? Infinity;
+  const last = telling.length > 0 ? lastFailureOf(telling) : Infinity;
   const back = telling.reduce(
     (first, { gap }) => (gap.until > last ? Math.min(first, gap.until) : first),
     Infinity,
   );
-  return signs.filter(({ miss }) => miss.seen < back);
+  return signs.filter(({ miss }) => miss.seen < back || (miss.proven <= last && miss.proven < back));
+}
+
+/** A request that was lost says nothing about the time after it was sent, in which the system may have come back. */
+function lastFailureOf(signs: readonly Sign[]): Nanos {
+  return signs.reduce((last, { miss }) => Math.max(last, Math.min(miss.seen, miss.proven)), -Infinity);
 }
 
 /**

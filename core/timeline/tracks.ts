@@ -49,8 +49,8 @@ export interface Track {
   readonly isServedByAll: boolean;
   /** In the order of `seen`. */
   readonly misses: readonly Miss[];
-  /** The requests that got no response, but are no misses, since the kind blocks on purpose. */
-  readonly blocked?: readonly Miss[];
+  /** Set if the kind blocks on purpose: its longest wait without faults, and the waits that are no misses for that reason. */
+  readonly habit?: { readonly longest: Nanos; readonly waits: readonly Miss[] };
   /** If the kind is slow, the successes that took longer than `tail` but did not hang, in the order of `sent`. */
   readonly late: readonly Miss[];
 }
@@ -64,7 +64,8 @@ export interface Gap extends Period {
 export const JITTER = 2;
 /** A request has hung if it took longer than both of these. */
 export const HANG = { medians: 5, least: 100 * MILLISECOND };
-const TAIL = 0.9;
+/** The share of the requests that a kind's `tail` covers. */
+export const TAIL = 0.9;
 const LATENCY_SAMPLES = { least: 10, most: 1_000 };
 /** So many successes in a row do not happen by chance in a store whose nodes refuse what they do not own. */
 const SIDE_BY_SIDE = 12;

@@ -150,10 +150,15 @@ const TABLE = {
     awaits: "outage",
     measure(measured) {
       const { timeline, faults } = measured;
-      if (timeline.longestOutage) return meanOfOutages(measured, [timeline.longestOutage]);
-      if (faults.length > 0 && meanOutage(measured) === undefined) return undefined;
-      const isUnknown = faults.some((fault) => isOutageUnknown(measured, fault));
-      return { value: 0, ...(isUnknown && { isLowerBound: true, isRough: true }) };
+      const known = timeline.longestOutage;
+      if (known === undefined && faults.length > 0 && meanOutage(measured) === undefined) return undefined;
+      const mayBeLonger =
+        timeline.possibleOutages.some(
+          ({ isUnresolved, length }) => isUnresolved && length > (known?.length ?? 0),
+        ) ||
+        (known === undefined && faults.some((fault) => isOutageUnknown(measured, fault)));
+      const sample = known ? meanOfOutages(measured, [known]) : { value: 0 };
+      return sample && { ...sample, ...(mayBeLonger && { isLowerBound: true, isRough: true }) };
     },
   },
   recovery: {
