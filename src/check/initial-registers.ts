@@ -1,96 +1,127 @@
-/**
- * What the registers of a history seem to have held before it began.
- *
- * A value is evidence only if an operation found it before any write of its register was acknowledged, and if no operation
- * tries to write it there. Otherwise a read from the future or of a failed write would pass for an initial value. The
- * exception is 0, with which the registers of Knossos and many others begin, and which their tests also write.
- */
+/** The values with which the registers of a history may have begun. */
 import { unwrapped } from "../../checkers/catalogue/translations.ts";
 import { canonical } from "../../core/history/canonical.ts";
+import { hasRevision } from "../../core/history/formats/fields.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 
-/** What an operation has found in a register, or has tried to write there. */
-interface Access {
-  readonly isWrite: boolean;
+/** What an operation does with a register, if the operation takes effect. A refused compare-and-set excludes a value. */
+export interface Access {
+  readonly kind: "finds" | "writes" | "excludes";
   readonly value: Json;
-  /** Set for a compare-and-set that completed without swapping. */
-  readonly isRefused?: true;
   /** Only the registers of a transaction have names. */
   readonly name?: string;
+  readonly operation: Operation;
 }
 
-/** In these models all registers have one initial value, which no transaction may write. */
-const WITH_ONE_VALUE = ["rw-register", "read-committed", "read-atomic", "causal-consistency"];
-
-const ACCESSES = new Map<string, (operation: Operation) => Access[]>([
-  ["register", ofRegister],
-  ["cas-register", ofRegister],
-  ["kv-register", ofRegister],
-  ["versioned-register", ofVersionedRegister],
-  ...["multi-register", ...WITH_ONE_VALUE].map((model) => [model, ofTransaction] as const),
-]);
-
-/** The value for `--init`, with which the caller has to check the history. Undefined without evidence, or for another model. */
-export function initialRegisters(model: string, history: History, nilIsUnknown: boolean): Json | undefined {
-  const accessesOf = ACCESSES.get(model);
-  if (accessesOf === undefined) return undefined;
-  const all = history.client.flatMap((operation) =>
-    accessesOf(operation).map((each) => ({ ...each, operation })),
-  );
-  const found = new Map<string | undefined, Json>();
-  for (const accesses of groupBy(all, ({ operation, name }) =>
-    JSON.stringify([operation.key, name]),
-  ).values()) {
-    const writes = accesses.filter(({ isWrite }) => isWrite);
-    const written = new Set(writes.map(({ value }) => textOf(value)));
-    const overwritten = writes.reduce(
-      (first, { operation, isRefused }) =>
-        operation.type === "ok" && !isRefused ? Math.min(first, operation.completeIndex) : first,
-      Infinity,
+/** The accesses of a history of one key, or undefined if the model is not one of linearizable registers. */
+export function accessesIn(model: string, { client, columns }: History): Access[] | undefined {
+  if (model === "multi-register") return client.flatMap(ofTransaction);
+  if (model === "versioned-register") {
+    const withoutVersion = (pair: Json | undefined): Json => (Array.isArray(pair) ? pair[1] : null);
+    return client.flatMap((each) =>
+      ofRegister(each, withoutVersion(each.input), withoutVersion(each.output)),
     );
-    const early = accesses
-      .filter(
-        ({ isWrite, operation }) =>
-          !isWrite && operation.type === "ok" && operation.invokeIndex < overwritten,
-      )
-      .map(({ value }) => value);
-    const unwritten = early.find((value) => value !== null && !written.has(textOf(value)));
-    const { name } = accesses[0] as Access;
-    if (unwritten !== undefined) found.set(name, unwritten);
-    else if (!found.has(name) && early.includes(0) && (nilIsUnknown || !early.includes(null)))
-      found.set(name, 0);
   }
-  if (WITH_ONE_VALUE.includes(model))
-    return [...found.values()].find((first) => !all.some(({ isWrite, value }) => isWrite && value === first));
-  return found.size === 0 || found.has(undefined) ? found.get(undefined) : Object.fromEntries(found);
+  const isText = model === "kv" && !columns.functions.includes("append");
+  if (!isText && !["register", "cas-register", "kv-register"].includes(model)) return undefined;
+  const isPlain = client.some(({ input }) => [input].flat().some(hasRevision));
+  return client.flatMap((each) => {
+    const output = each.output ?? null;
+    return ofRegister(each, each.input, isPlain ? output : unwrapped(output));
+  });
 }
 
-function textOf(value: Json): string {
+/**
+ * The initial values to try for one register. If any initial value makes the history linearizable, one of these does:
+ * the initial value matters only to operations that began before the first read or write was acknowledged.
+ */
+export function candidatesFor(all: readonly Access[], nilIsUnknown: boolean): Json[] {
+  const accesses = all.filter(
+    ({ kind, value, operation: { type, f } }) =>
+      type !== "fail" && !(kind === "finds" && value === null && nilIsUnknown && f !== "cas"),
+  );
+  const settled = accesses.reduce(
+    (first, { kind, operation }) =>
+      operation.type === "ok" && kind !== "excludes" ? Math.min(first, operation.completeIndex) : first,
+    Infinity,
+  );
+  const early = accesses.filter(({ operation }) => operation.invokeIndex < settled);
+  const found = early.filter(({ kind }) => kind === "finds");
+  const writes = groupBy(
+    accesses.filter(({ kind }) => kind === "writes"),
+    ({ value }) => textOf(value),
+  );
+  const unexplained = found.find(
+    ({ value, operation: { type, completeIndex } }) =>
+      type === "ok" &&
+      !writes.get(textOf(value))?.some(({ operation }) => operation.invokeIndex < completeIndex),
+  );
+  if (unexplained !== undefined) return [unexplained.value];
+  const values = found.map(({ value }) => value);
+  if (early.some(({ kind }) => kind === "excludes")) values.push(null, unmentioned(early));
+  return values.length === 0 ? [null] : distinct(values);
+}
+
+/** Whether a failed write of `value` had begun when that value was first found. A compare-and-set fails too often to count. */
+export function followsFailedWrite(accesses: readonly Access[], value: Json): boolean {
+  const same = accesses.filter((each) => textOf(each.value) === textOf(value));
+  const found = same.reduce(
+    (first, { kind, operation }) =>
+      kind === "finds" && operation.type === "ok" ? Math.min(first, operation.completeIndex) : first,
+    Infinity,
+  );
+  return (
+    found < Infinity &&
+    same.some(
+      ({ kind, operation }) =>
+        kind === "writes" &&
+        operation.type === "fail" &&
+        operation.f !== "cas" &&
+        operation.invokeIndex < found,
+    )
+  );
+}
+
+export function distinct(values: readonly Json[]): Json[] {
+  return [...new Map(values.map((value) => [textOf(value), value])).values()];
+}
+
+export function textOf(value: Json): string {
   return JSON.stringify(canonical(value));
 }
 
-function ofRegister({ f, input, output = null }: Pick<Operation, "f" | "input" | "output">): Access[] {
-  if (f === "read" || f === "get") return [{ isWrite: false, value: unwrapped(output) }];
-  if (f !== "cas") return [{ isWrite: true, value: f === "delete" ? null : input }];
+function unmentioned(accesses: readonly Access[]): number {
+  const mentioned = new Set(accesses.map(({ value }) => value));
+  let value = 0;
+  while (mentioned.has(value)) value++;
+  return value;
+}
+
+function ofRegister(operation: Operation, input: Json, output: Json): Access[] {
+  const { f, type } = operation;
+  if (f === "read" || f === "get") return type === "ok" ? [{ kind: "finds", value: output, operation }] : [];
+  if (f !== "cas") return [{ kind: "writes", value: f === "delete" ? null : input, operation }];
   const [from = null, to = null] = input as readonly Json[];
-  if (unwrapped(output) === false) return [{ isWrite: true, value: to, isRefused: true }];
+  if (type === "ok" && output === false) return [{ kind: "excludes", value: from, operation }];
   return [
-    { isWrite: false, value: from },
-    { isWrite: true, value: to },
+    { kind: "finds", value: from, operation },
+    { kind: "writes", value: to, operation },
   ];
 }
 
-function ofVersionedRegister({ f, input, output }: Operation): Access[] {
-  const withoutVersion = (pair: Json | undefined): Json => (Array.isArray(pair) ? pair[1] : null);
-  return ofRegister({ f, input: withoutVersion(input), output: withoutVersion(output) });
+export function ofTransaction(operation: Operation): Access[] {
+  const { input, output, type } = operation;
+  return (input as readonly (readonly [string, Json, Json])[]).flatMap(
+    ([f, register, value], i): Access[] => {
+      const name = nameOf(register);
+      if (!f.startsWith("r")) return [{ kind: "writes", name, value, operation }];
+      return type === "ok" ? [{ kind: "finds", name, value: Object(output)[i]?.[2] ?? null, operation }] : [];
+    },
+  );
 }
 
-function ofTransaction({ input, output }: Operation): Access[] {
-  return (input as readonly (readonly [string, Json, Json])[]).map(([f, register, value], i) => {
-    const isWrite = !f.startsWith("r");
-    const name = typeof register === "string" ? register : JSON.stringify(register);
-    return { isWrite, name, value: isWrite ? value : (Object(output)[i]?.[2] ?? null) };
-  });
+export function nameOf(register: Json): string {
+  return typeof register === "string" ? register : textOf(register);
 }

@@ -15,7 +15,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import type { Case, ModelCase } from "./case.ts";
-import { initialRegisters } from "./initial-registers.ts";
+import { type InitialState, initialState, mayRewriteInitialValue } from "./initial-state.ts";
 import { initialValuesIn } from "./initial-values.ts";
 import { withHelp } from "./jobs.ts";
 import type { CheckRequest } from "./request.ts";
@@ -36,8 +36,8 @@ export interface CheckLimits {
   readonly jobs: number;
 }
 
-/** Other interpretations are tried on histories up to this many operations, with this many steps each. A hint quotes only a short value. */
-const HINTS = { operations: 50_000, steps: 200_000, characters: 200 };
+/** Other interpretations are tried on histories up to this many operations, with this many steps each. A hint quotes only a short value, and names few registers. */
+const HINTS = { operations: 50_000, steps: 200_000, characters: 200, registers: 5 };
 
 /** With a budget in time: the steps of the first attempt, and by how much they grow at most. */
 const FIRST_STEPS = 200_000;
@@ -62,7 +62,7 @@ export async function checkCase(
   }
 }
 
-/** `budget` is charged what the first reading of the history took. */
+/** `budget` is charged what the first reading of the history and the search for initial values took. */
 async function checkWithin(
   given: Case,
   budget: Budget,
@@ -91,7 +91,7 @@ async function checkWithin(
     if (isNilAmbiguous(model) && verdict.validity !== "valid")
       verdict = underBothMeanings(verdict, await under({ nilIsUnknown: true }), model.nilReads);
     if (model.isInitAssumed && verdict.validity === "invalid")
-      verdict = await underInitialValues(verdict, model, history, budget.total, under);
+      verdict = underInitialValues(verdict, model, history, budget);
     verdicts = [withDoubts(verdict, model, history)];
   }
   verdicts = withLostHost(verdicts, given.run?.trace ?? []);
@@ -166,46 +166,38 @@ function isNilAmbiguous({ origin, nilReads }: ModelCase): boolean {
   return origin.nil === "ambiguous" && nilReads > 0;
 }
 
-/** `empty` is invalid. It stands unless the history suggests initial values of its registers, with which it is not invalid. */
-async function underInitialValues(
-  empty: Verdict,
-  model: ModelCase,
-  history: History,
-  steps: number,
-  under: (other: Partial<Conventions>) => Promise<Verdict>,
-): Promise<Verdict> {
-  const { specification, conventions } = model;
+/** `empty` is invalid. It stands unless some initial values of the registers explain the history. */
+function underInitialValues(empty: Verdict, model: ModelCase, history: History, budget: Budget): Verdict {
+  const { specification, conventions, origin } = model;
+  // The formats of transactions by session, which have no times, define the initial value.
+  if (specification.init === undefined || origin.untimed) return empty;
+  let verdict = empty;
   for (const nilIsUnknown of isNilAmbiguous(model) ? [false, true] : [conventions.nilIsUnknown]) {
-    const init = initialRegisters(specification.name, history, nilIsUnknown);
-    if (init === undefined) continue;
-    const { validity } = await under({ init, nilIsUnknown });
-    if (validity === "invalid") continue;
-    const flags = `--init ${quote(JSON.stringify(init))}${nilIsUnknown === conventions.nilIsUnknown ? "" : " --nil unknown"}`;
-    const reason = `the verdict depends on how the registers began: it is invalid if they were empty (--init null), and ${validity === "valid" ? "is" : "may be"} valid if they held what was first read (${flags})`;
+    const own = new Budget(budget.total);
+    const state = initialState(model, history, empty, nilIsUnknown, own);
+    budget.spend(own.total - own.left);
+    if (state === undefined) continue;
+    const nil = nilIsUnknown === conventions.nilIsUnknown ? "" : " --nil unknown";
+    const otherwise = `${state.validity === "valid" ? "is" : "may be"} valid ${conditionOf(state, nil)}`;
+    if (state.isOfFailedWrite) {
+      const reason = `${empty.reason}; this assumes that registers begin as nil or 0, as in Jepsen's tests. The history ${otherwise}`;
+      verdict = { ...empty, reason };
+      continue;
+    }
+    const reason = `the verdict depends on how the registers began: it is invalid if they were empty (--init null), and ${otherwise}`;
     return { ...empty, validity: "unknown", reason };
   }
-  if (!holdsKeyByKey(model, history, steps)) return empty;
-  const reason =
-    "the verdict depends on how the keys began: it is invalid if they were empty (--init null), and is valid if each held what was first read. To check that, begin the history with a write of each key's initial value";
-  return { ...empty, validity: "unknown", reason };
+  return verdict;
 }
 
-/** Whether each key is valid with an initial value of its own, which `--init` cannot express. */
-function holdsKeyByKey(model: ModelCase, history: History, steps: number): boolean {
-  const { specification, conventions } = model;
-  if (specification.init !== "any" || history.keys().length < 2) return false;
-  const parts = history.keys().map((key) => {
-    const part = history.forKey(key);
-    return { part, init: initialRegisters(specification.name, part, conventions.nilIsUnknown) ?? null };
-  });
-  const budget = new Budget(steps);
-  return (
-    parts.some(({ init }) => init !== null) &&
-    parts.every(
-      ({ part, init }) =>
-        checkAll(checkersOf(sourceOf(model, { init })), part, budget)[0]?.validity === "valid",
-    )
-  );
+function conditionOf({ init, values }: InitialState, nil: string): string {
+  if (init !== undefined) return `with another initial value (--init ${quote(JSON.stringify(init))}${nil})`;
+  if (values.length === 0) return "with other initial values";
+  const held = values
+    .slice(0, HINTS.registers)
+    .map(([name, value]) => `${name} held ${JSON.stringify(value)}`);
+  const more = values.length > HINTS.registers ? ", …" : "";
+  return `if ${held.join(", ")}${more}${nil && ` (${nil.trim()})`}. To check that, begin the history with a write of each initial value`;
 }
 
 /** `empty` is not valid. What is invalid without the reads of nil is invalid with them. */
@@ -252,6 +244,10 @@ function hints(model: ModelCase, history: History, verdict: Verdict): readonly s
   if (name === "bank" && holds(sourceOf(model, {}, "overdraft-bank")))
     found.push("If balances may be negative, it is valid: --model overdraft-bank");
   if (!isEmpty) return found;
+  if (!model.origin.untimed && mayRewriteInitialValue(name, history))
+    found.push(
+      `Model ${name} assumed that no register began with a value that is also written to it. If one did, use --model multi-register.`,
+    );
   let matters = false;
   for (const init of initialValuesIn(history).filter(shapeOf(shape))) {
     const [other, text] = [under(sourceOf(model, { init })), JSON.stringify(init)];

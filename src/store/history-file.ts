@@ -32,9 +32,11 @@ export function readHistory(path: string, options: ReadOptions = {}): HistoryFil
   }
   return naming(path, undefined, () => {
     const recorder = new Recorder(options);
-    const { name, nil, torn } = record(path, recorder);
+    const { name, nil, jepsen, torn } = record(path, recorder);
     const recording = recorder.finish(torn);
-    const origin = { nil, ...maelstromOrigin(path), ...recording.origin };
+    // An export states its origin, whatever its notation is.
+    const isJepsen = jepsen && recording.origin.nil === undefined;
+    const origin = { nil, ...(isJepsen && { jepsen }), ...maelstromOrigin(path), ...recording.origin };
     return { ...recording, origin, format: name, torn };
   });
 }
@@ -42,7 +44,7 @@ export function readHistory(path: string, options: ReadOptions = {}): HistoryFil
 function record(
   path: string,
   recorder: Recorder,
-): { readonly name: string; readonly nil: Nil; readonly torn: boolean } {
+): { readonly name: string; readonly nil: Nil; readonly jepsen?: true; readonly torn: boolean } {
   const { head, all } = peek(piecesOf(path), HEAD);
   const text = head.toString();
   const format = detectFormat(new TextSource([text]));

@@ -14,6 +14,8 @@ export interface Format {
   /** What it is, for people. */
   readonly name: string;
   readonly nil: Nil;
+  /** As in `Origin`. */
+  readonly jepsen?: true;
   /** By the beginning of the file, without blanks and comments. */
   recognises(head: string): boolean;
   /** Throws FormatError, whose line the source then knows, and MalformedHistory. */
@@ -33,6 +35,7 @@ const formats: readonly Format[] = [
   journal,
   {
     name: "EDN operations",
+    jepsen: true,
     nil: "ambiguous",
     recognises: (head) => /^[[(]?(?:\s|;[^\n]*\n)*(?:#[\w.]+\.Op\s*)?\{\s*:/.test(head),
     read: records((source) => readEdn(source, true)),
@@ -45,24 +48,28 @@ const formats: readonly Format[] = [
   },
   {
     name: "JSON operations",
+    jepsen: true,
     nil: "ambiguous",
     recognises: (head) => /^\[?\s*\{\s*"/.test(head),
     read: records(readJsonValues),
   },
   {
     name: "history.txt of Jepsen",
+    jepsen: true,
     nil: "ambiguous",
     recognises: (head) => /^(?:\d+|:nemesis)\s+:(?:invoke|info)\s/.test(head),
     read: readPrinted,
   },
   {
     name: "log of Jepsen, as Porcupine's tests have it",
+    jepsen: true,
     nil: "empty",
     recognises: (head) => /\bjepsen\.util - (?:\d+|:nemesis)\s+:\w+\s/.test(head),
     read: (source, recorder) => readLog(source, recorder, true),
   },
   {
     name: "log of Jepsen",
+    jepsen: true,
     nil: "ambiguous",
     recognises: (head) => /\b(?:INFO|WARN)\b[^\n]{0,200}\bjepsen\.[a-z]/.test(head),
     read: (source, recorder) => readLog(source, recorder),

@@ -8,6 +8,8 @@ export type Nil = "empty" | "unknown" | "ambiguous";
 
 export type Origin = {
   readonly nil?: Nil;
+  /** The history was first written in a notation of Jepsen's tools, whose tests begin registers as nil or 0. */
+  readonly jepsen?: true;
   /** The model and the consistency model that the test was run for. */
   readonly model?: string;
   readonly consistency?: string;
@@ -27,9 +29,10 @@ export const ORIGIN_FIELD = "faultline/origin";
 /** Takes what is well formed, and no more. */
 export function parseOrigin(value: Json): Origin {
   if (!isObject(value)) return {};
-  const { nil, model, consistency, converges, unordered, untimed, unfinished, plan } = value;
+  const { nil, jepsen, model, consistency, converges, unordered, untimed, unfinished, plan } = value;
   return {
     ...((nil === "empty" || nil === "unknown" || nil === "ambiguous") && { nil }),
+    ...(jepsen === true && { jepsen }),
     ...(typeof model === "string" && { model }),
     ...(typeof consistency === "string" && { consistency }),
     ...(converges === true && { converges }),

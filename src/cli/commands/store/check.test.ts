@@ -193,10 +193,12 @@ describe("--init", () => {
       ];
       codes.push(await code(fileWith(jsonLines(list)), "-m", "register"));
     }
-    expect(codes).toEqual([2, 1]);
+    const mixed = [...keyed("a", ["read", null, 5]), ...keyed("b", ["read", null, 5]), ...register(1)];
+    codes.push(await code(fileWith(jsonLines(mixed)), "-m", "register"));
+    expect(codes).toEqual([2, 1, 1]);
   });
 
-  it("is not inferred from a later or a failed write, nor against the record of a test", async () => {
+  it("is left open if it is also written, but not against the record of a test", async () => {
     const read = events(["read", null, 7]);
     const failed = events(["write", 7]).map((each, i) => (i === 1 ? { ...each, type: "fail" } : each));
     const recorded = read.map((each, i) =>
@@ -205,7 +207,49 @@ describe("--init", () => {
     const codes = [];
     for (const list of [read, [...read, ...events(["write", 7])], [...failed, ...read], recorded])
       codes.push(await code(fileWith(jsonLines(list)), "-m", "register"));
-    expect(codes).toEqual([2, 1, 1, 1]);
+    expect(codes).toEqual([2, 2, 2, 1]);
+  });
+
+  it("does not excuse a read of a failed write in Jepsen's formats, also after an export", async () => {
+    const list = events(["write", 7], ["read", null, 7]).map((each, i) =>
+      i === 1 ? { ...each, type: "fail" } : each,
+    );
+    expect(await faultline("check", fileWith(edn(list)))).toEqual({
+      code: 1,
+      text: expect.stringMatching(/assumes that registers begin as nil or 0.*--init 7/),
+    });
+    for (const [text, format, expected] of [
+      [edn(list), "jsonl", 1],
+      [jsonLines(list), "edn", 2],
+    ] as const) {
+      const exported = await faultline("export", fileWith(text), "--format", format);
+      expect(await code(fileWith(exported.text))).toBe(expected);
+    }
+  });
+
+  it("is left open if only a refused compare-and-set shows it, and for text that is never appended to", async () => {
+    expect(await code(fileOf(["cas", [null, 1], false]), "-m", "cas-register")).toBe(2);
+    expect(await code(fileOf(["get", null, "a"], ["put", "a"]), "-m", "kv")).toBe(2);
+  });
+
+  it("is left open for transactions whose registers began with different values", async () => {
+    const reads = (x: number): Call => [
+      "txn",
+      [
+        ["r", "x", x],
+        ["r", "y", 6],
+      ],
+    ];
+    const check = (x: number) =>
+      faultline("check", fileOf(reads(5), ["txn", [["w", "x", 6]]], reads(x)), "-m", "rw-register");
+    expect(await check(6)).toEqual({ code: 2, text: expect.stringContaining("x held 5, y held 6") });
+    expect((await check(5)).code).toBe(1);
+    const rewritten = fileOf(reads(5), ["txn", [["w", "x", 5]]]);
+    expect(await faultline("check", rewritten, "-m", "rw-register")).toEqual({
+      code: 1,
+      text: expect.stringContaining("assumed that no register began"),
+    });
+    expect(await code(rewritten, "-m", "multi-register")).toBe(2);
   });
 
   it("is named if it decides the first anomaly, and not otherwise", async () => {
@@ -327,7 +371,7 @@ describe("models", () => {
     ],
   ])("%s ignores the order of a map's keys", async (model, calls) => {
     expect(await code(fileOf(...calls({ b: 2, a: 1 })), "-m", model)).toBe(0);
-    expect(await code(fileOf(...calls({ b: 1, a: 2 })), "-m", model)).toBe(1);
+    expect(await code(fileOf(...calls({ b: 1, a: 2 })), "-m", model, "--init", "null")).toBe(1);
   });
 });
 
