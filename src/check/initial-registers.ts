@@ -84,6 +84,19 @@ export function followsFailedWrite(accesses: readonly Access[], value: Json): bo
   );
 }
 
+/** The first version that a `versioned-register` reports, if it exceeds the number of changes that had begun by then. */
+export function unexplainedFirstVersion({ client }: History): number | undefined {
+  for (const own of groupBy(client, ({ key }) => key).values()) {
+    const [first] = own
+      .filter(({ type, output }) => type === "ok" && typeof Object(output)[0] === "number")
+      .sort((a, b) => a.completeIndex - b.completeIndex);
+    if (first === undefined) continue;
+    const changes = own.filter(({ f, invokeIndex }) => f !== "read" && invokeIndex < first.completeIndex);
+    if (Object(first.output)[0] > changes.length) return Object(first.output)[0];
+  }
+  return undefined;
+}
+
 export function distinct(values: readonly Json[]): Json[] {
   return [...new Map(values.map((value) => [textOf(value), value])).values()];
 }

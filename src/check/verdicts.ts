@@ -15,6 +15,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import type { Case, ModelCase } from "./case.ts";
+import { unexplainedFirstVersion } from "./initial-registers.ts";
 import { type InitialState, initialState, mayRewriteInitialValue } from "./initial-state.ts";
 import { initialValuesIn } from "./initial-values.ts";
 import { withHelp } from "./jobs.ts";
@@ -234,6 +235,11 @@ function hints(model: ModelCase, history: History, verdict: Verdict): readonly s
   const { name, converging, init: shape } = model.specification;
   const isEmpty = shape !== undefined && model.isInitAssumed && !name.endsWith("bank");
   const assumption = `Model ${name} assumed an empty start. If the store had an initial value, give it with --init.`;
+  const version = name === "versioned-register" ? unexplainedFirstVersion(history) : undefined;
+  if (version !== undefined)
+    return [
+      `Model ${name} assumed that versions count from 0, but no earlier change explains the first version, ${version}. If the register was changed before the test, subtract its initial version from all versions.`,
+    ];
   if (history.columns.length > HINTS.operations) return isEmpty ? [assumption] : [];
   const under = (source: CheckerSource): Verdict | undefined =>
     checkAll(checkersOf(source), history, new Budget(HINTS.steps))[0];

@@ -252,6 +252,15 @@ describe("--init", () => {
     expect(await code(rewritten, "-m", "multi-register")).toBe(2);
   });
 
+  it("has a version, which is named if no change explains the first version", async () => {
+    const check = (first: number) => {
+      const versions = [first, first].map((version): Call => ["write", [null, 5], [version, 5]]);
+      return faultline("check", fileOf(...versions), "-m", "versioned-register");
+    };
+    expect((await check(7)).text).toContain("no earlier change explains the first version, 7");
+    expect(await check(1)).toEqual({ code: 1, text: expect.not.stringContaining("first version") });
+  });
+
   it("is named if it decides the first anomaly, and not otherwise", async () => {
     const stale: Call[] = [
       ["write", 1],
