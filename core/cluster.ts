@@ -157,14 +157,23 @@ export interface Commands {
  * @hidden
  */
 export interface NodeObserver {
-  /** An effect that no stall of a node can have, such as "n1 broke or refused a connection". */
+  /** Says that the user's command that confirms the fault has succeeded. */
   readonly proof: string | undefined;
-  /** True if the user's command that confirms the fault has failed. */
+  /** True if that command has failed. */
   readonly isDenied: boolean;
-  /** The commands have ended. With `nodes`, it ignores all other nodes, also in what has been seen so far. */
-  begin(nodes: readonly NodeId[] | undefined): void;
-  /** The nodes that have stood still since the onset of the fault, each with a sign such as "n1 stopped responding". */
-  stalls(): ReadonlyMap<NodeId, string>;
+  /** The start has completed. Only `nodes` can stall, if they are given. The start should have ended the processes of `ended`. */
+  begin(nodes: readonly NodeId[] | undefined, ended: readonly NodeId[]): void;
+  /**
+   * The connections that have broken although no other command explains that. `after` is the time since the start
+   * completed. A break `isPrompt` if the fault has just tried to end the process of that node.
+   */
+  breaks(): readonly { readonly node: NodeId; readonly after: Nanos; readonly isPrompt: boolean }[];
+  /** Whether the node has refused connections ever since a time before the fault. */
+  wasDown(node: NodeId): boolean;
+  /** How each node has stood still since the onset of the fault. */
+  stalls(): ReadonlyMap<NodeId, "silent" | "refusing" | "unready">;
+  /** After the heal: whether the node accepts connections at once, as a process does that has run all the time. */
+  reopens(node: NodeId): Promise<boolean>;
   /** Takes a last look before the heal. It sends readiness probes only to the nodes that are `probed`. */
   conclude(probed: readonly NodeId[]): Promise<void>;
   close(): void;

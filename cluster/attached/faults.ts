@@ -55,7 +55,9 @@ export class CommandFaults implements Commands {
     if (shares > 0) return "in force already";
     this.#injected.set(fault.label, { name, node, peer, changedAt: Infinity });
     const heal = this.#labelled(healOf(name), node, peer);
+    const ends = this.#observersOf(name).map((observer) => observer.noteCommand(name, node));
     const [failure] = await this.#change(fault.label, { kind: "inject", fault, heal });
+    for (const end of ends) end();
     if (failure === undefined) return { command: name };
     this.#inForce.delete(fault.label);
     this.failures.add(failure);
@@ -182,9 +184,7 @@ export class CommandFaults implements Commands {
   /** Runs the user's check of a fault that is about to be healed, unless its effect is proven. */
   async #confirm(label: string): Promise<void> {
     const { name = "", node, peer } = this.#injected.get(label) ?? {};
-    const waiting = this.#observers.filter(
-      (each) => !each.isClosed && !each.proof && each.commands.includes(name),
-    );
+    const waiting = this.#observersOf(name).filter(({ proof }) => proof === undefined);
     const check = this.#labelled(confirmationOf(name), node, peer);
     if (
       check === undefined ||
@@ -194,6 +194,10 @@ export class CommandFaults implements Commands {
       return;
     const [failure] = await this.#reaper.send({ kind: "confirm", check });
     for (const observer of waiting) observer.noteCheck(check.label, failure === undefined);
+  }
+
+  #observersOf(name: string): Observer[] {
+    return this.#observers.filter(({ isClosed, commands }) => !isClosed && commands.includes(name));
   }
 
   #labelled(name: string, node?: NodeId, peer?: NodeId): Labelled | undefined {

@@ -20,9 +20,21 @@ const SLOWNESS = 4;
 
 type Outcome = "answered" | "silent" | "broken";
 
+/** Whether the endpoint accepts a connection and keeps it. A forwarder accepts one even if its process has ended. */
+export async function keepsConnection({ host, port }: Pick<Target, "host" | "port">): Promise<boolean> {
+  const socket = net.connect({ host, port }).on("error", () => {});
+  socket.resume();
+  await sleep(HOLD_MS);
+  const isOpen = socket.readyState === "open" && !socket.readableEnded;
+  socket.destroy();
+  return isOpen;
+}
+
 export class Knocks {
-  /** True once a connection has broken, although the one before it had not. */
-  hasBroken = false;
+  /** When a connection broke although the one before it had not, by `performance.now`. */
+  readonly breaks: number[] = [];
+  /** Since when all connections have broken. */
+  refusingSince: number | undefined;
   /** When the process last answered, by `performance.now`. It is undefined unless the process has been silent since. */
   silentSince: number | undefined;
   /** Resolves when a connection is being held, or cannot be. */
@@ -71,8 +83,11 @@ export class Knocks {
       const knocked = wasExplained ? undefined : await this.#knock(before === undefined ? undefined : arm);
       if (this.#isClosed) return;
       const outcome = this.#isExplained(began) ? undefined : knocked;
-      this.hasBroken = outcome === "broken" && before !== undefined && before !== "broken";
-      if (this.hasBroken) return;
+      if (outcome === "broken" && before !== "broken") {
+        [this.refusingSince, this.silentSince] = [performance.now(), undefined];
+        if (before !== undefined) this.breaks.push(this.refusingSince);
+      }
+      if (outcome === "answered" || outcome === "silent") this.refusingSince = undefined;
       if (outcome === "answered") [answeredAt, this.silentSince] = [performance.now(), undefined];
       if (outcome === "silent" && before === "answered") this.silentSince = answeredAt;
       if (outcome === "silent" && this.#isEnding) return;

@@ -2,8 +2,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeObserver } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { onsetOf } from "../../core/timeline/confirmation.ts";
-import { Knocks } from "./knocks.ts";
+import { Knocks, keepsConnection } from "./knocks.ts";
 import type { Target } from "./targets.ts";
 
 /** A node does not serve if so many probes fail in a row, or if none succeeds within that time. */
@@ -12,6 +13,19 @@ const PROBES = { count: 3, ms: 2_000 };
 const FIRST_PROBE_MS = 300;
 /** The probes during a fault are at least so far apart, and become rarer as the fault goes on. */
 const PROBE_PAUSE_MS = 1_000;
+/** A process that a command ends has broken its connections so long after that command. */
+const ENDING_MS = 1_000;
+/** These commands leave the process alive. */
+const SPARING: readonly string[] = ["pause", "partition"];
+/** So many connections are tried, one after the other, to see whether a heal has reopened a node. */
+const REOPENINGS = 3;
+
+/** A time of `performance.now` in which the fault tried to end the process of a node, or of any node. */
+interface Attempt {
+  readonly node: NodeId | undefined;
+  readonly from: number;
+  until: number;
+}
 
 export interface Observed {
   readonly targets: ReadonlyMap<NodeId, Pick<Target, "host" | "port">>;
@@ -28,9 +42,13 @@ export class Observer implements NodeObserver {
   readonly #readyAt = new Map<NodeId, number>();
   /** The nodes that have failed the last probe before the heal. */
   readonly #unready = new Set<NodeId>();
+  readonly #attempts: Attempt[] = [];
+  /** The nodes whose stalls matter. The others are watched only for crashes. */
+  #victims: readonly NodeId[];
+  #armedAt = Infinity;
   #injectedAt = Infinity;
   #concludedAt: number | undefined;
-  #confirmation: string | undefined;
+  proof: string | undefined;
   isDenied = false;
   isClosed = false;
 
@@ -42,6 +60,7 @@ export class Observer implements NodeObserver {
   ) {
     this.commands = commands;
     this.#observed = observed;
+    this.#victims = [...observed.targets.keys()];
     this.#knocks = new Map(
       [...observed.targets].map(([node, target]) => [
         node,
@@ -50,54 +69,87 @@ export class Observer implements NodeObserver {
     );
   }
 
-  get proof(): string | undefined {
-    const [node] = [...this.#knocks].find(([, { hasBroken }]) => hasBroken) ?? [];
-    return this.#confirmation ?? (node && `${node} broke or refused a connection`);
-  }
-
   /** Resolves when the commands may run. */
   async arm(): Promise<void> {
     const probes = Promise.race([this.#probeAll(), sleep(FIRST_PROBE_MS)]);
     await Promise.all([probes, ...[...this.#knocks.values()].map(({ armed }) => armed)]);
+    this.#armedAt = performance.now();
+  }
+
+  /** Notes that one of the fault's commands begins. Returns the function that notes its end. */
+  noteCommand(name: string, node: NodeId | undefined): () => void {
+    const attempt = { node, from: performance.now(), until: Infinity };
+    if (!SPARING.includes(name)) this.#attempts.push(attempt);
+    return () => {
+      attempt.until = performance.now();
+    };
   }
 
   /** Notes the result of the user's command that confirms the fault. */
   noteCheck(label: string, hasSucceeded: boolean): void {
-    if (hasSucceeded) this.#confirmation ??= `the command ${label} succeeded`;
+    if (hasSucceeded) this.proof ??= `the command ${label} succeeded`;
     else this.isDenied = true;
   }
 
-  begin(nodes: readonly NodeId[] | undefined): void {
+  begin(nodes: readonly NodeId[] | undefined, ended: readonly NodeId[]): void {
     this.#injectedAt = performance.now();
-    for (const [node, knocks] of this.#knocks)
-      if (nodes?.includes(node) === false && this.#knocks.delete(node)) knocks.close();
+    this.#victims = nodes ?? this.#victims;
+    for (const node of ended) this.#attempts.push({ node, from: this.#armedAt, until: this.#injectedAt });
     void this.#keepProbing();
   }
 
-  stalls(): Map<NodeId, string> {
+  breaks(): ReturnType<NodeObserver["breaks"]> {
+    return [...this.#knocks].flatMap(([node, { breaks }]) =>
+      breaks.map((at) => ({
+        node,
+        after: Math.round((at - this.#injectedAt) * MILLISECOND),
+        isPrompt: this.#attempts.some(
+          (each) => (each.node ?? node) === node && each.from <= at && at <= each.until + ENDING_MS,
+        ),
+      })),
+    );
+  }
+
+  wasDown(node: NodeId): boolean {
+    return (this.#knocks.get(node)?.refusingSince ?? Infinity) < this.#armedAt;
+  }
+
+  stalls(): ReturnType<NodeObserver["stalls"]> {
     const onset = onsetOf(this.#injectedAt, this.#concludedAt ?? performance.now());
-    const stalls = new Map<NodeId, string>();
-    for (const [node, { silentSince = Infinity }] of this.#knocks)
-      if (silentSince <= onset) stalls.set(node, `${node} stopped responding`);
+    const stalls = new Map<NodeId, "silent" | "refusing" | "unready">();
+    for (const [node, { silentSince = Infinity, refusingSince = Infinity, breaks }] of this.#ofVictims())
+      if (silentSince <= onset) stalls.set(node, "silent");
+      else if (refusingSince <= onset && breaks.includes(refusingSince)) stalls.set(node, "refusing");
       else if (this.#unready.has(node) && (this.#readyAt.get(node) ?? Infinity) <= onset)
-        stalls.set(node, `${node} failed its readiness probe`);
+        stalls.set(node, "unready");
     return stalls;
+  }
+
+  async reopens(node: NodeId): Promise<boolean> {
+    const target = this.#observed.targets.get(node);
+    for (let attempt = 0; target !== undefined && attempt < REOPENINGS; attempt++)
+      if (await keepsConnection(target)) return true;
+    return false;
   }
 
   async conclude(probed: readonly NodeId[]): Promise<void> {
     this.#concludedAt = performance.now();
-    if (this.proof === undefined) await Promise.all([...this.#knocks.values()].map((knocks) => knocks.end()));
+    if (this.proof === undefined) await Promise.all(this.#ofVictims().map(([, knocks]) => knocks.end()));
     if (this.proof !== undefined || this.stalls().size > 0) return;
     const probe = async (node: NodeId): Promise<void> => {
       if (!(await Promise.race([this.#serves(node), sleep(PROBES.ms, false, { ref: false })])))
         this.#unready.add(node);
     };
-    await Promise.all(probed.filter((node) => this.#knocks.has(node)).map(probe));
+    await Promise.all(probed.filter((node) => this.#victims.includes(node)).map(probe));
   }
 
   close(): void {
     this.isClosed = true;
     for (const knocks of this.#knocks.values()) knocks.close();
+  }
+
+  #ofVictims(): [NodeId, Knocks][] {
+    return [...this.#knocks].filter(([node]) => this.#victims.includes(node));
   }
 
   async #keepProbing(): Promise<void> {
@@ -114,7 +166,7 @@ export class Observer implements NodeObserver {
     const probe = async (node: NodeId): Promise<void> => {
       if (await this.#serves(node)) this.#readyAt.set(node, sent);
     };
-    await Promise.all([...this.#knocks.keys()].map(probe));
+    await Promise.all(this.#victims.map(probe));
   }
 
   async #serves(node: NodeId): Promise<boolean> {

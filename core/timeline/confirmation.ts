@@ -1,6 +1,6 @@
 /**
  * When a stall confirms a fault on an attached cluster. A node may stall for its own reasons, so the stall has to set the
- * time of the fault apart: it begins with the fault, lasts until the heal, and the rest of the run has nothing like it.
+ * time of the fault apart: it begins with the fault, ends with the heal, and the rest of the run has nothing like it.
  * One such stall can still be a coincidence, so stalls have to repeat if the victims of any injection showed no effect.
  */
 import { causesIn } from "../history/causes.ts";
@@ -34,11 +34,13 @@ export function isTarget(node: NodeId, did: Json): boolean {
 
 interface Stall extends Period {
   readonly node: NodeId;
+  /** True if requests failed, and the node served again. */
+  readonly mayBeRestart: boolean;
 }
 
 /**
- * The indexes of the injections without evidence. A heal records `stalledMs` if its only evidence is a stall, and
- * `offTarget` if that stall was not at a victim.
+ * The indexes of the injections without evidence. If its only evidence is a stall, a heal records `stalledMs`, the nodes
+ * that have `stalled`, and `offTarget` if no victim is among them. It records `broke` if a victim has broken a connection.
  */
 export function unconfirmedIn(history: History, spans: readonly FaultSpan[]): Set<number> {
   const stalledFor = ({ healed }: FaultSpan): Nanos => Number(fields(healed).stalledMs) * MILLISECOND;
@@ -47,13 +49,41 @@ export function unconfirmedIn(history: History, spans: readonly FaultSpan[]): Se
   const usual = longestWithoutFault(stalls, history);
   const alike = byStall.filter((span) => usual >= Math.max(ALIKE.least, ALIKE.share * stalledFor(span)));
   const unconfirmed = new Set([...spans.filter(isUnconfirmed), ...alike].map(({ index }) => index));
-  for (const [fault, doubtful] of groupBy(byStall, ({ fault }) => fault)) {
-    const own = spans.filter((span) => span.fault === fault);
+  const possible = spans.filter((span) => tookEffect(span) && !unconfirmed.has(span.index));
+  for (const span of byStall) if (outlastsHeal(span, stalls, possible)) unconfirmed.add(span.index);
+  for (const own of groupBy(spans, ({ fault }) => fault).values()) {
     const shown = own.filter(({ index, healed }) => fields(healed).sign && !unconfirmed.has(index)).length;
     const missed = own.filter((span) => hasMissed(span, stalls)).length;
-    if (mayBeChance(shown, missed)) for (const { index } of doubtful) unconfirmed.add(index);
+    // A supervisor may hide a kill, so only victims that went on answering speak against a broken connection.
+    const refuted = own.filter(({ healed }) => fields(healed).obstacle).length;
+    for (const span of own)
+      if (
+        fields(span.healed).broke
+          ? mayBeChance(shown, refuted)
+          : stalledFor(span) >= 0 && mayBeChance(shown, missed)
+      )
+        unconfirmed.add(span.index);
   }
   return unconfirmed;
+}
+
+/** Whether all nodes that stalled were still out long after the heal, and long after the `possible` faults that followed it. */
+function outlastsHeal(span: FaultSpan, stalls: readonly Stall[], possible: readonly FaultSpan[]): boolean {
+  const { healed, effect = "down", doneBy, until } = span;
+  const grace = Math.max(AFTERMATH, until - doneBy);
+  const limit = possible.reduce(
+    (latest, other) => (other.from <= latest ? Math.max(latest, other.until + grace) : latest),
+    until + grace,
+  );
+  // A process that has ended may need any time to start again.
+  const isLasting = (stall: Stall): boolean =>
+    stall.until > limit && !(effect === "down" && stall.mayBeRestart);
+  const isOut = (node: NodeId): boolean => {
+    const own = stalls.filter((stall) => stall.node === node && stall.from <= until && stall.until >= until);
+    return own.length > 0 && own.every(isLasting);
+  };
+  const nodes = strings(fields(healed).stalled);
+  return nodes.length > 0 && nodes.every(isOut);
 }
 
 /**
@@ -97,6 +127,7 @@ function stallsIn(history: History): Stall[] {
     .map(({ until, misses }) => ({
       node: misses[0].node,
       from: misses[0].sent,
+      mayBeRestart: until < Infinity && misses.some(({ symptom }) => symptom !== "held"),
       until: Math.min(until, latestOf(misses, "ended")),
     }));
 }

@@ -12,24 +12,36 @@ const NODES = ["n1", "n2", "n3"];
 /** Times are in seconds. Each injection has a period to itself. */
 const PERIOD = 10;
 type Span = { node: string; from: number; until: number };
+const REFUSED = { error: "connect ECONNREFUSED 127.0.0.1:2379" };
 
 const isolation = (node: string) => ({
   cut: NODES.flatMap((peer) => (peer === node ? [] : [`${node}>${peer}`, `${peer}>${node}`])),
 });
 const FAULTS = [
-  { name: "pause", halts: true, evidence: (node: string) => ({ nodes: [node] }) },
-  { name: "fill-disk", halts: false, evidence: (node: string) => ({ nodes: [node] }) },
-  { name: "partition", halts: false, evidence: isolation },
+  { name: "pause", effect: "paused", evidence: (node: string) => ({ nodes: [node] }) },
+  { name: "fill-disk", effect: undefined, evidence: (node: string) => ({ nodes: [node] }) },
+  { name: "partition", effect: "cut", evidence: isolation },
+  { name: "kill", effect: "down", evidence: (node: string) => ({ nodes: [node] }) },
 ];
-const PARTITION = FAULTS[2];
+const [PAUSE, , PARTITION, KILL] = FAULTS;
 
-/** How many of the injections count, if a node holds its requests during each of its `stalls`. */
-async function counted({ name, halts, evidence }: typeof PARTITION, injections: Span[], stalls: Span[]) {
+/** How many of the injections count, if a node holds its requests during each of its `stalls`, and refuses them while it is `dead`. */
+async function counted(
+  { name, effect, evidence }: typeof PARTITION,
+  injections: Span[],
+  stalls: Span[],
+  dead: Span[] = [],
+) {
   const requests = historyOf(
-    steady(PERIOD * injections.length + 5, 0.1, NODES, ["write"]),
-    ({ at, node }) => ({
-      took: stalls.flatMap((s) => (s.node === node && s.from < at && at < s.until ? s.until - at : []))[0],
-    }),
+    steady(PERIOD * injections.length + 10, 0.1, NODES, ["write"]),
+    ({ at, node }) =>
+      dead.some((s) => s.node === node && s.from < at && at < s.until)
+        ? REFUSED
+        : {
+            took: stalls.flatMap((s) =>
+              s.node === node && s.from < at && at < s.until ? s.until - at : [],
+            )[0],
+          },
   ).events.toReversed();
   const history: Op[] = [];
   const record = (event: object) => history.push({ ...event, index: history.length } as Op);
@@ -41,7 +53,7 @@ async function counted({ name, halts, evidence }: typeof PARTITION, injections: 
     invoke: async (f: string, value: object) => (f.startsWith("start") ? ++bites && value : { bites: 1 }),
     bites: () => bites,
   };
-  const injector = confirmed({ open: () => inner } as never, { commands: [name], halts }).open(
+  const injector = confirmed({ open: () => inner } as never, { commands: [name], effect }).open(
     { nodes: NODES, can: {} } as never,
     undefined as never,
     { history } as never,
@@ -104,6 +116,53 @@ it("counts every injection of a command that works, although nodes stall briefly
     expect(await counted(fault, injections, stalls), `seed ${seed}`).toBe(injections.length);
   }
 });
+
+it("does not count a command by crashes that it would not cause, even if they fit each injection and stall all nodes", async () => {
+  for (let seed = 0; seed < 40; seed++) {
+    const { fault, injections, random } = drawn(seed);
+    const crashes = injections.map((span) =>
+      effectOf(span, random.pick(NODES.filter((node) => fault === PAUSE || node !== span.node))),
+    );
+    const stalls = seed % 2 ? crashes.flatMap((span) => NODES.map((node) => ({ ...span, node }))) : [];
+    expect(await counted(fault, injections, stalls, crashes), `seed ${seed}`).toBe(0);
+  }
+});
+
+it.each(FAULTS)("does not count a $name whose victim crashes or hangs for good", async (fault) => {
+  const injections = injectionsInto("n1");
+  const [crash, hang] = [Infinity, 1_000].map((until) => [{ ...injections[0], until }]);
+  expect([await counted(fault, injections, [], crash), await counted(fault, injections, hang)]).toEqual([
+    0, 0,
+  ]);
+});
+
+it("counts a command that works, although another node crashes once the effect has shown", async () => {
+  for (let seed = 0; seed < 20; seed++) {
+    const { fault, injections } = drawn(seed);
+    const crashes = injections.map(({ node, from, until }) => ({
+      node: NODES.find((other) => other !== node),
+      from: from + 1.5,
+      until,
+    }));
+    const stalls = injections.map((span) => effectOf(span));
+    expect(await counted(fault, injections, stalls, crashes), `seed ${seed}`).toBe(injections.length);
+  }
+});
+
+it.each([KILL, PARTITION])(
+  "counts a $name whose victim refuses connections until the heal",
+  async (fault) => {
+    const injections = injectionsInto("n1", "n2");
+    expect(
+      await counted(
+        fault,
+        injections,
+        [],
+        injections.map((span) => effectOf(span)),
+      ),
+    ).toBe(2);
+  },
+);
 
 it.each([
   ["a single partition by a stall of the isolated node", ["n1"], { n1: ["n1"] }, 1],

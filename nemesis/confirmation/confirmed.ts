@@ -4,20 +4,33 @@
  * `core/timeline/confirmation.ts` says when a stall is a sign.
  */
 import type { Cluster, NodeObserver } from "../../core/cluster.ts";
-import type { Calls, Fault, Injector } from "../../core/fault.ts";
+import {
+  type Calls,
+  type Fault,
+  type FaultEffect,
+  haltsNodes,
+  type Injector,
+  takesShape,
+} from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { type Fields, fields, strings } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId, Op } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { isTarget } from "../../core/timeline/confirmation.ts";
-import { type Signs, signsIn } from "./signs.ts";
+import { NO_SIGNS, type Signs, signsIn } from "./signs.ts";
 
 interface Subject {
   /** The names of the commands that the fault may run. */
   readonly commands: readonly string[];
-  /** True if the fault's victims do not run from the start until the heal. */
-  readonly halts: boolean;
+  /** A fault without an effect may do anything to its victims. */
+  readonly effect: FaultEffect | undefined;
 }
+
+const STALLS = {
+  silent: "stopped responding",
+  refusing: "refused connections",
+  unready: "failed its readiness probe",
+};
 
 /** Returns the fault with only those effects that are confirmed. */
 export function confirmed(fault: Fault, subject: Subject): Fault {
@@ -70,9 +83,10 @@ class Confirming implements Injector {
     const observer = await this.#cluster.can.commands?.observe?.(this.#subject.commands);
     try {
       const evidence = await this.#inner.invoke(f, value);
+      const { effect } = this.#subject;
       const named = fields(evidence).nodes;
-      const nodes = this.#subject.halts && named !== undefined ? strings(named) : undefined;
-      observer?.begin(nodes);
+      const nodes = haltsNodes(effect) && named !== undefined ? strings(named) : undefined;
+      observer?.begin(nodes, effect === "down" ? (nodes ?? this.#cluster.nodes) : []);
       this.#active = { observer, start, did: evidence, nodes, before };
       return evidence;
     } catch (error) {
@@ -116,17 +130,17 @@ class Confirming implements Injector {
     if (active.signs === undefined) {
       const signs = this.#ofRequests(active);
       const probed = this.#cluster.nodes.filter((node) => signs.isAlone && !signs.serving.includes(node));
-      if (isOffTarget(signs, active)) await active.observer?.conclude(probed);
-      active.signs = withStalls(signs, active.observer);
+      if (isOffTarget(signs, active) && this.#endedBy(active, signs) === undefined)
+        await active.observer?.conclude(probed);
+      active.signs = this.#withStalls(signs, active);
     }
     const evidence = await heal();
+    active.signs = await this.#withoutDead(active.signs, active);
     const [sign, claimed] = [this.#signOf(active), this.#inner.bites() - active.before];
     active.observer?.close();
     this.#active = undefined;
     if (claimed === 0) return evidence;
-    const stalledMs = Math.round(active.signs.length / MILLISECOND);
-    const stall = { stalledMs, ...(isOffTarget(active.signs, active) && { offTarget: true }) };
-    if (sign !== undefined) return { ...fields(evidence), sign, ...(!active.observer?.proof && stall) };
+    if (sign !== undefined) return { ...fields(evidence), sign, ...this.#groundsOf(active, active.signs) };
     this.#unproven += claimed;
     const { bites: _, ...rest } = fields(evidence);
     return { ...rest, ...this.#withoutSign(active.nodes, active.signs.answering) };
@@ -136,7 +150,9 @@ class Confirming implements Injector {
   #withoutSign(nodes: readonly NodeId[] | undefined, answering: readonly NodeId[]): Fields {
     const victims = nodes ?? this.#cluster.nodes;
     const isRefuted =
-      this.#subject.halts && victims.length > 0 && victims.every((node) => answering.includes(node));
+      haltsNodes(this.#subject.effect) &&
+      victims.length > 0 &&
+      victims.every((node) => answering.includes(node));
     if (!isRefuted) return { unconfirmed: true };
     return {
       bites: 0,
@@ -144,26 +160,67 @@ class Confirming implements Injector {
     };
   }
 
+  /** What `unconfirmedIn` needs in order to tell the sign from a coincidence. */
+  #groundsOf(injection: Injection, signs: Signs): Fields {
+    if (injection.observer?.proof !== undefined) return {};
+    if (this.#endedBy(injection, signs) !== undefined) return { broke: true };
+    return {
+      stalledMs: Math.round(signs.length / MILLISECOND),
+      stalled: [...signs.stalls.keys()],
+      ...(isOffTarget(signs, injection) && { offTarget: true }),
+    };
+  }
+
   #signOf(injection: Injection): string | undefined {
-    const { observer, signs } = injection;
-    if (observer?.proof !== undefined || observer?.isDenied) return observer.proof;
-    const [sign] = (signs ?? withStalls(this.#ofRequests(injection), observer)).stalls.values();
+    const { observer } = injection;
+    if (observer?.proof !== undefined) return observer.proof;
+    const signs = injection.signs ?? this.#withStalls(this.#ofRequests(injection), injection);
+    const ended = this.#endedBy(injection, signs);
+    if (ended !== undefined) return `${ended} broke or refused a connection`;
+    const [sign] = observer?.isDenied ? [] : signs.stalls.values();
     return sign;
   }
 
-  #ofRequests({ start, nodes }: Injection): Signs {
-    if (start === undefined)
-      return { stalls: new Map(), answering: [], serving: [], length: 0, isAlone: true };
-    return signsIn(this.#events, faultCall(start.f).fault, start, nodes);
+  /** A node whose process has ended just when the injection tried to end it. */
+  #endedBy({ observer }: Injection, signs: Signs): NodeId | undefined {
+    const { effect = "down" } = this.#subject;
+    if (effect !== "down") return undefined;
+    return observer?.breaks().find(({ node, after, isPrompt }) => isPrompt && !signs.isKilled(node, after))
+      ?.node;
   }
-}
 
-/** A stall that the backend has seen is no sign if the node has served requests meanwhile. */
-function withStalls(signs: Signs, observer: NodeObserver | undefined): Signs {
-  const seen = [...(observer?.stalls() ?? [])].filter(
-    ([node]) => !signs.serving.includes(node) && !signs.stalls.has(node),
-  );
-  return { ...signs, stalls: new Map([...signs.stalls, ...seen]) };
+  /** A pause keeps all connections. Any other fault may close those of its own victims, as a firewall that rejects packets does. */
+  #mayClose({ did }: Injection, node: NodeId): boolean {
+    return this.#subject.effect !== "paused" && isTarget(node, did);
+  }
+
+  #ofRequests(injection: Injection): Signs {
+    const { start, nodes, observer } = injection;
+    if (start === undefined) return NO_SIGNS;
+    const mayClose = (node: NodeId): boolean => this.#mayClose(injection, node);
+    return signsIn(this.#events, { start, nodes, mayClose, breaks: observer?.breaks() });
+  }
+
+  /** Adds the stalls that the backend has seen. Such a stall is no sign if the node has served requests meanwhile. */
+  #withStalls(signs: Signs, injection: Injection): Signs {
+    const { observer } = injection;
+    const stalls = new Map([...signs.stalls].filter(([node]) => !observer?.wasDown(node)));
+    for (const [node, how] of observer?.stalls() ?? []) {
+      const fits = { silent: true, refusing: this.#mayClose(injection, node), unready: signs.isAlone }[how];
+      if (fits && !signs.serving.includes(node) && !stalls.has(node))
+        stalls.set(node, `${node} ${STALLS[how]}`);
+    }
+    return { ...signs, stalls };
+  }
+
+  /** A cut ends no process. So a node that is still closed after the heal has crashed, which explains any stall. */
+  async #withoutDead(signs: Signs, injection: Injection): Promise<Signs> {
+    const { observer } = injection;
+    if (!takesShape(this.#subject.effect) || signs.stalls.size === 0 || observer === undefined) return signs;
+    const closed = [...new Set(signs.closed)].filter((node) => this.#mayClose(injection, node));
+    const areOpen = await Promise.all(closed.map((node) => observer.reopens(node)));
+    return areOpen.every(Boolean) ? signs : { ...signs, stalls: new Map() };
+  }
 }
 
 /** True unless a victim of the injection has stalled. */

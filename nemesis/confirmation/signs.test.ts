@@ -26,11 +26,8 @@ function signOf(parts: readonly (readonly { at: number }[])[]): string | undefin
     .flat()
     .sort((a, b) => a.at - b.at)
     .map((event, index) => ({ ...event, index, time: event.at * SECOND })) as unknown as Op[];
-  return signsIn(
-    events,
-    "partition",
-    events.find(({ f }) => f === "start-partition"),
-  ).stalls.get("n1");
+  const start = events.find(({ f }) => f === "start-partition");
+  return signsIn(events, { start, mayClose: () => true }).stalls.get("n1");
 }
 
 it.each([

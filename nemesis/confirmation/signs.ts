@@ -1,6 +1,7 @@
 /** What the clients' requests show of one injection that is still in force. */
 import { takesNodesOut } from "../../core/fault.ts";
 import { type Causes, causesIn } from "../../core/history/causes.ts";
+import { faultCall } from "../../core/history/fault-call.ts";
 import { groupBy } from "../../core/history/group.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op, type Process } from "../../core/history/op.ts";
 import { classify } from "../../core/result/error-kinds.ts";
@@ -13,6 +14,20 @@ const HANGING = { least: SECOND, factor: 4 };
 const FAILURES = 3;
 /** A request that has waited so long when a fault starts, and unusually long, shows a stall that is older than the fault. */
 const UNDER_WAY: Nanos = 250 * MILLISECOND;
+/** How clients report that no process is behind a connection. */
+const REFUSED =
+  /\b(?:ECONNREFUSED|ECONNRESET|EPIPE|socket hang up|other side closed|connection (?:refused|reset))\b/i;
+
+interface Injected {
+  /** The invocation of its start. */
+  readonly start: Op;
+  /** The nodes that it should halt. Without them, the effect may show at any node. */
+  readonly nodes?: readonly NodeId[] | undefined;
+  /** Whether the injection may be the reason why this node refuses connections. */
+  mayClose(node: NodeId): boolean;
+  /** What the backend has seen. `after` is the time since the start completed. */
+  readonly breaks?: readonly { readonly node: NodeId; readonly after: Nanos }[] | undefined;
+}
 
 export interface Signs {
   /** How each node has stopped serving from the onset of the fault until now, unless another fault explains that. */
@@ -23,9 +38,23 @@ export interface Signs {
   readonly serving: readonly NodeId[];
   /** The time since the start completed. */
   readonly length: Nanos;
-  /** True if no other fault could be the reason why a node does not serve now. */
+  /** True if no other fault and no crash could be the reason why a node does not serve now. */
   readonly isAlone: boolean;
+  /** The nodes that have refused or broken connections since the start. */
+  readonly closed: readonly NodeId[];
+  /** Whether another fault has ended the node's process between the start and so long after its completion. */
+  isKilled(node: NodeId, after: Nanos): boolean;
 }
+
+export const NO_SIGNS: Signs = {
+  stalls: new Map(),
+  answering: [],
+  serving: [],
+  length: 0,
+  isAlone: true,
+  closed: [],
+  isKilled: () => false,
+};
 
 interface Request {
   readonly invocation: Op;
@@ -33,8 +62,8 @@ interface Request {
   completion?: Op;
 }
 
-/** `start` is the invocation of the injection's start. `nodes` are those that it should halt. Without them, the effect may show at any node. */
-export function signsIn(events: readonly Op[], fault: string, start: Op, nodes?: readonly NodeId[]): Signs {
+export function signsIn(events: readonly Op[], { start, nodes, mayClose, breaks = [] }: Injected): Signs {
+  const { fault } = faultCall(start.f);
   const now = events.at(-1)?.time ?? 0;
   const nemesis = events.filter(({ process }) => process === NEMESIS);
   const causes = causesIn({ nemesis, end: now });
@@ -53,7 +82,13 @@ export function signsIn(events: readonly Op[], fault: string, start: Op, nodes?:
   for (const request of own.toReversed())
     if (request.invocation.time >= onset && isServed(request))
       servedAt.set(request.node, nodes === undefined ? (request.completion as Op).time : Infinity);
+  const closings = [
+    ...breaks.map(({ node, after }) => ({ node, time: doneAt + after })),
+    ...refusalsIn(requests, start.time, others),
+  ];
+  const crashedAt = Math.min(...closings.flatMap(({ node, time }) => (mayClose(node) ? [] : time)));
   const setting = {
+    crashedAt,
     servedAt,
     began: start.time,
     onset,
@@ -76,11 +111,41 @@ export function signsIn(events: readonly Op[], fault: string, start: Op, nodes?:
     answering: servingSince(doneAt).filter((node) => !failing.has(node)),
     serving: servingSince(onset),
     length: now - doneAt,
-    isAlone: others({ from: now - AFTERMATH, until: now }).length === 0,
+    isAlone: crashedAt === Infinity && others({ from: now - AFTERMATH, until: now }).length === 0,
+    closed: closings.map(({ node }) => node),
+    isKilled: (node, after) =>
+      others({ from: start.time, until: doneAt + after, node }).some(
+        (span) => span.effect === "down" && span.from >= start.time,
+      ),
   };
 }
 
+/** When each node began to refuse the connections of requests, if it did so after `began` and without another fault. */
+function refusalsIn(
+  requests: readonly Request[],
+  began: Nanos,
+  others: Causes,
+): { node: NodeId; time: Nanos }[] {
+  return [...groupBy(requests, ({ node }) => node)].flatMap(([node, row]) => {
+    const before = row.findLast(({ completion }) => completion !== undefined && completion.time < began);
+    if (before !== undefined && isRefused(before)) return [];
+    const times = row.filter(isRefused).flatMap(({ completion }) => {
+      const { time } = completion as Op;
+      return time >= began && others({ from: time - AFTERMATH, until: time, node }).length === 0 ? time : [];
+    });
+    return times.length >= FAILURES ? { node, time: times[0] as Nanos } : [];
+  });
+}
+
+/** A request that hangs first may have been ended by a proxy, or by its own client. */
+function isRefused({ invocation, completion }: Request): boolean {
+  if (completion?.type !== "fail" && completion?.type !== "info") return false;
+  return REFUSED.test(completion.error ?? "") && completion.time - invocation.time < HANGING.least;
+}
+
 interface Setting {
+  /** When a node first crashed for a reason other than the faults. That may stall any node, so nothing later is a sign. */
+  readonly crashedAt: Nanos;
   /** When each node first served after the onset. Only later requests are a sign, and none are if the node should be halted. */
   readonly servedAt: ReadonlyMap<NodeId, Nanos>;
   readonly began: Nanos;
@@ -93,7 +158,7 @@ interface Setting {
 /** The `row` has the requests of one node, or those of one function at a node. Only its unserved end can be a sign. */
 function signIn(
   row: readonly Request[],
-  { servedAt, began, onset, now, longest, others }: Setting,
+  { crashedAt, servedAt, began, onset, now, longest, others }: Setting,
 ): string | undefined {
   const position = row.findLastIndex(({ completion }) => completion?.type === "ok");
   const served = row[position];
@@ -110,6 +175,7 @@ function signIn(
   if (unserved.some(isOlder)) return undefined;
   /** A steady fault under which the node has served explains nothing. */
   const isUnexplained = (until: Nanos): boolean =>
+    until < crashedAt &&
     others({ from: last.time, until }).every(
       (span) => takesNodesOut(span.effect) && span.doneBy <= last.time && span.until >= until,
     );

@@ -1,7 +1,7 @@
 /** The built-in workloads and faults that may run on a cluster with other users. Whatever is not listed is refused. */
 import { type CommandsByName, faultsOf, healOf, scopeOf } from "../../cluster/attached/commands.ts";
 import { type Admin, REQUESTS } from "../../cluster/attached/operator.ts";
-import { type Fault, haltsNodes, takesShape } from "../../core/fault.ts";
+import { type Fault, type FaultEffect, haltsNodes, takesShape } from "../../core/fault.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { commandFault } from "../../nemesis/command.ts";
 import { confirmed } from "../../nemesis/confirmation/confirmed.ts";
@@ -69,8 +69,15 @@ const COMMANDS = new Map<string, readonly string[]>([
   ["transfer-cut", ["partition"]],
 ]);
 
+const EFFECTS_OF_COMMANDS = new Map<string, FaultEffect>([
+  ["kill", "down"],
+  ["stop", "down"],
+  ["pause", "paused"],
+  ["partition", "cut"],
+]);
+
 /** Names that a command may have although a built-in fault has them. */
-export const COMMANDED: readonly string[] = ["kill", "stop", "pause", "partition"];
+export const COMMANDED: readonly string[] = [...EFFECTS_OF_COMMANDS.keys()];
 
 const COMMANDS_OF_EFFECTS: { readonly [effect: string]: readonly string[] } = {
   down: ["kill", "stop"],
@@ -121,13 +128,14 @@ export function onEvidence(fault: Fault, commands: CommandsByName, isOwn: boolea
   const { name, effect } = fault;
   const runsCommands = !isOwn && (fault.needs.includes("commands") || COMMANDS.has(name));
   if (!runsCommands && !(isOwn && (haltsNodes(effect) || takesShape(effect)))) return fault;
-  const halts = haltsNodes(effect) || (!isOwn && name !== "partition" && COMMANDED.includes(name));
   const given = commandsOf(name, commands, isOwn);
   // A project's own fault may run any command, but its effect tells which of the usual commands are not its own.
   const own = given.filter(
     (each) => !isOwn || !COMMANDED.includes(each) || COMMANDS_OF_EFFECTS[effect ?? ""]?.includes(each),
   );
-  return confirmed(fault, { commands: own, halts });
+  // A fault that only cuts links has the effect of that command. A hunt halts its victims for only a part of its time.
+  const command = own.length === 1 && own[0] === "partition" ? "partition" : name;
+  return confirmed(fault, { commands: own, effect: effect ?? EFFECTS_OF_COMMANDS.get(command) });
 }
 
 /** The names of the commands that a fault may run, without their heals. A project's own fault may run any. */

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { healOf } from "../../cluster/attached/commands.ts";
 import type { RunResult } from "../../core/result.ts";
 import { freePort } from "../../systems/raftkv/live/testing/ports.ts";
+import { until } from "../../systems/raftkv/server/testing/processes.ts";
 import { background } from "../cli/testing/background-command.ts";
 import { Servers } from "./testing/servers.ts";
 
@@ -132,6 +133,32 @@ it.each(["kill", "pause", "partition"])(
     expect(await run([fault], commands, false, 4.5)).toMatchObject({ status: 2, counted: [] });
   },
 );
+
+it.each([
+  ["pause", "a"],
+  ["pause", "b"],
+  ["partition", "a"],
+  ["partition", "b"],
+  ["fill-disk", "b"],
+])("does not take for a %s of the node a that the node %s crashes for a while", async (fault, name) => {
+  const commands = {
+    [fault]: `${NOTHING}; ./server kill ${name}`,
+    [healOf(fault)]: `(sleep 2.5; ./server start ${name}) >/dev/null 2>&1 &`,
+  };
+  const { counted } = await run([fault], commands);
+  await until("the node is back", async () => servers.isUp(name));
+  expect(counted).toEqual([]);
+});
+
+it("does not take a crash for a kill that has ended long before", async () => {
+  const kill = `${NOTHING}; (sleep 2; ./server kill a; ./server start a) >/dev/null 2>&1 &`;
+  expect((await run(["kill"], { kill }, false, 4.5)).counted).toEqual([]);
+});
+
+it("counts a partition that closes its node until the heal", async () => {
+  const commands = { partition: "./server kill {{ name }}", heal: "./server start {{ name }}" };
+  expect(await run(["partition"], commands, true)).toMatchObject({ status: 0, counted: ["partition"] });
+});
 
 it("does not take the effect of one fault for that of another", async () => {
   const { status, counted } = await run(["kill", "partition", "pause"], {
