@@ -31,6 +31,7 @@ export const DOWNLOADS: readonly string[] = [
   "gallery",
   "gopath",
   "managers",
+  "kubelet",
   "kubernetes",
   "nodes",
   "raftlibraries",

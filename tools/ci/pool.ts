@@ -97,7 +97,9 @@ class TimedWorker implements PoolWorker {
     const { pid, exitCode, signalCode } = this.#child;
     if (pid === undefined || exitCode !== null || signalCode !== null) return;
     const tree = withDescendants([pid]);
-    const seconds = [(performance.now() - this.#began) / 1_000, cpuSeconds(tree)].map(Math.round);
+    // Processes that ended with their namespace, as those of a Kubernetes do, are in nobody's count any more.
+    const cpu = Math.max(this.#cpuSeconds, cpuSeconds(tree));
+    const seconds = [(performance.now() - this.#began) / 1_000, cpu].map(Math.round);
     appendFileSync(this.#times, `${[...seconds, this.#file].join("\t")}\n`);
     for (const each of tree) signal(each, "SIGKILL");
   }
