@@ -39,6 +39,7 @@ export const CHUNKED_PROGRAMS = [
 
 /** The entry points that are one file each, because they are copied into containers or loaded by guests. */
 export const STANDALONE_PROGRAMS = [
+  "cluster/attached/kubernetes/agent/main",
   "cluster/docker/clock/main",
   "cluster/real/assert",
   "cluster/real/network/relay",

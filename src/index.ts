@@ -5,7 +5,13 @@ export * from "../checkers/index.ts";
 export type { Phenomenon } from "../checkers/isolation/phenomena.ts";
 export type { Holds } from "../checkers/properties/property.ts";
 export type { Outcomes } from "../checkers/properties/retries.ts";
-export type { Attachment, FaultCommand, Secret, Tenancy } from "../cluster/attached/definition.ts";
+export type {
+  Attachment,
+  FaultCommand,
+  KubernetesAttachment,
+  Secret,
+  Tenancy,
+} from "../cluster/attached/definition.ts";
 export type { Compose, ContainerSystem, Image } from "../cluster/docker/definition.ts";
 export { dockerPlace } from "../cluster/docker/place.ts";
 export { processPlace } from "../cluster/processes/place.ts";

@@ -4,8 +4,9 @@ import { env } from "node:process";
 import type { NodeId } from "../../core/history/op.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { readCertificates } from "./certificates.ts";
-import { type CommandsByName, checkCommands, lineOf, type NodeVariables } from "./commands.ts";
+import { type CommandsByName, checkCommands, HEALS, lineOf, type NodeVariables } from "./commands.ts";
 import type { AttachedSystem, Attachment, Secret } from "./definition.ts";
+import { findStatefulSet, type StatefulSet } from "./kubernetes/stateful-set.ts";
 import { secretsOf } from "./secrets.ts";
 import { authorityOf, parseTarget, type Target } from "./targets.ts";
 
@@ -16,26 +17,37 @@ export interface Attached {
   readonly secrets: readonly string[];
   readonly prefix: string;
   readonly patienceMs: number;
+  /** Set if the targets are the pods of a StatefulSet. Their hosts are then only names. */
+  readonly kubernetes: StatefulSet | undefined;
 }
 
 const PATIENCE_SECONDS = 120;
 const HEADER = /^[\w!#$%&'*+.^`|~-]+:[\t -~]*$/;
 
 /**
- * Later layers override earlier ones. A layer with endpoints also drops the layers that have other endpoints, since
+ * Later layers override earlier ones. A layer that names a cluster also drops the layers that name another, since
  * their login and commands were meant for another cluster.
  */
 export function applying(layers: readonly Attachment[]): readonly Attachment[] {
-  const last = layers.findLast(({ endpoints }) => endpoints !== undefined);
-  return layers.filter((layer) => layer.endpoints === undefined || layer === last);
+  const namesCluster = ({ endpoints, kubernetes }: Attachment): boolean =>
+    (endpoints ?? kubernetes) !== undefined;
+  const last = layers.findLast(namesCluster);
+  return layers.filter((layer) => !namesCluster(layer) || layer === last);
 }
 
 /** Reads the files and variables that the layers name. Throws UsageError. */
-export function attach(system: AttachedSystem, given: readonly Attachment[]): Attached {
+export function attach(
+  system: AttachedSystem,
+  given: readonly Attachment[],
+  find = findStatefulSet,
+): Attached {
   const layers = applying(given);
   const from = (field: keyof Attachment): Attachment =>
     layers.findLast((layer) => layer[field] !== undefined) ?? {};
-  const { endpoints = [] } = from("endpoints");
+  const setting = from("kubernetes").kubernetes;
+  if (setting !== undefined) requireAlone(layers);
+  const kubernetes = setting && find(setting);
+  const endpoints = kubernetes ? endpointsOf(kubernetes, system) : (from("endpoints").endpoints ?? []);
   if (endpoints.length === 0)
     throw new UsageError(
       `system ${system.name} has no endpoints to attach to; add --endpoints URL,URL,… (see docs/guides/ssh.md)`,
@@ -78,7 +90,27 @@ export function attach(system: AttachedSystem, given: readonly Attachment[]): At
     secrets: secretsOf(targets, Object.values(commands).map(lineOf), env),
     prefix,
     patienceMs: 1_000 * (from("patience").patience ?? PATIENCE_SECONDS),
+    kubernetes,
   };
+}
+
+/** The setting `kubernetes` has no use for endpoints, or for commands of the faults that it brings. */
+function requireAlone(layers: readonly Attachment[]): void {
+  const [other] = layers.flatMap(({ endpoints, commands = {} }) => [
+    ...(endpoints === undefined ? [] : ["endpoints"]),
+    ...[...HEALS].flat().flatMap((name) => (name in commands ? `the command ${name}` : [])),
+  ]);
+  if (other !== undefined)
+    throw new UsageError(`kubernetes takes the place of ${other}; leave one of the two out`);
+}
+
+/** Nobody resolves the host of a pod, but its certificate is checked against that name. A service's endpoint has no other name. */
+function endpointsOf(
+  { pods, service, namespace, port }: StatefulSet,
+  { services }: AttachedSystem,
+): string[] {
+  const domain = service === "" ? "" : `.${service}.${namespace}.svc.cluster.local`;
+  return pods.map((pod) => `${services === undefined ? `${pod}=` : ""}${pod}${domain}:${port}`);
 }
 
 /** The variables of a command for a node. `index` counts the nodes of its service from 0. */

@@ -8,7 +8,8 @@ import { join } from "node:path";
 import { z } from "zod";
 import { digestOf } from "../digest.ts";
 import { isKept } from "../real/host/mark.ts";
-import { authorityOf, type Target } from "./targets.ts";
+import type { Attached } from "./attachment.ts";
+import { authorityOf } from "./targets.ts";
 
 const FILE = "faultline-attached-";
 const POLL_MS = 100;
@@ -26,9 +27,9 @@ const Claim = z.object({
 });
 export type Claim = z.infer<typeof Claim>;
 
-export function clusterOf(targets: readonly Target[]): string {
+export function clusterOf({ targets, kubernetes }: Attached): string {
   const places = targets.map((target) => authorityOf(target) + target.path).sort();
-  return digestOf(places.join());
+  return digestOf(places.join() + (kubernetes?.uid ?? ""));
 }
 
 export function writeClaim(claim: Claim): void {

@@ -15,7 +15,9 @@ const NODE_VARIABLES = ["node", "name", "host", "port", "id", "index"] as const;
 export type NodeVariables = { readonly [name in (typeof NODE_VARIABLES)[number]]: string | number };
 
 /** The command that heals each fault. */
-const HEALS = new Map(Object.entries({ kill: "start", stop: "start", pause: "resume", partition: "heal" }));
+export const HEALS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ kill: "start", stop: "start", pause: "resume", partition: "heal" }),
+);
 /** A supervisor may start a node again. */
 const HEAL_OPTIONAL = ["kill", "stop"];
 /** Removes what the clients wrote. */

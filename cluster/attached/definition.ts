@@ -25,10 +25,30 @@ export type Secret = string | { readonly env: string };
  */
 export type FaultCommand = string | readonly (string | number)[];
 
+/** A StatefulSet in Kubernetes, whose pods are the nodes. Faultline reaches the cluster through your `kubectl`. */
+export interface KubernetesAttachment {
+  readonly statefulSet: string;
+  /** The port of a pod that clients connect to. */
+  readonly port: number;
+  /** By default, the namespace of the context. */
+  readonly namespace?: string | undefined;
+  /** By default, kubectl's current context. */
+  readonly context?: string | undefined;
+  /** The container that runs the store. By default, it is the only container, or the one that declares `port`. */
+  readonly container?: string | undefined;
+  /**
+   * Lets Faultline run its agent beside the pods, which is as powerful as root on their machines. Without the agent, pods
+   * can only be stopped gracefully. The agent's `namespace` is `faultline` by default.
+   */
+  readonly agent?: { readonly image: string; readonly namespace?: string | undefined } | undefined;
+}
+
 /** A running cluster: how to reach it, and how to inject faults into it. */
 export interface Attachment {
   /** One endpoint for each node: `URL` or `HOST:PORT`, optionally after `NAME=`. */
   readonly endpoints?: readonly Secret[] | undefined;
+  /** Takes the place of `endpoints`, and of the commands that kill, stop, pause and partition nodes. */
+  readonly kubernetes?: KubernetesAttachment | undefined;
   readonly user?: string | undefined;
   readonly password?: Secret | undefined;
   /** Headers for every request of the `http` client. */
@@ -65,11 +85,31 @@ const secret = z.union(
 const words = z.array(z.union([z.string(), z.number()]));
 const command = z.union([z.string(), words], "expected a line for the shell, or a list of words");
 
+const objectName = z.string().regex(/^[a-z\d][a-z\d.-]{0,252}$/, "expected the name of a Kubernetes object");
+const kubernetes = z.strictObject({
+  statefulSet: objectName.describe("the StatefulSet whose pods are the nodes"),
+  port: z.int().min(1).max(65_535).describe("the port of a pod that clients connect to"),
+  namespace: objectName.optional().describe("by default, the namespace of the context"),
+  context: z.string().min(1).optional().describe("by default, kubectl's current context"),
+  container: objectName.optional().describe("the store's container, if a pod has several"),
+  agent: z
+    .strictObject({
+      image: z
+        .string()
+        .regex(/^\S+$/, "expected the name of an image")
+        .describe("an image with node, nft and nsenter"),
+      namespace: objectName.optional().describe("where the agent runs; by default `faultline`"),
+    })
+    .optional()
+    .describe("allows the agent, which all faults but a graceful stop need"),
+});
+
 export const Attachment = z.strictObject({
   endpoints: z
     .union([z.array(secret)], "expected a list of URLs")
     .optional()
     .describe("one URL for each node"),
+  kubernetes: kubernetes.optional().describe("a StatefulSet, in place of endpoints"),
   user: text.optional().describe("the user to log in as"),
   password: secret.optional().describe("its password, or `{ env: NAME }`"),
   headers: z

@@ -2,19 +2,19 @@
 import { randomInt } from "node:crypto";
 import type { NodeId } from "../../core/history/op.ts";
 import { ProxiedLinks } from "../processes/loopback.ts";
-import type { Target } from "./targets.ts";
+import type { Address } from "./targets.ts";
 
 export interface Proxies {
   readonly links: ProxiedLinks;
   /** In the order of the targets. */
-  readonly fronts: readonly Pick<Target, "host" | "port">[];
+  readonly fronts: readonly Address[];
 }
 
 /**
  * Each proxy has its own loopback address and the port of its endpoint, for clients that know only their `address`. It
  * takes any free port if that one is taken or privileged, and on macOS, which has only 127.0.0.1.
  */
-export async function openProxies(targets: ReadonlyMap<NodeId, Target>): Promise<Proxies> {
+export async function openProxies(targets: ReadonlyMap<NodeId, Address>): Promise<Proxies> {
   const network = `127.${randomInt(1, 255)}.${randomInt(0, 255)}`;
   const open = async (
     keepsPort: boolean,

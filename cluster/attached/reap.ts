@@ -10,8 +10,10 @@ import { type Claim, claims, clusterOf, removeClaim, writeClaim } from "./claims
 import { CLEANUP, type Command, filled, lineOf } from "./commands.ts";
 import type { Tenancy } from "./definition.ts";
 import { execute } from "./execute.ts";
+import { removeOwn } from "./kubernetes/leftovers.ts";
+import { reaching } from "./kubernetes/reach.ts";
 import { Redactor } from "./secrets.ts";
-import { endpointOf } from "./targets.ts";
+import { type Address, endpointOf } from "./targets.ts";
 
 interface Charge {
   readonly attached: Attached;
@@ -89,10 +91,10 @@ class Reaper {
   #hasEnded = false;
 
   constructor({ attached, tenancy, mark, isExclusive }: Charge, tenancies: readonly Tenancy[]) {
-    const { prefix, targets, secrets } = attached;
+    const { prefix, secrets } = attached;
     this.#attached = attached;
     this.#tenancy = tenancies.find(({ name }) => name === tenancy);
-    const cluster = clusterOf(targets);
+    const cluster = clusterOf(attached);
     this.#claim = { mark, prefix, cluster, isExclusive, reaper: process.pid, tester: process.ppid };
     this.#redactor = new Redactor(secrets);
   }
@@ -178,17 +180,25 @@ class Reaper {
       for (const label of [...this.#heals.keys()].reverse())
         if ((await this.#heal(label)).length === 0 && this.#isAbandoned) this.#say(`healed ${label}`);
     }
-    return [...this.#heals].map(([label, heal]) => `${label} is still in force, since ${heal.label} fails`);
+    const { kubernetes: set } = this.#attached;
+    return [
+      ...[...this.#heals].map(([label, heal]) => `${label} is still in force, since ${heal.label} fails`),
+      ...(set?.agent === undefined ? [] : await removeOwn(set, set.agent, this.#claim.mark)),
+    ];
   }
 
   /** Undefined once the namespace is gone, else the last reason why it is not. */
   async #remove({ prefix, mark }: Claim, patienceMs: number): Promise<string | undefined> {
-    const { targets, commands } = this.#attached;
-    const [namespace, cleanup] = [prefix + mark, commands[CLEANUP]];
-    const endpoints = targets.map((target) => endpointOf(target, namespace));
+    const { targets, commands, kubernetes } = this.#attached;
+    const [namespace, cleanup, tenancy] = [prefix + mark, commands[CLEANUP], this.#tenancy];
+    const remove = async (fronts: readonly Address[] = []): Promise<void> =>
+      tenancy?.remove(
+        targets.map((target, i) => endpointOf(target, namespace, fronts[i])),
+        REQUEST_MS,
+      );
     for (const deadline = Date.now() + patienceMs; ; await sleep(RETRY_MS)) {
       try {
-        await this.#tenancy?.remove(endpoints, REQUEST_MS);
+        await (kubernetes && tenancy ? reaching(kubernetes, remove) : remove());
         break;
       } catch (error) {
         if (Date.now() >= deadline) return this.#redactor.text((error as Error).message);

@@ -19,12 +19,14 @@ import { AttachedCluster, retried } from "./cluster.ts";
 import { CLEANUP } from "./commands.ts";
 import type { AttachedSystem } from "./definition.ts";
 import { CommandFaults } from "./faults.ts";
+import { KubernetesSession } from "./kubernetes/session.ts";
+import { describeSet } from "./kubernetes/stateful-set.ts";
 import { type Layout, layoutOf } from "./layout.ts";
 import { adminOf, Operator } from "./operator.ts";
-import { openProxies } from "./proxies.ts";
+import { openProxies, type Proxies } from "./proxies.ts";
 import { ReaperHandle } from "./reaper-handle.ts";
 import { Redactor } from "./secrets.ts";
-import { endpointOf, shown, type Target } from "./targets.ts";
+import { type Address, endpointOf, shown } from "./targets.ts";
 
 /** How long each step of the start is tried. The cluster is meant to be up. */
 const START: Nanos = 3 * SECOND;
@@ -39,26 +41,37 @@ export interface StageOptions<Api> {
   readonly isProxied: boolean;
   /** What the plan's faults need. */
   readonly needs: ReadonlySet<Ability>;
+  /** The directory for the nodes' logs, if the run keeps any. */
+  readonly remains: string | undefined;
   connect(context: ClientContext): Api;
 }
 
 /** Throws UsageError unless every endpoint serves. */
 export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stage<Api>> {
-  const { plan, system, attached, connect } = options;
+  const { plan, system, attached, needs, remains, connect } = options;
   const layout = layoutOf(plan, system, attached);
   const mark = randomBytes(6).toString("hex");
   const namespace = attached.prefix + mark;
   const redactor = new Redactor(attached.secrets);
   const runtime = new RealRuntime(plan.seed);
-  const proxies = options.isProxied ? await openProxies(layout.targets) : undefined;
   const reaper = new ReaperHandle(mark);
-  const commands: CommandFaults = new CommandFaults(attached, namespace, layout.variables, reaper, {
-    targets: layout.targets,
-    serves: (node) => cluster.serves(node),
-  });
-  const endpoints = (fronts: readonly Pick<Target, "host" | "port">[] = []): ReadonlyMap<NodeId, Endpoint> =>
-    new Map([...layout.targets].map(([node, target], i) => [node, endpointOf(target, namespace, fronts[i])]));
-  const [direct, ofClients] = [endpoints(), endpoints(proxies?.fronts)];
+  const nodes = [...layout.targets.keys()];
+  const ready = (node: NodeId): Promise<void> => cluster.ready([node]);
+  const kubernetes =
+    attached.kubernetes &&
+    new KubernetesSession({
+      ...{
+        set: attached.kubernetes,
+        patienceMs: attached.patienceMs,
+        nodes,
+        mark,
+        runtime,
+        needs,
+        remains,
+        ready,
+      },
+      redact: (text) => redactor.text(text),
+    });
   const operator: Operator = new Operator(adminOf(system) ?? {}, {
     running: () => cluster.nodes.filter((node) => can.processes?.state(node) === "running"),
     leaders: () => cluster.leaders(),
@@ -69,11 +82,38 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     insist: (attempt) =>
       retried(runtime, () => commands.healAll().then(attempt, attempt), attached.patienceMs * MILLISECOND),
   });
-  const requests = operator.abilities(options.needs);
-  const can: Abilities = {
-    ...commands.abilities(proxies?.links, (node) => cluster.ready([node]), operator.absent),
-    ...requests,
+  const requests = operator.abilities(needs);
+  const { tenancy } = system;
+  const isExclusive =
+    Object.keys({ ...attached.commands, ...requests }).some((name) => name !== CLEANUP) ||
+    (kubernetes !== undefined && (attached.kubernetes?.agent !== undefined || needs.has("processes")));
+  const leave = async (): Promise<readonly string[]> => [
+    ...((await kubernetes?.close()) ?? []),
+    ...(await reaper.end()),
+  ];
+  const approach = async (): Promise<readonly [ReadonlyMap<NodeId, Address>, Proxies | undefined]> => {
+    const charge = { attached, tenancy: tenancy?.name, mark, isExclusive };
+    const [failure] = await reaper.send({ kind: "begin", charge });
+    if (failure !== undefined) throw new Error(failure);
+    await kubernetes?.open();
+    const own = new Map(
+      [...layout.targets].map(([node, target], i) => [node, kubernetes?.fronts.addresses[i] ?? target]),
+    );
+    return [own, options.isProxied ? await openProxies(own) : undefined];
   };
+  const [addresses, proxies] = await approach().catch(async (error: unknown) => {
+    await leave();
+    throw error;
+  });
+  const commands: CommandFaults = new CommandFaults(attached, namespace, layout.variables, reaper, {
+    targets: addresses,
+    serves: (node) => cluster.serves(node),
+  });
+  const endpoints = (fronts: readonly Address[] = [...addresses.values()]): ReadonlyMap<NodeId, Endpoint> =>
+    new Map([...layout.targets].map(([node, target], i) => [node, endpointOf(target, namespace, fronts[i])]));
+  const [direct, ofClients] = [endpoints(), endpoints(proxies?.fronts)];
+  const commanded = commands.abilities(proxies?.links, ready, operator.absent);
+  const can: Abilities = { ...(kubernetes?.abilities(commanded) ?? commanded), ...requests };
   const cluster = new AttachedCluster({ plan, system, layout, direct, ofClients, can, runtime, connect });
 
   let left: readonly string[] = [];
@@ -82,25 +122,20 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     await operator.restore();
     await cluster.stop();
     await proxies?.links.close();
-    left = await reaper.end();
+    left = await leave();
   };
   const setups = new Setups();
   const step = (what: string, attempt: () => Promise<void>): Promise<void> =>
     retried(runtime, attempt, START).catch((error: Error) => {
       const violation = setups.violation();
       if (violation !== undefined) throw new SetupAssertion(redactor.text(violation.message));
-      throw new UsageError(`${what}: ${redactor.text(reasonOf(error))}`);
+      throw new UsageError(redactor.text(kubernetes?.whyUnreached() ?? `${what}: ${reasonOf(error)}`));
     });
   const onEach = (what: string, attempt: (node: NodeId) => Promise<void>): Promise<unknown> =>
     Promise.all(
       [...layout.targets].map(([node, target]) => step(`${shown(target)} ${what}`, () => attempt(node))),
     );
   try {
-    const isExclusive = Object.keys({ ...attached.commands, ...requests }).some((name) => name !== CLEANUP);
-    const { tenancy } = system;
-    const charge = { attached, tenancy: tenancy?.name, mark, isExclusive };
-    const [failure] = await reaper.send({ kind: "begin", charge });
-    if (failure !== undefined) throw new Error(failure);
     await onEach("cannot be reached", (node) => cluster.accepts(node));
     // Removing the namespace while it is empty proves the login, and that the run can clean up.
     await step(`system ${system.name} cannot be used; check the login and the TLS settings`, async () =>
@@ -125,7 +160,8 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     async drive(work, limit) {
       const late = wait(runtime, limit + PATIENCES * (can.recovery?.bound ?? 0));
       const stuck = late.then(() => "the run did not finish");
-      return Promise.race([stuck, work.then(() => undefined)]).catch((error: Error) => {
+      const done = work.then(() => kubernetes?.settled()).then(() => undefined);
+      return Promise.race([stuck, done]).catch((error: Error) => {
         const assertion = usersAssertion(error);
         if (assertion !== undefined) throw new SetupAssertion(redactor.text(assertion));
         // Campaigns store the message.
@@ -133,12 +169,15 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
         throw new UsageError(`the workload cannot run on this cluster: ${redactor.text(reasonOf(error))}`);
       });
     },
-    observed: () => ({
-      ...{ nodeEnds: [], messages: [], reached: {}, events: 0, traceHash: "" },
+    observed: (ofPods = kubernetes?.observed()) => ({
+      ...{ messages: [], reached: {}, events: 0, traceHash: "" },
+      nodeEnds: ofPods?.nodeEnds ?? [],
+      hindrance: ofPods?.hindrance,
       verdicts: cluster.search.verdicts(),
       omissions: {
         notTried: [
           ...cluster.search.notTried(plan),
+          ...(ofPods?.notTried ?? []),
           ...[...commands.failures].map((why) => ({
             what: "some faults as they were planned",
             why,
@@ -149,10 +188,12 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       trace: runtime.events,
     }),
     remarks() {
-      const nodes = [...layout.targets].map(([node, target]) => `${node} ${shown(target)}`).join(", ");
+      const set = attached.kubernetes;
+      const each = [...layout.targets].map(([node, target], i) => `${node} ${set?.pods[i] ?? shown(target)}`);
+      const where = set === undefined ? each.join(", ") : `${describeSet(set)} (${each.join(", ")})`;
       const isRemoved = system.tenancy !== undefined || attached.commands[CLEANUP] !== undefined;
       return [
-        plan.faults.length === 0 ? `Checked the cluster without faults: ${nodes}.` : `Attached to ${nodes}.`,
+        plan.faults.length === 0 ? `Checked the cluster without faults: ${where}.` : `Attached to ${where}.`,
         ...[...commands.failures, ...left].map((text) => `Warning: ${text}.`),
         ...(isRemoved
           ? []

@@ -20,6 +20,9 @@ export interface Target extends Pick<Endpoint, "port" | "path" | "user" | "passw
   readonly tls: TlsSettings | undefined;
 }
 
+/** Where a connection goes. */
+export type Address = Pick<Target, "host" | "port">;
+
 /** The login for all endpoints. A URL's own user and password take precedence. */
 export type Login = Pick<Target, "user" | "password" | "headers"> & { readonly tls: TlsSettings };
 
@@ -96,11 +99,7 @@ export function shown(target: Target): string {
 }
 
 /** `via` is the proxy in front of the target, if there is one. */
-export function endpointOf(
-  target: Target,
-  namespace: string,
-  via: Pick<Target, "host" | "port"> = target,
-): Endpoint {
+export function endpointOf(target: Target, namespace: string, via: Address = target): Endpoint {
   const { scheme, host, port, path, query, user, password, headers, tls } = target;
   const login = [user ?? "", ...(password === undefined ? [] : [password])].map(encodeURIComponent).join(":");
   return {

@@ -263,7 +263,9 @@ export const rollingRestart: Fault = spanFault({
         await ability.start(node);
         restarted++;
         await wait(runtime, down);
-        if (cluster.services !== undefined) await untilReady(cluster, node, runtime, over);
+        // Somebody else starts the nodes of an attached cluster, and takes time for that.
+        if ((cluster.services ?? cluster.can.commands) !== undefined)
+          await untilReady(cluster, node, runtime, over);
       }
     });
     return {

@@ -56,7 +56,7 @@ export const LINK_FAULTS: readonly string[] = [
 export const REQUEST_FAULTS: readonly string[] = ["snapshot", "transfer", "transfer-cut", "membership"];
 
 /** The commands that each fault runs on the nodes that it chooses. */
-const COMMANDS = new Map<string, readonly string[]>([
+export const COMMANDS: ReadonlyMap<string, readonly string[]> = new Map([
   ["kill", ["kill"]],
   ["stop", ["stop"]],
   ["pause", ["pause"]],
@@ -103,10 +103,8 @@ export function adapted(
   if (LINK_FAULTS.includes(name)) return { ...fault, needs: ["links", "connections"], leastNodes: 1 };
   if (fault.needs.includes("requests")) return admin === undefined ? ONLY_COMMANDS : fault;
   if (REQUEST_FAULTS.includes(name)) {
-    if (admin === undefined) return ONLY_COMMANDS;
-    const missing = fault.needs.flatMap((each) => REQUESTS.get(each) ?? []).filter((each) => !admin[each]);
-    if (missing.length > 0) return `the system has to declare admin.${missing.join(" and admin.")}`;
-    if (!COMMANDS.has(name)) return fault;
+    const lack = lackOfRequests(fault, admin);
+    if (lack !== undefined || !COMMANDS.has(name)) return lack ?? fault;
   }
   const needed = COMMANDS.get(name) ?? (fault.needs.includes("commands") ? [name] : undefined);
   if (needed === undefined) return ONLY_COMMANDS;
@@ -121,6 +119,13 @@ export function adapted(
     return `the command ${each} has to name ${each === "partition" ? "a {{ peer.host }}" : "its {{ node }}"}`;
   }
   return fault;
+}
+
+/** Why the system cannot make the requests of one of the `REQUEST_FAULTS`, if it cannot. */
+export function lackOfRequests({ needs }: Fault, admin: Admin | undefined): string | undefined {
+  if (admin === undefined) return ONLY_COMMANDS;
+  const missing = needs.flatMap((each) => REQUESTS.get(each) ?? []).filter((each) => !admin[each]);
+  return missing.length > 0 ? `the system has to declare admin.${missing.join(" and admin.")}` : undefined;
 }
 
 /** A fault that runs commands, halts nodes or cuts links counts only if something shows its effect. */

@@ -1,7 +1,8 @@
 /** `--place attached`: a cluster that somebody else runs (docs/guides/ssh.md). */
 import { type Attached, applying, attach } from "../../cluster/attached/attachment.ts";
 import { CLEANUP, confirmationOf, faultsOf, healOf } from "../../cluster/attached/commands.ts";
-import type { Attachment } from "../../cluster/attached/definition.ts";
+import type { Attachment, KubernetesAttachment } from "../../cluster/attached/definition.ts";
+import { findStatefulSet, type StatefulSet } from "../../cluster/attached/kubernetes/stateful-set.ts";
 import { layoutOf, sized } from "../../cluster/attached/layout.ts";
 import { abilitiesOf, adminOf } from "../../cluster/attached/operator.ts";
 import { Redactor } from "../../cluster/attached/secrets.ts";
@@ -17,6 +18,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { adapted, commandsOf, isAllowed, onEvidence } from "./allowed.ts";
+import { isPodFault, onPods, usualPodFaults } from "./pod-faults.ts";
 
 export const ATTACHED = "attached";
 
@@ -25,6 +27,8 @@ export interface Attaching {
   readonly attachments: readonly Attachment[];
   /** The user has agreed to the faults. */
   isConfirmed: boolean;
+  /** The StatefulSets that have been looked up, by their settings. Every thread hits those that the user was shown. */
+  statefulSets?: { readonly [setting: string]: StatefulSet };
 }
 
 /** What a project declares. Its own workloads and faults are trusted to be safe on the cluster. */
@@ -38,7 +42,7 @@ export interface AttachedBackend extends Backend<SystemDefinition> {
   readonly attaching: Attaching;
   /** The names of the faults that the system's commands give. It reads no file. */
   commanded(system: SystemDefinition): string[];
-  /** The cluster, with only those commands that a run with these faults may execute. Throws UsageError. */
+  /** The cluster, with only those commands, and only the agent, that a run with these faults may use. Throws UsageError. */
   clusterOf(system: SystemDefinition, faults: readonly string[]): Attached;
 }
 
@@ -58,14 +62,22 @@ export function attachedBackend(
       throw new UsageError(
         `system ${system.name} does not say how a node runs; give it a program or an image (see docs/guides/systems.md), or add --endpoints URL to test one that runs already`,
       );
-    if (!read.has(system.name)) read.set(system.name, attach(system, layersOf(system)));
+    if (!read.has(system.name)) read.set(system.name, attach(system, layersOf(system), findOnce));
     return read.get(system.name) as Attached;
+  };
+  const findOnce = (setting: KubernetesAttachment): StatefulSet => {
+    const key = JSON.stringify(setting);
+    const set = attaching.statefulSets?.[key] ?? findStatefulSet(setting);
+    attaching.statefulSets = { ...attaching.statefulSets, [key]: set };
+    return set;
   };
   const hasNodes = (system: SystemDefinition): boolean => others.some((other) => other.runs(system));
   const isOwn = (fault: string): boolean => project.faults?.some(({ name }) => name === fault) === true;
   const usualFaults = (system: SystemDefinition): readonly string[] => {
     const { place = hasNodes(system) ? undefined : ATTACHED, faults } = system.defaults ?? {};
-    return (place === ATTACHED ? faults : undefined) ?? backend.commanded(system);
+    const hasPods = applying(layersOf(system)).some(({ kubernetes }) => kubernetes !== undefined);
+    const ofPods = hasPods ? usualPodFaults(attachedOf(system).kubernetes as StatefulSet) : [];
+    return (place === ATTACHED ? faults : undefined) ?? [...ofPods, ...backend.commanded(system)];
   };
 
   const backend: AttachedBackend = {
@@ -83,11 +95,13 @@ export function attachedBackend(
         ...new Set(applying(layersOf(system)).flatMap(({ commands = {} }) => Object.keys(commands))),
       ]),
     clusterOf(system, faults) {
-      const { commands, ...rest } = attachedOf(system);
+      const { commands, kubernetes, ...rest } = attachedOf(system);
+      const hitsPods = faults.some((fault) => isOwn(fault) || isPodFault(fault));
       const names = faults.flatMap((fault) => commandsOf(fault, commands, isOwn(fault)));
       const used = [CLEANUP, ...names, ...names.map(healOf), ...names.map(confirmationOf)];
       return {
         ...rest,
+        kubernetes: kubernetes && { ...kubernetes, agent: hitsPods ? kubernetes.agent : undefined },
         commands: Object.fromEntries(Object.entries(commands).filter(([name]) => used.includes(name))),
       };
     },
@@ -129,15 +143,19 @@ export function attachedBackend(
           "recovery",
           "requests",
           ...abilitiesOf(adminOf(system)),
+          ...(attachedOf(system).kubernetes?.agent ? (["clocks"] as const) : []),
         ] as const);
       },
       adapt(fault) {
-        const { commands, targets } = attachedOf(system);
+        const { commands, targets, kubernetes } = attachedOf(system);
+        const ofPods =
+          kubernetes && !isOwn(fault.name) ? onPods(fault, kubernetes, adminOf(system)) : undefined;
+        if (ofPods !== undefined) return ofPods;
         const form = isOwn(fault.name) ? fault : adapted(fault, commands, targets.length, adminOf(system));
         return typeof form === "string" ? form : onEvidence(form, commands, isOwn(fault.name));
       },
       services: (plan) => layoutOf(plan, system, attachedOf(system)).services,
-      async boot(plan, _, needs = new Set()) {
+      async boot(plan, { remains }, needs = new Set()) {
         if (needs.size > 0 && !attaching.isConfirmed)
           throw new UsageError(
             "faults on an attached cluster need your consent; add --yes, or from code { yes: true }",
@@ -149,6 +167,7 @@ export function attachedBackend(
           connect,
           isProxied,
           needs,
+          remains,
           attached: backend.clusterOf(system, plan.faults),
         });
       },

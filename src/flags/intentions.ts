@@ -1,12 +1,13 @@
 /** What a command is about to do to attached clusters, for the user to confirm. */
 import { CLEANUP, filled, lineOf, scopeOf } from "../../cluster/attached/commands.ts";
+import { describeSet, type StatefulSet } from "../../cluster/attached/kubernetes/stateful-set.ts";
 import { layoutOf } from "../../cluster/attached/layout.ts";
 import { Redactor } from "../../cluster/attached/secrets.ts";
 import { shown } from "../../cluster/attached/targets.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { ownRequestsOf } from "../../systems/requests.ts";
-import { LINK_FAULTS, REQUEST_FAULTS } from "../attached/allowed.ts";
+import { COMMANDS, LINK_FAULTS, REQUEST_FAULTS } from "../attached/allowed.ts";
 import { ATTACHED } from "../attached/backend.ts";
 import { attachedIn } from "../attached/project.ts";
 import type { Registry } from "../registry.ts";
@@ -36,12 +37,27 @@ function runnable(input: PlanInput, registry: Registry): Resolved[] {
   }
 }
 
+function linesOfPods({ agent, risks }: StatefulSet, faults: readonly string[]): string[] {
+  const deletes = faults.some((name) =>
+    COMMANDS.get(name)?.some((each) => each === "kill" || each === "stop"),
+  );
+  return [
+    ...(agent === undefined
+      ? []
+      : [
+          `It runs the agent ${agent.image} in namespace ${agent.namespace}, with the powers of root on the pods' machines.`,
+        ]),
+    ...(deletes ? ["It deletes pods, and the StatefulSet replaces them.", ...risks] : []),
+  ];
+}
+
 function linesOf(all: readonly Resolved[]): string[] {
   const { plan: first, system, registry } = all[0] as Resolved;
   const plans = all.map(({ plan }) => plan);
   const faults = [...new Set(plans.flatMap((plan) => plan.faults))];
   const attached = attachedIn(registry).clusterOf(system, faults);
   const { targets, variables } = layoutOf(first, system, attached);
+  const set = attached.kubernetes;
   const redactor = new Redactor(attached.secrets);
   const namespace = `${attached.prefix}…`;
   const commands = Object.entries(attached.commands).flatMap(([name, command]) => {
@@ -56,7 +72,9 @@ function linesOf(all: readonly Resolved[]): string[] {
   const aims = [...new Set(plans.map(({ target }) => target))];
   return [
     `Faultline will inject ${faults.join(", ")} into ${system.name}${aims.includes(undefined) ? "" : ` (target ${aims.join(", ")})`} at:`,
-    ...[...targets].map(([node, target]) => `  ${node}  ${shown(target)}`),
+    ...(set === undefined ? [] : [`  ${describeSet(set)}`]),
+    ...[...targets].map(([node, target], i) => `  ${node}  ${set ? `pod ${set.pods[i]}` : shown(target)}`),
+    ...(set === undefined ? [] : linesOfPods(set, faults)),
     ...(commands.length > 0
       ? ["It may run these commands, also for several nodes at once:", ...commands]
       : []),

@@ -8,6 +8,7 @@
  */
 import fs from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { unlessThrown } from "../../../core/attempt.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { long, symbolsOf } from "../../elf.ts";
@@ -109,6 +110,10 @@ function patchOf(image: Buffer): {
   return { code, data };
 }
 
+function isPatched(image: Buffer): boolean {
+  return patchOf(image).code.every(({ at, bytes }) => bytes.equals(image.subarray(at, at + bytes.length)));
+}
+
 function imageOf(memory: number, page: Span): Buffer {
   const image = Buffer.alloc(page.end - page.start);
   fs.readSync(memory, image, 0, image.length, page.start);
@@ -149,7 +154,7 @@ export class ProcessClock {
       const { code, data } = patchOf(image);
       const clock = new ProcessClock(memory, page.start + data);
       // A fork has its parent's page.
-      if (code.every(({ at, bytes }) => bytes.equals(image.subarray(at, at + bytes.length)))) {
+      if (isPatched(image)) {
         clock.set(offset);
         return clock;
       }
@@ -167,6 +172,20 @@ export class ProcessClock {
       fs.closeSync(memory);
       throw error;
     }
+  }
+
+  /** Gives a process the true time again, if somebody has moved its clock. Any other process is only read. */
+  static restore(pid: number): void {
+    unlessThrown(() => {
+      const page = vdsoOf(pid) as Span;
+      const memory = fs.openSync(`/proc/${pid}/mem`, "r+");
+      try {
+        const image = imageOf(memory, page);
+        if (isPatched(image)) new ProcessClock(memory, page.start + patchOf(image).data).set(0);
+      } finally {
+        fs.closeSync(memory);
+      }
+    });
   }
 
   /** Makes the wall clock of the process be ahead of the true time by `offset`, or behind. At once. */

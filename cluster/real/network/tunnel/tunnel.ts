@@ -3,14 +3,14 @@
  * of Docker's API or of ssh, so no port has to be open. `gate.ts` is the other end.
  */
 import { once } from "node:events";
-import http2 from "node:http2";
 import net from "node:net";
 import { type Duplex, pipeline } from "node:stream";
 import { freeNetwork } from "../addresses.ts";
+import { Connections } from "./connections.ts";
 import { type Dial, redirect } from "./redirect.ts";
 
 export class Tunnel {
-  readonly #session: http2.ClientHttp2Session;
+  readonly #connections: Connections;
   readonly #hosts: readonly string[];
   /** Loopback addresses that stand for hosts. */
   readonly #aliases = new Map<string, string>();
@@ -18,8 +18,7 @@ export class Tunnel {
   #restore = (): void => {};
 
   private constructor(gate: Duplex, hosts: readonly string[]) {
-    // Its streams fail with it.
-    this.#session = http2.connect("http://gate", { createConnection: () => gate }).on("error", () => {});
+    this.#connections = new Connections(gate);
     this.#hosts = hosts;
   }
 
@@ -28,7 +27,7 @@ export class Tunnel {
     const tunnel = new Tunnel(gate, hosts);
     await tunnel.#alias(ports);
     const dials = hosts.flatMap((host) => {
-      const dial: Dial = (port, signal) => tunnel.#dial(host, port, signal);
+      const dial: Dial = (port, signal) => tunnel.#connections.dial(host, port, signal);
       return [host, tunnel.reach(host)].map((name) => [name, dial] as const);
     });
     tunnel.#restore = await redirect(new Map(dials));
@@ -52,7 +51,7 @@ export class Tunnel {
 
   close(): void {
     this.#restore();
-    this.#session.destroy();
+    this.#connections.close();
     for (const server of this.#servers) server.close();
   }
 
@@ -73,7 +72,7 @@ export class Tunnel {
     const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
       const closed = new AbortController();
       socket.on("error", () => {}).once("close", () => closed.abort());
-      this.#dial(host, port, closed.signal).then(
+      this.#connections.dial(host, port, closed.signal).then(
         (far) => pipeline(socket, far, socket, () => {}),
         () => socket.destroy(),
       );
@@ -81,30 +80,5 @@ export class Tunnel {
     this.#servers.push(server);
     await once(server.listen({ port: localPort, host: here, exclusive: true }), "listening");
     return (server.address() as net.AddressInfo).port;
-  }
-
-  #dial(address: string, port: number, signal: AbortSignal): Promise<Duplex> {
-    return new Promise((resolve, reject) => {
-      const refuse = (code: unknown): void =>
-        reject(
-          Object.assign(new Error(`connect ${code} ${address}:${port}`), {
-            code,
-            syscall: "connect",
-            address,
-            port,
-          }),
-        );
-      const stream = this.#session.request({ ":method": "CONNECT", ":authority": `${address}:${port}` });
-      // What was written before the socket closed is still delivered.
-      signal.addEventListener("abort", () => {
-        if (stream.readableFlowing === null) stream.destroy();
-      });
-      stream.on("error", () => {}).once("close", () => refuse("ENETUNREACH"));
-      stream.once("response", ({ ":status": status, code }) => {
-        if (status === 200) return resolve(stream);
-        refuse(code);
-        stream.destroy();
-      });
-    });
   }
 }

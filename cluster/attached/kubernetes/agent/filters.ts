@@ -1,0 +1,110 @@
+/** The rules of partitions, as a table of nftables in the network namespace of each pod. */
+import { execFile } from "node:child_process";
+import { isIPv4, isIPv6 } from "node:net";
+import { promisify } from "node:util";
+import { targetOf } from "../../../files.ts";
+import { turns } from "../../../turns.ts";
+import { processesOf } from "./processes.ts";
+import type { Drops, Rule } from "./protocol.ts";
+
+const TABLE = "inet faultline";
+/** Deleting a table that does not exist is an error. */
+const REMOVAL = [`add table ${TABLE}`, `delete table ${TABLE}`];
+/** How often a pod without a network is looked for. Its sandbox starts well before its containers. */
+const POLL_MS = 20;
+
+/** Pods are named by their `uid`. */
+export class Filters {
+  /** The pods that have a table. */
+  readonly #filtered = new Set<string>();
+  /** The rules of pods that have no network yet. */
+  readonly #pending = new Map<string, readonly Rule[]>();
+  readonly #inTurn = turns();
+  #timer: NodeJS.Timeout | undefined;
+
+  /** Removes a table that another agent has left. It rejects if the rules of this pod cannot be changed. */
+  async clear(pod: string): Promise<void> {
+    const pid = memberOf(pod);
+    if (pid !== undefined) await nft(pid, REMOVAL.join("\n"));
+  }
+
+  /** Replaces the rules in one transaction, and returns the counts of the rules before. */
+  set(pod: string, rules: readonly Rule[]): Promise<Drops> {
+    return this.#inTurn(() => this.#set(pod, rules));
+  }
+
+  async close(): Promise<void> {
+    const pods = await this.#inTurn(async () => [...this.#filtered, ...this.#pending.keys()]);
+    await Promise.all(pods.map((pod) => this.set(pod, [])));
+  }
+
+  async #set(pod: string, rules: readonly Rule[]): Promise<Drops> {
+    this.#pending.delete(pod);
+    if (rules.length === 0 && !this.#filtered.has(pod)) return {};
+    const pid = memberOf(pod);
+    try {
+      if (pid !== undefined) {
+        const drops = this.#filtered.has(pod) ? await dropsIn(pid) : {};
+        await nft(pid, [...REMOVAL, ...(rules.length > 0 ? tableOf(rules) : [])].join("\n"));
+        if (rules.length > 0) this.#filtered.add(pod);
+        else this.#filtered.delete(pod);
+        return drops;
+      }
+    } catch (error) {
+      if (memberOf(pod) === pid) throw error;
+      return this.#set(pod, rules);
+    }
+    this.#filtered.delete(pod);
+    if (rules.length > 0) this.#pending.set(pod, rules);
+    this.#timer ??= setTimeout(() => this.#inTurn(() => this.#retry()), POLL_MS);
+    return {};
+  }
+
+  /** The tester sets the rules again when the pod runs, and learns of any error then. */
+  async #retry(): Promise<void> {
+    this.#timer = undefined;
+    for (const [pod, rules] of [...this.#pending]) await this.#set(pod, rules).catch(() => {});
+  }
+}
+
+/** A process in the pod's own network. The agent has the network of the machine, which must never get a rule. */
+function memberOf(pod: string): number | undefined {
+  const machine = targetOf("/proc/self/ns/net");
+  return processesOf(pod).find((pid) => (targetOf(`/proc/${pid}/ns/net`) ?? machine) !== machine);
+}
+
+function tableOf(rules: readonly Rule[]): string[] {
+  const drop = (id: number, chain: string, match: string, addresses: readonly string[]): string[] =>
+    Object.entries({ ip: addresses.filter(isIPv4), ip6: addresses.filter(isIPv6) })
+      .filter(([, own]) => own.length > 0)
+      .map(
+        ([ip, own]) =>
+          `add rule ${TABLE} ${chain} ${ip} ${match.replace("%", `{ ${own.join(", ")} }`)} counter name cut-${id} drop`,
+      );
+  return [
+    `add table ${TABLE}`,
+    ...["input", "output"].map(
+      (hook) => `add chain ${TABLE} ${hook} { type filter hook ${hook} priority -300; }`,
+    ),
+    ...rules.flatMap(({ id, from, to, isUnknownToPeers }) => [
+      `add counter ${TABLE} cut-${id}`,
+      ...drop(id, "input", "saddr %", from),
+      // A program that sends UDP gets an error from such a rule, which a true partition would not give it.
+      ...drop(id, "output", isUnknownToPeers ? "daddr %" : "daddr % meta l4proto tcp", to),
+    ]),
+  ];
+}
+
+async function dropsIn(pid: number): Promise<Drops> {
+  const counters = (await nft(pid, "list counters")).matchAll(/counter cut-(\d+) \{\s*packets (\d+)/g);
+  return Object.fromEntries([...counters].map(([, id, packets]) => [id, Number(packets)]));
+}
+
+async function nft(pid: number, script: string): Promise<string> {
+  const { stdout } = await promisify(execFile)("nsenter", ["-t", String(pid), "-n", "nft", script]).catch(
+    ({ stderr, code }: { readonly stderr?: string; readonly code?: string }) => {
+      throw new Error(stderr?.split("\n", 1)[0] || `nsenter could not be run (${code})`);
+    },
+  );
+  return stdout;
+}

@@ -1,0 +1,74 @@
+/**
+ * Holds pods down. A deleted pod stays as long as it has a finalizer, and its StatefulSet makes no replacement meanwhile.
+ * The agent calls the API itself, so that it can remove the finalizer when the tester is gone.
+ */
+import fs from "node:fs";
+import https from "node:https";
+import { text } from "node:stream/consumers";
+import { unlessThrown } from "../../../../core/attempt.ts";
+import { type PodId, withoutFinalizer } from "./protocol.ts";
+
+const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
+const TIMEOUT_MS = 5_000;
+const NOT_FOUND = 404;
+
+export class Holds {
+  /** The names of the pods that may have the finalizer. */
+  readonly held = new Set<string>();
+  readonly #namespace: string;
+  readonly #finalizer: string;
+
+  constructor(namespace: string, finalizer: string) {
+    this.#namespace = namespace;
+    this.#finalizer = finalizer;
+  }
+
+  /** Rejects unless the service account may hold and delete the pod. It changes nothing. */
+  async check({ name }: PodId): Promise<void> {
+    await this.#request("PATCH", `${name}?dryRun=All`, { metadata: { finalizers: [this.#finalizer] } });
+    await this.#request("DELETE", name, { dryRun: ["All"] });
+  }
+
+  async hold({ name, uid }: PodId): Promise<void> {
+    this.held.add(name);
+    await this.#request("PATCH", name, { metadata: { uid, finalizers: [this.#finalizer] } });
+  }
+
+  delete({ name, uid }: PodId): Promise<void> {
+    return this.#request("DELETE", name, { preconditions: { uid } });
+  }
+
+  async release(name: string): Promise<void> {
+    if (!this.held.has(name)) return;
+    await this.#request("PATCH", name, withoutFinalizer(this.#finalizer), NOT_FOUND);
+    this.held.delete(name);
+  }
+
+  #request(method: "PATCH" | "DELETE", pod: string, body: object, tolerated?: number): Promise<void> {
+    const json = JSON.stringify(body);
+    return new Promise((resolve, reject) => {
+      const request = https.request({
+        method,
+        host: process.env.KUBERNETES_SERVICE_HOST,
+        port: process.env.KUBERNETES_SERVICE_PORT,
+        path: `/api/v1/namespaces/${this.#namespace}/pods/${pod}`,
+        ca: fs.readFileSync(`${ACCOUNT}/ca.crt`),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+        headers: {
+          // The kubelet renews the token.
+          authorization: `Bearer ${fs.readFileSync(`${ACCOUNT}/token`, "utf8")}`,
+          "content-type": method === "PATCH" ? "application/strategic-merge-patch+json" : "application/json",
+          "content-length": Buffer.byteLength(json),
+        },
+      });
+      request.on("error", reject).on("response", async (response) => {
+        const { statusCode = 0 } = response;
+        const reply = await text(response).catch(() => "");
+        if (statusCode < 300 || statusCode === tolerated) resolve();
+        else
+          reject(new Error(unlessThrown(() => JSON.parse(reply).message) ?? `the API replied ${statusCode}`));
+      });
+      request.end(json);
+    });
+  }
+}

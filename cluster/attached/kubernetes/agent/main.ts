@@ -1,0 +1,157 @@
+/**
+ * The agent: a program on each machine that runs a pod under test. It injects the faults that Kubernetes does not offer,
+ * and carries the clients' connections. It heals everything and exits when the tester ends or falls silent.
+ */
+import type { Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Json } from "../../../../core/history/op.ts";
+import { Channel } from "../../../real/channel.ts";
+import { ProcessClocks } from "../../../real/clock/clocks.ts";
+import { lacksClocks } from "../../../real/clock/trial.ts";
+import { ProcessClock } from "../../../real/clock/vdso.ts";
+import { serveConnections } from "../../../real/network/tunnel/connections.ts";
+import { RealRuntime } from "../../../real/runtime.ts";
+import { Filters } from "./filters.ts";
+import { Holds } from "./holds.ts";
+import { kill, pause, processesOf, resume } from "./processes.ts";
+import type { AgentCalls, ClockMethod, Drops, PodId, Rule } from "./protocol.ts";
+
+/** How often each heal is tried at the end, one second apart. The API server may be away for a while. */
+const ATTEMPTS = 20;
+
+/** The pod's first program calls this, with its connection to the tester. */
+export async function serve(socket: Socket): Promise<void> {
+  const channel = new Channel(socket, socket);
+  const agent = new Agent();
+  const calls = new Set<Promise<unknown>>();
+  let closed: Promise<readonly string[]> | undefined;
+  /** A fault that is under way ends first, so that it is healed too. */
+  const close = (): Promise<readonly string[]> => {
+    closed ??= Promise.allSettled(calls).then(() => agent.close());
+    return closed;
+  };
+  const tracked =
+    <Values extends unknown[], Result>(method: (...values: Values) => Promise<Result>) =>
+    (...values: Values): Promise<Result> => {
+      if (closed !== undefined) throw new Error("the agent is ending");
+      const call = method.apply(agent, values).finally(() => calls.delete(call));
+      calls.add(call);
+      return call;
+    };
+  channel.serve<AgentCalls>({
+    open: tracked(agent.open),
+    follow: (pod) => agent.follow(pod),
+    takeDown: tracked(agent.takeDown),
+    release: tracked(agent.release),
+    pause: tracked(agent.pause),
+    resume: tracked(agent.resume),
+    filter: tracked(agent.filter),
+    clock: tracked(agent.clock),
+    close,
+  });
+  serveConnections(channel.stream());
+  process.on("SIGTERM", () => channel.close("the pod is being deleted"));
+  process.on("uncaughtException", (error) => channel.close(String(error)));
+  console.log(`The agent ends, since ${await channel.lost}.`);
+  for (const failure of await close()) console.log(failure);
+  process.exit();
+}
+
+class Agent implements AgentCalls {
+  /** The `uid` of each pod, by name. */
+  readonly #uids = new Map<string, string>();
+  readonly #paused = new Map<string, readonly [pod: string, container: string]>();
+  readonly #filters = new Filters();
+  readonly #clocks = new ProcessClocks(new RealRuntime(0), (name) => this.#processesOf(name), {
+    isRunning: (name) => this.#processesOf(name).length > 0,
+  });
+  #holds: Holds | undefined;
+
+  async open(namespace: string, finalizer: string, pods: readonly PodId[]): Promise<boolean> {
+    const holds = new Holds(namespace, finalizer);
+    const hasClocks = lacksClocks() === undefined;
+    this.#holds = holds;
+    for (const pod of pods) {
+      const pids = processesOf(pod.uid);
+      if (pids.length === 0)
+        throw new Error(`it finds no process of pod ${pod.name}, which may run in a sandbox`);
+      resume(pod.uid);
+      for (const pid of hasClocks ? pids : []) ProcessClock.restore(pid);
+      await this.#filters.clear(pod.uid);
+      await holds.check(pod);
+    }
+    return hasClocks;
+  }
+
+  follow({ name, uid }: PodId): void {
+    this.#uids.set(name, uid);
+  }
+
+  /** The processes stand still while the pod is deleted, so they never see its SIGTERM, and its preStop hook has no time. */
+  async takeDown(pod: PodId, container: string | null): Promise<Json> {
+    const holds = this.#holds as Holds;
+    const wasPaused = this.#paused.has(pod.name);
+    try {
+      await holds.hold(pod);
+      if (container !== null) await this.pause(pod, container);
+      await holds.delete(pod);
+    } catch (error) {
+      if (!wasPaused) await this.resume(pod.name);
+      await holds.release(pod.name).catch(() => {});
+      throw error;
+    }
+    return container === null ? null : kill(pod.uid, container).finally(() => this.#paused.delete(pod.name));
+  }
+
+  async release(name: string): Promise<void> {
+    await this.#holds?.release(name);
+  }
+
+  async pause({ name, uid }: PodId, container: string): Promise<Json> {
+    this.#paused.set(name, [uid, container]);
+    return this.#clocks.exclusively(name, () => pause(uid, container));
+  }
+
+  async resume(name: string): Promise<Json> {
+    const paused = this.#paused.get(name);
+    this.#paused.delete(name);
+    return paused === undefined ? [] : this.#clocks.exclusively(name, async () => resume(...paused));
+  }
+
+  filter({ uid }: PodId, rules: readonly Rule[]): Promise<Drops> {
+    return this.#filters.set(uid, rules);
+  }
+
+  clock(method: ClockMethod, pod: PodId, value: number): Promise<Json> {
+    this.follow(pod);
+    return this.#clocks[method](pod.name, value);
+  }
+
+  async close(): Promise<readonly string[]> {
+    const heals = [
+      ...[...this.#uids.keys()].map(
+        (name) => [`the clock of ${name}`, () => this.#clocks.reset(name)] as const,
+      ),
+      ...[...this.#paused.keys()].map((name) => [`the pause of ${name}`, () => this.resume(name)] as const),
+      ["a partition", () => this.#filters.close()] as const,
+      ...[...(this.#holds?.held ?? [])].map(
+        (name) => [`the finalizer of ${name}`, () => this.release(name)] as const,
+      ),
+    ];
+    return (await Promise.all(heals.map(([what, heal]) => insist(what, heal)))).flat();
+  }
+
+  #processesOf(name: string): number[] {
+    return processesOf(this.#uids.get(name) ?? "");
+  }
+}
+
+async function insist(what: string, heal: () => Promise<unknown>): Promise<string[]> {
+  for (let attempt = 1; ; attempt++, await sleep(1_000))
+    try {
+      await heal();
+      return [];
+    } catch (error) {
+      if (attempt === ATTEMPTS) return [`${what} is still in force (${(error as Error).message})`];
+    }
+}

@@ -1,0 +1,49 @@
+/** What the tester and the agent agree on. */
+import type { Json, Nanos } from "../../../../core/history/op.ts";
+
+/** One life of a pod. The agent touches only processes whose cgroup has its `uid`. */
+export interface PodId {
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** What one partition drops in one pod. */
+export interface Rule {
+  readonly id: number;
+  /** Nothing arrives from these addresses. */
+  readonly from: readonly string[];
+  /** No TCP leaves for these addresses. The reply to a Service's address has another sender, so its receiver cannot tell. */
+  readonly to: readonly string[];
+  /** True if no other packet leaves for them either, because their pods do not know this pod's address yet. */
+  readonly isUnknownToPeers: boolean;
+}
+
+/** How many packets each rule has dropped, by `id`. */
+export type Drops = { readonly [id: number]: number };
+
+export type ClockMethod = "jump" | "drift" | "reset" | "offset";
+
+export interface AgentCalls {
+  /**
+   * Checks that the agent can act on these pods, and heals what a killed agent has left in them. Returns whether it can
+   * move clocks.
+   */
+  open(namespace: string, finalizer: string, pods: readonly PodId[]): Promise<boolean>;
+  /** The pod of this name has been replaced. */
+  follow(pod: PodId): void;
+  /** Deletes the pod, and keeps its replacement away until `release`. With a container, it kills that at once. */
+  takeDown(pod: PodId, container: string | null): Promise<Json>;
+  release(name: string): Promise<void>;
+  pause(pod: PodId, container: string): Promise<Json>;
+  resume(name: string): Promise<Json>;
+  /** Replaces the pod's rules, or sets them as soon as it has a network. Returns the counts of the rules before. */
+  filter(pod: PodId, rules: readonly Rule[]): Promise<Drops>;
+  clock(method: ClockMethod, pod: PodId, value: Nanos): Promise<Json>;
+  /** Heals everything for good. Returns what it could not heal. */
+  close(): Promise<readonly string[]>;
+}
+
+/** The strategic merge patch that removes a finalizer. */
+export function withoutFinalizer(finalizer: string): object {
+  return { metadata: { "$deleteFromPrimitiveList/finalizers": [finalizer] } };
+}

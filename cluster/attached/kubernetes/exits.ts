@@ -1,0 +1,118 @@
+/** The ends of containers and pods that no fault has caused. */
+import { reasonOfExit } from "../../../core/cluster/logged-errors.ts";
+import type { NodeId } from "../../../core/history/op.ts";
+import type { NodeEnd } from "../../../core/result.ts";
+import type { RealRuntime } from "../../real/runtime.ts";
+import { listed } from "./kubectl.ts";
+import type { PodLogs } from "./logs.ts";
+import type { Exit, Pod, Pods } from "./pods.ts";
+import type { StatefulSet } from "./stateful-set.ts";
+
+export interface Witnesses {
+  readonly set: StatefulSet;
+  readonly pods: Pods;
+  readonly logs: PodLogs;
+  readonly runtime: RealRuntime;
+  nodeOf(pod: string): NodeId;
+  /** Whether a fault has deleted the pod with this `uid`. */
+  isTakenDown(uid: string): boolean;
+  /** Whether the node has not served since a fault took it down. */
+  isStarting(node: NodeId): boolean;
+}
+
+interface Seen {
+  readonly end: NodeEnd;
+  /** Many programs exit if their peers are away when they start, and rely on the kubelet to try again. */
+  readonly wasStarting: boolean;
+}
+
+/** The exit codes of SIGKILL and SIGTERM. Somebody else has sent those. */
+const SIGNALLED = [137, 143];
+const QUOTED = 300;
+
+export class Exits {
+  readonly #witnesses: Witnesses;
+  readonly #seen: Seen[] = [];
+  /** The containers and pods whose ends have been noted. */
+  readonly #noted = new Set<string>();
+  /** The names of the pods that have ended by themselves, and do not run again yet. */
+  readonly #down = new Set<string>();
+  readonly #inquiries: Promise<unknown>[] = [];
+
+  constructor(witnesses: Witnesses) {
+    this.#witnesses = witnesses;
+    const { set, pods } = witnesses;
+    for (const name of set.pods) this.#noted.add(pods.get(name)?.exit?.containerID ?? "");
+    pods.subscribe((pod) => this.#look(pod));
+  }
+
+  /** Resolves when the causes of all ends so far are known. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#inquiries);
+  }
+
+  get hasCrash(): boolean {
+    return this.#seen.some(({ end, wasStarting }) => end.kind === "crash" && !wasStarting);
+  }
+
+  /** A failed start is a crash only if the node has never come back. */
+  ends(): NodeEnd[] {
+    const { isStarting } = this.#witnesses;
+    return this.#seen
+      .map(
+        ({ end, wasStarting }): NodeEnd =>
+          wasStarting && !isStarting(end.node) ? { ...end, kind: "exit" } : end,
+      )
+      .sort((a, b) => a.time - b.time);
+  }
+
+  #look(pod: Pod): void {
+    const { runtime, nodeOf, isTakenDown, isStarting } = this.#witnesses;
+    const { name, uid, exit, isDeleted, running } = pod;
+    if (isTakenDown(uid)) return;
+    const [node, time] = [nodeOf(name), runtime.clock.monotonic()];
+    const ended = isDeleted ? uid : exit?.containerID;
+    if (ended !== undefined && !this.#noted.has(ended)) {
+      this.#noted.add(ended);
+      this.#down.add(name);
+      const wasStarting = isStarting(node);
+      const note = (cause: Pick<NodeEnd, "kind" | "reason">): unknown =>
+        this.#seen.push({ end: { node, time, ...cause }, wasStarting });
+      if (isDeleted) note({ kind: "exit", reason: "was deleted or evicted, and not by Faultline" });
+      else this.#inquiries.push(this.#causeOf(pod, exit as Exit).then(note));
+    }
+    if (running !== undefined && !isDeleted && this.#down.delete(name)) runtime.traceAt(node, "start", {});
+  }
+
+  async #causeOf(pod: Pod, exit: Exit): Promise<Pick<NodeEnd, "kind" | "reason">> {
+    const { exitCode, reason, containerID } = exit;
+    if (reason === "OOMKilled")
+      return { kind: "crash", reason: "was killed at its memory limit (OOMKilled)" };
+    const probe = await this.#failedProbe(pod, exit);
+    if (probe !== undefined) return { kind: "exit", reason: `was restarted by the kubelet, ${probe}` };
+    if (SIGNALLED.includes(exitCode))
+      return { kind: "exit", reason: `was ended by a signal that no fault has sent (${exitCode})` };
+    const words = reasonOfExit([...(await this.#witnesses.logs.lastLines(containerID))]).slice(0, QUOTED);
+    return { kind: exitCode === 0 ? "exit" : "crash", reason: `ended by itself (${exitCode}): ${words}` };
+  }
+
+  async #failedProbe({ uid }: Pod, { startedAt = "" }: Exit): Promise<string | undefined> {
+    const { set } = this.#witnesses;
+    const selector = `--field-selector=involvedObject.uid=${uid},reason=Killing`;
+    try {
+      for (const { message, lastTimestamp } of await listed<{ message: string; lastTimestamp: string }>(
+        set,
+        "events",
+        selector,
+      )) {
+        const [, container, probe] = /^Container (\S+) failed (\w+ probe)/.exec(message) ?? [];
+        if (container === set.container && lastTimestamp >= startedAt) return `since it failed its ${probe}`;
+      }
+      return undefined;
+    } catch {
+      return set.hasLivenessProbe
+        ? "perhaps since it failed its liveness probe; the events cannot be read"
+        : undefined;
+    }
+  }
+}

@@ -1,0 +1,67 @@
+/** Removes the Jobs and finalizers of runs. An agent heals its faults when its Job is deleted. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { UsageError } from "../../../core/usage-error.ts";
+import { withoutFinalizer } from "./agent/protocol.ts";
+import { FINALIZER, RUN_LABEL, remedyFor, SET_LABEL } from "./agent-job.ts";
+import { kubectl, listed } from "./kubectl.ts";
+import { podsOf } from "./pods.ts";
+import { type AgentSetting, describeSet, type StatefulSet } from "./stateful-set.ts";
+
+interface Job {
+  readonly metadata: { readonly name: string };
+  readonly status: { readonly ready?: number };
+}
+
+/** The agent of a dead tester has ended by itself within this time. */
+const ENDING = { ms: 30_000, pollMs: 2_000 };
+
+/** Removes what the run with this mark has made. Returns what has failed. */
+export async function removeOwn(set: StatefulSet, agent: AgentSetting, mark: string): Promise<string[]> {
+  const failure =
+    (what: string) =>
+    ({ message }: Error): string[] => [`${what} may be left (${message}); the next run tries again`];
+  const ofJobs = await deleteJobs(agent, `${RUN_LABEL}=${mark}`).then(() => [], failure("the agent's Job"));
+  return [...ofJobs, ...(await release(set, FINALIZER + mark).then(() => [], failure("a finalizer")))];
+}
+
+/** Removes what earlier runs have left. Rejects with UsageError if another run is still injecting faults. */
+export async function removeAbandoned(set: StatefulSet, agent: AgentSetting): Promise<void> {
+  const selector = `${SET_LABEL}=${set.uid}`;
+  const list = (): Promise<readonly Job[]> =>
+    listed<Job>(agent, "jobs", `--selector=${selector}`).catch(({ message }: Error) => {
+      throw new UsageError(`kubernetes: the agent cannot work: ${message}; ${remedyFor(message, agent)}`);
+    });
+  let jobs = await list();
+  for (const deadline = Date.now() + ENDING.ms; jobs.length > 0 && Date.now() < deadline; jobs = await list())
+    await sleep(ENDING.pollMs);
+  const rival = jobs.find(({ status }) => status.ready)?.metadata.name;
+  if (rival !== undefined)
+    throw new UsageError(
+      `kubernetes: another run is injecting faults into ${describeSet(set)}; wait for it, or end it with kubectl delete job ${rival} --namespace ${agent.namespace}`,
+    );
+  if (jobs.length > 0) await deleteJobs(agent, selector);
+  await release(set, FINALIZER);
+}
+
+async function deleteJobs(agent: AgentSetting, selector: string): Promise<void> {
+  await kubectl(agent, [
+    "delete",
+    "jobs",
+    `--selector=${selector}`,
+    "--cascade=foreground",
+    "--ignore-not-found",
+  ]);
+}
+
+/** Removes the finalizers that begin with `prefix`. */
+async function release(set: StatefulSet, prefix: string): Promise<void> {
+  for (const { name, finalizers } of await podsOf(set))
+    for (const finalizer of finalizers.filter((each) => each.startsWith(prefix)))
+      await kubectl(set, [
+        "patch",
+        `pod/${name}`,
+        `--patch=${JSON.stringify(withoutFinalizer(finalizer))}`,
+      ]).catch((error: Error) => {
+        if (!/not found/.test(error.message)) throw error;
+      });
+}

@@ -1,0 +1,151 @@
+/**
+ * Kills, stops and pauses pods. A kill or a stop deletes the pod, because the kubelet would restart a container by itself,
+ * and later after each kill.
+ */
+import type { Processes } from "../../../core/cluster.ts";
+import { NotInjectedError } from "../../../core/fault.ts";
+import type { Json, NodeId } from "../../../core/history/op.ts";
+import type { RealRuntime } from "../../real/runtime.ts";
+import type { Agent, Agents } from "./agents.ts";
+import { kubectl } from "./kubectl.ts";
+import { type Pod, type Pods, whyDown } from "./pods.ts";
+import type { StatefulSet } from "./stateful-set.ts";
+
+export interface LifecycleParts {
+  readonly set: StatefulSet;
+  readonly pods: Pods;
+  /** Without agents, pods can only be stopped, and their replacements start at once. */
+  readonly agents: Agents | undefined;
+  readonly runtime: RealRuntime;
+  readonly patienceMs: number;
+  nameOf(node: NodeId): string;
+  /** Resolves when the node serves. */
+  ready(node: NodeId): Promise<void>;
+  /** Called just before the pod of this name is deleted. */
+  beforeDeletion(name: string): Promise<void>;
+}
+
+type Running = Pod & { readonly running: string };
+
+export class PodLifecycle implements Processes {
+  /** The `uid` of each pod that a fault has deleted. */
+  readonly takenDown = new Set<string>();
+  /** The nodes that have been released, and do not serve yet. No fault hits them, as they count as dead. */
+  readonly starting = new Set<NodeId>();
+  readonly #parts: LifecycleParts;
+  readonly #down = new Map<NodeId, Pod>();
+  readonly #paused = new Map<NodeId, Pod>();
+  /** What is being done to each node. */
+  readonly #changes = new Map<NodeId, Promise<unknown>>();
+
+  constructor(parts: LifecycleParts) {
+    this.#parts = parts;
+  }
+
+  kill(node: NodeId): Promise<Json> {
+    return this.#takeDown(node, async (pod) => {
+      const pids = await (await this.#agentOf(pod)).channel.call("takeDown", pod, pod.running);
+      this.#parts.runtime.traceAt(node, "kill", {});
+      return { pod: pod.name, pids };
+    });
+  }
+
+  /** Kubernetes runs the pod's preStop hook, sends SIGTERM, and sends SIGKILL after the grace period. */
+  stop(node: NodeId): Promise<Json> {
+    const { set, pods, agents, runtime, patienceMs } = this.#parts;
+    return this.#takeDown(node, async (pod) => {
+      if (agents === undefined) await kubectl(set, ["delete", `pod/${pod.name}`, "--wait=false"]);
+      else await (await agents.of(pod)).channel.call("takeDown", pod, null);
+      runtime.traceAt(node, "stop", {});
+      const ended = await pods.until(pod.name, ({ running }) => running !== pod.running, patienceMs);
+      const exitCode = ended?.exit?.containerID === pod.running ? ended.exit.exitCode : null;
+      return { pod: pod.name, exitCode, ...(ended === undefined && { isStillRunning: true }) };
+    });
+  }
+
+  start(node: NodeId): Promise<Json> {
+    const { agents, runtime, ready, pods, patienceMs } = this.#parts;
+    return this.#change(node, async () => {
+      const pod = this.#down.get(node);
+      if (pod === undefined) return null;
+      await (await agents?.of(pod))?.channel.call("release", pod.name);
+      this.starting.add(node);
+      this.#down.delete(node);
+      runtime.traceAt(node, "start", {});
+      // The deleted pod may serve until its grace period is over.
+      void pods
+        .until(pod.name, ({ uid }) => uid !== pod.uid, patienceMs)
+        .then(() => ready(node))
+        .then(() => this.starting.delete(node));
+      return { pod: pod.name };
+    });
+  }
+
+  pause(node: NodeId): Promise<Json> {
+    return this.#inject(node, async (pod) => {
+      const pids = await (await this.#agentOf(pod)).channel.call("pause", pod, pod.running);
+      this.#paused.set(node, pod);
+      this.#parts.runtime.traceAt(node, "process-paused", {});
+      return { pod: pod.name, pids };
+    });
+  }
+
+  resume(node: NodeId): Promise<Json> {
+    return this.#change(node, async () => {
+      const pod = this.#paused.get(node);
+      if (pod === undefined) return null;
+      const pids = await (await this.#agentOf(pod)).channel.call("resume", pod.name);
+      this.#paused.delete(node);
+      this.#parts.runtime.traceAt(node, "process-resumed", {});
+      return { pod: pod.name, pids };
+    });
+  }
+
+  state(node: NodeId): ReturnType<Processes["state"]> {
+    const pod = this.#parts.pods.get(this.#parts.nameOf(node));
+    if (this.#down.has(node) || this.starting.has(node) || pod?.running === undefined || pod.isDeleted)
+      return "dead";
+    return this.#paused.get(node)?.running === pod.running ? "paused" : "running";
+  }
+
+  #takeDown(node: NodeId, down: (pod: Running) => Promise<Json>): Promise<Json> {
+    return this.#inject(node, async (pod) => {
+      await this.#parts.beforeDeletion(pod.name);
+      this.takenDown.add(pod.uid);
+      this.#down.set(node, pod);
+      try {
+        const evidence = await down(pod);
+        this.#paused.delete(node);
+        return evidence;
+      } catch (error) {
+        this.takenDown.delete(pod.uid);
+        this.#down.delete(node);
+        throw error;
+      }
+    });
+  }
+
+  #inject(node: NodeId, fault: (pod: Running) => Promise<Json>): Promise<Json> {
+    const { pods, nameOf } = this.#parts;
+    return this.#change(node, async () => {
+      const pod = pods.get(nameOf(node));
+      if (pod?.running === undefined || this.#down.has(node))
+        throw new NotInjectedError(`pod ${nameOf(node)} ${this.#down.has(node) ? "is down" : whyDown(pod)}`);
+      return fault(pod as Running).catch(({ message }: Error) => {
+        throw new NotInjectedError(`pod ${pod.name} could not be hit: ${message}`);
+      });
+    });
+  }
+
+  /** The recovery may heal a node while a fault is still taking it down. */
+  #change(node: NodeId, change: () => Promise<Json>): Promise<Json> {
+    const done = (this.#changes.get(node) ?? Promise.resolve()).then(change, change);
+    this.#changes.set(node, done);
+    return done;
+  }
+
+  async #agentOf(pod: Pod): Promise<Agent> {
+    if (this.#parts.agents === undefined) throw new Error("that needs kubernetes.agent");
+    return this.#parts.agents.of(pod);
+  }
+}

@@ -1,0 +1,93 @@
+/** Follows the log of each container that the store runs in. Kubernetes forgets the log of a deleted pod. */
+import fs from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { unlessDiskFull } from "../../full-disk.ts";
+import { NodeLog } from "../../real/nodes/node-log.ts";
+import { LastingKubectl } from "./kubectl.ts";
+import type { Pod, Pods } from "./pods.ts";
+import type { StatefulSet } from "./stateful-set.ts";
+
+/** How long the rest of a log may take to arrive, and how long a broken stream is left alone. */
+const PAUSE_MS = 2_000;
+/** So many of its last lines are kept to explain an exit. */
+const KEPT = 200;
+
+interface Stream {
+  readonly command: LastingKubectl;
+  readonly lines: string[];
+}
+
+export class PodLogs {
+  /** Why a log could not be read, by the name of its pod. */
+  readonly failures = new Map<string, string>();
+  readonly #set: StatefulSet;
+  readonly #pods: Pods;
+  readonly #write: (pod: string, line: string) => void;
+  readonly #redact: (text: string) => string;
+  /** By the ID of the container. A container that had ended before the run has no stream. */
+  readonly #streams = new Map<string, Stream | undefined>();
+  #isClosed = false;
+
+  /** `fileOf` gives the file for the log of a pod, if the run keeps logs. */
+  constructor(
+    set: StatefulSet,
+    pods: Pods,
+    fileOf: (pod: string) => string | undefined,
+    redact: (text: string) => string,
+  ) {
+    this.#set = set;
+    this.#pods = pods;
+    this.#redact = redact;
+    const logs = new Map(
+      set.pods.flatMap((name) => (fileOf(name) ? [[name, new NodeLog(fileOf(name) as string)]] : [])),
+    );
+    this.#write = (name, line) => {
+      const log = logs.get(name);
+      if (log === undefined || this.#isClosed) return;
+      unlessDiskFull(() => fs.appendFileSync(log.file, `${line}\n`));
+      log.newLines();
+    };
+    for (const pod of set.pods.map((name) => pods.get(name) as Pod)) {
+      if (pod.exit !== undefined) this.#streams.set(pod.exit.containerID, undefined);
+      this.#open(pod.name, pod.running as string, ["--follow", "--tail=0"]);
+    }
+    pods.subscribe((pod) => this.#follow(pod));
+  }
+
+  /** The last lines of a container that has ended. */
+  async lastLines(container: string): Promise<readonly string[]> {
+    const stream = this.#streams.get(container);
+    await Promise.race([stream?.command.ended, sleep(PAUSE_MS, undefined, { ref: false })]);
+    return stream?.lines ?? [];
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#streams.values()].map((stream) => stream?.command.close()));
+  }
+
+  #follow({ name, running, exit }: Pod): void {
+    // A container may end before the API shows that it runs.
+    if (exit !== undefined && !this.#streams.has(exit.containerID))
+      this.#open(name, exit.containerID, running === undefined ? [] : ["--previous"]);
+    if (running !== undefined && !this.#streams.has(running)) this.#open(name, running, ["--follow"]);
+  }
+
+  #open(name: string, container: string, flags: readonly string[]): void {
+    if (this.#isClosed) return;
+    const lines = this.#streams.get(container)?.lines ?? [];
+    const words = ["logs", name, `--container=${this.#set.container}`, ...flags];
+    const command = new LastingKubectl(this.#set, words, (text) => {
+      const line = this.#redact(text);
+      if (lines.push(line) > KEPT) lines.shift();
+      this.#write(name, line);
+    });
+    this.#streams.set(container, { command, lines });
+    void command.ended.then(async (message) => {
+      if (/forbidden/i.test(message)) return void this.failures.set(name, message);
+      await sleep(PAUSE_MS, undefined, { ref: false });
+      const pod = this.#pods.get(name);
+      if (pod?.running === container && !pod.isDeleted) this.#open(name, container, ["--follow", "--tail=0"]);
+    });
+  }
+}

@@ -1,0 +1,275 @@
+/** The part of an attached run that is in Kubernetes: the way to the pods, their faults, and what is seen of them. */
+import fs from "node:fs";
+import { join } from "node:path";
+import { type LinkControl, withAlias } from "../../../core/cluster/abilities.ts";
+import type { Abilities, Ability, Clocks, Links, Processes, Recovery } from "../../../core/cluster.ts";
+import { NotInjectedError } from "../../../core/fault.ts";
+import { LINKS_BROKEN, LINKS_HEALED } from "../../../core/history/fault-spans.ts";
+import type { Json, NodeId } from "../../../core/history/op.ts";
+import type { Observed } from "../../../core/place.ts";
+import { CLIENTS } from "../../../core/plan/regions.ts";
+import { asTask } from "../../../core/runner/tasks.ts";
+import { altered, type Omission } from "../../../core/scope.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { tracedClocks } from "../../real/clock/traced.ts";
+import type { RealRuntime } from "../../real/runtime.ts";
+import { SPARED } from "../../services/admin/nodes.ts";
+import { Agents } from "./agents.ts";
+import { PodClocks } from "./clocks.ts";
+import { Exits } from "./exits.ts";
+import { Fronts } from "./fronts.ts";
+import { removeAbandoned } from "./leftovers.ts";
+import { PodLifecycle } from "./lifecycle.ts";
+import { PodLogs } from "./logs.ts";
+import { Partitions } from "./partitions.ts";
+import { type Pod, Pods, whyDown } from "./pods.ts";
+import { PortForwards } from "./port-forwards.ts";
+import type { StatefulSet } from "./stateful-set.ts";
+
+export interface SessionOptions {
+  /** It has an agent only if the run needs one. */
+  readonly set: StatefulSet;
+  /** In the order of the pods. */
+  readonly nodes: readonly NodeId[];
+  readonly mark: string;
+  readonly runtime: RealRuntime;
+  readonly patienceMs: number;
+  readonly needs: ReadonlySet<Ability>;
+  /** The directory for the logs, if the run keeps any. */
+  readonly remains: string | undefined;
+  redact(text: string): string;
+  /** Resolves when the node serves. */
+  ready(node: NodeId): Promise<void>;
+}
+
+/** How long a pod may take to run at the start. The one before may just have released it. */
+const START_MS = 30_000;
+/** A pod in one of these states waits for Kubernetes, and not for the store. */
+const NOT_THE_STORE = /Unschedulable|Pending|Creating|Initializing|Image|Config/;
+
+const WITHOUT_AGENT: Omission = {
+  what: "kills, pauses, partitions, skewed clocks, and holding a stopped pod down",
+  why: "the setting kubernetes has no agent",
+  remedy: "Add `agent: { image }`, as docs/guides/kubernetes.md shows.",
+};
+
+export class KubernetesSession {
+  readonly fronts: Fronts;
+  readonly #options: SessionOptions;
+  readonly #pods = new Pods();
+  readonly #forwards: PortForwards;
+  readonly #agents: Agents | undefined;
+  readonly #lifecycle: PodLifecycle;
+  readonly #partitions: Partitions | undefined;
+  #clocks: Clocks | undefined;
+  #logs: PodLogs | undefined;
+  #exits: Exits | undefined;
+  /** While the nodes have to recover, no fault may touch them. */
+  #isRecovering = false;
+
+  constructor(options: SessionOptions) {
+    const { set, mark, patienceMs } = options;
+    const pods = this.#pods;
+    const agents = set.agent && new Agents({ set, setting: set.agent, mark, patienceMs }, pods);
+    this.#options = options;
+    this.#agents = agents;
+    this.#forwards = new PortForwards(set);
+    this.#partitions = agents && new Partitions(set.pods, pods, agents);
+    this.#lifecycle = new PodLifecycle({
+      ...{ ...options, pods, agents },
+      nameOf: (node) => this.#nameOf(node),
+      beforeDeletion: async (name) => this.#partitions?.count(name).catch(() => {}),
+    });
+    this.fronts = new Fronts(pods, async (pod) =>
+      agents === undefined
+        ? this.#forwards.dial(pod)
+        : (await agents.of(pod)).connections.dial(pod.addresses[0] as string, set.port),
+    );
+  }
+
+  /** The caller must call `close`, even if this rejects with UsageError. */
+  async open(): Promise<void> {
+    const { set, runtime, remains, redact, needs } = this.#options;
+    const [pods, agents] = [this.#pods, this.#agents];
+    if (set.agent !== undefined) await removeAbandoned(set, set.agent);
+    await pods.watch(set);
+    const running = await Promise.all(set.pods.map((name) => this.#awaitPod(name)));
+    if (agents !== undefined) {
+      const started = await asTask("starting the agent", () =>
+        Promise.all(running.map((pod) => agents.of(pod))),
+      );
+      if (needs.has("clocks") && started.some(({ hasClocks }) => !hasClocks))
+        throw new UsageError(
+          "fault clock: the agent moves clocks only on machines with x86-64; name the other faults with --faults",
+        );
+      this.#clocks = new PodClocks(set.pods, pods, agents);
+    }
+    await this.fronts.open(set);
+    if (remains !== undefined) fs.mkdirSync(remains, { recursive: true });
+    const logs = new PodLogs(
+      set,
+      pods,
+      (name) => remains && join(remains, `${this.#nodeOf(name)}.log`),
+      redact,
+    );
+    this.#logs = logs;
+    this.#exits = new Exits({
+      ...{ set, pods, logs, runtime },
+      nodeOf: (name) => this.#nodeOf(name),
+      isTakenDown: (uid) => this.#lifecycle.takenDown.has(uid),
+      isStarting: (node) => this.#lifecycle.starting.has(node),
+    });
+  }
+
+  /** Why connections do not reach a pod, if that is known. A client only sees that its front breaks them. */
+  whyUnreached(): string | undefined {
+    const [name, why = ""] = [...this.fronts.failures, ...this.#forwards.failures][0] ?? [];
+    const remedy = /forbidden/i.test(why) ? "run faultline doctor" : "check kubernetes.port";
+    return (
+      name &&
+      `kubernetes: port ${this.#options.set.port} of pod ${name} cannot be reached (${why}); ${remedy}`
+    );
+  }
+
+  /** Adds the faults of pods to those of the user's commands and of the proxies. */
+  abilities(others: Abilities): Abilities {
+    const recovery = others.recovery as Recovery;
+    const clocks = this.#clocks && this.#clocksOf(this.#clocks);
+    return {
+      ...others,
+      processes: this.#processes(),
+      links: this.#links(others.links as Links),
+      ...(clocks && { clocks }),
+      recovery: {
+        ...recovery,
+        hasCrashed: () => this.#exits?.hasCrash === true,
+        healCore: async () => {
+          this.#isRecovering = true;
+          await this.#partitions?.healAll();
+          for (const node of this.#options.nodes) {
+            await this.#lifecycle.resume(node);
+            await clocks?.reset(node);
+            await this.#lifecycle.start(node);
+          }
+          return recovery.healCore();
+        },
+        releaseCore: async () => {
+          this.#isRecovering = false;
+        },
+      },
+    };
+  }
+
+  /** Resolves when `observed` is complete. */
+  async settled(): Promise<void> {
+    await this.#exits?.settled();
+  }
+
+  observed(): Pick<Observed, "nodeEnds" | "hindrance"> & { readonly notTried: readonly Omission[] } {
+    const { set, needs } = this.#options;
+    const nodeEnds = this.#exits?.ends() ?? [];
+    const down = set.pods.filter((name) => this.#pods.get(name)?.running === undefined);
+    const states = down.map((name) => [name, whyDown(this.#pods.get(name))] as const);
+    const [stuck, why] = states.find(([, state]) => NOT_THE_STORE.test(state)) ?? [];
+    const [lapse] = [
+      ...(this.#agents?.failures.values() ?? []),
+      ...(this.#pods.failure === undefined ? [] : [`the pods could not be watched (${this.#pods.failure})`]),
+    ];
+    const warning = (what: string, why: string): Omission => ({ what, why, remark: `Warning: ${why}.` });
+    const notTried = [
+      ...(lapse === undefined
+        ? []
+        : [{ ...warning("the faults as they were planned", lapse), isRequired: true }]),
+      ...[...(this.#partitions?.leaks ?? [])].map((text) => altered("a partition as it was planned", text)),
+      ...[
+        ...new Set(
+          nodeEnds
+            .filter(({ kind }) => kind === "exit")
+            .map(({ node, reason }) => `pod ${this.#nameOf(node)} (${node}) ${reason}`),
+        ),
+      ].map((text) => warning("a run with only the planned faults", text)),
+      ...states.map(([name, state]) =>
+        warning(`the recovery of pod ${name}`, `at the end, pod ${name} ${state}`),
+      ),
+      ...[...new Set(this.#logs?.failures.values())]
+        .slice(0, 1)
+        .map((why) => ({ what: "the logs of the pods", why })),
+      ...(set.agent === undefined && needs.has("processes") ? [WITHOUT_AGENT] : []),
+    ];
+    return {
+      nodeEnds,
+      notTried,
+      hindrance: lapse ?? (stuck && `Kubernetes has not started pod ${stuck}, which ${why}`),
+    };
+  }
+
+  /** Returns what could not be healed. The reaper removes the Jobs. */
+  async close(): Promise<readonly string[]> {
+    this.#isRecovering = true;
+    this.fronts.close();
+    await Promise.all([this.#logs?.close(), this.#forwards.close(), this.#pods.close()]);
+    return (await this.#agents?.close()) ?? [];
+  }
+
+  async #awaitPod(name: string): Promise<Pod> {
+    const isUp = ({ running, isDeleted, addresses }: Pod): boolean =>
+      running !== undefined && !isDeleted && addresses.length > 0;
+    const pod = await this.#pods.until(name, isUp, START_MS);
+    if (pod !== undefined) return pod;
+    throw new UsageError(
+      `kubernetes: pod ${name} ${whyDown(this.#pods.get(name))}, but all pods have to run at the start; see kubectl describe pod ${name} --namespace ${this.#options.set.namespace}`,
+    );
+  }
+
+  #processes(): Processes {
+    const own = this.#lifecycle;
+    const unlessSpared = (verb: "kill" | "stop" | "pause") => async (node: NodeId) =>
+      this.#isRecovering ? SPARED : own[verb](node);
+    return {
+      ...{ kill: unlessSpared("kill"), stop: unlessSpared("stop"), pause: unlessSpared("pause") },
+      start: (node) => own.start(node),
+      resume: (node) => own.resume(node),
+      state: (node) => own.state(node),
+    };
+  }
+
+  #clocksOf(ofPods: Clocks): Clocks {
+    const moved =
+      (verb: "jump" | "drift") =>
+      async (node: NodeId, value: number): Promise<Json> =>
+        this.#isRecovering ? SPARED : ofPods[verb](this.#nameOf(node), value);
+    const own: Clocks = {
+      ...{ jump: moved("jump"), drift: moved("drift") },
+      reset: (node) => ofPods.reset(this.#nameOf(node)),
+      offset: (node) => ofPods.offset(this.#nameOf(node)),
+    };
+    return tracedClocks(own, this.#options.runtime);
+  }
+
+  #links(ofClients: Links): Links {
+    const { runtime, set } = this.#options;
+    return withAlias<LinkControl>({
+      onlyClients: true,
+      reset: (a, b) => ofClients.reset(a, b),
+      resetClients: (node) => ofClients.resetClients(node),
+      inject: async (pairs, fault) => {
+        if (fault.cut !== true || pairs.flat().includes(CLIENTS)) return ofClients.spoil(pairs, fault);
+        const partitions = set.hasHostNetwork ? undefined : this.#partitions;
+        if (partitions === undefined) throw new NotInjectedError("these pods cannot be partitioned");
+        const links = pairs.map(([from, to]) => [this.#nameOf(from), this.#nameOf(to)] as const);
+        const handle = await runtime
+          .traceEffect("tester", LINKS_BROKEN, () => partitions.cut(this.#isRecovering ? [] : links))
+          .catch(({ message }: Error) => Promise.reject(new NotInjectedError(message)));
+        return { heal: () => runtime.traceEffect("tester", LINKS_HEALED, () => handle.heal()) };
+      },
+    });
+  }
+
+  #nameOf(node: NodeId): string {
+    return this.#options.set.pods[this.#options.nodes.indexOf(node)] as string;
+  }
+
+  #nodeOf(name: string): NodeId {
+    return this.#options.nodes[this.#options.set.pods.indexOf(name)] as NodeId;
+  }
+}

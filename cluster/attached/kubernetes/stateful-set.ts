@@ -1,0 +1,124 @@
+/** Looks up the StatefulSet that the setting `kubernetes` names. */
+import { unlessThrown } from "../../../core/attempt.ts";
+import { suggestion } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import type { KubernetesAttachment } from "../definition.ts";
+import { kubectlSync, type Where } from "./kubectl.ts";
+
+/** Plain data. */
+export interface StatefulSet extends Where {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  /** The name of its headless Service, if it has one. */
+  readonly service: string;
+  readonly pods: readonly string[];
+  /** The container that runs the store. */
+  readonly container: string;
+  readonly port: number;
+  readonly agent: AgentSetting | undefined;
+  /** True if the pods use the network of their machine, so that a rule for a pod would hit the machine. */
+  readonly hasHostNetwork: boolean;
+  readonly hasLivenessProbe: boolean;
+  /** What deleting a pod can do with this manifest, in sentences. */
+  readonly risks: readonly string[];
+}
+
+export interface AgentSetting extends Where {
+  readonly image: string;
+  readonly namespace: string;
+}
+
+interface Container {
+  readonly name: string;
+  readonly ports?: readonly { readonly containerPort: number }[];
+  readonly readinessProbe?: object;
+  readonly livenessProbe?: object;
+}
+
+interface Manifest {
+  readonly metadata: { readonly namespace: string; readonly uid: string };
+  readonly spec: {
+    readonly replicas: number;
+    readonly serviceName?: string;
+    readonly podManagementPolicy: string;
+    readonly ordinals?: { readonly start?: number };
+    readonly volumeClaimTemplates?: readonly object[];
+    readonly template: {
+      readonly spec: { readonly containers: readonly Container[]; readonly hostNetwork?: boolean };
+    };
+  };
+}
+
+/** The namespace that the shipped manifest makes for the agent. */
+const AGENT_NAMESPACE = "faultline";
+
+/** The result names the context, so that a later change of the current context moves no fault. Throws UsageError. */
+export function findStatefulSet(setting: KubernetesAttachment): StatefulSet {
+  const { statefulSet: name, port, agent } = setting;
+  const context =
+    setting.context ?? unlessThrown(() => kubectlSync({}, ["config", "current-context"]).trim());
+  const { metadata, spec } = manifestOf(name, { context, namespace: setting.namespace });
+  if (spec.replicas === 0)
+    throw new UsageError(`kubernetes: StatefulSet ${name} has no replicas; scale it up`);
+  const container = containerOf(spec.template.spec.containers, setting);
+  return {
+    ...{ context, name, port, namespace: metadata.namespace, uid: metadata.uid },
+    service: spec.serviceName ?? "",
+    pods: Array.from({ length: spec.replicas }, (_, i) => `${name}-${(spec.ordinals?.start ?? 0) + i}`),
+    container: container.name,
+    agent: agent && { context, image: agent.image, namespace: agent.namespace ?? AGENT_NAMESPACE },
+    hasHostNetwork: spec.template.spec.hostNetwork === true,
+    hasLivenessProbe: container.livenessProbe !== undefined,
+    risks: risksOf(spec, container),
+  };
+}
+
+/** Such as "StatefulSet etcd in namespace default of context staging". */
+export function describeSet({ name, namespace, context }: StatefulSet): string {
+  return `StatefulSet ${name} in namespace ${namespace}${context === undefined ? "" : ` of context ${context}`}`;
+}
+
+function manifestOf(name: string, where: Where): Manifest {
+  try {
+    return JSON.parse(kubectlSync(where, ["get", `statefulset/${name}`, "--output=json"]));
+  } catch (error) {
+    const { message } = error as Error;
+    if (message.startsWith("kubectl is not")) throw new UsageError(`kubernetes: ${message}`);
+    const place = Object.entries(where).flatMap(([part, value]) => (value ? `${part} ${value}` : []));
+    const remedy = /forbidden/i.test(message)
+      ? "get the permissions that docs/guides/kubernetes.md lists"
+      : "check statefulSet, namespace and context with kubectl get statefulsets";
+    throw new UsageError(
+      `kubernetes: StatefulSet ${name} cannot be read${place.length > 0 ? ` in ${place.join(", ")}` : ""} (${message}); ${remedy}`,
+    );
+  }
+}
+
+/** A fault in a sidecar would test nothing, so the container is never guessed. */
+function containerOf(all: readonly Container[], { container, port }: KubernetesAttachment): Container {
+  const names = all.map(({ name }) => name);
+  const isMeant = ({ name, ports = [] }: Container): boolean =>
+    container === undefined
+      ? all.length === 1 || ports.some(({ containerPort }) => containerPort === port)
+      : name === container;
+  const found = all.find(isMeant);
+  if (found !== undefined) return found;
+  throw new UsageError(
+    container === undefined
+      ? `kubernetes: none of the containers ${names.join(", ")} declares port ${port}; name the store's with kubernetes.container`
+      : `kubernetes.container: the pods have no container ${container}; ${suggestion(container, names)}`,
+  );
+}
+
+function risksOf(spec: Manifest["spec"], { readinessProbe }: Container): string[] {
+  const isOrdered = spec.podManagementPolicy === "OrderedReady" && readinessProbe !== undefined;
+  return [
+    spec.volumeClaimTemplates?.length
+      ? []
+      : "The StatefulSet claims no volumes, so a deleted pod may lose all its data, including data that is not Faultline's.",
+    isOrdered
+      ? "The StatefulSet replaces pods in order (OrderedReady), so it cannot recover from the loss of a majority if readiness needs a majority."
+      : [],
+  ].flat();
+}
