@@ -87,13 +87,14 @@ export class Agents {
     const { stdin, stdout } = relay.child;
     stdin.write(`${fs.readFileSync(program("cluster/attached/kubernetes/agent/main"), "base64")}\n`);
     const channel = new Channel<AgentCalls>(stdout, stdin);
+    const connections = new Connections(channel.stream());
     const own = set.pods.flatMap((each) => {
       const pod = this.#pods.get(each);
       return pod?.machine === machine && pod.running && !pod.isDeleted ? { name: each, uid: pod.uid } : [];
     });
     try {
       const hasClocks = await channel.call("open", set.namespace, FINALIZER + mark, own);
-      return { channel, hasClocks, relay, connections: new Connections(channel.stream()) };
+      return { channel, hasClocks, relay, connections };
     } catch (error) {
       const wasHeard = channel.isOpen;
       const message = await hangUp({ channel, relay });

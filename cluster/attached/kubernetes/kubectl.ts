@@ -1,5 +1,11 @@
 /** Calls the user's `kubectl`, which knows the login to the cluster. */
-import { type ChildProcessWithoutNullStreams, type ExecFileException, execFile, spawn, spawnSync } from "node:child_process";
+import {
+  type ChildProcessWithoutNullStreams,
+  type ExecFileException,
+  execFile,
+  spawn,
+  spawnSync,
+} from "node:child_process";
 import { createInterface } from "node:readline";
 import { UsageError } from "../../../core/usage-error.ts";
 
@@ -75,10 +81,7 @@ function wordsAt({ context, namespace }: Where, words: readonly string[]): strin
   return [...flags, ...words];
 }
 
-function failure(
-  error: ExecFileException | undefined,
-  stderr: string,
-): UsageError {
+function failure(error: ExecFileException | undefined, stderr: string): UsageError {
   if (error?.code === "ENOENT") return new UsageError("kubectl is not on the PATH; install it");
   if (error?.code === "ETIMEDOUT" || error?.killed)
     return new UsageError(`kubectl did not end within ${LIMITS.timeout / 1_000} s`);
@@ -88,6 +91,7 @@ function failure(
 function lastMessage(stderr: string): string {
   return (stderr.trim().split("\n").at(-1) ?? "")
     .replace(/^error(?: from server(?: \(\w+\))?)?: /i, "")
+    .replace(/^error when creating "STDIN": /, "")
     .replace(/\p{Cc}+/gu, " ")
     .replace(/\.$/, "")
     .slice(0, KEPT);
