@@ -75,6 +75,12 @@ export interface Stage<Api> {
   /** Removes the secrets that the backend knows from an event, before it is checked and stored. */
   redact?(event: Op): Op;
   /**
+   * Gets each event of the history when it is recorded.
+   *
+   * @hidden
+   */
+  noteEvent?(event: Op): void;
+  /**
    * What the backend has seen so far of the clocks of the user's programs.
    *
    * @hidden

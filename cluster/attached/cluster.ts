@@ -33,6 +33,8 @@ export interface ClusterParts<Api> {
   readonly can: Abilities;
   readonly runtime: RealRuntime;
   connect(context: ClientContext): Api;
+  /** Is called whenever a node that should come back fails its probe. */
+  noteFailure(node: NodeId): void;
 }
 
 export class AttachedCluster<Api> implements Cluster<Api> {
@@ -82,7 +84,13 @@ export class AttachedCluster<Api> implements Cluster<Api> {
   }
 
   async ready(nodes: readonly NodeId[]): Promise<void> {
-    await Promise.all(nodes.map((node) => retried(this.#parts.runtime, () => this.serves(node))));
+    const { runtime, noteFailure } = this.#parts;
+    const probe = (node: NodeId): Promise<void> =>
+      this.serves(node).catch((error: unknown) => {
+        noteFailure(node);
+        throw error;
+      });
+    await Promise.all(nodes.map((node) => retried(runtime, () => probe(node))));
   }
 
   /** Rejects with the reason why the node does not serve. */

@@ -3,11 +3,11 @@ import { randomBytes } from "node:crypto";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import type { Abilities, Ability } from "../../core/cluster.ts";
-import type { Nanos, NodeId } from "../../core/history/op.ts";
+import type { NodeId } from "../../core/history/op.ts";
 import type { Stage } from "../../core/place.ts";
 import type { Plan } from "../../core/plan.ts";
 import { SetupAssertion, usersAssertion } from "../../core/result/assertions/stray.ts";
-import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -24,12 +24,12 @@ import { describeSet } from "./kubernetes/stateful-set.ts";
 import { type Layout, layoutOf } from "./layout.ts";
 import { adminOf, Operator } from "./operator.ts";
 import { openProxies, type Proxies } from "./proxies.ts";
+import { Reachability } from "./reachability.ts";
 import { ReaperHandle } from "./reaper-handle.ts";
 import { Redactor } from "./secrets.ts";
-import { type Address, endpointOf, shown } from "./targets.ts";
+import { reasonOf, startSteps } from "./start.ts";
+import { type Address, endpointOf, shown, type Target } from "./targets.ts";
 
-/** How long each step of the start is tried. The cluster is meant to be up. */
-const START: Nanos = 3 * SECOND;
 /** A run ends by its own limits; this one only guards against a client that never returns. */
 const PATIENCES = 10;
 
@@ -114,7 +114,12 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
   const [direct, ofClients] = [endpoints(), endpoints(proxies?.fronts)];
   const commanded = commands.abilities(proxies?.links, ready, operator.absent);
   const can: Abilities = { ...(kubernetes?.abilities(commanded) ?? commanded), ...requests };
-  const cluster = new AttachedCluster({ plan, system, layout, direct, ofClients, can, runtime, connect });
+  // The hosts of pods are only names, and Kubernetes shows whether their processes run.
+  const targets = kubernetes === undefined ? layout.targets : new Map<NodeId, Target>();
+  const reachability = new Reachability(targets, attached, runtime);
+  const noteFailure = (node: NodeId): void => reachability.noteFailure(node);
+  const parts = { plan, system, layout, direct, ofClients, can, runtime, connect, noteFailure };
+  const cluster = new AttachedCluster(parts);
 
   let left: readonly string[] = [];
   const close = async (): Promise<void> => {
@@ -125,15 +130,18 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     left = await leave();
   };
   const setups = new Setups();
-  const step = (what: string, attempt: () => Promise<void>): Promise<void> =>
-    retried(runtime, attempt, START).catch((error: Error) => {
-      const violation = setups.violation();
-      if (violation !== undefined) throw new SetupAssertion(redactor.text(violation.message));
-      throw new UsageError(redactor.text(kubernetes?.whyUnreached() ?? `${what}: ${reasonOf(error)}`));
-    });
+  const step = startSteps({
+    runtime,
+    redactor,
+    setups,
+    targets,
+    whyUnreached: () => kubernetes?.whyUnreached(),
+  });
   const onEach = (what: string, attempt: (node: NodeId) => Promise<void>): Promise<unknown> =>
     Promise.all(
-      [...layout.targets].map(([node, target]) => step(`${shown(target)} ${what}`, () => attempt(node))),
+      [...layout.targets].map(([node, target]) =>
+        step(`${shown(target)} ${what}`, () => attempt(node), node),
+      ),
     );
   try {
     await onEach("cannot be reached", (node) => cluster.accepts(node));
@@ -151,16 +159,19 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     throw error;
   }
   runtime.begin();
+  reachability.begin();
 
   return {
     cluster,
     runtime,
     close,
     redact: (event) => redactor.event(event),
+    noteEvent: (event) => reachability.noteEvent(event),
+    observedSoFar: () => ({ trace: runtime.events, nodeEnds: [] }),
     async drive(work, limit) {
       const late = wait(runtime, limit + PATIENCES * (can.recovery?.bound ?? 0));
       const stuck = late.then(() => "the run did not finish");
-      const done = work.then(() => kubernetes?.settled()).then(() => undefined);
+      const done = work.then(() => kubernetes?.settled()).then(() => reachability.settle());
       return Promise.race([stuck, done]).catch((error: Error) => {
         const assertion = usersAssertion(error);
         if (assertion !== undefined) throw new SetupAssertion(redactor.text(assertion));
@@ -213,10 +224,4 @@ function adviceOnTls({ services, targets }: Layout): string {
     return declared && given.some((tls) => !tls || (declared.cert && !tls.cert));
   });
   return lacksTls ? " (the system's tls does not apply here; give --cacert, --cert and --key)" : "";
-}
-
-/** Node reports a name with several addresses as an error without a message. */
-function reasonOf(error: unknown): string {
-  const first = error instanceof AggregateError ? error.errors[0] : error;
-  return first instanceof Error ? first.message : String(first);
 }

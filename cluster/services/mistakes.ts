@@ -28,6 +28,27 @@ export function thrownAtOnce(error: unknown): unknown {
   return error;
 }
 
+/** Notes the error of an attempt that fails before the event loop has turned, and so before any reply. */
+export async function noticingHaste(attempt: () => Promise<unknown>): Promise<void> {
+  let hasWaited = false;
+  queueMicrotask(() =>
+    process.nextTick(() => {
+      hasWaited = true;
+    }),
+  );
+  try {
+    await attempt();
+  } catch (error) {
+    throw hasWaited ? error : thrownAtOnce(error);
+  }
+}
+
+/** The message of an error. If the definition's code may be wrong, it has the error's class and place too. */
+export function described(error: unknown): string {
+  if (isOfCode(error)) return `${error.name}: ${error.message}${placeOf(error)}`;
+  return error instanceof Error ? error.message : String(error);
+}
+
 /** Watches the failed attempts of one boot. */
 export class Mistakes {
   readonly #patience: Nanos;
@@ -44,7 +65,7 @@ export class Mistakes {
     const last = this.#last.get(node);
     this.#last.delete(node);
     if (!isOfCode(error)) return undefined;
-    const what = `${error.name}: ${error.message}${placeOf(error)}`;
+    const what = described(error);
     if (isCertain(error)) return `${what}\nThis is a mistake in the definition, so it was not retried.`;
     const since = last?.message === error.message ? last.since : now;
     this.#last.set(node, { message: error.message, since });

@@ -22,6 +22,7 @@ import { omittedSteps, withRemediesFor } from "../script/step-scope.ts";
 import { longestOutageIn } from "../timeline/summary.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
+import { withoutLostEndpoints } from "./lost-endpoints.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
 import type { OngoingRun } from "./ongoing-run.ts";
@@ -64,8 +65,9 @@ export function checkedRun(
     run.cut ? afterCut(each, run) : each,
   );
   const checked = run.early.addedTo(checkAll(checkers, history, new Budget(plan.budget)));
+  const reached = withoutLostEndpoints(checked, history, observed.trace);
   const found = [
-    ...withoutExited(withoutStarved(checked, history, observed.trace), {
+    ...withoutExited(withoutStarved(reached, history, observed.trace), {
       trace: observed.trace,
       result: observed,
     }),

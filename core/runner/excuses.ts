@@ -3,6 +3,7 @@ import type { Verdict } from "../checker.ts";
 import type { History } from "../history/history.ts";
 import type { Observed } from "../place.ts";
 import { withHindrance } from "../result/hindered.ts";
+import { withoutLostEndpoints } from "./lost-endpoints.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
 
@@ -15,6 +16,7 @@ export function withoutExcused(
   circumstances: Circumstances,
 ): readonly Verdict[] {
   const { trace, hindrance } = circumstances;
-  const timely = withoutExited(withoutStarved(verdicts, history, trace), { trace, result: circumstances });
+  const reached = withoutLostEndpoints(verdicts, history, trace);
+  const timely = withoutExited(withoutStarved(reached, history, trace), { trace, result: circumstances });
   return withLostHost(withHindrance(timely, hindrance), trace);
 }

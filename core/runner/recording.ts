@@ -85,6 +85,7 @@ export class Recording<Api> {
         record(event);
         this.events.push(event);
         calls.record(event);
+        stage.noteEvent?.(event);
         react(event);
       },
     });

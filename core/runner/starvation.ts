@@ -28,6 +28,10 @@ const TIMELY: ReadonlySet<string> = new Set([
   "end state",
 ]);
 
+export function isTimely(guarantee: string): boolean {
+  return TIMELY.has(guarantee) || TIMELY.has(familyOf(guarantee));
+}
+
 /** The verdicts without anomalies of lateness whose wait was starved; `unknown` where no others are left. */
 export function withoutStarved(
   verdicts: readonly Verdict[],
@@ -41,7 +45,7 @@ export function withoutStarved(
     : "while this machine was short of CPU; run it on a less busy machine";
   if (samples.length === 0 && !mistimed) return verdicts;
   const isStarved = ({ guarantee, witness, time, facts }: Anomaly): boolean => {
-    if (!TIMELY.has(guarantee) && !TIMELY.has(familyOf(guarantee))) return false;
+    if (!isTimely(guarantee)) return false;
     if (mistimed) return true;
     const times = [...witness.map((index) => history.events[index]?.time), time].filter(
       (t) => t !== undefined,
@@ -75,7 +79,8 @@ export function withoutExited(verdicts: readonly Verdict[], run: Traced): readon
   );
 }
 
-function without(
+/** The verdicts without the excused anomalies; `unknown` where no others are left. */
+export function without(
   verdicts: readonly Verdict[],
   isExcused: (anomaly: Anomaly) => boolean,
   reasonFor: (anomaly: Anomaly) => string,

@@ -6,6 +6,7 @@ import { shapeOf } from "../../checkers/catalogue/shape.ts";
 import { Budget, type Checker, type Validity, type Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import { checkAll, worst } from "../../core/result/compose.ts";
+import { withoutLostEndpoints } from "../../core/runner/lost-endpoints.ts";
 import { withLostHost } from "../../core/runner/lost-host.ts";
 import { scopeOfOperations, scopeOfResult, scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { withoutExited, withoutStarved } from "../../core/runner/starvation.ts";
@@ -77,7 +78,12 @@ async function checkWithin(
       : checkClaimed(work, helped, steps);
   };
   const { model, history } = given;
-  let verdicts = withoutStarved(await check(given, budget), history, given.run?.trace ?? []);
+  const trace = given.run?.trace ?? [];
+  let verdicts = withoutStarved(
+    withoutLostEndpoints(await check(given, budget), history, trace),
+    history,
+    trace,
+  );
   if (given.run !== undefined) verdicts = withoutExited(verdicts, given.run);
   if (model !== undefined) {
     const under = async (other: Partial<Conventions>): Promise<Verdict> => {

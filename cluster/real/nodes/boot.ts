@@ -17,7 +17,7 @@ import {
   Setups,
 } from "../../services/boot.ts";
 import { JOIN_PAUSE } from "../../services/layout.ts";
-import { Mistakes, thrownAtOnce } from "../../services/mistakes.ts";
+import { Mistakes, noticingHaste } from "../../services/mistakes.ts";
 import type { RealSystem } from "../../services/program.ts";
 import { portsAt, type Service } from "../../services/services.ts";
 import { listensOnlyOnLoopback, openPortsOf } from "./listeners.ts";
@@ -114,21 +114,6 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
     await Promise.race([inOrder(services, steps), failed]);
   } finally {
     cancel();
-  }
-}
-
-/** Notes the error of an attempt that fails before the event loop has turned, and so before any reply. */
-async function noticingHaste(attempt: () => Promise<unknown>): Promise<void> {
-  let hasWaited = false;
-  queueMicrotask(() =>
-    process.nextTick(() => {
-      hasWaited = true;
-    }),
-  );
-  try {
-    await attempt();
-  } catch (error) {
-    throw hasWaited ? error : thrownAtOnce(error);
   }
 }
 

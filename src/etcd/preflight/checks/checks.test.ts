@@ -68,6 +68,13 @@ cases(topology, { ...cluster(3), silent: [], strangers: [], peerPorts: [] }, [
   ["reachable fail, members not-checked", { nodes: cluster(2).nodes, silent: [silent] }],
 ]);
 
+it("does not take the addresses of voters for machines", () => {
+  const findings = topology.evaluate({ ...cluster(3), silent: [], strangers: [], peerPorts: [] });
+  const { figure } = findings.find(({ subject }) => subject === "hosts");
+  expect(figure).toMatch(/3 addresses/);
+  expect(figure).not.toMatch(/3 (hosts|machines)/);
+});
+
 const node = { name: "n1", read: { revision: 9 }, alarms: [], dbBytes: 1e6, usedBytes: 1e6, quotaBytes: 1e9 };
 const state = { name: "n1", revision: 9, hash: { value: 7, covers: "0 to 9" } };
 const second = (changes) => ({ nodes: [node, { ...node, name: "n2", ...changes }] });

@@ -84,7 +84,9 @@ function hosts(voters: readonly Member[]): Finding[] {
   const all = urls.map((url) => url.replace(/^\w+:\/\/|:\d+\/?$/g, ""));
   const count = (host: string) => all.filter((other) => other === host).length;
   const critical = all.find((host) => voters.length - count(host) < majority(voters.length));
-  if (critical === undefined) return [pass("hosts", `voters on ${distinct(all).length} hosts`)];
+  // etcd reports no machine of a member, and pods or containers of one machine have an address each.
+  const spread = `voters have ${distinct(all).length} addresses; etcd does not say whether those are separate machines`;
+  if (critical === undefined) return [pass("hosts", spread)];
   const figure = `${count(critical)} of ${voters.length} voters are on ${critical}: losing it loses the quorum`;
   return [warn("hosts", figure, "put each voter on its own machine, in its own failure domain")];
 }

@@ -1,0 +1,136 @@
+/**
+ * Traces when an endpoint is lost and when it is back, for `core/runner/lost-endpoints.ts`. An endpoint is examined only
+ * after a request to its node has failed, since servers log the connections that send nothing.
+ */
+import { lookup } from "node:dns/promises";
+import type { Nanos, NodeId, Op, Process } from "../../core/history/op.ts";
+import { ENDPOINT_BACK, ENDPOINT_LOST } from "../../core/runner/lost-endpoints.ts";
+import { SECOND, seconds } from "../../core/runtime/runtime.ts";
+import { wait } from "../../core/runtime/wait.ts";
+import { isPlain, symptomOf as symptomOfError } from "../../core/timeline/symptoms.ts";
+import type { RealRuntime } from "../real/runtime.ts";
+import type { Attached } from "./attachment.ts";
+import { adviceOnLoss, FOR_KUBERNETES, type Obstacle, obstacleAt, symptomOf } from "./obstacles.ts";
+import { shown, type Target } from "./targets.ts";
+
+/** A node is not examined again so soon, nor for an unclear error so soon after a success. */
+const RECENT: Nanos = SECOND;
+/** The pause between two examinations of a lost endpoint. */
+const PAUSE: Nanos = SECOND / 4;
+export const CONNECT_MS = 2_000;
+/** A message gives the lengths of so many earlier losses. */
+const SHOWN = 5;
+
+interface Watch {
+  readonly target: Target;
+  /** What its name resolved to at the start. */
+  former?: string;
+  servedAt: Nanos;
+  reachedAt: Nanos;
+  examination?: Promise<void> | undefined;
+  loss?: { readonly since: Nanos; readonly kind: Obstacle["kind"] } | undefined;
+  /** How long each earlier loss has lasted. */
+  readonly lengths: Nanos[];
+}
+
+export class Reachability {
+  readonly #watches: ReadonlyMap<NodeId, Watch>;
+  readonly #runtime: RealRuntime;
+  /** The run ends processes, and leaves it to a supervisor to start them. */
+  readonly #isSupervised: boolean;
+  /** The node of each client's latest request. */
+  readonly #asked = new Map<Process, NodeId | undefined>();
+
+  constructor(targets: ReadonlyMap<NodeId, Target>, { commands }: Attached, runtime: RealRuntime) {
+    this.#watches = new Map(
+      [...targets].map(([node, target]) => [
+        node,
+        { target, servedAt: -Infinity, reachedAt: -Infinity, lengths: [] },
+      ]),
+    );
+    this.#runtime = runtime;
+    this.#isSupervised = (commands.kill ?? commands.stop) !== undefined && commands.start === undefined;
+  }
+
+  /** Call it when every endpoint serves, and the run's clock has begun. */
+  begin(): void {
+    for (const watch of this.#watches.values())
+      lookup(watch.target.host).then(
+        ({ address }) => Object.assign(watch, { former: address }),
+        () => {},
+      );
+  }
+
+  noteEvent(event: Op): void {
+    if (event.type === "invoke") this.#asked.set(event.process, event.node);
+    const node = this.#asked.get(event.process) ?? "";
+    const watch = this.#watches.get(node);
+    if (event.type === "invoke" || watch === undefined) return;
+    if (event.type === "ok") {
+      watch.servedAt = this.#now;
+      // A server may close idle connections at once. Any other loss outlasts a success, which another node may have served.
+      if (watch.loss?.kind === "dropped") this.#reached(node, this.#now);
+    } else if (
+      isPlain(symptomOfError(event.type, event.error) ?? "unclear") ||
+      this.#now - watch.servedAt >= RECENT
+    )
+      this.noteFailure(node);
+  }
+
+  noteFailure(node: NodeId): void {
+    const watch = this.#watches.get(node);
+    if (watch !== undefined && watch.loss === undefined && this.#now - watch.reachedAt >= RECENT)
+      void this.#examine(node);
+  }
+
+  /** Resolves when the trace says which endpoints are lost at the end of the run. */
+  async settle(): Promise<undefined> {
+    await Promise.all(
+      [...this.#watches].map(async ([node, watch]) => {
+        await watch.examination;
+        if (watch.loss !== undefined) await this.#examine(node);
+      }),
+    );
+  }
+
+  get #now(): Nanos {
+    return this.#runtime.clock.monotonic();
+  }
+
+  async #examine(node: NodeId): Promise<void> {
+    const [watch, began] = [this.#watches.get(node) as Watch, this.#now];
+    watch.examination ??= obstacleAt(watch.target, CONNECT_MS).then((obstacle) => {
+      watch.examination = undefined;
+      if (obstacle === undefined) return this.#reached(node, began);
+      if (watch.reachedAt > began) return;
+      this.#lost(node, obstacle, obstacle.kind === "unanswered" ? began : this.#now);
+      void wait(this.#runtime, PAUSE).then(() => watch.loss && this.#examine(node));
+    });
+    await watch.examination;
+  }
+
+  #reached(node: NodeId, at: Nanos): void {
+    const watch = this.#watches.get(node) as Watch;
+    watch.reachedAt = Math.max(watch.reachedAt, at);
+    if (watch.loss === undefined) return;
+    watch.lengths.push(at - watch.loss.since);
+    watch.loss = undefined;
+    this.#runtime.traceAt(node, ENDPOINT_BACK, { since: at });
+  }
+
+  #lost(node: NodeId, obstacle: Obstacle, at: Nanos): void {
+    const watch = this.#watches.get(node) as Watch;
+    const { target, former, loss, lengths } = watch;
+    if (loss?.kind === obstacle.kind) return;
+    watch.loss = { since: loss?.since ?? at, kind: obstacle.kind };
+    const earlier = lengths.slice(-SHOWN).map((length) => seconds(length, 1));
+    const history =
+      earlier.length > 0 ? ` Earlier in this run, ${node} was away for ${earlier.join(", ")}.` : "";
+    const restart = this.#isSupervised
+      ? `There is no command start, so ${node} depends on its supervisor, which may back off longer after each kill, also across runs; give a command start, or raise patience.${history}`
+      : `The process may also have ended, or may start slowly; read the log of ${node}.`;
+    const advice = [adviceOnLoss(target, obstacle, former), restart, FOR_KUBERNETES].join(" ");
+    const symptom = `${shown(target)} ${symptomOf(obstacle)}`;
+    this.#runtime.traceAt(node, ENDPOINT_LOST, { since: watch.loss.since, symptom, advice });
+  }
+}
