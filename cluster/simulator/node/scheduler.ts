@@ -11,6 +11,7 @@ import { MessageChannel } from "node:worker_threads";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { realNow } from "../../cpu-time.ts";
 import type { RunVerdict, World } from "../world/world.ts";
 import { current, reinstatePatches } from "./current.ts";
 import { debugging } from "./debugger.ts";
@@ -20,8 +21,6 @@ import { detachTimers } from "./patches/timers.ts";
 import { allowStartup, nextEvent, unwatch, unwatched, watch } from "./watchdog.ts";
 
 const runMicrotasks = (process as unknown as { _tickCallback(): void })._tickCallback;
-/** Taken before the clock is patched. */
-const realNow = performance.now.bind(performance);
 const SLICE_MS = 200;
 /** The limit in real time for a slice that waits forever. */
 const TIMEOUT_MS = 600_000;
