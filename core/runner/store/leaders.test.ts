@@ -211,6 +211,34 @@ describe("after the leader was cut off", () => {
     expect(roles().flatMap(([node, , leads]) => (leads ? node : []))).toEqual(["n1", "n3"]);
   });
 
+  it("no fault is aimed at such a node, however long it goes on polling", () => {
+    const { leaders, ask, every100, write } = cutOff({ server: "n1" });
+    every100(2_000, 3_000, (at) => ask("n2", ["n3"], at));
+    write(3_000, "n2", REFUSED);
+    expect(leaders.current()).toEqual([]);
+    write(3_100, "n3");
+    leaders.record({ process: NEMESIS, type: "ok", f: "start-clock", time: 3_150 * MILLISECOND }, false);
+    every100(3_200, 6_000, (at) => ask("n2", ["n3"], at));
+    expect(leaders.current()).toEqual(["n3"]);
+    write(6_000, "n2");
+    expect(leaders.current()).toEqual(["n2"]);
+  });
+
+  it.each([
+    ["leaders", REFUSED, ["pause"]],
+    ["n2", REFUSED, ["pause"]],
+    ["one", REFUSED, []],
+    ["leaders", undefined, []],
+  ])("a pause of %s, after which the node responds with %s, is misaimed: %j", (target, error, misaimed) => {
+    const { leaders, ask, every100, write } = cutOff({ server: "n1" });
+    every100(2_000, 3_000, (at) => ask("n2", ["n3"], at));
+    expect(leaders.named()).toEqual(["n2"]);
+    const pause = { process: NEMESIS, f: "start-pause", value: { target }, time: 3_000 * MILLISECOND };
+    leaders.record({ ...pause, type: "invoke" }, false);
+    write(4_000, "n2", error);
+    expect(leaders.misaimedFaults).toEqual(misaimed);
+  });
+
   it("the first write dates the takeover, once the other node is seen to refuse", () => {
     const { leaders, write, roles } = cutOff();
     write(2_000, "n3");
@@ -262,6 +290,29 @@ it("a follower's write leaves a leader alone that has taken part in it", () => {
   ask("n2", ["n1"], 1_001);
   leaders.record({ ...write, type: "ok", time: 1_010 * MILLISECOND }, true);
   expect(leaders.current()).toEqual(["n1"]);
+});
+
+describe("a node that polls both of its peers", () => {
+  it("does not replace a leader that nothing has disturbed", () => {
+    const { leaders, ask, every100 } = cluster({ server: "n1" });
+    every100(0, 2_000, (at) => ask("n2", ["n1", "n3"], at));
+    expect(leaders.current()).toEqual(["n1"]);
+  });
+
+  it.each([
+    ["refuses", ["PUT /a: 503"]],
+    ["redirects", [undefined, "n1"]],
+  ])("does not lead if it %s, while a peer serves", (_, response) => {
+    const { leaders, ask, every100, write, roles } = cluster();
+    every100(0, 2_000, (at) => ask("n2", ["n1", "n3"], at));
+    for (const at of [2_000, 2_200]) {
+      write(at, "n2", ...response);
+      ask("n2", ["n1", "n3"], at + 100);
+      write(at + 100, "n1");
+      expect(leaders.current()).not.toContain("n2");
+    }
+    expect(roles().map(([node]) => node)).not.toContain("n2");
+  });
 });
 
 it("the node that served alone at the boot leads before any operation", () => {

@@ -4,6 +4,8 @@
  * checker convicts by it.
  */
 import type { Cluster, ClusterEvent, Delivery } from "../../cluster.ts";
+import { faultCall } from "../../history/fault-call.ts";
+import { fields } from "../../history/fault-spans.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op, type Process } from "../../history/op.ts";
 import type { Plan } from "../../plan.ts";
 import { isResponse } from "../../result/error-kinds.ts";
@@ -26,9 +28,23 @@ interface Leadership {
   diedAt?: Nanos;
   /** Whether it has a successor, and is known to have stepped down. */
   isOver?: boolean;
-  /** Whether it has served a read, or the store a write under it. False if it has only refused them. */
+  /** Whether the node has served a read or a write. False if it has only refused them. */
   readonly serves: { reads?: boolean; writes?: boolean };
+  /** Whether another node has acknowledged a write under it, as a follower does that forwards requests. */
+  hasFollowerServed?: boolean;
+  /** Whether a fault or a script has been told that the node leads. */
+  wasNamed?: boolean;
+  /** The faults that were aimed at it. */
+  readonly faults: Set<string>;
 }
+
+/** A follower that polls its leader seems to send heartbeats, but turns its clients away. */
+function onlyRefuses({ serves }: Leadership): boolean {
+  return (serves.writes ?? serves.reads) === false;
+}
+
+/** Matches the targets and the shapes of partitions that name the leader. */
+const AT_LEADER = /(^|:)(leaders|isolate-leader)$/;
 
 type Sources = Pick<StoreTraits, "boot"> & {
   isDead(node: NodeId): boolean;
@@ -52,6 +68,8 @@ export class InferredLeaders {
   #writer: NodeId | undefined;
   readonly #refusing = new Set<NodeId>();
   #hasRefused = false;
+  /** When a fault last started or ended. */
+  #disturbedAt: Nanos = -Infinity;
   /** When each node first acknowledged a write without the last leader. If it turns out to lead, it did by then. */
   readonly #firstWrites = new Map<NodeId, Nanos>();
 
@@ -67,26 +85,40 @@ export class InferredLeaders {
     const isDead = (node: NodeId): boolean => cluster.can.processes?.state(node) === "dead";
     const leaders = new InferredLeaders(cluster.nodes, { boot, isDead, converges });
     cluster.onMessage?.((delivery) => leaders.hear(delivery));
-    if (cluster.search !== undefined && !hasLeads) cluster.search.inferred = () => leaders.current();
+    if (cluster.search !== undefined && !hasLeads) cluster.search.inferred = () => leaders.named();
     return leaders;
   }
 
   /** The last node that was seen to lead. */
   get leader(): NodeId | undefined {
     if (this.#isLeaderless) return undefined;
-    return this.#leaderships.at(-1)?.node ?? this.#sources.boot.server;
+    return this.#leaderships.findLast((each) => !onlyRefuses(each))?.node ?? this.#sources.boot.server;
   }
 
-  /** That node, unless it has died since, or the others have served a write without it. */
+  /** That node, unless it has died since, has a successor, or the others have served a write without it. */
   current(): NodeId[] {
-    const { leader } = this;
-    return leader === undefined || this.#lost !== undefined || this.#sources.isDead(leader) ? [] : [leader];
+    const [{ leader }, last] = [this, this.#leaderships.at(-1)];
+    if (leader === undefined || (last !== undefined && onlyRefuses(last))) return [];
+    return this.#lost !== undefined || this.#sources.isDead(leader) ? [] : [leader];
+  }
+
+  /** The same, for a fault or a script that may go on to hit the node. */
+  named(): NodeId[] {
+    const [nodes, last] = [this.current(), this.#leaderships.at(-1)];
+    if (last !== undefined && nodes.length > 0) last.wasNamed = true;
+    return nodes;
+  }
+
+  /** The faults that were aimed at the leader, and hit a node that turned out to serve nothing. */
+  get misaimedFaults(): string[] {
+    return [...new Set(this.#leaderships.filter(onlyRefuses).flatMap(({ faults }) => [...faults]))];
   }
 
   hear(delivery: Delivery): void {
     const since = this.#heartbeats.hear(delivery);
     if (since === undefined) return;
     this.#hasHeartbeats = true;
+    if (this.#isKnownToFollow(delivery.from)) return;
     this.#elect(delivery.from, since, delivery.sentAt);
     this.#stepDown(delivery.to);
   }
@@ -94,9 +126,7 @@ export class InferredLeaders {
   record(event: Op, isWrite: boolean): void {
     const { process, type, node, time } = event;
     this.#update(time);
-    // Nodes that fail because of a fault are no followers.
-    if (process === NEMESIS) this.#writer = undefined;
-    if (process === NEMESIS) this.#owners.recordFault(event);
+    if (process === NEMESIS) this.#recordFault(event);
     if (node === undefined) return;
     if (type === "invoke") return void this.#invoked.set(process, event);
     const { node: asked = node, time: invoked } = this.#invoked.get(process) ?? event;
@@ -104,8 +134,10 @@ export class InferredLeaders {
     if (asked !== node) this.#refuses(asked);
     if (type !== "ok" && isResponse(event)) this.#refuses(node, invoked);
     const last = this.#leaderships.at(-1);
-    if (last?.node === node && (type === "ok" || (invoked >= last.knownAt && isResponse(event))))
-      last.serves[isWrite ? "writes" : "reads"] ||= type === "ok";
+    if (last?.node === node && type === "ok") last.serves[isWrite ? "writes" : "reads"] = true;
+    const isRefused = asked !== node || (type !== "ok" && isResponse(event));
+    if (last?.node === asked && isRefused && this.#shouldServe(last, invoked))
+      last.serves[isWrite ? "writes" : "reads"] ??= false;
     if (type !== "ok") return void this.#owners.recordFailure();
     this.#serves(node, invoked, time);
     if (!isWrite) return;
@@ -113,8 +145,8 @@ export class InferredLeaders {
     this.#masters.recordWrite(asked, node, !this.#hasTakenPart(node, invoked), this.#owners.isCalm);
     this.#acknowledges(node, invoked, time, asked !== node);
     const under = this.#leaderships.at(-1);
-    if (under && (under.node === node || (invoked >= under.knownAt && this.#lost === undefined)))
-      under.serves.writes = true;
+    if (under?.node === node) under.serves.writes = true;
+    else if (under && invoked >= under.knownAt && this.#lost === undefined) under.hasFollowerServed = true;
   }
 
   /** The trace with the leaderships as changes of role, unless the logs or the nodes have told who leads. */
@@ -123,20 +155,64 @@ export class InferredLeaders {
       ({ kind, detail }) => kind === "role" || kind === "seen-leading" || detail.event === "become-leader",
     );
     if (isTold || this.#isLeaderless || this.#leaderships.length === 0) return trace;
-    const roles = this.#leaderships.flatMap(({ node, from, seenAt, serves }, i) => {
-      // A follower that polls its leader seems to send heartbeats, but turns its clients away.
-      const isOfBoot = i === 0 && node === this.#sources.boot.server;
-      if (!isOfBoot && (serves.writes ?? serves.reads) === false) return [];
+    const roles = this.#leaderships.flatMap((leadership, i) => {
+      if (onlyRefuses(leadership)) return [];
+      const { node, from, seenAt } = leadership;
       const next = this.#leaderships[i + 1];
       return [roleAt(from, node, true), ...(next ? [roleAt(Math.max(seenAt, next.from), node, false)] : [])];
     });
     return [...trace, ...roles].sort((a, b) => a.time - b.time);
   }
 
+  #recordFault(event: Op): void {
+    // Nodes that fail because of a fault are no followers.
+    this.#writer = undefined;
+    this.#disturbedAt = event.time;
+    this.#owners.recordFault(event);
+    const [last, { verb, fault }] = [this.#leaderships.at(-1), faultCall(event.f)];
+    if (last === undefined || verb !== "start" || event.type !== "invoke" || this.current().length === 0)
+      return;
+    const { target, shape } = fields(event.value ?? null);
+    const aim = String(target ?? shape ?? event.value);
+    // A script has replaced the role with the node.
+    if (AT_LEADER.test(aim) || (last.wasNamed && aim.split("|")[0] === last.node)) last.faults.add(fault);
+  }
+
+  /** Whether only the leader is known to serve requests. */
+  get #servesAlone(): boolean {
+    return this.followersRefuse || this.#sources.boot.server !== undefined;
+  }
+
   /** Followers that refuse requests show a leader, whoever else has accepted a write. */
   get #isLeaderless(): boolean {
-    const hasFollowers = this.followersRefuse || this.#sources.boot.server !== undefined;
-    return this.#owners.areSeveral || (this.#masters.areSeveral && !hasFollowers);
+    return this.#owners.areSeveral || (this.#masters.areSeveral && !this.#servesAlone);
+  }
+
+  /** Whether its refusal of a request counts against it. A leader that has served through followers may lose them later. */
+  #shouldServe({ knownAt, hasFollowerServed }: Leadership, invoked: Nanos): boolean {
+    return (
+      invoked >= knownAt && !(hasFollowerServed && (this.#writer === undefined || this.#lost !== undefined))
+    );
+  }
+
+  /**
+   * Whether the node's steady messages are no heartbeats. If followers refuse, a node whose messages have misled once has
+   * to serve a write in order to lead. So has a node that would replace a leader which nothing has disturbed.
+   */
+  #isKnownToFollow(node: NodeId): boolean {
+    const [own, last] = [this.#replaced(node), this.#leaderships.at(-1)];
+    if (!this.#servesAlone || node === this.#lastNode) return false;
+    if (own !== undefined && onlyRefuses(own)) return true;
+    const hasServedSince = this.#writer === this.#lastNode || this.#disturbedAt === -Infinity;
+    const isUndisturbed = hasServedSince && this.#owners.isCalm && this.current().length > 0;
+    return (
+      isUndisturbed && (last === undefined || (last.serves.writes === true && !this.#refusing.has(last.node)))
+    );
+  }
+
+  /** The last node that was taken for the leader, even if it has only refused requests. */
+  get #lastNode(): NodeId | undefined {
+    return this.#leaderships.at(-1)?.node ?? this.#sources.boot.server;
   }
 
   /** The last leader, if it is known to lead no more. */
@@ -173,7 +249,7 @@ export class InferredLeaders {
   #serves(node: NodeId, invoked: Nanos, time: Nanos): void {
     const own = this.#replaced(node);
     if (own === undefined || own.isOver) return;
-    if (this.#heartbeats.hasArrived(this.leader as NodeId, node, invoked)) own.isOver = true;
+    if (this.#heartbeats.hasArrived(this.#lastNode as NodeId, node, invoked)) own.isOver = true;
     else if (this.#hasRefused || this.#sources.boot.server !== undefined) own.seenAt = time;
   }
 
@@ -191,9 +267,11 @@ export class InferredLeaders {
       this.#writer === node && this.#refusing.size > 0 && 2 * away.size >= this.#nodes.length;
     if (this.#writer !== node) this.#refusing.clear();
     this.#writer = node;
-    const servesAlone = this.followersRefuse || this.#sources.boot.server !== undefined;
     // A follower would have refused the write when it arrived.
-    if (isNews && (servesAlone || (wasRedirected && this.current().length === 0))) {
+    if (isNews && (this.#servesAlone || (wasRedirected && this.current().length === 0))) {
+      // Another node serves, although no fault has given this one a reason to step down.
+      const isUndisturbed = last !== undefined && this.#owners.isCalm && this.#disturbedAt < last.knownAt;
+      if (isUndisturbed && last.node !== node && !last.serves.reads) last.serves.writes ??= false;
       const began =
         last && last.node !== node ? this.#heartbeats.beganToLead(node, last.node, invoked) : Infinity;
       this.#elect(node, Math.min(began, wasRedirected ? time : invoked), time);
@@ -223,7 +301,9 @@ export class InferredLeaders {
     const earliest = Math.max(last?.seenAt ?? 0, own?.diedAt ?? own?.seenAt ?? 0);
     if (last !== undefined && last.node !== node) this.#heartbeats.forget(last.node);
     const from = Math.max(start, earliest);
-    this.#leaderships.push({ node, from, earliest, knownAt: time, seenAt: Math.max(from, time), serves: {} });
+    const isOfBoot = last === undefined && node === this.#sources.boot.server;
+    const [seenAt, serves] = [Math.max(from, time), isOfBoot ? { writes: true } : {}];
+    this.#leaderships.push({ node, from, earliest, knownAt: time, seenAt, serves, faults: new Set() });
   }
 
   #stepDown(node: NodeId): void {
@@ -233,7 +313,7 @@ export class InferredLeaders {
 
   /** The node's last leadership, if that has a successor. */
   #replaced(node: NodeId): Leadership | undefined {
-    return node === this.leader ? undefined : this.#leaderships.findLast((each) => each.node === node);
+    return node === this.#lastNode ? undefined : this.#leaderships.findLast((each) => each.node === node);
   }
 }
 

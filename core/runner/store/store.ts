@@ -16,6 +16,7 @@ import type { Probe } from "../../workload.ts";
 import type { StoreTraits, Test } from "../interfaces.ts";
 import { rosterOf } from "../members.ts";
 import { whyNoMinority } from "../minority.ts";
+import { SOME_INJECTIONS } from "../run-scope.ts";
 import { AnyNode, type Caller } from "../serving.ts";
 import { aimsAtLeaders, type InferredLeaders } from "./leaders.ts";
 import { byError } from "./readiness.ts";
@@ -184,7 +185,12 @@ export class Store {
   }
 
   omissions(history: History): Omissions {
-    return { notCompared: this.#undeclaredRefusals(history) };
+    const notTried = this.leaders.misaimedFaults.map((fault) => ({
+      what: SOME_INJECTIONS + fault,
+      why: "the node that was taken for the leader only refused requests",
+      remedy: "Give the system a function `leads` that is true for its leader.",
+    }));
+    return { notCompared: this.#undeclaredRefusals(history), ...(notTried.length > 0 && { notTried }) };
   }
 
   /** Offers the declaration that makes a follower's refusal a definite failure. */
