@@ -43,11 +43,19 @@ describe("an outage", () => {
       .steps.map(({ text }) => text)
       .join(" ");
 
+  const candidacies = nineTimes((term) => event(term, "n1", "become-candidate", { term }));
+  const firstTerm = [true, false].map((leads, i) => event(i / 2, "n2", "role", { leads, term: 1 }));
+
   it.each([
-    [
-      "9 elections have no winner: only n1 stands",
-      { trace: nineTimes((term) => event(term, "n1", "become-candidate", { term })) },
-    ],
+    ["never says who leads", []],
+    ["names its leaders without a term", [event(0, "n2", "logged", { event: "become-leader" })]],
+    ["is only probed", [event(0, "n2", "seen-leading", { term: 1 })]],
+  ])("claims no election without a winner if the store %s", (_, trace) => {
+    expect(told({ trace: [...trace, ...candidacies] })).not.toContain("no winner");
+  });
+
+  it.each([
+    ["9 elections have no winner: only n1 stands", { trace: [...firstTerm, ...candidacies] }],
     [
       "A leader is elected 9 times",
       { trace: nineTimes((term) => event(term, "n1", "role", { leads: true, term })) },

@@ -92,6 +92,10 @@ function elections(incident: Incident<Recording>): Row[] {
     return [
       row(`A leader is elected ${won.length} times.`, won[0].node, won[0].from, `${won.length} leaders`),
     ];
+  // A store that has never named a winner with its term may win its elections in silence, and probes miss brief terms.
+  const wonTerms = new Set(incident.run.trace.filter(isVictory).map(({ detail }) => detail.term));
+  if (wonTerms.size === 0) return [];
+  for (const { term } of scene.leaderships) wonTerms.add(term);
   // A node that is cut off stands in vain in any cluster.
   const isLed = (time: Nanos): boolean =>
     scene.leaderships.some((each) => each.from <= time && time < each.until && !isCutOff(each.node, time));
@@ -103,14 +107,18 @@ function elections(incident: Incident<Recording>): Row[] {
         2 * span.cut.filter(([sender]) => sender === node).length >= scene.nodes.length,
     );
   const lost = eventsOf(incident, "become-candidate").filter(
-    ({ node, time, detail }) =>
-      !isLed(time) && !isCutOff(node, time) && !scene.leaderships.some(({ term }) => term === detail.term),
+    ({ node, time, detail }) => !isLed(time) && !isCutOff(node, time) && !wonTerms.has(detail.term),
   );
   const { size } = new Set(lost.map(({ detail }) => detail.term));
   const candidates = [...new Set(lost.map(({ node }) => node))].sort();
   if (lost[0] === undefined || size < LEAST_REPEATS) return [];
   const who = candidates.length > 1 ? `${listed(candidates)} stand` : `only ${candidates[0]} stands`;
   return [row(`${size} elections have no winner: ${who}.`, lost[0].node, lost[0].time, `${size} elections`)];
+}
+
+function isVictory({ kind, detail }: Recording["trace"][number]): boolean {
+  const leads = [kind, detail.event].includes("become-leader") || (kind === "role" && detail.leads === true);
+  return leads && Number(detail.term) > 0;
 }
 
 function snapshots(incident: Incident<Recording>): Row[] {
