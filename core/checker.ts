@@ -117,6 +117,8 @@ export interface Verdict {
   readonly notCompared?: readonly Omission[];
   /** The evidence that a fault or an unknown outcome has excused, by guarantee. */
   readonly excused?: readonly Excused[];
+  /** The rules or guarantees that the checker has checked in this run, by the names that `notCompared` has for them in other runs. */
+  readonly parts?: readonly string[];
   /** Further data for the report: counts, distributions, verdicts by key. */
   readonly evidence?: Json;
 }

@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Verdict } from "./checker.ts";
 import { scopeOfFaults, scopeOfUnsuccessful, scopeOfVerdicts } from "./runner/run-scope.ts";
@@ -42,4 +43,27 @@ it("lists an operation that ran in some run as unsuccessful, with its refusal", 
   const errors = ["", "timed out", "POST /pay: 403", "timed out"];
   const merged = mergeScopes(errors.map((error) => scopeOfUnsuccessful({ "POST /pay": error })));
   expect(merged).toMatchObject({ notCompared: [{ what: "POST /pay", detail: "HTTP 403" }], notTried: [] });
+});
+
+it("lists nothing as both checked and left out, however the runs differ", () => {
+  const [checker, part] = [fc.constantFrom("set", "raft"), fc.constantFrom("votes", "logs")];
+  const why = fc.constantFrom("unread", "undecided");
+  const omission = fc.oneof(
+    fc.record({ kind: fc.constant("checker"), what: fc.oneof(checker, part), why }),
+    fc.record({ what: part, why }),
+  );
+  const check = { kind: fc.constant("checker"), what: checker, count: fc.nat(2), parts: fc.array(part) };
+  const run = fc.oneof(
+    ...Object.entries({ checked: fc.record(check), notCompared: omission, notTried: omission }).map(
+      ([field, item]) => fc.record({ [field]: fc.array(item, { maxLength: 2 }) }),
+    ),
+  );
+  const law = fc.property(fc.array(run), (runs) => {
+    for (const merged of [mergeScopes(runs), runs.reduce((a, b) => mergeScopes([a, b]), mergeScopes([]))]) {
+      const checked = merged.checked.flatMap(({ what, parts }) => [what, ...parts]);
+      const omitted = [...merged.notCompared, ...merged.notTried].map(({ what }) => what);
+      expect(omitted.filter((what) => checked.includes(what))).toEqual([]);
+    }
+  });
+  fc.assert(law, { seed: 1, numRuns: 300 });
 });

@@ -48,7 +48,7 @@ export interface Checked {
   readonly unit?: "injections";
   /** For a checker that can check several guarantees, such as levels of isolation: those that it has checked. */
   readonly guarantees?: readonly string[];
-  /** For a checker that counts its excuses: the guarantees whose evidence it has mostly checked. */
+  /** For a checker whose guarantees or rules may go unchecked one by one: the ones that it has checked. */
   readonly parts?: readonly string[];
   readonly kind: "checker" | "operation" | "fault" | "case";
 }
@@ -92,7 +92,10 @@ export function reasonAgainstPass({ what, why, remark, detail, remedy }: Omissio
   return remedy === undefined ? reason : `${reason}. ${remedy.replace(/\.$/, "")}`;
 }
 
-/** Joins the parts of one scope, or the scopes of several runs. Counts add up, and each omission is listed once. */
+/**
+ * Joins the parts of one scope, or the scopes of several runs. Counts add up, each omission is listed once, and nothing
+ * that one scope has checked is listed as wholly left out.
+ */
 export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Scope {
   const checked = new Map<string, Checked>();
   for (const each of scopes.flatMap((scope) => scope?.checked ?? [])) {
@@ -103,9 +106,15 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
     parts.map((part) => `${kind} ${part}`),
   );
   const listed = new Set([...checked.keys(), ...parts]);
+  const omissionsOf = (scope: Partial<Scope> | undefined, part: keyof Omissions): Omission[] =>
+    (scope?.[part] ?? []).map((each) =>
+      each.kind === undefined && isPartOf(checked.values(), each) && !isPartOf(scope?.checked ?? [], each)
+        ? { ...each, what: `${each.what} in some runs` }
+        : each,
+    );
   const remaining = (part: keyof Omissions): Omission[] => {
     const kept = new Map<string, Omission>();
-    for (const each of scopes.flatMap((scope) => scope?.[part] ?? [])) {
+    for (const each of scopes.flatMap((scope) => omissionsOf(scope, part))) {
       const key = each.kind === undefined ? `${part} ${each.why}\n${each.what}` : `${each.kind} ${each.what}`;
       const known = kept.get(key);
       if (!listed.has(key) && (known === undefined || tellsMore(each, known))) kept.set(key, each);
@@ -116,6 +125,11 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
   // What ran in one run was tried, whatever the others say.
   const notCompared = remaining("notCompared");
   return { checked: [...checked.values()], notCompared, notTried: remaining("notTried") };
+}
+
+function isPartOf(checked: Iterable<Checked>, { what }: Omission): boolean {
+  for (const { parts } of checked) if (parts?.includes(what)) return true;
+  return false;
 }
 
 function sumOf(known: Checked | undefined, more: Checked): Checked {

@@ -120,6 +120,7 @@ export const VerdictSchema = schemaOf<Verdict>()({
   anomalies: z.array(AnomalySchema).readonly(),
   notCompared: z.array(OmissionSchema).readonly().exactOptional(),
   excused: z.array(ExcusedSchema).readonly().exactOptional(),
+  parts: z.array(z.string()).readonly().exactOptional(),
   evidence: AnyJson.exactOptional(),
 });
 

@@ -62,7 +62,8 @@ export function scopeOfVerdicts(verdicts: readonly Verdict[]): Scope {
 
 function scopeOfVerdict(verdict: Verdict): Partial<Scope> {
   const { checker: what, guarantee, validity, reason, checked } = verdict;
-  const { checked: parts, omitted } = partsOf(verdict);
+  const { checked: unexcused, omitted } = partsOf(verdict);
+  const parts = [...unexcused, ...(verdict.parts ?? [])];
   const notCompared = [...omitted, ...(verdict.notCompared ?? [])];
   const count = validity === "invalid" ? Math.max(1, checked) : checked;
   if (validity !== "unknown" && count > 0) {

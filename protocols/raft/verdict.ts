@@ -113,7 +113,15 @@ export function verdictOf(observed: Observed): Verdict | Omission {
         ? "after a removal, the fewest members count"
         : "some nodes took part in no election",
     });
-  const common = { checker, checked, evidence: ON_WIRE, ...(notCompared.length > 0 && { notCompared }) };
+  const rules = Object.values(RULES).map(({ rule }) => rule);
+  const parts = [ALL_RULES, ...rules.filter((rule) => notCompared.every(({ what }) => what !== rule))];
+  const common = {
+    checker,
+    checked,
+    parts,
+    evidence: ON_WIRE,
+    ...(notCompared.length > 0 && { notCompared }),
+  };
   return anomaly === undefined
     ? { ...common, validity: "valid", reason: `${checked} messages keep Raft's rules`, anomalies: [] }
     : {
