@@ -48,10 +48,10 @@ async function counted(
   const advance = (time: number) => {
     while (requests.length > 0 && requests.at(-1)!.time <= time) record(requests.pop()!);
   };
-  let bites = 0;
+  let starts = 0;
   const inner = {
-    invoke: async (f: string, value: object) => (f.startsWith("start") ? ++bites && value : { bites: 1 }),
-    bites: () => bites,
+    invoke: async (f: string, value: object) => (f.startsWith("start") ? ++starts && value : { bites: 1 }),
+    bites: () => starts,
   };
   const injector = confirmed({ open: () => inner } as never, { commands: [name], effect }).open(
     { nodes: NODES, can: {} } as never,

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { withAlias } from "../../core/cluster/abilities.ts";
 import type { Cluster, Links } from "../../core/cluster.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
@@ -158,7 +159,7 @@ describe("flapping", () => {
 });
 
 it("records both sides of a zone's partition, and counts only what the links have dropped", async () => {
-  const links = { spoil: async () => ({ heal: async () => ({ dropped: 0 }) }) };
+  const links = withAlias({ inject: async () => ({ heal: async () => ({ dropped: 0 }) }) });
   const services = [
     { name: "store", nodes: ["store-1", "store-2"], dependsOn: [] },
     { name: "api", nodes: ["api-1"], dependsOn: ["store"] },

@@ -15,7 +15,7 @@ import { ZONE } from "../targets.ts";
 interface Zoned {
   /** The replicated services that others call, and that keep their own state. */
   readonly stores: readonly ServiceNodes[];
-  /** The services that use a store, directly or through other services. Those with several nodes come first. */
+  /** The services that use a store, directly or through other services. Services with several nodes come first. */
   readonly callers: readonly ServiceNodes[];
 }
 

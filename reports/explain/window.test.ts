@@ -108,7 +108,7 @@ describe("a lost element", () => {
       ...added,
       ["invoke", "ok"].map((type) => `3s nemesis ${type} start-restart {}`),
       op(5, "n1", "read", null, [1, 2]),
-      ["8s nemesis invoke heal-restart {}", '8s nemesis ok heal-restart {"struck":["n1"],"bites":3}'],
+      ["8s nemesis invoke heal-restart {}", '8s nemesis ok heal-restart {"struck":["n1"]}'],
       ...gone,
     ];
     const trace = [

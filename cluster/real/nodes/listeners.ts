@@ -7,7 +7,7 @@ const LOOPBACK = /^(?:0100007F|0{24}01000000)$/;
 /** A line of /proc/net/tcp for a socket that listens: its address, its port and its inode. */
 const LISTENER = /: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/g;
 
-/** Those of the sockets that `counts` accepts by their inode. */
+/** The ports of the listening sockets whose inodes `counts` accepts. */
 function portsSeenBy(pid: number, counts: (inode: string) => boolean): OpenPort[] {
   const tables = ["tcp", "tcp6"].map((name) => textOf(`/proc/${pid}/net/${name}`)).join("");
   const ports = new Map<number, boolean>();

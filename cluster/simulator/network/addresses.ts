@@ -257,7 +257,7 @@ export class Addresses {
     this.#owners.set(port, owners.set(host, (owners.get(host) ?? new Set<string>()).add(address)));
   }
 
-  /** The TCP ports at which clients can reach the host now, in ascending order. Those that Linux has chosen are left out. */
+  /** The TCP ports at which clients can reach the host now, in ascending order. Ports that Linux has chosen are left out. */
   listening(host: string): Listening[] {
     return this.openPorts(host)
       .filter(({ port, isOnlyOnLocalhost }) => !isOnlyOnLocalhost && !this.isEphemeral(host, port))

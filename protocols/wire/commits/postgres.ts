@@ -124,7 +124,7 @@ class SplitBatch implements Split {
     const type = typeOf(frame);
     if (this.#closes !== undefined && "3C".includes(type)) this.isOver = type === "3" && --this.#closes === 0;
     else if (type === "D" && frame.includes(`${PROBE} `)) {
-      // Those are the replies to the probe's Close, Parse and Bind.
+      // The last three frames are the replies to the probe's Close, Parse and Bind.
       this.#reply.splice(-3);
       this.#closes = 2;
       this.isVoid = !this.#hasRows && !frame.includes(`${PROBE} true`);

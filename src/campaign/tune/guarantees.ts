@@ -52,7 +52,7 @@ export function withCommonGuarantees(scope: Scope, study: Study, measured: reado
   return { ...scope, checked };
 }
 
-/** A sentence for each configuration that gives up a guarantee, or was not checked for one. Those that may be chosen come first. */
+/** A sentence for each configuration that gives up a guarantee, or was not checked for one. The configurations that may be chosen come first. */
 export function weakerGuaranteesIn(
   study: Study,
   measured: readonly Measurement[],
