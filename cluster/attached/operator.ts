@@ -5,6 +5,7 @@ import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { replicaNumber } from "../../core/plan/services.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import { firstResponse, snapshotEvidence } from "../services/admin/requests.ts";
+import { UnansweredRemovals } from "../services/admin/unanswered-removals.ts";
 import type { NamedMember, OperatorRequests } from "../services/program.ts";
 import type { AttachedSystem } from "./definition.ts";
 
@@ -52,6 +53,7 @@ export class Operator {
   readonly #cluster: Operated;
   /** The nodes of removals without an acknowledgement, which may take effect even after an addition. */
   readonly #doubtful = new Set<NodeId>();
+  readonly #unanswered = new UnansweredRemovals();
   #removals: Promise<unknown> = Promise.resolve();
   #restored: Promise<void> | undefined;
 
@@ -110,18 +112,23 @@ export class Operator {
     await this.#cluster.accepts(node).catch(() => {
       throw new Error(`${node} is down, so it cannot be added; a removed node has to keep running`);
     });
-    const effect = await this.#send("add", node, on);
+    await this.#send("add", node, on);
+    const added = this.#unanswered.added(node);
+    if (added.mayLeave) this.#doubtful.add(node);
     this.absent.delete(node);
     await this.#cluster.noteAbsent([...this.absent]);
-    return effect;
+    return added;
   }
 
   async #send(request: "add" | "remove" | "transfer", name: NodeId, on?: NodeId): Promise<Json> {
     const { endpoint, leaders, running, send } = this.#cluster;
     const { address, port } = endpoint(name);
     const member: NamedMember = { name, id: replicaNumber(name), address, port };
-    await firstResponse(on === undefined ? [...(await leaders()), ...running()] : [on], (node) =>
-      send(node, async (context) => this.#admin[request]?.(context, member)),
+    const ask = (node: NodeId): Promise<unknown> =>
+      send(node, async (context) => this.#admin[request]?.(context, member));
+    await firstResponse(
+      on === undefined ? [...(await leaders()), ...running()] : [on],
+      request === "remove" ? this.#unanswered.watched(name, ask) : ask,
     );
     return { member: name };
   }

@@ -10,6 +10,10 @@ export type Standing = "member" | "leaving" | "removed" | "joining";
 export const MEMBER_STANDING = "member-standing";
 
 export class Roster {
+  /** The nodes that were added after a removal without a response, which may still take effect. */
+  readonly mayLeave = new Set<NodeId>();
+  /** The nodes whose last role in a script was that of the leader. */
+  readonly castAsLeaders = new Set<NodeId>();
   readonly #nodes: readonly NodeId[];
   readonly #standings = new Map<NodeId, Standing>();
 

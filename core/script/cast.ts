@@ -1,6 +1,7 @@
 /** Who has which role, and the conditions that a script waits for. */
 import type { Nanos, NodeId } from "../history/op.ts";
 import { unservedWords } from "../history/unmet.ts";
+import { rosterOf } from "../runner/members.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Probe } from "../workload.ts";
 import type { Clients } from "./clients.ts";
@@ -100,6 +101,7 @@ export class Cast {
     const replicas = others.filter((node) => !this.#scene.plan.essentialNodes?.includes(node));
     const followers = replicas.length > 0 ? replicas : others;
     if (followers.length === 0) throw new NeverHeld(`no node was left for the role ${word}`);
+    for (const node of followers) rosterOf(cluster).castAsLeaders.delete(node);
     if (word === "followers") return followers;
     return followers.toSorted((a, b) => this.#hit.indexOf(a) - this.#hit.indexOf(b)).slice(0, 1);
   }
@@ -127,6 +129,7 @@ export class Cast {
       if (isLeaderInferred && (await this.#told(except)) === undefined) await clients.writeEverywhere();
     }
     this.#leader = leader;
+    rosterOf(this.#scene.cluster).castAsLeaders.add(leader);
     return leader;
   }
 

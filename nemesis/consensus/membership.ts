@@ -4,11 +4,12 @@ import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
 import { originOf } from "../../core/cluster/views.ts";
 import type { Cluster, LinkHandle, MemberChanges } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
-import type { Fields } from "../../core/history/fault-spans.ts";
-import type { Json, NodeId } from "../../core/history/op.ts";
+import { type Fields, fields } from "../../core/history/fault-spans.ts";
+import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { MEMBER_STANDING, rosterOf, type Standing } from "../../core/runner/members.ts";
 import type { Random } from "../../core/runtime/random.ts";
-import type { Runtime } from "../../core/runtime/runtime.ts";
+import { type Runtime, SECOND } from "../../core/runtime/runtime.ts";
+import { wait } from "../../core/runtime/wait.ts";
 import { cutBetween } from "../network/partition.ts";
 import { type Damage, spanFault } from "../spans.ts";
 import { restriction } from "../targets.ts";
@@ -17,6 +18,10 @@ import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
 /** With so many voters, two can be removed and a third lost. */
 const ROOM_FOR_A_PAIR = 5;
+/** After the last heal, the requests that faults have held arrive within this time. */
+const LATE_REQUESTS: Nanos = 2 * SECOND;
+/** How often the addition is tried that follows those requests. The store may have to elect a leader first. */
+const MOST_REPETITIONS = 15;
 
 /**
  * The start removes a member, which is wiped if it can return under a new identity. The heal adds it again, as a
@@ -42,6 +47,14 @@ export const membership: Fault = spanFault({
     // A script may ask one node for a second change, which the store has to refuse or to order.
     return askedNode(value) ? change.beginRemoval() : withAbsence(cluster, () => change.beginRemoval());
   },
+  async settle(cluster, runtime) {
+    const { mayLeave } = rosterOf(cluster);
+    for (let i = 0; i < MOST_REPETITIONS && mayLeave.size > 0; i++) {
+      await wait(runtime, LATE_REQUESTS);
+      const change = new Change(cluster, {}, runtime.random, runtime);
+      for (const node of [...mayLeave]) await attempt(change.add(node));
+    }
+  },
 });
 
 /** For each cluster, the last request that a script has not waited for. */
@@ -54,6 +67,7 @@ class Change {
   readonly #value: Fields;
   readonly #random: Random;
   readonly #runtime: Runtime;
+  readonly #hasAskedLeader: boolean;
   #isAcknowledged = false;
 
   constructor(cluster: Cluster<unknown>, value: Fields, random: Random, runtime: Runtime) {
@@ -62,6 +76,7 @@ class Change {
     this.#value = value;
     this.#random = random;
     this.#runtime = runtime;
+    this.#hasAskedLeader = rosterOf(cluster).castAsLeaders.has(askedNode(value) ?? "");
   }
 
   get isAddition(): boolean {
@@ -73,7 +88,9 @@ class Change {
     if (this.#members.remove === undefined) throw new Error("the system has no admin.remove");
     const on = askedNode(value);
     const listed = on === undefined ? await this.#members.list?.() : undefined;
-    const voters = listed?.voters ?? rosterOf(cluster).members;
+    const { members, mayLeave } = rosterOf(cluster);
+    const voters =
+      listed?.voters ?? cluster.nodes.filter((node) => members.includes(node) || mayLeave.has(node));
     if (voters.length < 3 && on === undefined)
       throw new Error(`only ${voters.length} voters are left, so none can be removed`);
     const victim = random.pick((await candidatesOf(value, cluster, random)) ?? voters);
@@ -98,7 +115,7 @@ class Change {
     const out = (named ?? cluster.nodes).find((node) => !members.includes(node));
     const victim = out ?? random.pick(named ?? members.filter((node) => node !== leaders[0]));
     if (out === undefined && this.#members.remove) await attempt(this.#remove(victim));
-    const added = await this.#outcomeOf(this.#add(victim, askedNode(this.#value)));
+    const added = await this.#outcomeOf(this.add(victim, askedNode(this.#value)));
     return this.#damage({ victim, added }, victim);
   }
 
@@ -112,8 +129,8 @@ class Change {
         return { evidence: { absent: victim }, hits: Number(this.#isAcknowledged) };
       const cut = this.#value.estranged === true ? await estrange(cluster, victim) : undefined;
       try {
-        const added = isOut(victim) ? await this.#add(victim) : null;
-        if (isOut(second)) await this.#add(second);
+        const added = isOut(victim) ? await this.add(victim) : null;
+        if (second !== victim && isOut(second)) await this.add(second);
         return { evidence: { added }, hits: Number(this.#isAcknowledged) };
       } finally {
         await cut?.heal();
@@ -131,20 +148,27 @@ class Change {
 
   async #remove(node: NodeId, on?: NodeId): Promise<Json> {
     this.#note(node, "leaving");
+    rosterOf(this.#cluster).mayLeave.delete(node);
     const effect = await this.#members.remove?.(node, on);
     this.#note(node, "removed");
     return effect ?? null;
   }
 
-  async #add(node: NodeId, on?: NodeId): Promise<Json> {
-    if (rosterOf(this.#cluster).standing(node) !== "member") this.#note(node, "joining");
+  async add(node: NodeId, on?: NodeId): Promise<Json> {
+    const roster = rosterOf(this.#cluster);
+    if (roster.standing(node) !== "member") this.#note(node, "joining");
     const effect = await this.#members.add?.(node, this.#value.learner === true, on);
-    this.#note(node, "member");
+    const mayLeave = fields(effect ?? null).mayLeave === true;
+    if (mayLeave) roster.mayLeave.add(node);
+    else roster.mayLeave.delete(node);
+    this.#isAcknowledged = true;
+    // A leader puts a removal into its log instead of passing it on, so a script can go on counting on the node.
+    if (!mayLeave || this.#hasAskedLeader) this.#note(node, "member");
     return effect ?? null;
   }
 
   #note(member: NodeId, standing: Standing): void {
-    this.#isAcknowledged ||= standing === "removed" || standing === "member";
+    this.#isAcknowledged ||= standing === "removed";
     rosterOf(this.#cluster).set(member, standing);
     this.#runtime.trace(MEMBER_STANDING, { member, standing });
   }
@@ -152,6 +176,8 @@ class Change {
 
 /** Partitions a node from one that is not the leader, if the backend can cut links. */
 async function estrange(cluster: Cluster<unknown>, node: NodeId): Promise<LinkHandle | undefined> {
+  // If a late removal has taken effect, a majority may need the link.
+  if (rosterOf(cluster).mayLeave.size > 0) return undefined;
   const leaders = await cluster.leaders();
   const other = cluster.nodes.find((name) => name !== node && !leaders.includes(name));
   return other === undefined

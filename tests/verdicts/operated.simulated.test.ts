@@ -42,6 +42,29 @@ it.each<[string, string, Edit[]]>([
   });
 });
 
+it.each([
+  ["at the end", [], { code: 0 }],
+  [
+    "before the script needs that member",
+    [{ fault: "kill", target: "leader" }, { f: "write" }],
+    { code: 2, reason: "no node served a write" },
+  ],
+])("accuses no store whose forwarded removal undoes an addition %s", async (_, rest, expected) => {
+  const script = [
+    { f: "write" },
+    { fault: "partition", target: "follower", as: "cut" },
+    { fault: "membership", target: "follower", on: "cut", duration: 1 },
+    { wait: 3 },
+    { heal: "cut" },
+    { wait: 8 },
+    ...rest,
+  ];
+  const args = `run --system operated --set followers=forward --plan late.json ${QUICK}`;
+  await open()
+    .write("late.json", { script })
+    .check({ args, ...expected });
+});
+
 it("sends requests to nodes that run as Linux programs too", async () => {
   const flags = "--set linuxPrograms=operated --nodes 1 --faults snapshot --duration 4s --rate 5";
   await open().check({ args: `run --system operated ${flags} ${QUICK}`, code: 0, prints: ["snapshot x"] });

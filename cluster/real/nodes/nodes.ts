@@ -13,7 +13,13 @@ import { wait } from "../../../core/runtime/wait.ts";
 import { optionsOf } from "../../../core/system.ts";
 import { withDescendants } from "../../proc.ts";
 import type { Trace } from "../../services/admin/events.ts";
-import { failoverOf, type ManagedNode, type ManagedNodes, SPARED } from "../../services/admin/nodes.ts";
+import {
+  failoverOf,
+  type ManagedNode,
+  type ManagedNodes,
+  mayBeRemoved,
+  SPARED,
+} from "../../services/admin/nodes.ts";
 import { type Launch, launchOf } from "../../services/launch.ts";
 import type { NodeContext, Peer, RealSystem } from "../../services/program.ts";
 import { type Service, serviceAt, servicesOf } from "../../services/services.ts";
@@ -194,7 +200,7 @@ export class Nodes implements ManagedNodes {
     if (this.#stopped) throw new Error("the cluster has been stopped");
     if (own.member.state === "dead") {
       if (this.events.elected === node) this.events.elected = undefined;
-      own.log.begin(own.disk !== "sound" || own.leaving);
+      own.log.begin(own.disk !== "sound" || mayBeRemoved(own));
       own.restartedAt = this.hasReached("load") && !this.hasReached("final") ? this.now() : undefined;
     }
     const started = await this.runtime.traceEffect(node, "start", (tookEffect) => {

@@ -8,6 +8,7 @@ import { portsAt } from "../services.ts";
 import { dismiss } from "./membership.ts";
 import type { ManagedService } from "./nodes.ts";
 import { PROBE_PAUSE, type Requests, TIMEOUT } from "./requests.ts";
+import { UnansweredRemovals } from "./unanswered-removals.ts";
 
 export function namedMembers(
   nodes: ManagedService,
@@ -16,12 +17,14 @@ export function namedMembers(
 ): MemberChanges & Transfers {
   /** For each node, the only one that was asked for its last removal. */
   const asked = new Map<NodeId, NodeId | undefined>();
+  const unanswered = new UnansweredRemovals();
 
   async function send(request: "add" | "remove" | "transfer", name: NodeId, on?: NodeId): Promise<Json> {
     const [{ address }, [port]] = [nodes.get(name).spec, portsAt(nodes.service, name)];
     const member: NamedMember = { name, id: replicaNumber(name), address, port };
     const ask: Parameters<Requests["send"]>[1] = async (context) => admin[request]?.(context, member);
-    await (on === undefined ? requests.sendToAny(ask) : requests.send(on, ask));
+    const sent = request === "remove" ? unanswered.watched(name, ask) : ask;
+    await (on === undefined ? requests.sendToAny(sent) : requests.send(on, sent));
     return { member: name };
   }
 
@@ -48,6 +51,8 @@ export function namedMembers(
   /** The node runs before it is added, since the new majority may need it. */
   async function add(node: NodeId, _learner: boolean, on?: NodeId): Promise<Json> {
     const own = nodes.get(node);
+    // The node may have exited because a late removal has taken effect.
+    own.leaving ||= own.mayLeave === true && own.member.state === "dead";
     if (own.leaving && !own.vacant) await completeRemoval(node);
     if (own.vacant) {
       await own.member.kill();
@@ -64,10 +69,13 @@ export function namedMembers(
     // It may find its own removal on its disk, and exit.
     if (own.spec.founding && own.learning) nodes.excuse(node);
     await nodes.sleep(PROBE_PAUSE);
-    const effect = await send("add", node, on);
+    await send("add", node, on);
+    const added = unanswered.added(node);
     own.leaving = own.learning = false;
+    own.mayLeave = added.mayLeave === true;
+    if (own.mayLeave) nodes.excuse(node);
     own.addedAt = nodes.now();
-    return effect;
+    return added;
   }
 
   return {

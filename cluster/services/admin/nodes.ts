@@ -25,6 +25,8 @@ export interface ManagedNode {
   spec: MemberSpec;
   /** Whether its removal was requested, and so may happen or have happened. */
   leaving: boolean;
+  /** Whether it was added after a removal that got no response. That removal may still take effect. */
+  mayLeave?: boolean;
   /** Whether it was added as a learner, and is not known to have been promoted. */
   learning: boolean;
   /** When it was last added. */
@@ -33,6 +35,11 @@ export interface ManagedNode {
   vacant: boolean;
   /** Whether it can have met a disk fault: until that is healed ("faulty"), or until it gets another disk. */
   disk: "sound" | "faulty" | "corrupt";
+}
+
+/** Whether the store may remove the node at any moment, upon which the node may exit. */
+export function mayBeRemoved({ leaving, mayLeave }: ManagedNode): boolean {
+  return leaving || mayLeave === true;
 }
 
 export interface ManagedNodes {

@@ -4,7 +4,7 @@ import type { NodeId } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { SETTLING_SECONDS } from "../../../core/script/damage.ts";
 import type { Administration } from "./abilities.ts";
-import type { ManagedNodes } from "./nodes.ts";
+import { type ManagedNodes, mayBeRemoved } from "./nodes.ts";
 
 /** How often a node that has ended by itself is started again. It may have given up for lack of the others. */
 const REVIVALS = 3;
@@ -48,7 +48,9 @@ export class Caretaker {
     if (nodes.names.some((node) => (nodes.get(node).addedAt ?? settled) > settled)) return [];
     const chosen = await chooseQuorum(nodes, this.#admin.can.members);
     // A pending removal may commit at any moment, and a damaged node may refuse to start.
-    return chosen.some((node) => nodes.get(node).leaving || nodes.get(node).disk === "corrupt") ? [] : chosen;
+    return chosen.some((node) => mayBeRemoved(nodes.get(node)) || nodes.get(node).disk === "corrupt")
+      ? []
+      : chosen;
   }
 }
 
@@ -66,7 +68,7 @@ async function chooseQuorum(nodes: ManagedNodes, members: Members | undefined): 
   if (system.quorum !== "majority") return candidates;
   const shuffled = runtime.random.fork("core").shuffle(candidates);
   const gaveUp = new Set(nodes.ends.map(({ node }) => node));
-  const unfit = (node: NodeId): boolean => gaveUp.has(node) || nodes.get(node).leaving;
+  const unfit = (node: NodeId): boolean => gaveUp.has(node) || mayBeRemoved(nodes.get(node));
   const ranked = [...shuffled.filter((node) => !unfit(node)), ...shuffled.filter(unfit)];
   // Of all nodes: a member whose addition is in progress may count as a voter at any moment, and not be there yet.
   const core = new Set(ranked.slice(0, Math.floor(names.length / 2) + 1));

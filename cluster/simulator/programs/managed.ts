@@ -5,7 +5,13 @@ import type { Plan } from "../../../core/plan.ts";
 import type { Runtime } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { LoggedEvents, type Trace } from "../../services/admin/events.ts";
-import { failoverOf, type ManagedNode, type ManagedNodes, SPARED } from "../../services/admin/nodes.ts";
+import {
+  failoverOf,
+  type ManagedNode,
+  type ManagedNodes,
+  mayBeRemoved,
+  SPARED,
+} from "../../services/admin/nodes.ts";
 import { type Launch, launchOf } from "../../services/launch.ts";
 import type { Peer, RealSystem } from "../../services/program.ts";
 import { type Service, serviceAt, servicesOf } from "../../services/services.ts";
@@ -64,7 +70,7 @@ export class SimulatedNodes implements ManagedNodes {
     machines.onEvent(({ node, kind, detail }) => {
       const own = kind === "log" ? this.#nodes.get(node) : undefined;
       if (own === undefined) return;
-      if (own.leaving) this.excuse(node);
+      if (mayBeRemoved(own)) this.excuse(node);
       const { logs } = own.service.definition;
       // A fault that waits for the line must not end the kernel amid the call that writes it.
       if (logs?.events ?? logs?.role)
