@@ -3,6 +3,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import { defineSystem } from "../../systems/define.ts";
 import { etcd } from "../../systems/etcd/service.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { projectOf } from "../project/config.ts";
 import { builtins } from "../registry.ts";
 import { idleSettings, layerIn } from "./idle-settings.ts";
 
@@ -87,4 +88,12 @@ it("says that an empty group removes nothing", () => {
 it("does not warn of flags that agree with an option, or concern another", () => {
   const flags = ["--election-timeout=500", "--snapshot-count=5"];
   expect(idle({ system: "etcd", etcd: { electionMs: 500, flags } })).toEqual([]);
+});
+
+it("says that an option of the servers does not reach an attached cluster", () => {
+  const project = projectOf({ attached: { redis: { endpoints: ["a.invalid:1"] } } }, "config");
+  const plan = { system: "redis", place: "attached", redis: { downAfterMs: 900, lockMs: 500 } };
+  expect(idleSettings([{ plan, layers: [layerIn("f", plan)] }], project)).toEqual([
+    expect.stringMatching(/^f: redis.downAfterMs does not reach the servers/),
+  ]);
 });

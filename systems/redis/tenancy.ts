@@ -10,7 +10,7 @@ export const redisTenancy: Tenancy<RedisOptions> = {
   schemes: ["redis", "rediss"],
   port: 6379,
   holds: "keys",
-  clientOptions: ["lockMs"],
+  clientOptions: ["lockMs", "wait", "pauses", "fencing"],
   async ready(context) {
     const { role, link } = await roleOf(context.endpoint as Endpoint, context.timeoutMs);
     if (role !== "master" && link !== "connected")

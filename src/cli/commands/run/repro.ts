@@ -10,6 +10,7 @@ import type { Run } from "../../../../core/runner/run.ts";
 import { mergeScopes } from "../../../../core/scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
+import { ATTACHED } from "../../../attached/backend.ts";
 import { type Allowance, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import type { Presence } from "../../../findings/presence.ts";
 import type { Question } from "../../../findings/question.ts";
@@ -58,6 +59,7 @@ import { context, openProject, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { addDebuggingOptions } from "./replay.ts";
+import { forAttachedCluster } from "./repro-attached.ts";
 import { isFindingId, reproduceFinding } from "./repro-finding.ts";
 import { allowanceOf, OWN_TIMINGS, questionOfPlan, reproSession, whyNoHunt } from "./repro-gone.ts";
 import {
@@ -176,7 +178,8 @@ async function reproduce(name: string, command: Command): Promise<number> {
   // A built-in scenario is about a built-in system, unless a flag asks for the project.
   if (isPath(name) || isFile(system) || (config ?? endpoints ?? attach) !== undefined)
     await openProject(command);
-  const named = scenariosNamed(name);
+  const isFitted = placeOf(command.opts<ReproFlags>()) === ATTACHED && only !== "broken";
+  const named = scenariosNamed(name).map((scenario) => (isFitted ? forAttachedCluster(scenario) : scenario));
   const isFolder = named[0]?.name !== name;
   const having = named.filter((each) => only === undefined || formsOf(each).includes(only));
   // All are checked before the first one runs.

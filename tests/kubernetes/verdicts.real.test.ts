@@ -1,0 +1,112 @@
+/** The verdicts of each command on StatefulSets that are known to be correct or broken. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { install } from "../compatibility/testing/installation.ts";
+import { bootKubernetes, type Kubernetes, lacksKubernetes } from "./testing/cluster.ts";
+import { manifest } from "./testing/manifests.ts";
+
+const OWN_CLIENT = `
+import { defineSystem } from "faultline";
+const encoded = (value) => Buffer.from(String(value)).toString("base64");
+export default defineSystem({
+  name: "gateway",
+  attached: { kubernetes: { statefulSet: "store", port: 2379, agent: { image: "localhost/faultline-agent:1" } } },
+  clients: {
+    register: ({ http }) => ({
+      async read(key) {
+        const { kvs } = await http.post("/v3/kv/range", { key: encoded(key) });
+        return kvs ? Number(Buffer.from(kvs[0].value, "base64")) : null;
+      },
+      write: (key, value) => http.post("/v3/kv/put", { key: encoded(key), value: encoded(value) }),
+    }),
+  },
+});`;
+
+describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => {
+  let cluster: Kubernetes;
+  let home: string;
+
+  beforeAll(async () => {
+    home = mkdtempSync(join(tmpdir(), "faultline-kubernetes-"));
+    install(home, []);
+    const kubernetes = { statefulSet: "store", port: 2379, agent: { image: "localhost/faultline-agent:1" } };
+    writeFileSync(join(home, "store.json"), JSON.stringify({ kubernetes }));
+    cluster = await bootKubernetes();
+    await cluster.apply(
+      readFileSync(new URL("../../examples/kubernetes/rbac.yaml", import.meta.url), "utf8"),
+    );
+    const account = ["--clusterrole=faultline-agent", "--serviceaccount=faultline:faultline-agent"];
+    await cluster.kubectl("create", "rolebinding", "faultline-agent", ...account);
+  }, 400_000);
+  afterEach(async () => {
+    await cluster.kubectl("delete", "statefulset/store");
+    await cluster.kubectl("delete", "pods,persistentvolumeclaims", "--all", "--now");
+  }, 120_000);
+  afterAll(async () => {
+    await cluster?.close();
+    rmSync(home, { recursive: true });
+  });
+
+  async function deploy(store, variant = {}) {
+    await cluster.apply(manifest(store, { name: "store", ...variant }));
+    await cluster.ready("store");
+  }
+
+  async function expectRun(line: string, status: number, pattern: RegExp) {
+    const main = join(home, "node_modules/faultline/dist/src/cli/main.js");
+    const ended = await cluster.run([process.execPath, main, ...line.split(" "), "--yes"], { cwd: home });
+    const text = ended.stdout + ended.stderr;
+    expect.soft(ended.status, text).toBe(status);
+    expect.soft(text).toMatch(pattern);
+  }
+
+  it("of etcd passes a suite and a client of one's own, and a hunt finds its stale reads", async () => {
+    await deploy("etcd");
+    const faultSchedule = [
+      { at: 1, fault: "partition", target: "isolate-leader", duration: 4 },
+      { at: 6, fault: "kill", target: "one", duration: 1 },
+    ];
+    const plan = { faultSchedule, duration: 10, rate: 30, timeout: 1 };
+    const matrices = [
+      { name: "both", base: { system: "etcd", ...plan }, vary: { workload: ["set", "watch"] } },
+    ];
+    writeFileSync(join(home, "suite.json"), JSON.stringify({ name: "pods", matrices }));
+    await expectRun("suite suite.json --attach store.json", 0, /2 (tests|runs)/);
+
+    writeFileSync(join(home, "own.mjs"), OWN_CLIENT);
+    writeFileSync(join(home, "plan.json"), JSON.stringify(plan));
+    await expectRun("run --system ./own.mjs --plan plan.json", 0, /kill x1/);
+
+    const stale = "--workload register --faults partition --set workloadOptions.consistency=serializable";
+    await expectRun(`hunt --system etcd --attach store.json --seed 1 --budget 4m ${stale}`, 1, /stale read/i);
+  });
+
+  it("of the Raft KV passes with all faults", async () => {
+    await deploy("raftkv");
+    const line =
+      "run --system raftkv --attach store.json --seed 1 --rate 30 --duration 30s --fault-interval 5s";
+    await expectRun(line, 0, /^(?=.*kill x)(?=.*stop x)(?=.*pause x)(?=.*partition x)(?=.*clock x)/m);
+  });
+
+  it("with an emptyDir loses its writes, and the question before the run warns of that", async () => {
+    await deploy("etcd", { emptyDir: true });
+    const faultSchedule = [{ at: 3, fault: "kill", target: "all", duration: 1 }];
+    writeFileSync(
+      join(home, "plan.json"),
+      JSON.stringify({ workload: "set", rate: 20, duration: 8, faultSchedule }),
+    );
+    await expectRun(
+      "run --system etcd --attach store.json --plan plan.json",
+      1,
+      /claims no volumes.*INVALID.*lost/is,
+    );
+  });
+
+  it("with a planted bug fails the scenario split-brain", async () => {
+    const raftkv = { snapshotEvery: 10, catchUpEntries: 2 };
+    await deploy("raftkv", { replicas: 4, bug: "quorum-half", raftkv });
+    await expectRun("repro split-brain --attach store.json", 1, /tests them as they run.*INVALID/s);
+  });
+});
