@@ -57,7 +57,7 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
   async function expectRun(line: string, status: number, pattern: RegExp) {
     const main = join(home, "node_modules/faultline/dist/src/cli/main.js");
     const ended = await cluster.run([process.execPath, main, ...line.split(" "), "--yes"], { cwd: home });
-    const text = ended.stdout + ended.stderr;
+    const text = ended.stderr + ended.stdout;
     expect.soft(ended.status, text).toBe(status);
     expect.soft(text).toMatch(pattern);
   }
@@ -65,12 +65,12 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
   it("of etcd passes a suite and a client of one's own, and a hunt finds its stale reads", async () => {
     await deploy("etcd");
     const faultSchedule = [
-      { at: 1, fault: "partition", target: "isolate-leader", duration: 4 },
+      { at: 1, fault: "partition", target: "isolate-one", duration: 4 },
       { at: 6, fault: "kill", target: "one", duration: 1 },
     ];
     const plan = { faultSchedule, duration: 10, rate: 30, timeout: 1 };
     const matrices = [
-      { name: "both", base: { system: "etcd", ...plan }, vary: { workload: ["set", "watch"] } },
+      { name: "both", base: { system: "etcd", ...plan }, vary: { workload: ["set", "lock"] } },
     ];
     writeFileSync(join(home, "suite.json"), JSON.stringify({ name: "pods", matrices }));
     await expectRun("suite suite.json --attach store.json", 0, /2 (tests|runs)/);
