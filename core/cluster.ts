@@ -253,6 +253,13 @@ export interface Links {
   reset(a: NodeId, b: NodeId): Promise<Json>;
   /** Breaks the connections of all clients of a node once. */
   resetClients(node: NodeId): Promise<Json>;
+  /**
+   * The nodes among `others` with which `node` has a connection, or has just had one. The node to which it has sent
+   * last comes first.
+   *
+   * @hidden
+   */
+  peersOf?(node: NodeId, others: readonly NodeId[]): Promise<readonly NodeId[]>;
 }
 export interface LinkHandle {
   /**

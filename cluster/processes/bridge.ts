@@ -104,8 +104,12 @@ export abstract class Bridge implements Fabric, Switch {
 
   async reset(node: NodeId, address?: string): Promise<number> {
     const whose = address === undefined ? [] : ["dst", address];
-    const gone = await this.run(this.inside(node, ["ss", "-K", "-H", "-t", ...whose]));
+    const gone = await this.runBeside(node, ["ss", "-K", "-H", "-t", ...whose]);
     return gone.split("\n").filter((line) => line !== "").length;
+  }
+
+  runBeside(node: NodeId, words: readonly string[]): Promise<string> {
+    return this.run(this.inside(node, words));
   }
 
   protected run(words: readonly string[], input?: string): Promise<string> {

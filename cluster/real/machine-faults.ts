@@ -122,6 +122,7 @@ function linksOf(nodes: Nodes, links: RealLinks): LinkControl {
     },
     reset: async (a, b) => (core.has(a) && core.has(b) ? SPARED : links.reset(a, b)),
     resetClients: async (node) => (core.has(node) ? SPARED : links.resetClients(node)),
+    peersOf: async (node, others) => (await links.peersOf?.(node, others)) ?? [],
   };
 }
 

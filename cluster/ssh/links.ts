@@ -58,4 +58,8 @@ export class RemoteLinks implements LinkControl, Clients, Outage {
   resetClients(node: NodeId): Promise<Json> {
     return this.reset(node, CLIENTS);
   }
+
+  peersOf(node: NodeId, others: readonly NodeId[]): Promise<readonly NodeId[]> {
+    return this.#hostOf(node).channel.call("peersOf", node, others);
+  }
 }

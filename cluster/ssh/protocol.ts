@@ -98,6 +98,7 @@ export interface NodeCalls extends Clocks, NodeDisks {
   healLinks(fault: number): Promise<Effects>;
   /** Resets a node's connections with one other end, or with all. */
   hangUp(node: NodeId, other: NodeId | null): Promise<number>;
+  peersOf(node: NodeId, others: readonly NodeId[]): Promise<readonly NodeId[]>;
   wipe(node: NodeId): Promise<void>;
   /** Takes what was sent under the node's name for its data. */
   replace(node: NodeId): Promise<void>;

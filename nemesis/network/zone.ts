@@ -63,13 +63,17 @@ export async function sidesOfZone(
   const aimsAtLeader = candidates.length > 1 && (shape !== ZONE || random.chance(0.5));
   const leaders = aimsAtLeader ? (await cluster.leaders()).filter((node) => candidates.includes(node)) : [];
   const centre = random.pick(leaders.length > 0 ? leaders : candidates);
+  const called = await calledByEach(cluster, zoned);
 
   const zone = new Set([centre]);
   const inZone = ({ nodes }: ServiceNodes): number => nodes.filter((node) => zone.has(node)).length;
   const usedBy = (node: NodeId): (readonly [ServiceNodes, NodeId])[] => {
     const own = zoned.find(({ nodes }) => nodes.includes(node)) as ServiceNodes;
     const needed = zoned.filter(({ name }) => own.dependsOn.includes(name));
-    return needed.map((service) => [service, nodeUsed(cluster, node, own, service, random.fork(node))]);
+    return needed.map((service) => [
+      service,
+      nodeUsed(called.get(node) ?? [], node, own, service, random.fork(node)),
+    ]);
   };
   // The zone of a store's member has a caller too, if possible one that uses the member.
   if (!callers.some(inZone)) {
@@ -94,20 +98,35 @@ export async function sidesOfZone(
   return [all.filter((node) => zone.has(node)), all.filter((node) => !zone.has(node))];
 }
 
+/** For each node of a caller, the nodes that it has called, the last one first. Real backends know them by its sockets. */
+async function calledByEach(
+  { can: { traffic, links } }: Cluster<unknown>,
+  zoned: readonly ServiceNodes[],
+): Promise<Map<NodeId, readonly NodeId[]>> {
+  const entries = zoned.flatMap(({ nodes, dependsOn }) => {
+    const needed = zoned.flatMap((other) => (dependsOn.includes(other.name) ? other.nodes : []));
+    return (needed.length === 0 ? [] : nodes).map(
+      async (node) =>
+        [node, traffic?.calledBy?.(node) ?? (await links?.peersOf?.(node, needed)) ?? []] as const,
+    );
+  });
+  return new Map(await Promise.all(entries));
+}
+
 /**
- * The node of `service` that `caller` uses: the one that it has called last, if the backend shows the calls. Otherwise
+ * The node of `service` that `caller` uses: the one that it has called last, if any call is known. Otherwise
  * it is the first whose address the caller is given. If all replicas are given the same addresses, it may also be the
  * one with the caller's own number, as with one replica of each service in each zone.
  */
 function nodeUsed(
-  { can }: Cluster<unknown>,
+  called: readonly NodeId[],
   caller: NodeId,
   own: ServiceNodes,
   service: ServiceNodes,
   random: Random,
 ): NodeId {
-  const called = can.traffic?.calledBy?.(caller).find((node) => service.nodes.includes(node));
-  if (called !== undefined) return called;
+  const last = called.find((node) => service.nodes.includes(node));
+  if (last !== undefined) return last;
   const givenTo = (node: NodeId): readonly NodeId[] => {
     const given = own.addressedBy?.(node).filter((each) => service.nodes.includes(each)) ?? [];
     return given.length > 0 ? given : service.nodes;

@@ -172,10 +172,13 @@ export class RunNetwork implements Switch {
     return this.#switch.shell.run(...calls.map((words) => quoted(["nft", ...words])));
   }
 
+  runBeside(name: string, words: readonly string[]): Promise<string> {
+    return (this.#anchors.get(name) as Helper).shell.run(quoted(words));
+  }
+
   async reset(name: string, address?: string): Promise<number> {
-    const { shell } = this.#anchors.get(name) as Helper;
     const whose = address === undefined ? [] : ["dst", address];
-    const gone = await shell.run(quoted(["ss", "-K", "-H", "-t", ...whose]));
+    const gone = await this.runBeside(name, ["ss", "-K", "-H", "-t", ...whose]);
     return gone.split("\n").filter((line) => line !== "").length;
   }
 

@@ -7,6 +7,7 @@ import { turns } from "../../turns.ts";
 import type { Outage, RealLinkHandle, RealLinks } from "../machines.ts";
 import type { TookEffect } from "../runtime.ts";
 import { type AddressPairs, type Firewall, packetsOf, unable } from "./firewall.ts";
+import { LIST_SOCKETS, peersIn } from "./sockets.ts";
 
 /** Packet faults other than loss. */
 export interface Detour {
@@ -33,6 +34,8 @@ export interface Switch {
    * that were.
    */
   reset(node: NodeId, address?: string): Promise<number>;
+  /** Runs a command in the network of a member, and returns what it prints. */
+  runBeside(node: NodeId, words: readonly string[]): Promise<string>;
 }
 
 export class FirewallLinks implements RealLinks, Clients, Outage {
@@ -132,5 +135,10 @@ export class FirewallLinks implements RealLinks, Clients, Outage {
 
   async resetClients(node: NodeId): Promise<Json> {
     return { sockets: await this.#switch.reset(node, this.#switch.tester) };
+  }
+
+  async peersOf(node: NodeId, others: readonly NodeId[]): Promise<readonly NodeId[]> {
+    const addresses = peersIn(await this.#switch.runBeside(node, LIST_SOCKETS));
+    return addresses.flatMap((address) => others.filter((other) => this.#switch.address(other) === address));
   }
 }

@@ -97,6 +97,7 @@ export async function serveNodes(
         node,
         other === null ? undefined : other === CLIENTS ? fabric.tester : fabric.address(other),
       ),
+    peersOf: (node, others) => fabric.links.peersOf(node, others),
     jump: (node, by) => clocks.jump(node, by),
     drift: (node, rate) => clocks.drift(node, rate),
     reset: (node) => clocks.reset(node),
