@@ -9,6 +9,7 @@ import { membership } from "./consensus/membership.ts";
 import { depose } from "./consensus/stale-leader.ts";
 import { transfer, transferCut } from "./consensus/transfer.ts";
 import { callFaults } from "./dependency/calls.ts";
+import { slowCommit } from "./dependency/slow-commit.ts";
 import { staleFaults } from "./dependency/stale.ts";
 import { quota } from "./disk/quota.ts";
 import { diskFaults, diskLoss, rotFaults } from "./disk/storage.ts";
@@ -45,6 +46,7 @@ export const faults: readonly Fault[] = [
   reset,
   ...connectionFaults,
   ...callFaults,
+  slowCommit,
   ...staleFaults,
   ...diskFaults,
   ...rotFaults,

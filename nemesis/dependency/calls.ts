@@ -7,12 +7,11 @@ import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Random } from "../../core/runtime/random.ts";
-import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
-import { wait } from "../../core/runtime/wait.ts";
-import { drawNth, logUniform } from "../network/connection.ts";
+import { type Runtime, SECOND } from "../../core/runtime/runtime.ts";
+import { drawNth } from "../network/connection.ts";
 import { drawEnds } from "../network/ends.ts";
 import { nthOf, type SpanFault, spanFault } from "../spans.ts";
-import { drawTarget, namesNodes, resolveTarget } from "../targets.ts";
+import { resolveTarget } from "../targets.ts";
 import { resolvePaths } from "./paths.ts";
 
 /** How many hits the history lists. The trace has them all. */
@@ -23,17 +22,20 @@ interface CallFault extends Pick<SpanFault, "name" | "summary" | "colour" | "dra
   counts?(call: WireCall): boolean;
   /** Why the fault has no effect if there are calls, and none counts. */
   readonly obstacle?: string;
-  act(call: WireCall, value: Fields, random: Random, record: (hit: Fields) => void, span: Span): void;
+  open(value: Fields, runtime: Runtime): Actor;
 }
 
-interface Span {
-  readonly runtime: Runtime;
-  /** What the heal has to undo. */
-  readonly lasting: Set<() => Promise<void>>;
+/** What one injection does with the calls on its paths. */
+export interface Actor {
+  /** Gets every call, before `act` gets those that `nth` selects. */
+  observe?(call: WireCall): void;
+  act(call: WireCall, random: Random, record: (hit: Fields) => void): void;
+  /** Undoes what still lasts. */
+  heal?(): Promise<void>;
 }
 
 /** Without `nth`, every call is hit. */
-function callFault({ counts, obstacle, act, ...described }: CallFault): Fault {
+export function callFault({ counts, obstacle, open, ...described }: CallFault): Fault {
   return spanFault({
     ...described,
     needs: ["traffic"],
@@ -43,12 +45,13 @@ function callFault({ counts, obstacle, act, ...described }: CallFault): Fault {
       const { nodes, includes } = await resolvePaths(cluster, value, random);
       const nths = value.nth === undefined ? undefined : nthOf(value);
       const hits: Fields[] = [];
-      const span: Span = { runtime, lasting: new Set() };
+      const actor = open(value, runtime);
       let count = 0;
       let hasCalls = false;
       const end = abilityOf(cluster, "traffic").subscribe((call) => {
         if (!includes(call)) return;
         hasCalls ||= !call.isRoutine;
+        actor.observe?.(call);
         if (counts?.(call) === false) return;
         const nth = ++count;
         if (nths?.includes(nth) === false) return;
@@ -57,14 +60,14 @@ function callFault({ counts, obstacle, act, ...described }: CallFault): Fault {
           hits.push(hit);
           runtime.trace("fault-call", { fault: described.name, ...hit });
         };
-        act(call, value, random.fork(nth), record, span);
+        actor.act(call, random.fork(nth), record);
       });
       return {
         evidence: { ...value, ...(nths && { nth: nths.join(" ") }), nodes },
         hits: () => hits.length,
         async heal() {
           end();
-          if (span.lasting.size > 0) await Promise.all([...span.lasting].map((undo) => undo()));
+          if (actor.heal) await actor.heal();
           const why = hasCalls && count === 0 && obstacle !== undefined && { obstacle };
           return { evidence: { calls: hits.slice(0, LISTED), ...why }, hits: hits.length };
         },
@@ -84,10 +87,12 @@ const errorReply = callFault({
   }),
   counts: ({ errors }) => errors.length > 0,
   obstacle: "its calls are encrypted, or have no known error; switch TLS off, or use lost-reply",
-  act(call, value, random, record) {
-    const error = String(value.error ?? random.pick(call.errors));
-    call.fail(error, (applied) => record({ action: "error", error, applied }));
-  },
+  open: (value) => ({
+    act(call, random, record) {
+      const error = String(value.error ?? random.pick(call.errors));
+      call.fail(error, (applied) => record({ action: "error", error, applied }));
+    },
+  }),
 });
 
 /** Parsers mostly fail within a header, a terminator or a character, so those bytes are preferred. */
@@ -104,17 +109,19 @@ function drawByte(bytes: Uint8Array, random: Random): number {
   return random.pick(random.pick(kinds.filter(({ length }) => length > 0)));
 }
 
-function atByte(action: "split" | "cut"): Pick<CallFault, "name" | "act"> {
+function atByte(action: "split" | "cut"): Pick<CallFault, "name" | "open"> {
   return {
     name: `${action}-reply`,
-    act: (call, value, random, record) =>
-      call.onReply((reply) => {
-        const given = value.whole === true ? 0 : value.byte;
-        if (reply.bytes.length <= Number(given ?? 1)) return;
-        const byte = Number(given ?? drawByte(reply.bytes, random));
-        reply[action](byte);
-        record({ action, byte });
-      }),
+    open: (value) => ({
+      act: (call, random, record) =>
+        call.onReply((reply) => {
+          const given = value.whole === true ? 0 : value.byte;
+          if (reply.bytes.length <= Number(given ?? 1)) return;
+          const byte = Number(given ?? drawByte(reply.bytes, random));
+          reply[action](byte);
+          record({ action, byte });
+        }),
+    }),
   };
 }
 
@@ -135,49 +142,6 @@ const cutReply = callFault({
     nth: drawNth(random),
     ...(random.fork("whole").chance(0.5) && { whole: true }),
   }),
-});
-
-export const SLOW_COMMIT = "slow-commit";
-/** The bounds on a drawn delay. It lets other writes and a poll pass, and mostly stays below the callers' timeouts. */
-const COMMIT_MS = [100, 1_500] as const;
-/** How long a heal waits for the reply that proves a commit, in milliseconds. */
-const REPLY_MS = 200;
-
-/** Only a reply shows that the transaction which has waited did commit, so the hit is recorded with that reply. */
-const slowCommit = callFault({
-  name: SLOW_COMMIT,
-  summary: "holds SQL writes before their commit, with their ids and locks, while other connections go on",
-  colour: "#c47f17",
-  draw: (random, options) => ({
-    target: namesNodes(options) ? drawTarget(random, options, ["all"]) : "all",
-    chance: random.pick([0.1, 0.2, 0.4]),
-  }),
-  counts: ({ holdCommit }) => holdCommit !== undefined,
-  obstacle:
-    "its calls are encrypted, or commit no writes to PostgreSQL or MariaDB; switch TLS off, or leave it out",
-  act(call, value, random, record, { runtime, lasting }) {
-    if (value.nth === undefined && !random.fork("chance").chance(Number(value.chance ?? 1))) return;
-    const delayMs = Number(value.delayMs ?? logUniform(random, ...COMMIT_MS));
-    const held = call.holdCommit?.();
-    /** Returns for how many milliseconds a write was held. */
-    const release = (): number => {
-      timer.cancel();
-      const heldMs = Math.round((held?.() ?? 0) / MILLISECOND);
-      if (heldMs === 0) lasting.delete(undo);
-      return heldMs;
-    };
-    const undo = async (): Promise<void> => {
-      release();
-      for (let ms = 0; ms < REPLY_MS && lasting.has(undo); ms += 5) await wait(runtime, 5 * MILLISECOND);
-    };
-    const timer = runtime.timer(Math.round(delayMs * MILLISECOND), release);
-    lasting.add(undo);
-    call.onReply(({ isError, text }) => {
-      const heldMs = release();
-      if (heldMs > 0 && !isError && text !== "ROLLBACK") record({ action: SLOW_COMMIT, delayMs, heldMs });
-      lasting.delete(undo);
-    });
-  },
 });
 
 /** After so long without a call, each operation counts again. */
@@ -235,10 +199,4 @@ const longPause = spanFault({
   },
 });
 
-export const callFaults: readonly Fault[] = [
-  errorReply,
-  splitReply,
-  cutReply,
-  longPause,
-  { ...slowCommit, isOptIn: true },
-];
+export const callFaults: readonly Fault[] = [errorReply, splitReply, cutReply, longPause];

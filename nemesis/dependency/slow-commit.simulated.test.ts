@@ -14,6 +14,7 @@ const STATE = "select row_count(), last_insert_id(), @@autocommit, @@in_transact
 const MANY = "insert into t (n) select seq from seq_1_to_300 returning n";
 const FUNCTIONS = `create table locked as select 1 as n;
   create function lock_row(int) returns int language sql as 'select n from locked for update';
+  create function lock_and_miss(int) returns int language sql as 'select lock_row(1); update locked set n = 2 where n = 5; select 1';
   create function append(int) returns int language plpgsql as 'begin ${INSERT}; return 1; end'`;
 const HELD = true;
 /** The rows are held, but their commit fails, so the fault has no hit. */
@@ -42,6 +43,7 @@ const CASES = [
     ["append", HELD],
     ["abs", !HELD],
     ["lock_row", !HELD],
+    ["lock_and_miss", !HELD],
   ].flatMap(([name, isHeld]) => [
     ["postgres", [`select ${name}(1)`], isHeld],
     ["postgres", [[`select ${name}($1::int)`, [1]]], isHeld],

@@ -51,6 +51,8 @@ export interface WireCall extends WireMessage {
   readonly protocol: Decoded["protocol"] | "tcp";
   /** The request without its values. */
   readonly operation: string;
+  /** The `operation` of the request before it on its connection, which tells one kind of transaction from another. */
+  readonly previousOperation?: string | undefined;
   /** Whether it only sets the connection up or keeps it alive. */
   readonly isRoutine: boolean;
   /** The errors that the real server could reply with, such as "503", "40001" or "OOM". */

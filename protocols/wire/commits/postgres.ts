@@ -15,10 +15,15 @@ const FITS_BLOCK = /^(select|with|insert|update|delete|merge)\b/;
 const COUNTS_ROWS = /^(insert|update|delete|merge) /;
 
 const PROBE = "probe_by_faultline";
-/** A transaction that has written has an id and a lock for writing on a table. Other locks give it only one of the two. */
+/**
+ * A transaction that has written has an id, and a lock for writing on a table whose counters show written rows. A row
+ * lock gives it only the id, and a write that matches no row only the lock. The counters alone prove nothing, since they
+ * include the session's earlier transactions for about a second.
+ */
 const HAS_WRITTEN = `(select count(distinct locktype) = 2 from pg_catalog.pg_locks left join pg_catalog.pg_class c
   on c.oid = relation where pid = pg_backend_pid()
-  and (locktype = 'transactionid' or mode = 'RowExclusiveLock' and relkind = 'r'))`;
+  and (locktype = 'transactionid' or mode = 'RowExclusiveLock' and relkind = 'r' and 0 < pg_stat_get_xact_tuples_inserted(c.oid)
+  + pg_stat_get_xact_tuples_updated(c.oid) + pg_stat_get_xact_tuples_deleted(c.oid)))`;
 
 function probeOf(asks: boolean): string {
   return `select '${PROBE} ' || ${asks ? HAS_WRITTEN : "false"}::text`;

@@ -37,6 +37,7 @@ export interface WorkloadTally {
   undecided?: string;
   unsuccessful?: Unsuccessful | undefined;
   scope: Scope;
+  overtakenCommits: number;
   /** How often each function succeeded. */
   readonly successes: Map<string, number>;
   /** For each fault, the trials that had it and those in which it took effect. */
@@ -185,6 +186,7 @@ export class Ledger {
     const tally = this.workloads.get(workload) ?? {
       trials: 0,
       checked: 0,
+      overtakenCommits: 0,
       scope: mergeScopes([]),
       successes: new Map(),
       faults: new Map(),
@@ -197,9 +199,13 @@ export class Ledger {
     for (const point of points) this.points.set(point, (this.points.get(point) ?? 0) + 1);
   }
 
-  #cover(tally: WorkloadTally, { successes, faults, points, rounds }: Observation): void {
+  #cover(
+    tally: WorkloadTally,
+    { successes, faults, points, rounds, overtakenCommits = 0 }: Observation,
+  ): void {
     this.rounds += rounds?.checked ?? 1;
     tally.checked++;
+    tally.overtakenCommits += overtakenCommits;
     for (const [f, count] of Object.entries(successes))
       tally.successes.set(f, (tally.successes.get(f) ?? 0) + count);
     for (const count of faults) {

@@ -2,25 +2,30 @@
 import { expect, it } from "vitest";
 import { defineSystem } from "../../../systems/define.ts";
 import { etcd } from "../../../systems/etcd/service.ts";
+import { postgres } from "../../../systems/postgres/service.ts";
 import { defineWorkload } from "../../../workloads/defined/define.ts";
 import { projectOf } from "../../project/config.ts";
 import { spaceOf } from "../space/space.ts";
 import { Hunter } from "./hunter.ts";
+import { summarize } from "./summary.ts";
 
 const api = { ports: [80], program: () => ({ command: ["node", "-e", "0"] }) };
 const led = { ...api, replicas: 3, leads: async () => true };
 const calls = defineWorkload({ name: "calls", operations: ({ read }) => ({ get: read({ run() {} }) }) });
 
-/** The drafts of a hunt in which a virtual second costs ten events, and an ordinary trial a few thousand. */
-function hunted(system, input, trials, seen = (_draft) => ({})) {
+function hunterOf(system, input) {
   const systems = [defineSystem({ name: "shop", workloads: [calls], ...system })];
-  const hunter = new Hunter(spaceOf({ place: "simulated", ...input }, projectOf({ systems }, "config")), 1);
+  return new Hunter(spaceOf({ place: "simulated", ...input }, projectOf({ systems }, "config")), 1);
+}
+
+/** The drafts of a hunt in which a virtual second costs ten events, and an ordinary trial a few thousand. */
+function hunted(system, input, trials, seen = (_draft) => ({}), hunter = hunterOf(system, input)) {
   return Array.from({ length: trials }, () => {
     const task = hunter.next();
     const counts = { operations: 0, events: 10 * task.plan.duration, virtualSeconds: task.plan.duration };
     const empty = { violations: [], faults: [], successes: {}, points: [], features: [] };
     hunter.absorb(task, { validity: "valid", ...empty, counts, ...seen(task.draft) });
-    return task.draft;
+    return { ...task.draft, strategy: task.strategy };
   });
 }
 const waitsIn = (drafts) =>
@@ -68,6 +73,28 @@ it("cuts off the zone of each caller early, but only if its store is replicated"
   };
   expect(trialsWith(3)).toEqual(["partition isolate-zone 15", "partition isolate-zone 40"]);
   expect(trialsWith(1)).toEqual([]);
+});
+
+it("tries slow commits for longer if none is overtaken, and says so", () => {
+  const hunt = (trials, seen) => {
+    const hunter = hunterOf({ services: { db: postgres(), api } }, { faults: ["slow-commit"] });
+    const drafts = hunted(
+      {},
+      {},
+      trials,
+      () => ({ faults: [{ fault: "slow-commit", starts: 1, bites: 1 }], ...seen }),
+      hunter,
+    );
+    const { validity, scope } = summarize(hunter, 60);
+    const runs = drafts.filter(({ strategy }) => strategy === "commits").length;
+    return [validity, runs, scope.notTried.some(({ what }) => what === "SQL commits out of order")];
+  };
+  expect(hunt(30, { overtakenCommits: 2 })).toEqual(["valid", 3, false]);
+  expect(hunt(30, {})).toEqual(["valid", 6, true]);
+  // One run with many rounds is enough for a verdict, but only if a commit was overtaken in it.
+  const rounds = { run: 10, checked: 10 };
+  expect(hunt(1, { rounds })[0]).toBe("unknown");
+  expect(hunt(1, { rounds, overtakenCommits: 1 })[0]).toBe("valid");
 });
 
 const store = { ...api, quorum: "majority" };

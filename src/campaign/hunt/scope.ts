@@ -18,6 +18,7 @@ import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "../space/sp
 import { replacedByScripts } from "./evidence.ts";
 import type { Hunter } from "./hunter.ts";
 import type { Explored } from "./ledger.ts";
+import { withoutOvertaking } from "./strategies/commits.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
 import type { Ending, HuntCoverage } from "./summary.ts";
 
@@ -57,7 +58,8 @@ export function scopeOfHunt(hunter: Hunter, coverage: HuntCoverage, ending: Endi
 }
 
 /** The workloads and faults that the hunt may draw, but has not tested. */
-export function undrawnBy({ ledger }: Hunter, coverage: HuntCoverage): Omission[] {
+export function undrawnBy(hunter: Hunter, coverage: HuntCoverage): Omission[] {
+  const { ledger } = hunter;
   const wasDrawn = (fault: string): boolean =>
     [...ledger.workloads.values()].some((tally) => tally.faults.has(fault));
   const unrun = (isCut: boolean): string[] =>
@@ -74,6 +76,7 @@ export function undrawnBy({ ledger }: Hunter, coverage: HuntCoverage): Omission[
         ...(wasDrawn(what) ? { why: "never took effect" } : UNDRAWN),
       }),
     ),
+    ...withoutOvertaking(hunter, coverage.faults.covered),
   ];
 }
 

@@ -19,6 +19,7 @@ import { budgetFor, secondsToVerdict } from "./forecast.ts";
 import type { Hunter } from "./hunter.ts";
 import { BrokenTrials, CheckerTally, Rerun } from "./ledger.ts";
 import { scopeOfHunt } from "./scope.ts";
+import { awaitsOvertaking } from "./strategies/commits.ts";
 
 const CoveredFields = z.object({
   covered: z.array(z.string()).readonly(),
@@ -163,10 +164,11 @@ function whyTooShort({ space, ledger }: Hunter, budget: number | undefined): str
 }
 
 function whyUnknown(
-  { space, ledger }: Hunter,
+  hunter: Hunter,
   { faults, undecided }: HuntCoverage,
   budget: number | undefined,
 ): string | undefined {
+  const { space, ledger } = hunter;
   const more = budget === undefined ? "raise --trials" : `try ${budgetFor(2 * budget)} or more`;
   if (ledger.total === 0) return `no run was finished; ${more}`;
   // The trials that do not call a defective function pass, and say nothing about what that function was to test.
@@ -182,6 +184,8 @@ function whyUnknown(
     return `only ${decided} of ${ledger.total} runs reached a verdict; choose gentler faults with --faults, or raise --duration`;
   if (faults.missed.length > 0 && (space.namedFaults || faults.covered.length === 0))
     return `${space.namedFaults ? `${faults.missed.join(", ")} never` : "no fault"} took effect; ${more}`;
+  if (budget !== undefined && awaitsOvertaking(hunter))
+    return `the time ran out before a write and a read had overtaken a slow commit; ${more}`;
   return undefined;
 }
 

@@ -9,6 +9,7 @@ import { isInferred } from "../../../core/runner/store/leaders.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { lowerMedian } from "../../../core/statistics.ts";
 import { timelineOf } from "../../../core/timeline/timeline.ts";
+import { overtakenCommitsIn } from "../../../nemesis/dependency/slow-commit.ts";
 import { leadersOf } from "../../../reports/explain/leadership.ts";
 import { resultOf, TrialResultFields } from "../trial.ts";
 import { Cost } from "./cost.ts";
@@ -49,6 +50,8 @@ export const ObservationFields = z.object({
   /** For a real or dense run: how many leaders were elected after the first fault, and the median time of a failover. */
   elections: z.number().exactOptional(),
   failoverSeconds: z.number().exactOptional(),
+  /** How many held SQL commits were overtaken by a later write, which was then followed by a read. */
+  overtakenCommits: z.number().exactOptional(),
   cost: Cost.exactOptional(),
   /** Only in journals of release 0.3.0: "used" if it began at a copy of the nodes' files. */
   snapshot: z.unknown().exactOptional(),
@@ -65,6 +68,7 @@ export function observe(
   log?: Iterable<string>,
 ): Observation {
   const { reached, rounds } = run.result;
+  const overtakenCommits = overtakenCommitsIn(run.trace);
   const successes = new Map<string, number>();
   for (const { f, type } of run.history.client)
     successes.set(f, (successes.get(f) ?? 0) + (type === "ok" ? 1 : 0));
@@ -75,6 +79,7 @@ export function observe(
     ...(run.clocks && Object.values(run.clocks).flat().length > 0 && { clocks: run.clocks }),
     ...(run.trace.some(isInferred) && { hasInferredLeader: true }),
     ...(run.result.counts.events === 0 && failoversIn(run)),
+    ...(overtakenCommits > 0 && { overtakenCommits }),
     ...(run.cost && { cost: run.cost }),
     verdicts: run.result.verdicts.map(({ checker, validity, checked }) => ({ checker, validity, checked })),
     successes: Object.fromEntries(successes),

@@ -17,7 +17,7 @@ import { STALL } from "../../../core/runtime/stalls.ts";
 import { optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
-import { SLOW_COMMIT } from "../../../nemesis/dependency/calls.ts";
+import { SLOW_COMMIT } from "../../../nemesis/dependency/slow-commit.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { HookError } from "../../../systems/hooks/settings.ts";
 import { parsePlan } from "../../../systems/plan.ts";

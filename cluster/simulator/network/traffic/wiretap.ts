@@ -79,6 +79,7 @@ export class Wiretap implements WireConnection {
   #session: Session | undefined;
   #lastWriter: Side = "server";
   #lastWrite: Nanos = 0;
+  #lastOperation: string | undefined;
   /** The error that the server's state gives to the rest of a pipeline. */
   #state: { readonly error: string; readonly until: Exchange } | undefined;
   /** The statement that is held apart from its commit, until the caller has its reply. */
@@ -292,6 +293,8 @@ export class Wiretap implements WireConnection {
     const message = this.#shared.listeners.size > 0 && flow.message(text);
     const holdCommit = message ? this.#commitHolder(exchange) : undefined;
     const { from, to, protocol } = this;
+    const previousOperation = this.#lastOperation;
+    this.#lastOperation = operation;
     this.#announcements.push(() => {
       fail(STANDBY);
       if (this.#state !== undefined) fail(this.#state.error);
@@ -304,6 +307,7 @@ export class Wiretap implements WireConnection {
           to,
           protocol,
           operation,
+          previousOperation,
           isRoutine,
           errors,
           fail,
