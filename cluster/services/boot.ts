@@ -51,15 +51,16 @@ export class Setups {
 /** How long a boot may take by default. It is generous, since CI machines are slow. */
 export const BOOT_MS = 120_000;
 
-/** The longest `bootTimeoutMs` of a system and its services. Undefined if none states one. */
-export function bootTimeoutOf(
+/** The longest `bootTimeoutMs` of a system and its services, or else the default. */
+export function bootLimitOf(
   system: object,
   services: readonly { readonly definition: object }[],
-): number | undefined {
+): { readonly limitMs: number; readonly isStated: boolean } {
   const limits = [system, ...services.map(({ definition }) => definition)].flatMap(
     (each: Pick<RealSystem, "bootTimeoutMs">) => each.bootTimeoutMs ?? [],
   );
-  return limits.length > 0 ? Math.max(...limits) : undefined;
+  const isStated = limits.length > 0;
+  return { limitMs: isStated ? Math.max(...limits) : BOOT_MS, isStated };
 }
 
 /** What keeps nodes from booting. They need not be the node through which the step of the boot was tried. */

@@ -14,7 +14,7 @@ import { bounded } from "../services/admin/requests.ts";
 import {
   BOOT_MS,
   bootFailure,
-  bootTimeoutOf,
+  bootLimitOf,
   inOrder,
   openPortsInWords,
   Setups,
@@ -66,9 +66,9 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     this.#machines = machines;
     this.#connect = connect;
     this.tally = machines.tally;
-    const stated = bootTimeoutOf(machines.system, machines.services);
-    this.#bootTimeout = (stated ?? BOOT_MS) * MILLISECOND;
-    this.#mistakes = new Mistakes(stated !== undefined);
+    const { limitMs, isStated } = bootLimitOf(machines.system, machines.services);
+    this.#bootTimeout = limitMs * MILLISECOND;
+    this.#mistakes = new Mistakes(isStated);
     this.nodes = machines.nodes;
     this.services = machines.plan.services && machines.services;
     this.entry = entryOf(machines.services).nodes;

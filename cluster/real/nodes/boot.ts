@@ -8,14 +8,7 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { statsOf } from "../../files.ts";
 import { PROBE_PAUSE } from "../../services/admin/requests.ts";
-import {
-  BOOT_MS,
-  bootFailure,
-  bootTimeoutOf,
-  inOrder,
-  openPortsInWords,
-  Setups,
-} from "../../services/boot.ts";
+import { bootFailure, bootLimitOf, inOrder, openPortsInWords, Setups } from "../../services/boot.ts";
 import { JOIN_PAUSE } from "../../services/layout.ts";
 import { Mistakes, noticingHaste } from "../../services/mistakes.ts";
 import type { RealSystem } from "../../services/program.ts";
@@ -32,9 +25,8 @@ const SHOWN = 15;
 /** Throws UsageError, with the end of the node's log, as soon as a node ends, or if it takes too long. */
 export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
   const { system, services, runtime } = nodes;
-  const stated = bootTimeoutOf(system, services);
-  const limitMs = stated ?? BOOT_MS;
-  const mistakes = new Mistakes(stated !== undefined);
+  const { limitMs, isStated } = bootLimitOf(system, services);
+  const mistakes = new Mistakes(isStated);
   const loggedAt = logWatch(nodes);
   /** What each node has yet to do, and why it has not. */
   const waiting = new Map<NodeId, string>();
