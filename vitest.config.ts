@@ -19,6 +19,7 @@ const SLOW_PATCHING = ["cluster/simulator/node/**/*.slow.test.ts", "src/project/
 const MOCKING = [
   "cluster/privileges.test.ts",
   "cluster/services/prepared/results.test.ts",
+  "cluster/simulator/elsewhere.test.ts",
   "core/runner/memory.test.ts",
   "core/runtime/crc32.test.ts",
   "core/runtime/heap.test.ts",

@@ -7,7 +7,6 @@ import { type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { StallWatcher } from "../../../core/runtime/stalls.ts";
 import type { UsageError } from "../../../core/usage-error.ts";
 import { bootFailure, directoryAdvice, type OpenPort } from "../../services/boot.ts";
-import { isNodeCommand } from "../../services/command.ts";
 import type { Launch } from "../../services/launch.ts";
 import { JOIN_PAUSE } from "../../services/layout.ts";
 import type { RealSystem } from "../../services/program.ts";
@@ -16,6 +15,7 @@ import type { Step } from "../../services/start/job.ts";
 import { jobOf } from "../../services/start/project.ts";
 import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
+import { advisedFor, beforeProcesses } from "../elsewhere.ts";
 import { guestPath } from "../files/host-paths.ts";
 import type { Launcher, ProgramEnd } from "../launcher.ts";
 import type { Machines } from "../machines.ts";
@@ -43,19 +43,6 @@ interface GuestNode {
   disk: "sound" | "faulty" | "corrupt";
 }
 
-/** What must change before these nodes can run as processes; "" if nothing is known. */
-function beforeProcesses(launches: readonly Launch[]): string {
-  const changes = [
-    ...(launches.some(({ exposesLocalhost, commands }) => exposesLocalhost && !commands.every(isNodeCommand))
-      ? [
-          "replace `exposesLocalhost`, which works there only for Node.js, with `node.listen` and the peers' addresses",
-        ]
-      : []),
-    ...(launches.some(({ daemonizes }) => daemonizes) ? ["let the commands stay in the foreground"] : []),
-  ];
-  return changes.length === 0 ? "" : `Before you can use \`--place processes\`, ${changes.join(", and ")}.`;
-}
-
 export class GuestNodes {
   readonly guests: Guests;
   readonly logs: NodeLogs;
@@ -66,7 +53,6 @@ export class GuestNodes {
   launcher: Launcher | undefined;
   readonly #system: RealSystem;
   readonly #machines: Machines;
-  readonly #beforeProcesses: string;
   readonly #nodes = new Map<NodeId, GuestNode>();
   /** The load has begun. */
   #isUp = false;
@@ -83,9 +69,8 @@ export class GuestNodes {
     const patterns = [...launches.keys()].map(
       (node) => [node, serviceAt(services, node).definition.logs ?? {}] as const,
     );
-    this.#beforeProcesses = beforeProcesses([...launches.values()]);
     this.guests = new Guests(simulation, {
-      beforeProcesses: this.#beforeProcesses,
+      beforeProcesses: beforeProcesses([...launches.values()]),
       syncsDirectories: (node) =>
         services.some(({ nodes, definition }) => nodes.includes(node) && definition.syncsDirectories),
     });
@@ -236,12 +221,12 @@ export class GuestNodes {
     return this.guests.surroundings.addresses.openPorts(node);
   }
 
-  /** A message that recommends `--place processes` also has to say if the definition cannot run there. */
+  /** The message, which recommends a real backend only if the nodes can run there. */
   qualified(message: string): string {
-    const isDue = this.#beforeProcesses !== "" && message.includes("--place processes");
-    return isDue && !message.includes(this.#beforeProcesses)
-      ? `${message}\n${this.#beforeProcesses}`
-      : message;
+    return advisedFor(
+      Array.from(this.#nodes.values(), ({ launch }) => launch),
+      message,
+    );
   }
 
   /** What may say why a node does not boot, beyond the end of its log. */
