@@ -17,6 +17,7 @@ import { type Client, httpClientOf } from "./http-client.ts";
 import { numbersOf } from "./ports.ts";
 import { type Expressions, sourceOf } from "./program-source.ts";
 import { candidatesIn } from "./requests.ts";
+import { isCopyName } from "./script-secrets.ts";
 import { skeletonFor } from "./skeleton.ts";
 import { columnsOf, systemNameIn, type Trial, tryCluster } from "./trial.ts";
 
@@ -77,7 +78,7 @@ export async function replicatedStore(
     ],
     ...(build ? [["build", build.join(" ")] as const] : []),
     ...(cluster.notes ?? []),
-    ...failureOf(trial),
+    ...failureOf(cluster, trial),
     ...(portless.length > 0 && trial.failure === undefined
       ? [
           [
@@ -91,7 +92,10 @@ export async function replicatedStore(
     ...(protocol ? [["protocol", "the nodes' messages were read as Raft's"] as const] : []),
     ...(trial.raft === "unreadable" ? [["unsure", UNREADABLE_RAFT] as const] : []),
   ];
-  const files = new Map([["faultline.config.mjs", config(name, cluster, client, ports, trial, protocol)]]);
+  const files = new Map([
+    ["faultline.config.mjs", config(name, cluster, client, ports, trial, protocol)],
+    ...copiesIn(cluster),
+  ]);
   // The next init then needs no answers.
   if (cluster.isTyped && trial.failure !== undefined && !existsSync(join(tree.root, "Procfile")))
     files.set("Procfile", nodes.map(({ text }, i) => `n${i + 1}: ${text}\n`).join(""));
@@ -106,9 +110,16 @@ export async function replicatedStore(
   };
 }
 
+/** The large generated files, which lie beside the definition. */
+function copiesIn({ nodes }: FoundCluster): [string, string][] {
+  return nodes
+    .flatMap(({ program }) => Object.entries(program?.files ?? {}))
+    .filter(([name]) => isCopyName(name));
+}
+
 /** Containers need an image, or else nodes that are Node programs, since only those are told their peers' addresses there. */
-function nextFor({ compose }: FoundCluster, { failure, routes, areGuests }: Trial): string {
-  if (failure !== undefined && routes === undefined)
+function nextFor({ compose, gaps }: FoundCluster, { failure, routes, areGuests }: Trial): string {
+  if ((failure !== undefined || gaps?.length) && routes === undefined)
     return "\n  npx faultline run --faults none    shows whether the nodes start\n\n";
   return `
   npx faultline run                  checks linearizability under faults
@@ -128,8 +139,11 @@ function toolchainOf(tree: Tree, { build }: FoundCluster): Toolchain {
   return { ...python, outputs, build: `${python.build} && echo "$PWD/.venv/bin" >> "$GITHUB_PATH"` };
 }
 
-function failureOf({ failure, routes }: Trial): Note[] {
-  if (failure === undefined || routes !== undefined) return [];
+function failureOf({ gaps = [] }: FoundCluster, { failure, routes }: Trial): Note[] {
+  if (routes !== undefined) return [];
+  // The trial has lacked these values, so its failure says nothing about the script.
+  if (gaps.length > 0) return [["to do", "the cluster could not be tried without the values marked FILL IN"]];
+  if (failure === undefined) return [];
   const [first, ...rest] = failure.split("\n");
   const again = "once that is corrected, delete faultline.config.mjs and run init again, or:";
   const lines = [`the cluster does not run yet: ${first}`, ...rest.map((line) => `  ${line}`), again];
@@ -254,7 +268,11 @@ function config(
     ...(isUnfinished ? ["UsageError"] : []),
   ];
   return [
-    [...(client.imports ?? []), `import { ${imported.join(", ")} } from "faultline";`].join("\n"),
+    [
+      ...(copiesIn(cluster).length > 0 ? ['import { readFileSync } from "node:fs";'] : []),
+      ...(client.imports ?? []),
+      `import { ${imported.join(", ")} } from "faultline";`,
+    ].join("\n"),
     ...(isUnfinished ? [FILL_IN] : []),
     ...(isStartable ? [] : [UNKNOWN_NODES]),
     ...(read.length > 0

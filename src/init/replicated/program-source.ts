@@ -1,6 +1,8 @@
 /** Writes the program of a node as JavaScript. */
 import type { Program } from "../../../cluster/services/program.ts";
 import { type Field, fieldOf, joined, literal, objectOf } from "../application/source.ts";
+import { isCopyName } from "./script-secrets.ts";
+import { patternOf } from "./script-substitution.ts";
 
 /** The expressions that stand for texts of this machine, such as the project's path, by those texts. */
 export type Expressions = ReadonlyMap<string, string>;
@@ -21,7 +23,11 @@ export function sourceOf(program: Program, expressions: Expressions, inherited?:
     startsAfter,
   } = program;
   const known = [...expressions.keys()].sort((a, b) => b.length - a.length);
-  const pattern = new RegExp(`(${known.map((each) => each.replace(/[^\w]/g, "\\$&")).join("|")})(?![\\w-])`);
+  // A path is not a part of a longer name, and any other text is not a part of a longer word.
+  const patterns = known.map((each) =>
+    each.startsWith("/") ? `${each.replace(/\W/g, "\\$&")}(?![\\w-])` : patternOf(each).source,
+  );
+  const pattern = new RegExp(`(${patterns.join("|")})`);
   const text = (given: string | number): string => {
     const parts = known.length === 0 ? [String(given)] : String(given).split(pattern);
     const words = parts.map((part, i) => (i % 2 === 0 ? part : { code: expressions.get(part) as string }));
@@ -36,10 +42,15 @@ export function sourceOf(program: Program, expressions: Expressions, inherited?:
       : `${open}\n${items.map((item) => `      ${item},\n`).join("")}    ${close}`;
   const textsIn = (object: NonNullable<Program["env"]>): Field[] =>
     Object.entries(object).map(([name, value]) => [name, text(value)]);
+  const filesIn = (object: NonNullable<Program["files"]>): Field[] =>
+    Object.entries(object).map(([name, value]) => [
+      name,
+      isCopyName(name) ? `readFileSync(new URL(${literal(name)}, import.meta.url), "utf8")` : text(value),
+    ]);
   const variables = [...(inherited ? [`...${inherited}`] : []), ...textsIn(env).map(fieldOf)];
   const fields = Object.entries({
     hides: hides.length > 0 && line(hides),
-    files: Object.keys(files).length > 0 && list("{", textsIn(files).map(fieldOf), "}"),
+    files: Object.keys(files).length > 0 && list("{", filesIn(files).map(fieldOf), "}"),
     init: init.length > 0 && list("[", init.map(line), "]"),
     command: line(command),
     daemonizes: daemonizes && "true",

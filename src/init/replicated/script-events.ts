@@ -10,9 +10,15 @@ type Variables = TracedCommand["env"];
 /** Every shell sets these for itself. */
 const OF_SHELL = /^(_|PWD|OLDPWD|SHLVL|BASH_FUNC_.*)$/;
 
-/** A Unix socket, or a file such as a generated token, exists only on the machine of its server. */
-export function isLocalTo(server: TracedCommand, { reads }: TracedCommand): boolean {
-  return [...reads].some((path) => server.sockets.has(path) || server.writes.has(path));
+/**
+ * The servers whose machines the command needs. A Unix socket, or a file such as a generated token, exists only on the
+ * machine of its server. A file that several servers write, such as a cache of their program, is on every machine.
+ */
+export function homesOf({ reads }: TracedCommand, servers: readonly TracedCommand[]): TracedCommand[] {
+  return [...reads].flatMap((path) => {
+    const owners = servers.filter(({ sockets, writes }) => sockets.has(path) || writes.has(path));
+    return owners.length === 1 ? owners : [];
+  });
 }
 
 export function changesOf(event: Event): string[] {

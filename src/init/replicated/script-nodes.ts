@@ -8,9 +8,18 @@ import type { Nanos } from "../../../core/history/op.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { Note } from "../application/server.ts";
 import { type FoundCluster, stemOf } from "./commands.ts";
-import { addedTo, changesOf, commandOf, type Event, isLocalTo, removedBy, uses } from "./script-events.ts";
-import { copiesOf, isCopyable, notesOnCopies } from "./script-secrets.ts";
-import { gapsIn, isCopiedInto, withFreshValues } from "./script-values.ts";
+import { addedTo, changesOf, commandOf, type Event, homesOf, removedBy, uses } from "./script-events.ts";
+import { copiesOf, copyNamed, isSmall, MOST_INLINE, notesOnCopies } from "./script-secrets.ts";
+import { isTaken, pipelineTo, ScriptValues } from "./script-values.ts";
+
+const ONLY_AT_BOOT: Note = [
+  "setup",
+  "the script's requests are sent once, at the boot. A node that a fault restarts does not get them again",
+];
+const SHELL_REQUESTS: Note = [
+  "unsure",
+  "the script's shell talks to a server through /dev/tcp. The definition repeats none of these requests, and may have a copy of a response; use a program such as curl or nc for them",
+];
 
 /** `root` is the folder in which the script has run, and `source` is the text of the project's scripts. */
 export function nodesIn(
@@ -20,7 +29,9 @@ export function nodesIn(
 ): Required<Pick<FoundCluster, "nodes" | "notes" | "gaps">> {
   const servers = serversAmong(trace.commands);
   const texts = servers.map(({ words }) => shellLine([...words]));
-  const events = withFreshValues(trace.events, servers, root, source);
+  const taken = trace.commands.filter((command) => isTaken(command, trace.events)).flatMap(pipelineTo);
+  const values = new ScriptValues(trace.events, servers, root, source);
+  const { events } = values;
   const commands = events.filter((event) => "words" in event);
   const position = (event: Event): number => events.indexOf(event);
   const steps = commands.filter((command) => !servers.includes(command));
@@ -32,6 +43,10 @@ export function nodesIn(
       ? event.text !== undefined
       : steps.includes(event) && event.code === 0 && changesOf(event).length > 0,
   );
+  // A step that works on a response, such as one that picks a key from it, can only run where its request does.
+  const late = new Set<Event>(requests);
+  for (const event of preparations)
+    if ([...late].some((each) => position(each) < position(event) && uses(event, each))) late.add(event);
   /** The preparations whose files these commands use, also through other preparations. */
   const neededBy = (users: readonly TracedCommand[]): Event[] => {
     const needed = new Set<Event>(users);
@@ -57,12 +72,12 @@ export function nodesIn(
   ).map((own, i) => {
     // A node repeats a request of another node if it needs the file with the response.
     const needed = neededBy(own).filter((event) => !ofServers[i]?.includes(event));
-    return requests.filter((request) => own.includes(request) || needed.includes(request));
+    return commands.filter((step) => own.includes(step) || (late.has(step) && needed.includes(step)));
   });
   const needs = setups.map((own, i) => [...(ofServers[i] ?? []), ...neededBy(own)]);
   // A server may first use a file long after its start, so what no server has used goes to all that start later.
   const unclaimed = preparations.filter(
-    (event) => "words" in event && !needs.flat().includes(event) && !requests.includes(event),
+    (event) => "words" in event && !needs.flat().includes(event) && !late.has(event),
   );
   const removals = steps.filter(({ words }) => basename(words[0] ?? "") === "rm" && words.length > 1);
   const owns = servers.map((server, i) => {
@@ -72,14 +87,17 @@ export function nodesIn(
   // A random command has another result at each repetition. That matters if several nodes need the result, or if the
   // definition has a copy of something that was made from it.
   const kept = [...new Set([...servers, ...owns.flat(), ...setups.flat()])];
-  const origins = steps.filter((step) => isCopiedInto(kept, step, events, source));
+  const origins = steps.filter((step) => taken.includes(step) && !late.has(step));
   const behindCopies = [...origins, ...neededBy(origins)];
   const isShared = (step: TracedCommand, lists: readonly Event[][]): boolean =>
     behindCopies.includes(step) || lists.filter((list) => list.includes(step)).length > 1;
   const generators = steps.filter(
     (step) => step.isRandom && kept.includes(step) && !requests.includes(step) && isShared(step, owns),
   );
-  const copied = generators.filter(isCopyable);
+  // A large result is copied only if it is known to be shared, since the data folder of each server is large too.
+  const copied = generators.filter(
+    (step) => step.results && !late.has(step) && (isSmall(step) || isShared(step, needs)),
+  );
   const uncopied = generators.filter((step) => !copied.includes(step) && isShared(step, needs));
   const nodes = servers.map((server, i) => {
     const own = new Set(owns[i]);
@@ -108,9 +126,25 @@ export function nodesIn(
       program,
     };
   });
-  const stale = gapsIn(kept, events, servers, source);
+  const stale = values.account(kept);
+  const lost = events.flatMap((event): Note[] =>
+    "path" in event && event.isTooLarge && kept.some((user) => uses(user, event))
+      ? [
+          [
+            "to do",
+            `the script writes ${relative(root, event.path)}, which is too large to be copied into the definition; make that file in the project`,
+          ],
+        ]
+      : [],
+  );
+  const once = setups.flat().length > 0 ? [ONLY_AT_BOOT] : [];
+  const unseen = trace.hasShellRequests ? [SHELL_REQUESTS] : [];
   const unshared = notesOnCopies(copied, uncopied, root);
-  return { nodes, notes: [...unfinished(steps), ...unshared, ...stale.notes], gaps: stale.gaps };
+  return {
+    nodes,
+    notes: [...unfinished(steps), ...once, ...unseen, ...unshared, ...lost, ...stale.notes],
+    gaps: stale.gaps,
+  };
 }
 
 /** The last command that has listened at each address, and those like them that have failed before they could. */
@@ -155,7 +189,8 @@ function hostsOf(requests: readonly TracedCommand[], servers: readonly TracedCom
   const hosts = servers.map((): TracedCommand[] => []);
   let latest = 0;
   for (const request of requests) {
-    const local = servers.findIndex((server) => request.calls.has(server) && isLocalTo(server, request));
+    const homes = homesOf(request, servers);
+    const local = servers.findIndex((server) => request.calls.has(server) && homes.includes(server));
     latest = Math.max(latest, local);
     hosts[local < 0 ? latest : local]?.push(request);
   }
@@ -179,10 +214,23 @@ function preparationOf(
   for (const event of events) {
     if ("path" in event) {
       const { path, offset, text = "", isBase64 } = event;
-      if (offset === 0 && !isBase64 && isInside(root, path) && !isTouched(path)) files.set(shown(path), text);
+      const isLarge = Buffer.byteLength(text) > MOST_INLINE;
+      if (offset === 0 && !isBase64 && !isLarge && isInside(root, path) && !isTouched(path))
+        files.set(shown(path), text);
       else {
-        const sink = `${isBase64 ? "| base64 -d " : ""}${offset > 0 ? ">>" : ">"}`;
-        init.push(["sh", "-c", `printf %s "$1" ${sink}"$0"`, shown(path), text]);
+        const sink = `${offset > 0 ? ">>" : ">"}"$0"`;
+        if (isLarge) {
+          const base64 = isBase64 ? text : Buffer.from(text).toString("base64");
+          files.set(copyNamed(base64), base64);
+          init.push(["sh", "-c", `base64 -d "$1" ${sink}`, shown(path), copyNamed(base64)]);
+        } else
+          init.push([
+            "sh",
+            "-c",
+            `printf %s "$1" ${isBase64 ? "| base64 -d " : ""}${sink}`,
+            shown(path),
+            text,
+          ]);
         replayed.push(event);
       }
     } else if (basename(event.words[0] ?? "") === "rm") {

@@ -1,6 +1,7 @@
 /** Runs a project's start script on one simulated machine, where it reaches no real network and changes no real file. */
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
+import { withoutRealBackends } from "../../../cluster/simulator/elsewhere.ts";
 import { ScriptTrace, type TracedCommand } from "../../../cluster/simulator/linux/script-trace.ts";
 import { lacksSupervisor } from "../../../cluster/simulator/linux/supervisor/sandbox.ts";
 import { OBSERVER, type Observed } from "../../../cluster/simulator/programs/observer.ts";
@@ -12,10 +13,10 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { Note } from "../application/server.ts";
 import type { Tree } from "../application/tree.ts";
 import { FEWEST_NODES, type FoundCluster, groups, stemOf } from "./commands.ts";
-import { oldDataError } from "./old-data.ts";
+import { namedPaths, oldDataError } from "./old-data.ts";
 import { procfileAsScript } from "./procfile.ts";
 import { nodesIn } from "./script-nodes.ts";
-import { patternOf } from "./script-values.ts";
+import { patternOf } from "./script-substitution.ts";
 import { bootOnce, systemNameIn } from "./trial.ts";
 
 export interface Script {
@@ -66,6 +67,8 @@ while :; do sleep 1d; done`;
 const [QUIET, LONGEST] = [8, 90];
 const IDLE = /^(sleep|tail|tee|cat|sed|[gm]?awk|grep|logger|ts)$/;
 const LOG_LINES = 6;
+/** The trial of the definition has another seed, so a copied id does not work there by chance. */
+const SEED = 2;
 
 /** The shell scripts that may start a cluster, the likeliest first. Unless the project `isStore`, their names have to say so. */
 function startScriptsIn({ files, text }: Tree, isStore: boolean): Script[] {
@@ -111,10 +114,11 @@ export async function observedCluster(
       announce(`Running ${script.name} in the simulator, to see which servers it starts.`);
     const cluster = tool
       ? new UsageError(`${script.name} uses ${tool}, which init does not run in the simulator.`)
-      : await clusterOfScript(tree, script);
+      : await clusterOfScript(tree, script, announce);
     if (cluster instanceof UsageError) failure ??= cluster;
     else if (isStore || arePeers(cluster)) {
-      if (cluster.obstacle) throw cluster.obstacle;
+      const obstacle = await cluster.oldData();
+      if (obstacle) throw obstacle;
       return cluster;
     }
   }
@@ -126,19 +130,26 @@ function arePeers({ nodes }: FoundCluster): boolean {
   return groups(nodes, ({ text }) => stemOf(text)).some(({ length }) => length >= FEWEST_NODES);
 }
 
-/** A node for each server that the script starts, or else the error that says why it has started fewer than two. */
-async function clusterOfScript(
+interface ScriptRun {
+  readonly trace: ScriptTrace;
+  readonly status: number;
+  readonly log: readonly string[];
+  /** The address of the machine. */
+  readonly address: string;
+  readonly failure: UsageError | undefined;
+}
+
+/** The script does not see the paths in `hides`. */
+async function runOf(
   tree: Tree,
-  script: Script,
-): Promise<(FoundCluster & { obstacle: UsageError | undefined }) | UsageError> {
-  const { name, command, settings } = script;
-  const lack = lacksSupervisor();
-  if (lack !== undefined) return new UsageError(`init cannot run ${name} in the simulator: ${lack}`);
+  { command, settings }: Script,
+  hides: readonly string[] = [],
+): Promise<ScriptRun> {
   const trace = new ScriptTrace(tree.root);
   let [status, log]: [number, string[]] = [0, []];
   let address = "";
   const observed: Observed = { [OBSERVER]: { attach() {}, watcher: trace } };
-  const failure = await bootOnce(systemNameIn(tree), {
+  const system: Parameters<typeof bootOnce>[1] = {
     ...observed,
     defaults: { place: "simulated", nodes: 1 },
     program: () => ({
@@ -146,6 +157,7 @@ async function clusterOfScript(
       env: { ...settings?.variables },
       exposesLocalhost: true,
       worksIn: "project",
+      hides,
     }),
     async setup(context) {
       await untilQuiet(context, trace);
@@ -156,17 +168,42 @@ async function clusterOfScript(
       );
       log = [...new Set([LOG, ...logs.slice(-1)])].flatMap((file) => endOf(trace.textOf(file) ?? ""));
     },
-  });
-  if (failure instanceof UsageError) return new UsageError(`${name} cannot be run: ${failure.message}`);
+  };
+  const result = await bootOnce(systemNameIn(tree), system, SEED);
+  return { trace, status, log, address, failure: result instanceof UsageError ? result : undefined };
+}
+
+/** A node for each server that the script starts, or else the error that says why it has started fewer than two. */
+async function clusterOfScript(
+  tree: Tree,
+  script: Script,
+  announce: (line: string) => void,
+): Promise<(FoundCluster & { oldData(): Promise<UsageError | undefined> }) | UsageError> {
+  const { name, settings } = script;
+  const lack = lacksSupervisor();
+  // The script is only watched in the simulator, so no other backend is a remedy.
+  if (lack !== undefined)
+    return new UsageError(`init cannot run ${name} in the simulator: ${withoutRealBackends(lack)}`);
+  const { trace, status, log, address, failure } = await runOf(tree, script);
+  if (failure) return new UsageError(`${name} cannot be run: ${withoutRealBackends(failure.message)}`);
+  const oldData = (): Promise<UsageError | undefined> =>
+    oldDataError(trace, tree.root, name, async (hides) => {
+      announce(
+        `Running ${name} again without ${namedPaths(hides)}, to see whether an earlier start has left data.`,
+      );
+      return (await runOf(tree, script, hides)).trace;
+    });
   const source = [script.text, ...tree.files.filter((file) => file.endsWith(".sh")).map(tree.text)].join(
     "\n",
   );
-  const obstacle = oldDataError(trace, tree.root, name);
   const { nodes, notes, gaps } = nodesIn(trace, tree.root, source);
   const ending = status === 0 ? "" : `, and exited with ${status}`;
   const quoted =
     log.length === 0 ? ["It printed nothing."] : ["Its output ends:", ...log.map((line) => `  ${line}`)];
   if (nodes.length < 2) {
+    // A script may refuse to start over old data.
+    const obstacle = status === 0 ? undefined : await oldData();
+    if (obstacle) return obstacle;
     const count = nodes.length === 0 ? "no server" : "only one server";
     return new UsageError(
       [`in the simulator, ${name} started ${count} with a TCP port${ending}.`, ...quoted].join("\n"),
@@ -181,7 +218,7 @@ async function clusterOfScript(
     // The machine's own address, if the script has looked it up, would lead to the first node alone.
     nodes: JSON.parse(JSON.stringify(nodes).replace(patternOf(address), "127.0.0.1")),
     gaps,
-    obstacle,
+    oldData,
     build: undefined,
     ...settings,
     scriptPath: trace.env?.PATH ?? "",

@@ -1,7 +1,7 @@
 /** What `init` makes of start scripts and Procfiles whose servers are installed on the PATH. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are shell scripts
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { CommandLine } from "../../cli/testing/command-line.ts";
 import { folder } from "../../project/testing/folder.ts";
@@ -14,7 +14,10 @@ const commands = new CommandLine();
 afterAll(() => commands.close());
 
 const write = (home, files) => {
-  for (const [path, text] of Object.entries(files)) writeFileSync(join(home, path), text, { mode: 0o755 });
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(path.endsWith("/") ? join(home, path) : dirname(join(home, path)), { recursive: true });
+    if (!path.endsWith("/")) writeFileSync(join(home, path), text, { mode: 0o755 });
+  }
 };
 const bin = folder().home;
 write(bin, {
@@ -31,7 +34,7 @@ if ($ARGV[0] eq "ask") {
 }
 my ($port, $first, $token) = @ARGV;
 exit 1 if $first && system "idd", "ask", $first, "join", $token;
-my $id = join "", map { int rand 10 } 1..20;
+my $id = join "", map { $ENV{SHORT} ? chr 65 + rand 26 : int rand 10 } 1..$ENV{SHORT} || 20;
 open my $file, ">", "id$port"; print $file $id; close $file;
 my $server = IO::Socket::INET->new(LocalAddr => "127.0.0.1:$port", Listen => 9, ReuseAddr => 1) or die $!;
 $SIG{PIPE} = "IGNORE";
@@ -174,6 +177,69 @@ it("leaves an id to fill in if only the machine of another node has it", async (
   expect(await peeking.run(CALM, 254)).toContain("cannot get the value of cat id7001");
 });
 
+const JOINING = {
+  "a short id": `export SHORT=2; idd 7001 & sleep 1
+idd 7002 7001 $(idd ask 7001 id | cut -d= -f2) &`,
+  "an id that the shell reads from a file": `idd 7001 & sleep 1
+idd ask 7001 id | cut -d= -f2 >first; read id <first; idd 7002 7001 $id &`,
+  "a key that a program picks from a stored response": `idd 7001 & idd 7002 & sleep 1
+idd ask 7002 id >reply; key=$(cut -d= -f2 reply); idd ask 7002 join $key`,
+  "an id from a client that shares a file with all servers": `for i in 1 2; do perl -e 'open F, ">>ocsp"; exec @ARGV' idd 700$i & done
+sleep 1; idd ask 7002 join $(perl -e 'open F, ">>ocsp"; exec @ARGV' idd ask 7002 id | cut -d= -f2)`,
+  "an id that is picked from a variable, and passed on in a file": `idd 7001 & idd 7002 & sleep 1
+reply=$(idd ask 7002 id); echo "join $(echo $reply | cut -d= -f2)" >request
+perl -e 'open F, "request"; exec "idd", "ask", 7002, split " ", <F>'`,
+};
+for (const [what, script] of Object.entries(JOINING)) {
+  const project = projectWith({ "start.sh": `${script}\nwait` });
+  it(`reads again ${what}`, async () => {
+    const output = await project.run("init store");
+    expect(output).toMatch(/[Ee]ach run repeats/);
+    // The trial has another seed than the script, and so other ids.
+    expect(output).not.toMatch(/does not run yet|cannot read again|could not see/);
+    expect(project.config()).toContain("$(cat .value-");
+    expect(project.config()).not.toMatch(/\d{20}|PATH=/);
+  });
+}
+
+const LEFT_OPEN = {
+  "cat id7001": "read id <id7001; idd 7002 7001 $id",
+  "idd ask 7001 id": "reply=$(idd ask 7001 id); idd 7002 7001 ${reply#id=}",
+};
+for (const [line, script] of Object.entries(LEFT_OPEN)) {
+  const project = projectWith({ "start.sh": `export SHORT=2; idd 7001 & sleep 1; ${script} & wait` });
+  it(`leaves a short id to fill in that the shell takes from ${line}`, async () => {
+    expect(await project.run("init store")).toContain(`takes a value from ${line},`);
+    expect(project.config()).toMatch(/command: \["idd", "7002", "7001", `\$\{fillIn\(/);
+  });
+}
+
+const unsealing = projectWith({
+  "start.sh": "idd 7001 & idd 7002 & sleep 1; idd ask 7002 join $(cat id7002); wait",
+});
+it("does not try a request whose value is left to fill in", async () => {
+  const output = await unsealing.run("init store");
+  expect(output).toMatch(/has opened 7001/);
+  expect(output).toContain("could not be tried without");
+  expect(output).not.toContain("fails its setup");
+});
+
+const copying = projectWith({
+  "start.sh": `idd 7001 & sleep 1; cat id7001 >first
+perl -e 'open F, "first"; exec "idd", 7002, 7001, <F>' & wait`,
+});
+it("leaves an id to fill in that a redirection has copied", async () => {
+  expect(await copying.run("init store")).toContain("takes a value from cat id7001");
+  expect(copying.config()).not.toMatch(/\d{20}/);
+});
+
+const computing = projectWith({
+  "start.sh": "idd 7001 & sleep 1; id=$(idd ask 7001 id | cut -c4-9); respd 7002 $((1$id + 1)); wait",
+});
+it("says so if it cannot follow a value", async () => {
+  expect(await computing.run("init store")).toMatch(/Unsure:.*reads the output of idd ask 7001 id \| cut/s);
+});
+
 const secretive = projectWith({
   "start.sh": `mkdir keys
 dd if=/dev/urandom of=keys/shared bs=32 count=1
@@ -192,6 +258,49 @@ it("gives all nodes the same generated secret, and a host name by which they fin
   expect(config.match(/of=keys\/\w+/g)).toEqual(["of=keys/own1", "of=keys/own2"]);
   expect(config.match(/\w+:7002/g)).toEqual(["localhost:7002", "localhost:7002"]);
   expect(config).toContain('"localhost:7002", "127.0.0.1"');
+});
+
+const bulky = projectWith({
+  "start.sh": `perl -e 'open R, "/dev/urandom"; read R, $_, 300000; open F, ">big"; print F; chmod 0600, "big"; symlink "big", "link"'
+head -c 300000 /dev/urandom >redirected
+for i in 1 2; do
+  perl -e '-s $_ == 300000 && open F, $_ or die for splice @ARGV, 0, 2; exec @ARGV' link redirected respd 700$i
+done`,
+});
+it("keeps large generated files beside the definition, and gives them to all nodes", async () => {
+  expect(await bulky.run("init store")).not.toMatch(/does not run yet|generates its own/);
+  expect(bulky.config()).not.toContain("urandom");
+  const copies = readdirSync(bulky.home).filter((name) => name.startsWith("faultline.copy-"));
+  expect(copies).toHaveLength(2);
+  for (const name of copies) expect(bulky.config().split(`new URL("${name}"`)).toHaveLength(3);
+  const filled = bulky.config().replace(/fillIn\("\w+"\), \/\/ FILL IN.*as in: (.*)/g, "$1,");
+  write(bulky.home, { "filled.mjs": filled });
+  expect(await bulky.run(`${CALM} --config filled.mjs`, 1)).toMatch(/^INVALID/m);
+});
+
+const SERVERS = "respd 7001; respd 7002";
+const LEFT_OVER = [
+  ["data", { "data/": "" }, "[ -d data ] || { mkdir data; touch data/first; }"],
+  ["db", { "db/": "" }, "mkdir db && touch db/first"],
+  ["db/mark", { "db/mark": "x" }, 'mkdir -p db; [ -n "$(ls db)" ] || touch db/mark'],
+  // The script ends early if the file that it only tests for is hidden too.
+  ["done", { done: "yes\n", VERSION: "1" }, "[ -f VERSION ] || exit 1; [ -f done ] || echo yes >done"],
+];
+for (const [name, files, script] of LEFT_OVER) {
+  const project = projectWith({ ...files, "start.sh": `${script}; ${SERVERS}` });
+  it(`takes ${name} for old data after ${script}`, async () => {
+    expect(await project.run("init store", 254)).toContain(`an earlier start: ${name}.`);
+  });
+}
+
+const fed = projectWith({
+  "start.sh": `[ -f VERSION ] && [ -d conf ] || exit 1; mkdir -p logs; cd logs; ${SERVERS}`,
+  VERSION: "",
+  "conf/": "",
+  "logs/": "",
+});
+it("takes no input of a script for old data", async () => {
+  expect(await fed.run("init store")).toContain("the 2 servers that start.sh started");
 });
 
 const used = projectWith({

@@ -26,6 +26,7 @@ import type { FoundCluster } from "./commands.ts";
 import { deletesFor } from "./deletes.ts";
 import { numbersOf, type OpenPort, openPorts } from "./ports.ts";
 import { type Candidates, filled, KEY, type Request } from "./requests.ts";
+import { patternOf } from "./script-substitution.ts";
 
 /** A write and a read that belong together, and what the nodes responded. */
 export interface Routes {
@@ -129,6 +130,7 @@ export function systemNameIn({ root }: Tree): string {
 export async function bootOnce(
   name: string,
   nodes: Partial<SystemDefinition>,
+  seed = 1,
 ): Promise<RunResult | UsageError> {
   const system: SystemDefinition = {
     name,
@@ -140,7 +142,7 @@ export async function bootOnce(
   const plan = {
     system: name,
     workload: "none",
-    seed: 1,
+    seed,
     faults: [],
     duration: 0.1,
     timeout: LIMIT_SECONDS,
@@ -153,10 +155,15 @@ export async function bootOnce(
   }
 }
 
-function nodesOf({ compose, nodes, build, variables }: FoundCluster): Partial<SystemDefinition> {
+function nodesOf({ compose, nodes, build, variables, gaps = [] }: FoundCluster): Partial<SystemDefinition> {
+  // A request with the value of another run would be repeated until the boot's limit, and later ones may depend on it.
+  const requests = nodes.flatMap(({ program }) => program?.setup ?? []);
+  const stale = requests.findIndex((words) => gaps.some(({ text }) => patternOf(text).test(words.join(" "))));
+  const skipped = stale < 0 ? [] : requests.slice(stale);
   const program: SystemDefinition["program"] = ({ id }) => ({
     ...nodes[id - 1]?.program,
     env: { ...variables, ...nodes[id - 1]?.program?.env },
+    setup: (nodes[id - 1]?.program?.setup ?? []).filter((words) => !skipped.includes(words)),
     // The boot waits for no port, unless a script has shown it.
     ports: nodes[id - 1]?.ports ?? [],
     worksIn: "project",
