@@ -5,7 +5,7 @@ import type { NodeId } from "../../core/history/op.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { readCertificates } from "./certificates.ts";
 import { type CommandsByName, checkCommands, HEALS, lineOf, type NodeVariables } from "./commands.ts";
-import type { AttachedSystem, Attachment, Secret } from "./definition.ts";
+import type { AttachedSystem, Attachment, KubernetesAttachment, Secret } from "./definition.ts";
 import { findStatefulSet, type StatefulSet } from "./kubernetes/stateful-set.ts";
 import { secretsOf } from "./secrets.ts";
 import { authorityOf, parseTarget, type Target } from "./targets.ts";
@@ -39,7 +39,7 @@ export function applying(layers: readonly Attachment[]): readonly Attachment[] {
 export function attach(
   system: AttachedSystem,
   given: readonly Attachment[],
-  find = findStatefulSet,
+  find: (setting: KubernetesAttachment) => StatefulSet = findStatefulSet,
 ): Attached {
   const layers = applying(given);
   const from = (field: keyof Attachment): Attachment =>

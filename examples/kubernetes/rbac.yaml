@@ -26,6 +26,8 @@ rules:
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
   - { apiGroups: [""], resources: [pods/portforward], verbs: [get, create] }
   - { apiGroups: [""], resources: [events], verbs: [list] }
+  # Lets `faultline doctor` ask what the agent may do.
+  - { apiGroups: [authorization.k8s.io], resources: [localsubjectaccessreviews], verbs: [create] }
 ---
 # For whoever runs Faultline, in the namespace of the agent. Its holder can become root on every machine of the cluster.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -34,5 +36,7 @@ metadata: { name: faultline-agent-starter }
 rules:
   - { apiGroups: [batch], resources: [jobs], verbs: [get, list, watch, create, delete] }
   - { apiGroups: [""], resources: [pods], verbs: [get, watch] }
+  # Lets `faultline doctor` make a dry run of the agent's pod.
+  - { apiGroups: [""], resources: [pods], verbs: [create] }
   - { apiGroups: [""], resources: [pods/exec], verbs: [get, create] }
   - { apiGroups: [""], resources: [events], verbs: [list] }

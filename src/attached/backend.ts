@@ -27,6 +27,8 @@ export interface Attaching {
   readonly attachments: readonly Attachment[];
   /** The user has agreed to the faults. */
   isConfirmed: boolean;
+  /** The command line of `doctor` for the same cluster. */
+  readonly doctor?: string;
   /** The StatefulSets that have been looked up, by their settings. Every thread hits those that the user was shown. */
   statefulSets?: { readonly [setting: string]: StatefulSet };
 }
@@ -42,6 +44,8 @@ export interface AttachedBackend extends Backend<SystemDefinition> {
   readonly attaching: Attaching;
   /** The names of the faults that the system's commands give. It reads no file. */
   commanded(system: SystemDefinition): string[];
+  /** Whether the setting `kubernetes` applies to the system. It calls no kubectl. */
+  hasPods(system: SystemDefinition): boolean;
   /** The cluster, with only those commands, and only the agent, that a run with these faults may use. Throws UsageError. */
   clusterOf(system: SystemDefinition, faults: readonly string[]): Attached;
 }
@@ -67,7 +71,7 @@ export function attachedBackend(
   };
   const findOnce = (setting: KubernetesAttachment): StatefulSet => {
     const key = JSON.stringify(setting);
-    const set = attaching.statefulSets?.[key] ?? findStatefulSet(setting);
+    const set = attaching.statefulSets?.[key] ?? findStatefulSet(setting, attaching.doctor);
     attaching.statefulSets = { ...attaching.statefulSets, [key]: set };
     return set;
   };
@@ -75,8 +79,7 @@ export function attachedBackend(
   const isOwn = (fault: string): boolean => project.faults?.some(({ name }) => name === fault) === true;
   const usualFaults = (system: SystemDefinition): readonly string[] => {
     const { place = hasNodes(system) ? undefined : ATTACHED, faults } = system.defaults ?? {};
-    const hasPods = applying(layersOf(system)).some(({ kubernetes }) => kubernetes !== undefined);
-    const ofPods = hasPods ? usualPodFaults(attachedOf(system).kubernetes as StatefulSet) : [];
+    const ofPods = backend.hasPods(system) ? usualPodFaults(attachedOf(system).kubernetes as StatefulSet) : [];
     return (place === ATTACHED ? faults : undefined) ?? [...ofPods, ...backend.commanded(system)];
   };
 
@@ -94,6 +97,7 @@ export function attachedBackend(
       faultsOf([
         ...new Set(applying(layersOf(system)).flatMap(({ commands = {} }) => Object.keys(commands))),
       ]),
+    hasPods: (system) => applying(layersOf(system)).some(({ kubernetes }) => kubernetes !== undefined),
     clusterOf(system, faults) {
       const { commands, kubernetes, ...rest } = attachedOf(system);
       const hitsPods = faults.some((fault) => isOwn(fault) || isPodFault(fault));

@@ -4,7 +4,7 @@ import type { Admin } from "../../cluster/attached/operator.ts";
 import type { Fault } from "../../core/fault.ts";
 import { COMMANDS, LINK_FAULTS, lackOfRequests, REQUEST_FAULTS } from "./allowed.ts";
 
-const USUAL = ["kill", "stop", "pause", "partition", "clock"];
+export const USUAL = ["kill", "stop", "pause", "partition", "clock"];
 
 export function isPodFault(name: string): boolean {
   return actionsOf(name).length > 0;
@@ -39,7 +39,8 @@ function actionsOf(name: string): readonly string[] {
   return name === "clock" ? [name] : (COMMANDS.get(name) ?? []);
 }
 
-function obstacleTo(name: string, { agent, hasHostNetwork }: StatefulSet): string | undefined {
+/** Why a fault of pods cannot hit this StatefulSet, if it cannot. */
+export function obstacleTo(name: string, { agent, hasHostNetwork }: StatefulSet): string | undefined {
   const actions = actionsOf(name);
   if (agent === undefined && actions.some((action) => action !== "stop"))
     return "it needs the agent; add agent: { image } to the setting kubernetes (see docs/guides/kubernetes.md)";

@@ -23,7 +23,7 @@ export interface Needs {
 }
 
 /** The system that is `named`, or else the project's own; without any, the one that commands test by default. */
-function systemsOf({ systems }: Project, named: string | undefined): readonly SystemDefinition[] {
+export function systemsOf({ systems }: Project, named: string | undefined): readonly SystemDefinition[] {
   if (named === undefined)
     return systems.filter((system, i) => i === 0 || !builtins.systems.includes(system));
   // The system of a file comes first.

@@ -2,15 +2,18 @@
 import { dirname, resolve } from "node:path";
 import { env } from "node:process";
 import { Attachment } from "../../cluster/attached/definition.ts";
+import { DOCTOR } from "../../cluster/attached/kubernetes/stateful-set.ts";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { ATTACHED } from "../attached/backend.ts";
-import type { Sources } from "../project/load.ts";
+import { isCode, type Sources } from "../project/load.ts";
 import { quote } from "../run/repeat-line.ts";
 import { readSettings } from "../store/settings-file.ts";
 
 export interface AttachFlags {
   readonly place?: string;
+  readonly config?: string;
+  readonly system?: string;
   readonly attach?: string;
   readonly endpoints?: string;
   readonly user?: string;
@@ -64,11 +67,20 @@ export function attachingOf(flags: AttachFlags): Pick<Sources, "attaching" | "fl
     ),
   } satisfies Attachment;
   const attachments = [...(attach === undefined ? [] : [attachmentIn(attach)]), given];
-  return { attaching: { attachments, isConfirmed: flags.yes === true }, flags: wordsOf(flags, given) };
+  const attaching = { attachments, isConfirmed: flags.yes === true, doctor: doctorFor(flags) };
+  return { attaching, flags: wordsOf(flags, given) };
 }
 
-function attachmentIn(file: string): Attachment {
-  const read = parse(Attachment, readSettings(file, "write a map with endpoints and commands"), file);
+function doctorFor({ config = "", system, attach }: AttachFlags): string {
+  const words = Object.entries({ config: isCode(config) ? config : undefined, system, attach }).flatMap(
+    ([name, value]) => (value === undefined ? [] : `--${name} ${quote(value)}`),
+  );
+  return [DOCTOR, ...words].join(" ");
+}
+
+/** Throws UsageError. */
+export function attachmentIn(file: string): Attachment {
+  const read = parse(Attachment, readSettings(file, "write a map with endpoints and commands, or with kubernetes"), file);
   return { ...read, directory: resolve(dirname(file), read.directory ?? ".") };
 }
 

@@ -123,7 +123,7 @@ export class Pods {
 export async function podsOf(set: StatefulSet): Promise<Pod[]> {
   const objects = await listed<PodObject>(set, "pods", `--selector=${selectorOf(set)}`).catch(
     (error: Error) => {
-      throw new UsageError(`kubernetes: the pods cannot be listed (${error.message}); run faultline doctor`);
+      throw new UsageError(`kubernetes: the pods cannot be listed (${error.message}); run ${set.doctor}`);
     },
   );
   return objects.filter((each) => isOwned(each, set)).map((each) => podOf(each, set.container));

@@ -124,7 +124,7 @@ export class KubernetesSession {
   /** Why connections do not reach a pod, if that is known. A client only sees that its front breaks them. */
   whyUnreached(): string | undefined {
     const [name, why = ""] = [...this.fronts.failures, ...this.#forwards.failures][0] ?? [];
-    const remedy = /forbidden/i.test(why) ? "run faultline doctor" : "check kubernetes.port";
+    const remedy = /forbidden/i.test(why) ? `run ${this.#options.set.doctor}` : "check kubernetes.port";
     return (
       name &&
       `kubernetes: port ${this.#options.set.port} of pod ${name} cannot be reached (${why}); ${remedy}`

@@ -16,12 +16,15 @@ export interface StatefulSet extends Where {
   /** The container that runs the store. */
   readonly container: string;
   readonly port: number;
+  readonly declaredPorts: readonly number[];
   readonly agent: AgentSetting | undefined;
   /** True if the pods use the network of their machine, so that a rule for a pod would hit the machine. */
   readonly hasHostNetwork: boolean;
   readonly hasLivenessProbe: boolean;
   /** What deleting a pod can do with this manifest, in sentences. */
   readonly risks: readonly string[];
+  /** The command that examines this cluster, for the remedies of errors. */
+  readonly doctor: string;
 }
 
 export interface AgentSetting extends Where {
@@ -50,23 +53,38 @@ interface Manifest {
   };
 }
 
+/** The user may not read the StatefulSet. */
+export class ForbiddenSet extends UsageError {
+  readonly place: Where & { readonly namespace: string };
+  readonly reason: string;
+
+  constructor(place: ForbiddenSet["place"], reason: string, doctor: string) {
+    super(`kubernetes: ${reason}; for the command that grants the permissions, run ${doctor}`);
+    this.place = place;
+    this.reason = reason;
+  }
+}
+
+export const DOCTOR = "npx faultline doctor";
+
 /** The namespace that the shipped manifest makes for the agent. */
 const AGENT_NAMESPACE = "faultline";
 
 /** The result names the context, so that a later change of the current context moves no fault. Throws UsageError. */
-export function findStatefulSet(setting: KubernetesAttachment): StatefulSet {
+export function findStatefulSet(setting: KubernetesAttachment, doctor = DOCTOR): StatefulSet {
   const { statefulSet: name, port, agent } = setting;
   const context =
     setting.context ?? unlessThrown(() => kubectlSync({}, ["config", "current-context"]).trim());
-  const { metadata, spec } = manifestOf(name, { context, namespace: setting.namespace });
+  const { metadata, spec } = manifestOf(name, { context, namespace: setting.namespace }, doctor);
   if (spec.replicas === 0)
     throw new UsageError(`kubernetes: StatefulSet ${name} has no replicas; scale it up`);
   const container = containerOf(spec.template.spec.containers, setting);
   return {
-    ...{ context, name, port, namespace: metadata.namespace, uid: metadata.uid },
+    ...{ context, name, port, doctor, namespace: metadata.namespace, uid: metadata.uid },
     service: spec.serviceName ?? "",
     pods: Array.from({ length: spec.replicas }, (_, i) => `${name}-${(spec.ordinals?.start ?? 0) + i}`),
     container: container.name,
+    declaredPorts: container.ports?.map(({ containerPort }) => containerPort) ?? [],
     agent: agent && { context, image: agent.image, namespace: agent.namespace ?? AGENT_NAMESPACE },
     hasHostNetwork: spec.template.spec.hostNetwork === true,
     hasLivenessProbe: container.livenessProbe !== undefined,
@@ -79,19 +97,20 @@ export function describeSet({ name, namespace, context }: StatefulSet): string {
   return `StatefulSet ${name} in namespace ${namespace}${context === undefined ? "" : ` of context ${context}`}`;
 }
 
-function manifestOf(name: string, where: Where): Manifest {
+function manifestOf(name: string, where: Where, doctor: string): Manifest {
   try {
     return JSON.parse(kubectlSync(where, ["get", `statefulset/${name}`, "--output=json"]));
   } catch (error) {
     const { message } = error as Error;
     if (message.startsWith("kubectl is not")) throw new UsageError(`kubernetes: ${message}`);
     const place = Object.entries(where).flatMap(([part, value]) => (value ? `${part} ${value}` : []));
-    const remedy = /forbidden/i.test(message)
-      ? "get the permissions that docs/guides/kubernetes.md lists"
-      : "check statefulSet, namespace and context with kubectl get statefulsets";
-    throw new UsageError(
-      `kubernetes: StatefulSet ${name} cannot be read${place.length > 0 ? ` in ${place.join(", ")}` : ""} (${message}); ${remedy}`,
-    );
+    const reason = `StatefulSet ${name} cannot be read${place.length > 0 ? ` in ${place.join(", ")}` : ""} (${message})`;
+    const [, namespace] = /forbidden.* in the namespace "([^"]+)"/i.exec(message) ?? [];
+    if (namespace !== undefined) throw new ForbiddenSet({ ...where, namespace }, reason, doctor);
+    const remedy = /^(statefulsets|namespaces)\S* .* not found/.test(message)
+      ? "check statefulSet and namespace with kubectl get statefulsets --all-namespaces"
+      : "check the context with kubectl config get-contexts, and that kubectl reaches its cluster";
+    throw new UsageError(`kubernetes: ${reason}; ${remedy}`);
   }
 }
 

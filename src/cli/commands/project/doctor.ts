@@ -4,24 +4,30 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import pc from "picocolors";
 import type { SshOptions } from "../../../../core/plan.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
+import { attachedIn } from "../../../attached/project.ts";
 import {
   examine,
   examineCluster,
-  type Finding,
   type Support,
   supportOf,
   thisMachine,
 } from "../../../doctor/examine.ts";
-import { few, type Needs, needsOf } from "../../../doctor/needs.ts";
+import { type Examined, examineKubernetes } from "../../../doctor/kubernetes/examine.ts";
+import type { Point } from "../../../doctor/kubernetes/points.ts";
+import { few, type Needs, needsOf, systemsOf } from "../../../doctor/needs.ts";
 import { type HostFlags, sshOptionsOf } from "../../../flags/hosts.ts";
+import { systemOf } from "../../../registry.ts";
 import { USAGE } from "../../entry.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import { systemOption } from "../../options/options.ts";
 import { addJsonOption, printJson } from "../../output/output.ts";
+import { printable } from "../../output/terminal.ts";
 import { project } from "../../project.ts";
 
 interface DoctorFlags extends HostFlags {
   readonly all?: boolean;
+  readonly attach?: string;
   readonly json?: boolean | string;
   readonly system?: string;
 }
@@ -30,14 +36,23 @@ export function doctorCommand(): Command {
   return addHostOptions(addJsonOption(new Command("doctor")))
     .description("show what this project lacks on this machine, and how to get it")
     .option("--all", "list the faults of every system on every backend")
+    .option("--attach <file>", "examine the Kubernetes cluster that this YAML file names")
     .addOption(systemOption())
     .action(async (flags: DoctorFlags) => {
       const ssh = sshOptionsOf(flags);
-      if (Object.keys(ssh).length > 0) return doctorOfHosts(ssh);
+      const hasHosts = Object.keys(ssh).length > 0;
+      if (flags.attach !== undefined && (hasHosts || flags.all))
+        throw new UsageError(`--attach examines one cluster; leave out ${hasHosts ? "the hosts" : "--all"}`);
+      if (hasHosts) return doctorOfHosts(ssh);
+      if (flags.attach !== undefined) return doctorOfFile(flags.attach, flags.system);
       const machine = thisMachine();
       stdout.write(`${pc.bold("machine")}  ${machine.os} ${machine.release} on ${machine.arch}, `);
       stdout.write(`Node ${machine.node}, as ${machine.user}\n`);
-      if (!flags.all && !flags.json) return printNeeds(await needsOf(project(), flags.system));
+      if (!flags.all && !flags.json) {
+        printNeeds(await needsOf(project(), flags.system));
+        await examineDeclared(flags.system);
+        return void stdout.write("Every system, backend and fault: npx faultline doctor --all\n");
+      }
       const features = await examine();
       for (const [name, finding] of Object.entries(features)) print(name, finding);
       const systems: Support[] = [];
@@ -49,7 +64,8 @@ export function doctorCommand(): Command {
           systems.push(support);
         }
       }
-      printJson({ machine, features, systems });
+      const kubernetes = await examineDeclared(flags.system);
+      printJson({ machine, features, systems, ...(kubernetes.length > 0 && { kubernetes }) });
     });
 }
 
@@ -60,7 +76,36 @@ function printNeeds({ required, backends, optional }: Needs): void {
   for (const [name, has] of backends) print(`--place ${name}:`, { has });
   for (const [reason, gains] of optional)
     stdout.write(`  ${pc.yellow("no ")}  ${few([...gains])}\n       ${reason}\n`);
-  stdout.write("Every system, backend and fault: npx faultline doctor --all\n");
+}
+
+/** Exits as for bad input if no run could start in the cluster. */
+async function doctorOfFile(file: string, named: string | undefined): Promise<void> {
+  const system = systemOf(named === undefined ? {} : { system: named }, project());
+  if (!attachedIn(project()).hasPods(system))
+    throw new UsageError(
+      `--attach: ${file} has no setting kubernetes, which is all that doctor examines; for the endpoints of etcd, use npx faultline preflight`,
+    );
+  const examined = await examineKubernetes(system, project());
+  printKubernetes("Kubernetes", examined);
+  printJson({ kubernetes: [examined] });
+  if (!examined.isReady) process.exitCode = USAGE;
+}
+
+/** The clusters that the project's config or systems name. */
+async function examineDeclared(named: string | undefined): Promise<Examined[]> {
+  const systems = named === undefined ? project().systems : systemsOf(project(), named);
+  const all: Examined[] = [];
+  for (const system of systems.filter(attachedIn(project()).hasPods)) {
+    const examined = await examineKubernetes(system, project());
+    printKubernetes(`Kubernetes, for ${system.name} with --place attached`, examined);
+    all.push(examined);
+  }
+  return all;
+}
+
+function printKubernetes(title: string, { features }: Examined): void {
+  stdout.write(`${pc.bold(title)}\n`);
+  for (const [name, point] of Object.entries(features)) print(name, point);
 }
 
 /** Exits as for bad input if no run could use all of the hosts. */
@@ -76,9 +121,14 @@ async function doctorOfHosts(options: SshOptions): Promise<void> {
   if ("lacks" in cluster) process.exitCode = USAGE;
 }
 
-function print(name: string, finding: Finding): void {
-  if ("has" in finding) stdout.write(`  ${pc.green("yes")}  ${[name, finding.has].join(" ").trimEnd()}\n`);
-  else stdout.write(`  ${pc.red("no ")}  ${name}: ${finding.lacks}\n`);
+function print(name: string, point: Point): void {
+  const line = (mark: string, text: string): unknown => stdout.write(`  ${mark}  ${text.replace(/.+/g, printable)}\n`);
+  if ("has" in point) line(pc.green("yes"), [name, point.has].join(" ").trimEnd());
+  else if ("unknown" in point) line(pc.yellow("?  "), `${name}: not checked: ${point.unknown}`);
+  else {
+    line((point.isOptional ? pc.yellow : pc.red)("no "), `${name}: ${point.lacks}`);
+    for (const command of point.remedy ?? []) line("     ", command);
+  }
 }
 
 function printSupport(support: Support): void {

@@ -1,0 +1,109 @@
+/** Whether the agent could start. Nothing here runs with the agent's powers. */
+import { randomBytes } from "node:crypto";
+import { AGENT, agentPod, RUN_LABEL, runJob } from "../../../cluster/attached/kubernetes/agent-job.ts";
+import { kubectl } from "../../../cluster/attached/kubernetes/kubectl.ts";
+import type { AgentSetting, StatefulSet } from "../../../cluster/attached/kubernetes/stateful-set.ts";
+import { quote } from "../../run/repeat-line.ts";
+import { commandAt, type Point, shipped } from "./points.ts";
+
+const LEAST_NODE = 20;
+/** The pod that shows the image ends by itself, in case `doctor` is killed. */
+const LIFE_SECONDS = 25;
+const WAIT = `process.on("SIGTERM", process.exit); setTimeout(process.exit, ${LIFE_SECONDS}e3);`;
+const LOOK = `
+const lacks = (name) => require("child_process").spawnSync(name, ["--version"]).error;
+console.log(JSON.stringify({ missing: ["nft", "nsenter"].filter(lacks), node: process.versions.node, arch: process.arch }));`;
+
+interface Contents {
+  readonly missing: readonly string[];
+  readonly node: string;
+  readonly arch: string;
+}
+
+/** A dry run of the agent's pod passes all of the cluster's admission, which a dry run of its Job would not. */
+export async function admissionOf(agent: AgentSetting): Promise<Point> {
+  const { namespace, context } = agent;
+  const pod = { apiVersion: "v1", kind: "Pod", metadata: { generateName: `${AGENT}-` } };
+  const words = ["create", "--filename=-", "--validate=false", "--dry-run=server"];
+  const label = commandAt(
+    { context },
+    `label namespace ${namespace} pod-security.kubernetes.io/enforce=privileged --overwrite`,
+  );
+  const account = commandAt(agent, `create serviceaccount ${AGENT}`);
+  try {
+    await kubectl(agent, words, JSON.stringify({ ...pod, spec: agentPod(agent, undefined) }));
+    return { has: `is admitted to namespace ${namespace}` };
+  } catch (error) {
+    const { message } = error as Error;
+    const [, level] = /violates PodSecurity "(\w+)/.exec(message) ?? [];
+    if (level !== undefined)
+      return { lacks: `the pod security level ${level} of namespace ${namespace} forbids it`, remedy: [label] };
+    if (/namespaces? "[^"]*" not found/.test(message))
+      return {
+        lacks: `there is no namespace ${namespace}`,
+        remedy: [commandAt({ context }, `create namespace ${namespace}`), label, account],
+      };
+    if (/serviceaccount "[^"]*" not found/.test(message))
+      return { lacks: `namespace ${namespace} has no service account ${AGENT}`, remedy: [account] };
+    return /cannot create resource "pods"/.test(message)
+      ? { unknown: `its dry run needs the permission create pods in namespace ${namespace}` }
+      : { lacks: message };
+  }
+}
+
+/** Starts the image on each machine. `others` are the machines that are not x86-64. */
+export async function imageOf(
+  set: StatefulSet,
+  agent: AgentSetting,
+  machines: readonly string[],
+  patienceMs: number,
+): Promise<{ readonly image: Point; readonly others: readonly string[] }> {
+  const mark = randomBytes(6).toString("hex");
+  const { image } = agent;
+  const remedy = [`docker build --tag ${quote(image)} ${shipped("")}`, `docker push ${quote(image)}`];
+  const others: string[] = [];
+  const lookOn = async (machine: string): Promise<Point | undefined> => {
+    const lacking = (why: string): Point => ({ lacks: `on machine ${machine}, ${why}`, remedy });
+    try {
+      const name = await runJob(set, agent, mark, harmlessPod(agent, machine, patienceMs), patienceMs);
+      const output = await kubectl(agent, ["exec", name, `--container=${AGENT}`, "--", "node", "-e", LOOK]);
+      const { missing, node, arch }: Contents = JSON.parse(output);
+      if (arch !== "x64") others.push(machine);
+      if (missing.length > 0) return lacking(`it has no ${missing.join(" and no ")} on its PATH`);
+      return Number.parseInt(node, 10) < LEAST_NODE
+        ? lacking(`it has Node ${node}, and the agent needs ${LEAST_NODE}`)
+        : undefined;
+    } catch (error) {
+      const { message } = error as Error;
+      if (/needs node|executable file not found/.test(message)) return lacking("it has no node on its PATH");
+      const [, reason] = /in the state (\w*Image\w*)/.exec(message) ?? [];
+      return reason === undefined ? { unknown: message } : lacking(message.replace(/^its pod is in the state/, "it cannot be pulled:"));
+    }
+  };
+  const flaws = (await Promise.all(machines.map(lookOn))).filter((each) => each !== undefined);
+  await kubectl(agent, ["delete", "jobs", `--selector=${RUN_LABEL}=${mark}`, "--cascade=foreground"]).catch(
+    () => {},
+  );
+  const flaw = flaws.find((each) => "lacks" in each) ?? flaws[0];
+  return { image: flaw ?? { has: `has node, nft and nsenter on ${machines.join(", ")}` }, others };
+}
+
+/** Every pod security level admits it. It has the agent's service account for its pull secrets, but not for its token. */
+function harmlessPod({ image }: AgentSetting, machine: string, patienceMs: number): object {
+  const securityContext = {
+    ...{ runAsNonRoot: true, runAsUser: 65_534, allowPrivilegeEscalation: false },
+    capabilities: { drop: ["ALL"] },
+    seccompProfile: { type: "RuntimeDefault" },
+  };
+  return {
+    nodeName: machine,
+    serviceAccountName: AGENT,
+    automountServiceAccountToken: false,
+    restartPolicy: "Never",
+    activeDeadlineSeconds: Math.ceil(patienceMs / 1_000) + LIFE_SECONDS,
+    tolerations: [{ operator: "Exists" }],
+    containers: [
+      { name: AGENT, image, imagePullPolicy: "IfNotPresent", command: ["node", "-e", WAIT], securityContext },
+    ],
+  };
+}
