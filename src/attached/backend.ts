@@ -79,7 +79,9 @@ export function attachedBackend(
   const isOwn = (fault: string): boolean => project.faults?.some(({ name }) => name === fault) === true;
   const usualFaults = (system: SystemDefinition): readonly string[] => {
     const { place = hasNodes(system) ? undefined : ATTACHED, faults } = system.defaults ?? {};
-    const ofPods = backend.hasPods(system) ? usualPodFaults(attachedOf(system).kubernetes as StatefulSet) : [];
+    const ofPods = backend.hasPods(system)
+      ? usualPodFaults(attachedOf(system).kubernetes as StatefulSet)
+      : [];
     return (place === ATTACHED ? faults : undefined) ?? [...ofPods, ...backend.commanded(system)];
   };
 

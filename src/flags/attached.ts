@@ -80,7 +80,11 @@ function doctorFor({ config = "", system, attach }: AttachFlags): string {
 
 /** Throws UsageError. */
 export function attachmentIn(file: string): Attachment {
-  const read = parse(Attachment, readSettings(file, "write a map with endpoints and commands, or with kubernetes"), file);
+  const read = parse(
+    Attachment,
+    readSettings(file, "write a map with endpoints and commands, or with kubernetes"),
+    file,
+  );
   return { ...read, directory: resolve(dirname(file), read.directory ?? ".") };
 }
 

@@ -39,7 +39,7 @@ function kindOf(text: string): string | undefined {
     suite: "matrices",
     study: "question",
     system: "clients",
-    attached: "endpoints",
+    attached: "endpoints|kubernetes",
     scenario: "summary|anomaly|broken",
     plan: "workload|regions|faults",
   };

@@ -37,7 +37,10 @@ export async function admissionOf(agent: AgentSetting): Promise<Point> {
     const { message } = error as Error;
     const [, level] = /violates PodSecurity "(\w+)/.exec(message) ?? [];
     if (level !== undefined)
-      return { lacks: `the pod security level ${level} of namespace ${namespace} forbids it`, remedy: [label] };
+      return {
+        lacks: `the pod security level ${level} of namespace ${namespace} forbids it`,
+        remedy: [label],
+      };
     if (/namespaces? "[^"]*" not found/.test(message))
       return {
         lacks: `there is no namespace ${namespace}`,
@@ -77,7 +80,9 @@ export async function imageOf(
       const { message } = error as Error;
       if (/needs node|executable file not found/.test(message)) return lacking("it has no node on its PATH");
       const [, reason] = /in the state (\w*Image\w*)/.exec(message) ?? [];
-      return reason === undefined ? { unknown: message } : lacking(message.replace(/^its pod is in the state/, "it cannot be pulled:"));
+      return reason === undefined
+        ? { unknown: message }
+        : lacking(message.replace(/^its pod is in the state/, "it cannot be pulled:"));
     }
   };
   const flaws = (await Promise.all(machines.map(lookOn))).filter((each) => each !== undefined);

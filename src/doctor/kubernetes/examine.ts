@@ -113,7 +113,8 @@ async function portOf(set: StatefulSet, [pod]: readonly Pod[]): Promise<Points> 
   if (why === undefined) return {};
   const { port, declaredPorts, agent } = set;
   const isDeclared = declaredPorts.includes(port);
-  const hint = isDeclared || declaredPorts.length === 0 ? "" : `; the container declares ${declaredPorts.join(", ")}`;
+  const hint =
+    isDeclared || declaredPorts.length === 0 ? "" : `; the container declares ${declaredPorts.join(", ")}`;
   const lacks = `it cannot be reached in pod ${pod.name} (${why})${hint}`;
   return { [`port ${port}`]: { lacks, isOptional: isDeclared && agent !== undefined } };
 }

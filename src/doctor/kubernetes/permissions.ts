@@ -24,7 +24,11 @@ export const NEEDS = {
   cleaner: { role: "faultline-tester", permissions: ["patch pods"] },
   starter: {
     role: "faultline-agent-starter",
-    permissions: [...on("jobs.batch", "get list watch create delete"), ...on("pods", "get watch"), "create pods/exec"],
+    permissions: [
+      ...on("jobs.batch", "get list watch create delete"),
+      ...on("pods", "get watch"),
+      "create pods/exec",
+    ],
   },
   agent: { role: "faultline-agent", permissions: on("pods", "patch delete") },
 } as const satisfies Record<string, Need>;
@@ -66,7 +70,8 @@ async function reviewed(
   subject: object,
 ): Promise<Point> {
   const items = permissions.map((permission) => {
-    const [, verb, resource, group = "", subresource] = /^(\w+) (\w+)(?:\.(\w+))?(?:\/(\w+))?$/.exec(permission) ?? [];
+    const [, verb, resource, group = "", subresource] =
+      /^(\w+) (\w+)(?:\.(\w+))?(?:\/(\w+))?$/.exec(permission) ?? [];
     const resourceAttributes = { namespace: place.namespace, verb, resource, group, subresource };
     return { apiVersion: "authorization.k8s.io/v1", kind, spec: { ...subject, resourceAttributes } };
   });

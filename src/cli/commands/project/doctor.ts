@@ -6,13 +6,7 @@ import pc from "picocolors";
 import type { SshOptions } from "../../../../core/plan.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { attachedIn } from "../../../attached/project.ts";
-import {
-  examine,
-  examineCluster,
-  type Support,
-  supportOf,
-  thisMachine,
-} from "../../../doctor/examine.ts";
+import { examine, examineCluster, type Support, supportOf, thisMachine } from "../../../doctor/examine.ts";
 import { type Examined, examineKubernetes } from "../../../doctor/kubernetes/examine.ts";
 import type { Point } from "../../../doctor/kubernetes/points.ts";
 import { few, type Needs, needsOf, systemsOf } from "../../../doctor/needs.ts";
@@ -122,7 +116,8 @@ async function doctorOfHosts(options: SshOptions): Promise<void> {
 }
 
 function print(name: string, point: Point): void {
-  const line = (mark: string, text: string): unknown => stdout.write(`  ${mark}  ${text.replace(/.+/g, printable)}\n`);
+  const line = (mark: string, text: string): unknown =>
+    stdout.write(`  ${mark}  ${text.replace(/.+/g, printable)}\n`);
   if ("has" in point) line(pc.green("yes"), [name, point.has].join(" ").trimEnd());
   else if ("unknown" in point) line(pc.yellow("?  "), `${name}: not checked: ${point.unknown}`);
   else {
