@@ -66,7 +66,7 @@ export interface TracedCommand {
 }
 
 /** The bytes of a symbolic link are its target. */
-export interface LeftFile {
+interface LeftFile {
   readonly bytes: Buffer;
   readonly mode: number;
   readonly isLink: boolean;
