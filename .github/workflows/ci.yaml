@@ -110,3 +110,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run --full ${{ matrix.shard }}
+        env:
+          # The kubelet is isolated only with cgroup v1, which these machines lack.
+          CI_WITHOUT: kubelet

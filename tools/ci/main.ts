@@ -82,10 +82,19 @@ function gateSelection(all: readonly Check[]): Selection {
   return { checks, account: [...ofChange, `=== left to .ci/run --full in all: ${cost}`] };
 }
 
+/** Leaves out the files that need what CI_WITHOUT names, for a machine that cannot run them. */
+function withoutNeed(checks: readonly Check[], need: string = process.env.CI_WITHOUT ?? ""): Selection {
+  const left = checks.filter(({ needs }) => needs.includes(need));
+  return {
+    checks: checks.filter((check) => !left.includes(check)),
+    account: namesOf(left).map((name) => `=== left out, since CI_WITHOUT is ${need}: ${name}`),
+  };
+}
+
 function selection(words: readonly string[]): Selection {
   const all = allChecks();
   if (words.length === 0) return gateSelection(all);
-  if (words[0] === "--full") return { checks: shard(all, words.slice(1).join(" ") || "1/1"), account: [] };
+  if (words[0] === "--full") return withoutNeed(shard(all, words.slice(1).join(" ") || "1/1"));
   return { checks: [...new Set(words.flatMap((word) => named(all, word)))], account: [] };
 }
 
