@@ -3,12 +3,17 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { unlessThrown } from "../core/attempt.ts";
 import { hasCapabilities, type KnownCommand, lacksCommands, onPath } from "./installation.ts";
+import { AGENT } from "./real/host/mark.ts";
 import { quoted } from "./shell.ts";
 
 /** What a run needs in a new user namespace, within which any user is root. */
 const PREPARATION = "mount -t tmpfs run /run && ip link set lo up";
 const TRIAL_MS = 60_000;
-const PRIVILEGED = "start the container with --privileged";
+/** The bits of capabilities in /proc/PID/status, from capabilities(7). */
+const CAPABILITIES = {
+  ...{ CHOWN: 0n, DAC_OVERRIDE: 1n, FOWNER: 3n, KILL: 5n, SETGID: 6n, SETUID: 7n },
+  ...{ NET_ADMIN: 12n, SYS_CHROOT: 18n, SYS_PTRACE: 19n, SYS_ADMIN: 21n },
+};
 
 /** The root of a user namespace may still be in the machine's network or mounts. These commands change nothing. */
 const OWNS = { net: "ip link set dev lo", mount: "nsenter --mount=/proc/self/ns/mnt true" };
@@ -57,8 +62,33 @@ export function lacksFeature(feature: Feature): string | undefined {
   const failure = failureOf([...namespaces.map((kind) => OWNS[kind]), quoted(trial)].join(" && "));
   if (failure === undefined) return undefined;
   const isForbidden = /not permitted|permission denied|read-only/i.test(failure);
-  const loading = `run modprobe -a ${modules}${isInContainer() ? ` on the host, and ${PRIVILEGED}` : ""}`;
+  const loading = `run modprobe -a ${modules}${isInContainer() || isInPod() ? ` on the host, and ${becomingPrivileged()}` : ""}`;
   return `${name} fail here (${failure}): ${isForbidden ? gainingPrivileges(device) : loading}`;
+}
+
+/** Which of these capabilities root lacks here, and what would help; undefined if root has them all. */
+export function lacksCapabilities(...wanted: readonly (keyof typeof CAPABILITIES)[]): string | undefined {
+  const [, held = "0"] = /^CapEff:\s*(\w+)$/m.exec(own("status")) ?? [];
+  const missing = wanted.filter((name) => ((BigInt(`0x${held}`) >> CAPABILITIES[name]) & 1n) === 0n);
+  if (missing.length === 0) return undefined;
+  const lack = `root lacks the ${missing.length > 1 ? "capabilities" : "capability"} ${missing.join(", ")}`;
+  if (isInPod())
+    return `${lack}: add ${missing.length > 1 ? "them" : "it"} to securityContext.capabilities.add of the pod's container`;
+  const flags = missing.map((name) => `--cap-add=${name}`).join(" ");
+  return `${lack}: ${isInContainer() ? `start the container with ${flags}` : becomingRoot()}`;
+}
+
+/** Whether this process is the agent on a host of the backend `ssh`, which the user does not start. */
+export function isOnHost(): boolean {
+  return process.argv[1] === AGENT;
+}
+
+/** containerd leaves no file in a container, and sudo drops the variable. The kubelet mounts /etc/hosts from the pod's folder. */
+function isInPod(): boolean {
+  return (
+    "KUBERNETES_SERVICE_HOST" in process.env ||
+    /\/pods\/[\da-f-]+\/etc-hosts \/etc\/hosts /.test(own("mountinfo"))
+  );
 }
 
 export function isInContainer(): boolean {
@@ -66,18 +96,28 @@ export function isInContainer(): boolean {
 }
 
 function gainingPrivileges(device = "/dev/null"): string {
-  const works = failureOf(`unshare -Urnm sh -c '${PREPARATION} && : <${device}'`) === undefined;
+  const works =
+    !isOnHost() && failureOf(`unshare -Urnm sh -c '${PREPARATION} && : <${device}'`) === undefined;
   return `${becomingRoot()}${works ? `, or use unshare -Urnm sh -c '${PREPARATION} && npx faultline …'` : ""}`;
 }
 
+function becomingPrivileged(): string {
+  return isInPod()
+    ? "set securityContext.privileged to true for the pod's container"
+    : "start the container with --privileged";
+}
+
+function own(file: string): string {
+  return unlessThrown(() => readFileSync(`/proc/self/${file}`, "utf8")) ?? "";
+}
+
 function becomingRoot(): string {
-  const own = (file: string): string => unlessThrown(() => readFileSync(`/proc/self/${file}`, "utf8")) ?? "";
   // The machine's own namespace maps every user.
   if (/^\s*\d+ +\d+ +(?!4294967295)\d/.test(own("uid_map")))
     return "run it as root outside of this user namespace";
   // Not even sudo gets a capability that is outside of the bounding set.
   if (process.getuid?.() === 0 || !hasCapabilities("CapBnd"))
-    return isInContainer() ? PRIVILEGED : "run it as root outside of this sandbox";
+    return isInContainer() || isInPod() ? becomingPrivileged() : "run it as root outside of this sandbox";
   return onPath("sudo") === undefined || /^NoNewPrivs:\s*1/m.test(own("status"))
     ? "run it as root"
     : "run it with sudo";

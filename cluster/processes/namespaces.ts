@@ -10,7 +10,7 @@ import fs from "node:fs";
 import { networkInterfaces } from "node:os";
 import type { NodeId } from "../../core/history/op.ts";
 import { hasCapabilities } from "../installation.ts";
-import { lacksFeature } from "../privileges.ts";
+import { isOnHost, lacksFeature } from "../privileges.ts";
 import { signal } from "../proc.ts";
 import { reapAbandoned } from "../real/host/reap.ts";
 import { Firewall } from "../real/network/firewall.ts";
@@ -28,13 +28,14 @@ const OWN = /^(?:fl-|faultline-)([0-9a-f]{12})(?:-|$)/;
 
 /** Why this machine has no namespaces to offer; undefined if it has. */
 export function lacksNamespaces(): string | undefined {
+  const names = fs.existsSync("/run/netns") ? "/run/netns" : "/run";
   return lacksFeature({
     name: "network namespaces",
     programs: ["ip", "ss", "nft"],
     namespaces: ["net", "mount"],
     commands: [
-      // Namespaces get their names there. A trial must leave none.
-      `if ! [ -w ${fs.existsSync("/run/netns") ? "/run/netns" : "/run"} ]; then echo /run/netns is read-only >&2; false; fi`,
+      // Namespaces get their names there, except on a host. A trial must leave none.
+      ...(isOnHost() ? [] : [`if ! [ -w ${names} ]; then echo /run/netns is read-only >&2; false; fi`]),
       "ip link add bridge type bridge",
       "ip link add near type veth peer name far",
       quoted(["nft", new Firewall("faultline").empty()]),

@@ -26,6 +26,16 @@ const EXIT_MS = 2_000;
 /** Characters of the transport's own messages that an error repeats. */
 const KEPT = 400;
 
+/** Why a host can run no agent, by what its shell says. */
+const REFUSALS = new Map([
+  ["no-root", "nodes need root; log in as root, or allow sudo without a password"],
+  ["no-root-in-pod", "nodes need root; set securityContext.runAsUser to 0 for the pod's container"],
+  [
+    "no-tmp",
+    "its temporary directory is missing or read-only; mount a writable volume at /tmp, or set TMPDIR there",
+  ],
+]);
+
 /** Arguments: `AGENT`, the mark, and what started Node. */
 const LOADER = `
 const [fs, path] = [require("fs"), require("path")];
@@ -54,6 +64,8 @@ const WITH_LIBRARIES = `#!/bin/sh\nexec ${BROUGHT}/lib/loader --library-path ${B
 function script(mark: string): string {
   const asRoot = `
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
+tmp=\${TMPDIR:-\${TMP:-\${TEMP:-/tmp}}}
+[ -d "$tmp" ] && [ -w "$tmp" ] || { echo "${SAYS}no-tmp"; exit; }
 for node in node ${BROUGHT}/bin/node ${BROUGHT}/node; do
   case $("$node" -v 2>/dev/null) in v[2-9][0-9].*) exec "$node" -e ${quoted([LOADER, AGENT, mark])} "$node";; esac
 done
@@ -67,7 +79,7 @@ echo "${SAYS}unpacked"`;
   return `{ script=${quoted([asRoot])}
 [ "$(id -u)" = 0 ] && exec sh -c "$script"
 sudo -n true 2>/dev/null && exec sudo -n sh -c "$script"
-echo "${SAYS}no-root"; exit; }\n`;
+echo "${SAYS}no-root\${KUBERNETES_SERVICE_HOST:+-in-pod}"; exit; }\n`;
 }
 
 /** A running command of the transport. */
@@ -146,8 +158,8 @@ export async function startAgent(
       await connection.ask(agentFiles());
       return connection;
     }
-    if (said === "no-root")
-      throw new UsageError("nodes need root; log in as root, or allow sudo without a password");
+    const refusal = REFUSALS.get(said);
+    if (refusal !== undefined) throw new UsageError(refusal);
     if (hasSentNode || process.platform !== "linux" || said !== `no-node Linux ${machine()}`)
       throw new UsageError(
         "it has no Node 20 or newer, and that of this machine does not run there; install one",

@@ -82,6 +82,7 @@ export async function claimHosts(hosts: readonly Host[], run: string, udpPort: n
   for (const { name, channel, survey } of hosts.toSorted((a, b) => (a.name < b.name ? -1 : 1)))
     await onHost(name, async () => {
       if (survey.unfit !== undefined) throw new Error(survey.unfit);
+      if (hosts.length > 1 && survey.lacksOverlay !== undefined) throw new Error(survey.lacksOverlay);
       const holder = await channel.call("claim", { run, tester }, udpPort);
       if (holder?.run === run)
         throw new Error("it is the same machine as another of the hosts; name it once");

@@ -25,6 +25,10 @@ export interface Survey {
   /** Why it can run no node. */
   readonly unfit: string | undefined;
   readonly lacks: { readonly [ability in Ability]?: string | undefined };
+  /** Why its nodes cannot reach those of other hosts. */
+  readonly lacksOverlay: string | undefined;
+  /** Why it cannot fully control a node that runs as another user than root. */
+  readonly lacksUsers: string | undefined;
 }
 
 /** The run that has taken a host. */

@@ -81,6 +81,7 @@ export async function examineCluster(options: SshOptions): Promise<{
         ? { nodes: { lacks: survey } }
         : {
             nodes: { has: `with Node ${survey.version.slice(1)}` },
+            "control of nodes that do not run as root": unless(survey.lacksUsers),
             "packet faults": unless(survey.lacks.packets),
             "clock faults": unless(survey.lacks.clocks),
             "disk faults": unless(survey.lacks.disks),

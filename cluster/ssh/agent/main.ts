@@ -4,23 +4,20 @@
  */
 import { execFile } from "node:child_process";
 import fs from "node:fs";
-import { networkInterfaces } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { lacksCommands } from "../../installation.ts";
-import { machineLacks } from "../../processes/abilities.ts";
-import { lacksNamespaces, removeAbandoned } from "../../processes/namespaces.ts";
+import { removeAbandoned } from "../../processes/namespaces.ts";
 import { checkLaunch } from "../../processes/programs.ts";
 import { Channel, PATIENCE } from "../../real/channel.ts";
 import { environmentOf } from "../../real/host/mark.ts";
 import { RunResources } from "../../real/host/resources.ts";
-import { MACHINE } from "../../real/machines.ts";
 import { type HostCalls, SAYS, type TesterCalls } from "../protocol.ts";
 import { receiverAt } from "../transfer.ts";
 import { BroughtFiles } from "./brought-files.ts";
 import { Discovery } from "./discovery.ts";
 import { lock } from "./lock.ts";
 import { serveNodes } from "./nodes.ts";
+import { survey } from "./survey.ts";
 
 /** Seconds that a tester may take to read its project or to check a history. */
 const CHECKING = 600;
@@ -51,16 +48,7 @@ function close(): Promise<void> {
 
 channel.serve<HostCalls>({
   ...receiverAt(inbox),
-  survey: () => ({
-    node: process.execPath,
-    version: process.version,
-    addresses: Object.values(networkInterfaces())
-      .flatMap((addresses) => addresses ?? [])
-      .filter(({ family, internal }) => family === "IPv4" && !internal)
-      .map(({ address }) => address),
-    unfit: lacksNamespaces() ?? lacksCommands("bridge", "unshare", "mount"),
-    lacks: Object.fromEntries(MACHINE.map((ability) => [ability, machineLacks(ability)])),
-  }),
+  survey,
   async claim(holder, udpPort) {
     const locked = await lock(holder);
     if ("holder" in locked) return locked.holder;
