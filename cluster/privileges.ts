@@ -3,7 +3,6 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { unlessThrown } from "../core/attempt.ts";
 import { hasCapabilities, type KnownCommand, lacksCommands, onPath } from "./installation.ts";
-import { AGENT } from "./real/host/mark.ts";
 import { quoted } from "./shell.ts";
 
 /** What a run needs in a new user namespace, within which any user is root. */
@@ -20,6 +19,7 @@ const OWNS = { net: "ip link set dev lo", mount: "nsenter --mount=/proc/self/ns/
 type Namespace = keyof typeof OWNS;
 
 const failures = new Map<string, string | undefined>();
+let isAgent = false;
 
 /** The first line of a script's error; undefined if it succeeds. Each script runs once, since every plan asks. */
 function failureOf(script: string): string | undefined {
@@ -78,9 +78,13 @@ export function lacksCapabilities(...wanted: readonly (keyof typeof CAPABILITIES
   return `${lack}: ${isInContainer() ? `start the container with ${flags}` : becomingRoot()}`;
 }
 
-/** Whether this process is the agent on a host of the backend `ssh`, which the user does not start. */
+/** Notes that this process is the agent on a host of the backend `ssh`, which the user does not start. */
+export function noteOnHost(): void {
+  isAgent = true;
+}
+
 export function isOnHost(): boolean {
-  return process.argv[1] === AGENT;
+  return isAgent;
 }
 
 /** containerd leaves no file in a container, and sudo drops the variable. The kubelet mounts /etc/hosts from the pod's folder. */

@@ -1,10 +1,10 @@
 /**
- * Traces when an endpoint is lost and when it is back, for `core/runner/lost-endpoints.ts`. An endpoint is examined only
+ * Traces when an endpoint is lost and when it is back, for `core/runner/attached/lost-endpoints.ts`. An endpoint is examined only
  * after a request to its node has failed, since servers log the connections that send nothing.
  */
 import { lookup } from "node:dns/promises";
 import type { Nanos, NodeId, Op, Process } from "../../core/history/op.ts";
-import { ENDPOINT_BACK, ENDPOINT_LOST } from "../../core/runner/lost-endpoints.ts";
+import { ENDPOINT_BACK, ENDPOINT_LOST } from "../../core/runner/attached/lost-endpoints.ts";
 import { SECOND, seconds } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import { isPlain, symptomOf as symptomOfError } from "../../core/timeline/symptoms.ts";

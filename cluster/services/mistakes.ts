@@ -28,21 +28,6 @@ export function thrownAtOnce(error: unknown): unknown {
   return error;
 }
 
-/** Notes the error of an attempt that fails before the event loop has turned, and so before any reply. */
-export async function noticingHaste(attempt: () => Promise<unknown>): Promise<void> {
-  let hasWaited = false;
-  queueMicrotask(() =>
-    process.nextTick(() => {
-      hasWaited = true;
-    }),
-  );
-  try {
-    await attempt();
-  } catch (error) {
-    throw hasWaited ? error : thrownAtOnce(error);
-  }
-}
-
 /** The message of an error. If the definition's code may be wrong, it has the error's class and place too. */
 export function described(error: unknown): string {
   if (isOfCode(error)) return `${error.name}: ${error.message}${placeOf(error)}`;

@@ -3,7 +3,7 @@ import type { Verdict } from "../checker.ts";
 import type { History } from "../history/history.ts";
 import type { Observed } from "../place.ts";
 import { withHindrance } from "../result/hindered.ts";
-import { withoutLostEndpoints } from "./lost-endpoints.ts";
+import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
 

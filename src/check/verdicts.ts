@@ -6,7 +6,7 @@ import { shapeOf } from "../../checkers/catalogue/shape.ts";
 import { Budget, type Checker, type Validity, type Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import { checkAll, worst } from "../../core/result/compose.ts";
-import { withoutLostEndpoints } from "../../core/runner/lost-endpoints.ts";
+import { withoutLostEndpoints } from "../../core/runner/attached/lost-endpoints.ts";
 import { withLostHost } from "../../core/runner/lost-host.ts";
 import { scopeOfOperations, scopeOfResult, scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { withoutExited, withoutStarved } from "../../core/runner/starvation.ts";

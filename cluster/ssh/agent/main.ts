@@ -8,6 +8,7 @@ import { delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { removeAbandoned } from "../../processes/namespaces.ts";
 import { checkLaunch } from "../../processes/programs.ts";
+import { noteOnHost } from "../../privileges.ts";
 import { Channel, PATIENCE } from "../../real/channel.ts";
 import { environmentOf } from "../../real/host/mark.ts";
 import { RunResources } from "../../real/host/resources.ts";
@@ -23,6 +24,7 @@ import { survey } from "./survey.ts";
 const CHECKING = 600;
 const OUTPUT_MS = 60_000;
 
+noteOnHost();
 const resources = new RunResources("cluster/processes/reaper", process.argv[2]);
 const inbox = join(resources.directory, "files");
 const files = new BroughtFiles(inbox);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { History } from "../history/history.ts";
-import { NEMESIS } from "../history/op.ts";
+import { History } from "../../history/history.ts";
+import { NEMESIS } from "../../history/op.ts";
 import { ENDPOINT_BACK, ENDPOINT_LOST, withoutLostEndpoints } from "./lost-endpoints.ts";
 
 const S = 1e9;

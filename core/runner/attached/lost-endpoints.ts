@@ -3,14 +3,14 @@
  * but a tunnel may as well have ended, the node may have a new address, or its supervisor may be backing off. A lack of
  * service in that time is no violation, and no pass either.
  */
-import { type Anomaly, familyOf, type Verdict } from "../checker.ts";
-import type { ClusterEvent } from "../cluster.ts";
-import { faultSpans, fields, strings } from "../history/fault-spans.ts";
-import type { History } from "../history/history.ts";
-import { type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
-import { SECOND, seconds } from "../runtime/runtime.ts";
-import { serviceOf } from "../timeline/majority.ts";
-import { isTimely, without } from "./starvation.ts";
+import { type Anomaly, familyOf, type Verdict } from "../../checker.ts";
+import type { ClusterEvent } from "../../cluster.ts";
+import { faultSpans, fields, strings } from "../../history/fault-spans.ts";
+import type { History } from "../../history/history.ts";
+import { type Nanos, NEMESIS, type NodeId } from "../../history/op.ts";
+import { SECOND, seconds } from "../../runtime/runtime.ts";
+import { serviceOf } from "../../timeline/majority.ts";
+import { isTimely, without } from "../starvation.ts";
 
 /** An event of the trace, with `since`, `symptom` and `advice`. It is repeated if the symptom changes. */
 export const ENDPOINT_LOST = "endpoint-lost";
