@@ -7,12 +7,16 @@ import { byPath } from "../../../settings/spellings.ts";
 import { printable } from "../../output/terminal.ts";
 import { context, project } from "../../project.ts";
 
+type Value = Scenario["right"]["settings"][string];
+
 /** If the two forms differ in their servers, the scenario runs once on the servers as they are, and has to pass. */
 export function forAttachedCluster(scenario: Scenario): Scenario {
   const { name, broken, right, settings, isDemonstration } = scenario;
   const system = systemOf({ system: settings.system as string | undefined }, project());
-  const part = (layer: Settings, isOfServers: boolean): [string, unknown][] =>
-    Object.entries(byPath([layer])).filter(([path]) => configuresServers(path, system) === isOfServers);
+  const part = (layer: Settings, isOfServers: boolean): [string, Value][] =>
+    Object.entries(byPath([layer]) as Record<string, Value>).filter(
+      ([path]) => configuresServers(path, system) === isOfServers,
+    );
   const warn = (text: string): void => context().warn(printable(`${name}: ${text}`));
   // The settings of a file get their warnings with all others that have no effect.
   const assumed = isDemonstration
