@@ -172,7 +172,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       const late = wait(runtime, limit + PATIENCES * (can.recovery?.bound ?? 0));
       const stuck = late.then(() => "the run did not finish");
       const done = work.then(() => kubernetes?.settled()).then(() => reachability.settle());
-      return Promise.race([stuck, done]).catch((error: Error) => {
+      return Promise.race([stuck, done, kubernetes?.lost ?? done]).catch((error: Error) => {
         const assertion = usersAssertion(error);
         if (assertion !== undefined) throw new SetupAssertion(redactor.text(assertion));
         // Campaigns store the message.

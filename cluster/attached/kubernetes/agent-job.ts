@@ -71,17 +71,25 @@ export function agentPod({ image }: AgentSetting, machine: string | undefined): 
   };
 }
 
-/** Resolves to the name of the Job's pod once that runs. The Job removes itself after its pod. Rejects with an Error. */
+/**
+ * Resolves to the name of the Job's pod once that runs. The Job removes itself after its pod. Rejects with an Error, also
+ * if a Job has the `fixedName` already.
+ */
 export async function runJob(
   set: StatefulSet,
   agent: AgentSetting,
   mark: string,
   pod: object,
   patienceMs: number,
+  fixedName?: string,
 ): Promise<string> {
   const labels = { [RUN_LABEL]: mark, [SET_LABEL]: set.uid };
   const job = {
-    ...{ apiVersion: "batch/v1", kind: "Job", metadata: { generateName: `${AGENT}-`, labels } },
+    ...{
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata: { name: fixedName, generateName: `${AGENT}-`, labels },
+    },
     spec: { backoffLimit: 0, ttlSecondsAfterFinished: 0, template: { metadata: { labels }, spec: pod } },
   };
   // Older clusters do not know every field of the security context.

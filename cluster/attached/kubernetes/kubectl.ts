@@ -53,7 +53,11 @@ export class LastingKubectl {
   /** With `onLine`, kubectl only prints. Otherwise it has to end by itself when its input closes. */
   constructor(where: Where, words: readonly string[], onLine?: (line: string) => void) {
     const all = wordsAt(where, words);
-    this.child = onLine ? spawn("sh", ["-c", UNTIL_INPUT_ENDS, "sh", ...all]) : spawn("kubectl", all);
+    // Ctrl-C goes to all processes of a terminal, but an interrupted run still needs its agents.
+    const apart = { detached: true };
+    this.child = onLine
+      ? spawn("sh", ["-c", UNTIL_INPUT_ENDS, "sh", ...all], apart)
+      : spawn("kubectl", all, apart);
     const { stdin, stdout, stderr } = this.child;
     let messages = "";
     stdin.on("error", () => {});

@@ -8,12 +8,18 @@ import { podsOf } from "./pods.ts";
 import { type AgentSetting, describeSet, type StatefulSet } from "./stateful-set.ts";
 
 interface Job {
-  readonly metadata: { readonly name: string };
-  readonly status: { readonly ready?: number };
+  readonly metadata: {
+    readonly name: string;
+    readonly creationTimestamp: string;
+    readonly labels: { readonly [name: string]: string };
+  };
+  readonly status: { readonly ready?: number; readonly succeeded?: number; readonly failed?: number };
 }
 
 /** The agent of a dead tester has ended by itself within this time. */
 const ENDING = { ms: 30_000, pollMs: 2_000 };
+/** A tester may wait so long for its agent, whose image has to be pulled. */
+const STARTING_MS = 150_000;
 
 /** Removes what the run with this mark has made. Returns what has failed. */
 export async function removeOwn(set: StatefulSet, agent: AgentSetting, mark: string): Promise<string[]> {
@@ -26,21 +32,37 @@ export async function removeOwn(set: StatefulSet, agent: AgentSetting, mark: str
 
 /** Removes what earlier runs have left. Rejects with UsageError if another run is still injecting faults. */
 export async function removeAbandoned(set: StatefulSet, agent: AgentSetting): Promise<void> {
-  const selector = `${SET_LABEL}=${set.uid}`;
-  const list = (): Promise<readonly Job[]> =>
-    listed<Job>(agent, "jobs", `--selector=${selector}`).catch(({ message }: Error) => {
-      throw new UsageError(`kubernetes: the agent cannot work: ${message}; ${remedyFor(message, agent)}`);
-    });
+  const list = (): Promise<readonly Job[]> => jobsOf(set, agent);
   let jobs = await list();
   for (const deadline = Date.now() + ENDING.ms; jobs.length > 0 && Date.now() < deadline; jobs = await list())
     await sleep(ENDING.pollMs);
-  const rival = jobs.find(({ status }) => status.ready)?.metadata.name;
-  if (rival !== undefined)
-    throw new UsageError(
-      `kubernetes: another run is injecting faults into ${describeSet(set)}; wait for it, or end it with kubectl delete job ${rival} --namespace ${agent.namespace}`,
-    );
-  if (jobs.length > 0) await deleteJobs(agent, selector);
+  const rival = jobs.find(isInUse);
+  if (rival !== undefined) throw rivalError(set, agent, rival.metadata.name);
+  for (const mark of new Set(jobs.map(({ metadata }) => metadata.labels[RUN_LABEL])))
+    await deleteJobs(agent, `${RUN_LABEL}=${mark}`);
   await release(set, FINALIZER);
+}
+
+/** Whether a run with another mark has an agent for the StatefulSet. Rejects with UsageError. */
+export async function hasRival(set: StatefulSet, agent: AgentSetting, mark: string): Promise<boolean> {
+  return (await jobsOf(set, agent)).some((job) => job.metadata.labels[RUN_LABEL] !== mark && isInUse(job));
+}
+
+export function rivalError(set: StatefulSet, agent: AgentSetting, job: string): UsageError {
+  return new UsageError(
+    `kubernetes: another run is injecting faults into ${describeSet(set)}; wait for it, or end it with kubectl delete job ${job} --namespace ${agent.namespace}`,
+  );
+}
+
+function isInUse({ metadata, status: { ready, succeeded, failed } }: Job): boolean {
+  const isNew = Date.now() - Date.parse(metadata.creationTimestamp) < STARTING_MS;
+  return Boolean(ready) || (isNew && !succeeded && !failed);
+}
+
+function jobsOf(set: StatefulSet, agent: AgentSetting): Promise<readonly Job[]> {
+  return listed<Job>(agent, "jobs", `--selector=${SET_LABEL}=${set.uid}`).catch(({ message }: Error) => {
+    throw new UsageError(`kubernetes: the agent cannot work: ${message}; ${remedyFor(message, agent)}`);
+  });
 }
 
 async function deleteJobs(agent: AgentSetting, selector: string): Promise<void> {

@@ -160,6 +160,11 @@ export class KubernetesSession {
     };
   }
 
+  /** Resolves if the run has to end at once: without its agent, it can neither heal a fault nor reach a pod. */
+  get lost(): Promise<undefined> {
+    return this.#agents?.failed ?? new Promise(() => {});
+  }
+
   /** Resolves when `observed` is complete. */
   async settled(): Promise<void> {
     await this.#exits?.settled();
@@ -172,7 +177,7 @@ export class KubernetesSession {
     const states = down.map((name) => [name, whyDown(this.#pods.get(name))] as const);
     const [stuck, why] = states.find(([, state]) => NOT_THE_STORE.test(state)) ?? [];
     const [lapse] = [
-      ...(this.#agents?.failures.values() ?? []),
+      ...[this.#agents?.failure ?? []].flat(),
       ...(this.#pods.failure === undefined ? [] : [`the pods could not be watched (${this.#pods.failure})`]),
     ];
     const warning = (what: string, why: string): Omission => ({ what, why, remark: `Warning: ${why}.` });
