@@ -138,7 +138,7 @@ export class KubernetesSession {
     return {
       ...others,
       processes: this.#processes(),
-      links: this.#links(others.links as Links),
+      links: this.#links(others.links as LinkControl),
       ...(clocks && { clocks }),
       recovery: {
         ...recovery,
@@ -251,14 +251,14 @@ export class KubernetesSession {
     return tracedClocks(own, this.#options.runtime);
   }
 
-  #links(ofClients: Links): Links {
+  #links(ofClients: LinkControl): Links {
     const { runtime, set } = this.#options;
     return withAlias<LinkControl>({
       onlyClients: true,
       reset: (a, b) => ofClients.reset(a, b),
       resetClients: (node) => ofClients.resetClients(node),
       inject: async (pairs, fault) => {
-        if (fault.cut !== true || pairs.flat().includes(CLIENTS)) return ofClients.spoil(pairs, fault);
+        if (fault.cut !== true || pairs.flat().includes(CLIENTS)) return ofClients.inject(pairs, fault);
         const partitions = set.hasHostNetwork ? undefined : this.#partitions;
         if (partitions === undefined) throw new NotInjectedError("these pods cannot be partitioned");
         const links = pairs.map(([from, to]) => [this.#nameOf(from), this.#nameOf(to)] as const);
