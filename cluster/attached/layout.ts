@@ -19,8 +19,16 @@ export interface Layout {
 }
 
 /** `input` with as many nodes as there are endpoints. Throws UsageError if it names another number. */
-export function sized(input: PlanInput, system: AttachedSystem, { targets }: Attached): PlanInput {
+export function sized(
+  input: PlanInput,
+  system: AttachedSystem,
+  { targets, kubernetes }: Attached,
+): PlanInput {
   if (system.services === undefined) {
+    if (kubernetes !== undefined && (input.nodes ?? targets.length) !== targets.length)
+      throw new UsageError(
+        `nodes: the plan says ${input.nodes}, but StatefulSet ${kubernetes.name} has replicas: ${targets.length}; leave it out, or scale the StatefulSet`,
+      );
     requireCount("nodes", input.nodes, targets);
     return { ...input, nodes: targets.length };
   }

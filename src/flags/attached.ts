@@ -66,7 +66,11 @@ export function attachingOf(flags: AttachFlags): Pick<Sources, "attaching" | "fl
       "NAME=LINE, such as kill='docker kill db'",
     ),
   } satisfies Attachment;
-  const attachments = [...(attach === undefined ? [] : [attachmentIn(attach)]), given];
+  const attachments: Attachment[] = [...(attach === undefined ? [] : [attachmentIn(attach)]), given];
+  if (attachments[0]?.kubernetes !== undefined && flags.endpoints !== undefined)
+    throw new UsageError(
+      `the setting kubernetes of ${attach} takes the place of --endpoints; leave one of the two out`,
+    );
   const attaching = { attachments, isConfirmed: flags.yes === true, doctor: doctorFor(flags) };
   return { attaching, flags: wordsOf(flags, given) };
 }
@@ -78,8 +82,7 @@ function doctorFor({ config = "", system, attach }: AttachFlags): string {
   return [DOCTOR, ...words].join(" ");
 }
 
-/** Throws UsageError. */
-export function attachmentIn(file: string): Attachment {
+function attachmentIn(file: string): Attachment {
   const read = parse(
     Attachment,
     readSettings(file, "write a map with endpoints and commands, or with kubernetes"),

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { MAIN } from "../../src/cli/testing/main.ts";
 import { blocks, read, root } from "../docs/testing/pages.ts";
-import { bootKubernetes, lacksKubernetes } from "./testing/cluster.ts";
+import { bootKubernetes, type Kubernetes, lacksKubernetes } from "./testing/cluster.ts";
 import { manifest } from "./testing/manifests.ts";
 
 const page = read("docs/guides/kubernetes.md");
@@ -13,8 +13,8 @@ const files = blocks(page, /^yaml kubernetes$/).map(({ body }) => body);
 const [first, setUp, second] = blocks(page, /^sh kubernetes$/).map(({ body }) => body.trim().split("\n"));
 
 describe.skipIf(lacksKubernetes())("docs/guides/kubernetes.md", { timeout: 400_000 }, () => {
-  let cluster;
-  let cwd;
+  let cluster: Kubernetes;
+  let cwd: string;
   beforeAll(async () => {
     cwd = mkdtempSync(join(tmpdir(), "faultline-docs-"));
     mkdirSync(join(cwd, "node_modules"));

@@ -6,7 +6,7 @@ import { type Command, Option } from "commander";
 import { CHECK_NAMES } from "../../etcd/preflight/options.ts";
 
 const ETCDCTL: readonly (readonly [flags: string, help: string, fallback?: string])[] = [
-  ["--endpoints <urls>", "client URLs of the members, required"],
+  ["--endpoints <urls>", "client URLs of the members; required without --attach"],
   ["--cacert <file>", "certificate authority of the members"],
   ["--cert <file>", "client certificate"],
   ["--key <file>", "its key"],
@@ -25,6 +25,7 @@ export function addPreflightOptions(command: Command): Command {
     command.addOption(fallback === undefined ? option : option.default(fallback));
   }
   return command
+    .option("--attach <file>", "the endpoints or the StatefulSet, and the login, as YAML")
     .option("--cluster", "also contact the client URLs that the other members advertise")
     .option("--read-only", "write nothing; what needs writes is not checked")
     .option("--prefix <prefix>", "write keys only below this", "/faultline-preflight/")

@@ -1,6 +1,6 @@
 /** The options of a preflight, from its flags. */
 import fs from "node:fs";
-import { readCertificates } from "../../../cluster/attached/certificates.ts";
+import { type Certificates, readCertificates } from "../../../cluster/attached/certificates.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { parseDuration } from "../../../systems/etcd/protocol/duration.ts";
 import {
@@ -15,10 +15,19 @@ import {
 /** Texts by commander's names; `true` for a switch without a value. */
 export type PreflightFlags = { readonly [attribute: string]: string | true | undefined };
 
+/** What the file of `--attach` and the flags say together. It takes the place of the flags' own connection. */
+export interface Declared extends Certificates {
+  readonly endpoints: readonly Endpoint[];
+  readonly skipVerify: boolean;
+  readonly user: string | undefined;
+  readonly password: string | undefined;
+}
+
 /** Throws UsageError, whose message never holds a password. */
 export async function preflightOptions(
   flags: PreflightFlags,
   askPassword?: () => Promise<string>,
+  declared?: Declared,
 ): Promise<PreflightOptions> {
   const text = (name: string): string | undefined => {
     const value = flags[name.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase())];
@@ -50,11 +59,12 @@ export async function preflightOptions(
       "true or false",
     );
 
-  const pem = readCertificates(text);
-  const skipVerify = toggle("insecure-skip-tls-verify") ?? false;
+  const { ca, cert, key } = declared ?? readCertificates(text);
+  const pem = { ca, cert, key };
+  const skipVerify = declared?.skipVerify ?? toggle("insecure-skip-tls-verify") ?? false;
   const secure = (pem.ca ?? pem.cert) !== undefined || skipVerify || toggle("insecure-transport") === false;
   const options = {
-    endpoints: endpointsOf(text("endpoints"), secure),
+    endpoints: declared?.endpoints ?? endpointsOf(text("endpoints"), secure),
     cluster: flags.cluster === true,
     checks: checksOf(text("checks")),
     readOnly: flags.readOnly === true,
@@ -75,7 +85,8 @@ export async function preflightOptions(
     dialTimeout: time("dial-timeout", 1, 2_000),
     commandTimeout: time("command-timeout", 1, 5_000),
   };
-  const user = await userOf(text("user"), text("password"), askPassword);
+  const login = declared ?? { user: text("user"), password: text("password") };
+  const user = await userOf(login.user, login.password, askPassword);
   return { ...options, access: { ...pem, skipVerify, user, ...timeouts } };
 }
 
@@ -86,7 +97,7 @@ function within(value: number | undefined, least: number, most: number): number 
 function endpointsOf(list: string | undefined, secure: boolean): Endpoint[] {
   if (list === undefined)
     throw new UsageError(
-      "--endpoints is required, such as --endpoints https://10.0.0.1:2379,https://10.0.0.2:2379",
+      "--endpoints is required, such as --endpoints https://10.0.0.1:2379,https://10.0.0.2:2379, unless you give --attach",
     );
   if (list.includes("@")) throw new UsageError("--endpoints must not hold a user or password; give --user");
   const endpoints = list.split(",").map((text) => {

@@ -21,6 +21,21 @@ export interface Endpoint {
   readonly host: string;
   readonly port: number;
   readonly secure: boolean;
+  /** Set for a pod of Kubernetes, whose host only the cluster can resolve. */
+  readonly pod?: ForwardedPod;
+}
+
+export interface ForwardedPod {
+  /** Where connections to the pod are opened. They pass `kubectl port-forward`. */
+  readonly front: Pick<Endpoint, "host" | "port">;
+  readonly machine: string | undefined;
+  /** Why connections do not arrive, if that is known. The front only breaks them. */
+  whyUnreached(): Promise<{ readonly problem: string; readonly remedy: string } | undefined>;
+}
+
+/** Where connections to the endpoint are opened. */
+export function addressOf({ pod, host, port }: Endpoint): Pick<Endpoint, "host" | "port"> {
+  return pod?.front ?? { host, port };
 }
 
 /** How to reach and log in to a member. Holds secrets: never part of a result. */

@@ -5,6 +5,7 @@ import { Command } from "commander";
 import pc from "picocolors";
 import { pageAt } from "../../../campaign/output/files.ts";
 import { type PreflightFlags, preflightOptions } from "../../../etcd/preflight/flags.ts";
+import type { PreflightOptions } from "../../../etcd/preflight/options.ts";
 import { summaryOfPreflight, TONES } from "../../../etcd/preflight/output.ts";
 import { type CheckResult, label, type PreflightResult } from "../../../etcd/preflight/result.ts";
 import { olderSpelling } from "../../options/options.ts";
@@ -18,6 +19,7 @@ const EXAMPLES = `
 Examples:
   npx faultline preflight --endpoints https://10.0.0.1:2379 --cluster --cacert ca.crt --user root
   npx faultline preflight --endpoints 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379 --read-only
+  npx faultline preflight --attach etcd.yaml
 
 Exit codes: 0 passed, perhaps with warnings; 1 a check failed; 2 something was not checked.`;
 
@@ -31,7 +33,11 @@ export function preflightCommand(): Command {
     .addOption(olderSpelling("--report <file>", "--page"))
     .addHelpText("after", EXAMPLES)
     .action(async (flags: PreflightFlags) => {
-      const result = await examine(flags);
+      const ask = stdin.isTTY ? askPassword : undefined;
+      const result =
+        flags.attach === undefined
+          ? await examine(await preflightOptions(flags, ask))
+          : await examineAttached(command, ask);
       if (result.leftBehind !== undefined) warn(result.leftBehind);
       stdout.write(
         `\n${VERDICT_COLOURS[TONES[result.status]](pc.bold(label(result.status)))}  ${result.summary}\n`,
@@ -43,9 +49,28 @@ export function preflightCommand(): Command {
     });
 }
 
+/** The connection in etcdctl's variables may be meant for another cluster than the file's. */
+async function examineAttached(
+  command: Command,
+  ask: typeof askPassword | undefined,
+): Promise<PreflightResult> {
+  const inherited = command.options.filter(
+    (option) =>
+      command.getOptionValueSource(option.attributeName()) === "env" && !option.name().endsWith("-timeout"),
+  );
+  if (inherited.length > 0)
+    warn(`--attach takes the place of ${inherited.map(({ envVar }) => envVar).join(", ")}`);
+  const flags = {
+    ...command.opts(),
+    ...Object.fromEntries(inherited.map((option) => [option.attributeName(), undefined])),
+  };
+  const hasDefaultPrefix = command.getOptionValueSource("prefix") === "default";
+  const { withAttachedOptions } = await import("../../../etcd/preflight/attached.ts");
+  return withAttachedOptions(flags, { askPassword: ask, hasDefaultPrefix, warn }, examine);
+}
+
 /** The first signal cleans up and exits; the second does not wait. */
-async function examine(flags: PreflightFlags): Promise<PreflightResult> {
-  const options = await preflightOptions(flags, stdin.isTTY ? askPassword : undefined);
+async function examine(options: PreflightOptions): Promise<PreflightResult> {
   // Takes a password off the command line that `ps` shows.
   if (options.access.user !== undefined) process.title = "faultline preflight";
   const { Preflight } = await import("../../../etcd/preflight/preflight.ts");

@@ -20,7 +20,7 @@ const HEADING = "A cluster that runs already (--place attached):";
 
 const OPTIONS: readonly (readonly [flags: string, help: string, isRepeated?: true])[] = [
   ["--endpoints <urls>", "one URL for each node, separated by commas"],
-  ["--attach <file>", "the endpoints, login and commands as YAML; flags override it"],
+  ["--attach <file>", "the endpoints or the StatefulSet, login and commands as YAML; flags override it"],
   ["--user <name[:password]>", "user to log in as"],
   ["--password <password>", `that user's password (or set ${PASSWORD})`],
   ["--header <name: value>", "header for every HTTP request", true],
@@ -28,11 +28,7 @@ const OPTIONS: readonly (readonly [flags: string, help: string, isRepeated?: tru
   ["--cert <file>", "client certificate"],
   ["--key <file>", "the private key of the client certificate"],
   ["--insecure-skip-tls-verify", "connect although a certificate does not verify"],
-  [
-    "--command <name=line>",
-    "how to inject or heal a fault, such as stop='kubectl delete pod {{ name }}'",
-    true,
-  ],
+  ["--command <name=line>", "how to inject or heal a fault, such as kill='docker kill {{ name }}'", true],
   ["-y, --yes", "inject the faults without asking"],
 ];
 

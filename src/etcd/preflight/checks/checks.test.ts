@@ -68,6 +68,21 @@ cases(topology, { ...cluster(3), silent: [], strangers: [], peerPorts: [] }, [
   ["reachable fail, members not-checked", { nodes: cluster(2).nodes, silent: [silent] }],
 ]);
 
+it.each([
+  ["aaa", "warn", "3 voters on 1 machine:"],
+  ["aab", "warn", "3 voters on 2 machines: losing a "],
+  ["abc", "pass", "3 voters on 3 machines"],
+  ["aa", "warn", "2 of 3 voters on 1 machine:"],
+  ["ab", "not-checked", "2 of 3 voters on 2 machines"],
+])("counts the machines of pods: %s", (machines, status, figure) => {
+  const nodes = [...machines].map((machine, i) => ({ ...cluster(3).nodes[i], machine }));
+  const facts = { ...cluster(3), nodes, hasPods: true, silent: [], strangers: [], peerPorts: [] };
+  expect(topology.evaluate(facts).find(({ subject }) => subject === "hosts")).toMatchObject({
+    status,
+    figure: expect.stringContaining(figure),
+  });
+});
+
 it("does not take the addresses of voters for machines", () => {
   const findings = topology.evaluate({ ...cluster(3), silent: [], strangers: [], peerPorts: [] });
   const { figure } = findings.find(({ subject }) => subject === "hosts");
@@ -187,6 +202,10 @@ cases(latency, { ...clients(1000, 2), reads: took(9), writes: took(499), electio
   ["failover warn", clients(1000, 1)],
   ["", clients(1000, 1, 100)],
   ["failover not-checked", { election: missing }],
+  ["", { isForwarded: true }],
+  ["reads not-checked", { isForwarded: true, reads: took(1000) }],
+  ["failover not-checked", { isForwarded: true, ...clients(1000, 1) }],
+  ["failover fail", { isForwarded: true, ...clients(999, 0) }],
 ]);
 
 it.each([

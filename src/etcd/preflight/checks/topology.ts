@@ -13,7 +13,10 @@ export interface TopologyFacts {
     readonly version: string;
     readonly leader: string;
     readonly term: number;
+    /** Known only for a pod. */
+    readonly machine?: string | undefined;
   }[];
+  readonly hasPods?: boolean | undefined;
   readonly silent: readonly Silent[];
   /** Endpoints that respond, but as no member of this cluster. */
   readonly strangers: readonly string[];
@@ -26,13 +29,20 @@ const MAX_VOTERS = 7;
 
 export const topology: Check<TopologyFacts> = {
   title: "Topology and quorum",
-  async gather({ cluster: { id, members, nodes, contacts, silent } }) {
+  async gather({ cluster: { id, members, nodes, contacts, silent, hasPods } }) {
     const strangers = contacts.filter(
       ({ status }) => status.clusterId !== id || !members.some((member) => member.id === status.id),
     );
     return {
       members,
-      nodes: nodes.map(({ name, status: { version, leader, term } }) => ({ name, version, leader, term })),
+      nodes: nodes.map(({ name, endpoint, status: { version, leader, term } }) => ({
+        name,
+        version,
+        leader,
+        term,
+        machine: endpoint.pod?.machine,
+      })),
+      hasPods,
       silent,
       strangers: strangers.map(({ endpoint }) => endpoint.url),
       peerPorts: contacts
@@ -46,7 +56,7 @@ export const topology: Check<TopologyFacts> = {
     const absent = leftOut(facts, nodes, "with learners");
     return [
       quorum(voters.length),
-      ...hosts(voters),
+      ...(facts.hasPods ? machines(voters, nodes) : hosts(voters)),
       ...members.flatMap((member) => membership(member, members)),
       ...silent.map(({ url, problem, remedy }) => fail("reachable", `${url}: ${problem}`, remedy)),
       ...strangers.map((url) =>
@@ -89,6 +99,24 @@ function hosts(voters: readonly Member[]): Finding[] {
   if (critical === undefined) return [pass("hosts", spread)];
   const figure = `${count(critical)} of ${voters.length} voters are on ${critical}: losing it loses the quorum`;
   return [warn("hosts", figure, "put each voter on its own machine, in its own failure domain")];
+}
+
+function machines(voters: readonly Member[], nodes: TopologyFacts["nodes"]): Finding[] {
+  if (voters.length < 3) return [];
+  const all = voters.flatMap((voter) => nodes.find(({ name }) => name === voter.name)?.machine ?? []);
+  const count = (machine: string) => all.filter((other) => other === machine).length;
+  const critical = all.find((machine) => voters.length - count(machine) < majority(voters.length));
+  const isWhole = all.length === voters.length;
+  const figure = `${all.length}${isWhole ? "" : ` of ${voters.length}`} voters on ${counted(distinct(all).length, "machine")}`;
+  if (critical !== undefined) {
+    const remedy = "give each voter its own machine, with podAntiAffinity or topologySpreadConstraints";
+    return [warn("hosts", `${figure}: losing ${critical} loses the quorum`, remedy)];
+  }
+  const unknown = {
+    missing: `${figure}; the others were not reached`,
+    remedy: "run it again when every pod responds",
+  };
+  return [isWhole ? pass("hosts", figure) : notChecked("hosts", unknown)];
 }
 
 function membership({ id, name, started, learner, clientUrls }: Member, all: readonly Member[]): Finding[] {

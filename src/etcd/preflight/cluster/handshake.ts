@@ -8,7 +8,7 @@ import net from "node:net";
 import tls from "node:tls";
 import { tlsFor } from "../../../../cluster/attached/certificates.ts";
 import { duration } from "../figures.ts";
-import type { Access, Endpoint } from "../options.ts";
+import { type Access, addressOf, type Endpoint } from "../options.ts";
 
 export interface CertificateFacts {
   readonly subject: string;
@@ -35,12 +35,18 @@ export interface Unreachable {
 
 export type Handshake = { readonly tls: TlsFacts | undefined } | Unreachable;
 
-export function handshake(endpoint: Endpoint, access: Access): Promise<Handshake> {
-  const { host, port, secure } = endpoint;
+export async function handshake(endpoint: Endpoint, access: Access): Promise<Handshake> {
+  const shaken = await shake(endpoint, access);
+  const isUnexplained = "problem" in shaken && !shaken.certificate;
+  return isUnexplained ? { ...shaken, ...(await endpoint.pod?.whyUnreached()) } : shaken;
+}
+
+function shake(endpoint: Endpoint, access: Access): Promise<Handshake> {
+  const { host, secure } = endpoint;
   return new Promise((resolve) => {
     const socket = secure
-      ? tls.connect({ host, port, ALPNProtocols: ["h2"], ...tlsFor(host, access) })
-      : net.connect({ host, port });
+      ? tls.connect({ ...addressOf(endpoint), ALPNProtocols: ["h2"], ...tlsFor(host, access) })
+      : net.connect(addressOf(endpoint));
     let stage: Stage = "dialling";
     const finish = (result: Handshake): void => {
       clearTimeout(timer);

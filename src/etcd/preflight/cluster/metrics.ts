@@ -2,14 +2,19 @@
 import http from "node:http";
 import https from "node:https";
 import { tlsFor } from "../../../../cluster/attached/certificates.ts";
-import type { Access, Endpoint } from "../options.ts";
+import { type Access, addressOf, type Endpoint } from "../options.ts";
 
 const MAX_BYTES = 16 << 20;
 
 /** Undefined unless it is served. Follows no redirect. */
 export function fetchText(endpoint: Endpoint, access: Access, path: string): Promise<string | undefined> {
-  const { host, port, secure } = endpoint;
-  const options = { host, port, path, agent: false, signal: AbortSignal.timeout(access.commandTimeout) };
+  const { host, secure } = endpoint;
+  const options = {
+    ...addressOf(endpoint),
+    path,
+    agent: false,
+    signal: AbortSignal.timeout(access.commandTimeout),
+  };
   return new Promise((resolve) => {
     const request = secure ? https.get({ ...options, ...tlsFor(host, access) }) : http.get(options);
     request.on("error", () => resolve(undefined));

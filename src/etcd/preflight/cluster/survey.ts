@@ -1,5 +1,6 @@
 /** Connects to the endpoints and finds out who is behind them: what all checks start from. */
 import { tlsFor } from "../../../../cluster/attached/certificates.ts";
+import { authorityOf } from "../../../../cluster/attached/targets.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { EtcdClient } from "../../../../systems/etcd/client/client.ts";
@@ -67,6 +68,8 @@ export interface Cluster {
   /** All endpoints that respond, also those of other clusters. */
   readonly contacts: readonly Contact[];
   readonly silent: readonly Silent[];
+  /** Whether the endpoints are the pods of a StatefulSet, behind port-forwards. */
+  readonly hasPods?: boolean | undefined;
 }
 
 const hex = (id: bigint): string => id.toString(16);
@@ -98,11 +101,13 @@ export async function survey(
     return found === undefined ? [] : [examine(found, name, key, access)];
   });
   const silent = reached.filter((each): each is Silent => !responds(each));
-  return { id, members, nodes: await Promise.all(nodes), contacts, silent };
+  const hasPods = endpoints.some(({ pod }) => pod !== undefined) || undefined;
+  return { id, members, nodes: await Promise.all(nodes), contacts, silent, hasPods };
 }
 
 /** Nothing is sent yet. */
-export function connect({ url, host, secure }: Endpoint, access: Access): EtcdClient {
+export function connect({ url: own, host, secure, pod }: Endpoint, access: Access): EtcdClient {
+  const url = pod === undefined ? own : `${secure ? "https" : "http"}://${authorityOf(pod.front)}`;
   const { name: user, password } = access.user ?? {};
   return clientAt(
     { url, user, password, tls: secure ? tlsFor(host, access) : undefined },
@@ -261,7 +266,7 @@ export function serving({ nodes }: Cluster): readonly [Node, ...Node[]] {
 
 /** Of the started members that are not among `examined`; undefined if there are none. */
 export function leftOut(
-  { members }: Pick<Cluster, "members">,
+  { members, hasPods }: Pick<Cluster, "members" | "hasPods">,
   examined: readonly { readonly name: string }[],
   learners: "with learners" | "voters only",
 ): Missing | undefined {
@@ -272,6 +277,8 @@ export function leftOut(
   if (names.length === 0) return undefined;
   return {
     missing: `not examined: ${names.join(", ")}`,
-    remedy: "name every member in --endpoints, or add --cluster; each must respond",
+    remedy: hasPods
+      ? "each member must be a pod of the StatefulSet, and must respond"
+      : "name every member in --endpoints, or add --cluster; each must respond",
   };
 }
