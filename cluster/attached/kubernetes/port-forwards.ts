@@ -46,7 +46,14 @@ export class PortForwards {
         const [, local] = /^Forwarding from 127\.0\.0\.1:(\d+)/.exec(line) ?? [];
         if (local !== undefined) resolve(Number(local));
       });
-      void command.ended.then((why) => {
+      // The last message of kubectl is the same for every error in the pod.
+      let refusal: string | undefined;
+      command.child.stderr.on("data", (bytes: Buffer) => {
+        if (bytes.includes("connect: connection refused"))
+          refusal = "the pod's localhost refused the connection";
+      });
+      void command.ended.then((message) => {
+        const why = refusal ?? message;
         reject(new Error(`kubectl port-forward ended: ${why}`));
         if (this.#forwards.get(name)?.command !== command) return;
         this.#forwards.delete(name);

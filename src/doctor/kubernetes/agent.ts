@@ -66,7 +66,10 @@ export async function imageOf(
   const remedy = [`docker build --tag ${quote(image)} ${shipped("")}`, `docker push ${quote(image)}`];
   const others: string[] = [];
   const lookOn = async (machine: string): Promise<Point | undefined> => {
-    const lacking = (why: string): Point => ({ lacks: `on machine ${machine}, ${why}`, remedy });
+    // A machine keeps the image that it has pulled, so the same tag would change nothing.
+    const lacking = (why: string): Point => ({
+      lacks: `on machine ${machine}, ${why}; build ${shipped("Dockerfile")}, push it under a new tag, and name that in agent.image`,
+    });
     try {
       const name = await runJob(set, agent, mark, harmlessPod(agent, machine, patienceMs), patienceMs);
       const output = await kubectl(agent, ["exec", name, `--container=${AGENT}`, "--", "node", "-e", LOOK]);
@@ -78,11 +81,14 @@ export async function imageOf(
         : undefined;
     } catch (error) {
       const { message } = error as Error;
-      if (/needs node|executable file not found/.test(message)) return lacking("it has no node on its PATH");
-      const [, reason] = /in the state (\w*Image\w*)/.exec(message) ?? [];
-      return reason === undefined
-        ? { unknown: message }
-        : lacking(message.replace(/^its pod is in the state/, "it cannot be pulled:"));
+      if (/StartError|ContainerCannotRun|executable file.* not found/.test(message))
+        return lacking("it has no node on its PATH");
+      const [, reason] = /in the state (\w*Image.*)/.exec(message) ?? [];
+      if (reason === undefined) return { unknown: message };
+      return {
+        lacks: `on machine ${machine}, it cannot be pulled: ${reason}; check its name, and the imagePullSecrets of service account ${AGENT}, or push it`,
+        remedy,
+      };
     }
   };
   const flaws = (await Promise.all(machines.map(lookOn))).filter((each) => each !== undefined);

@@ -15,6 +15,7 @@ import { ATTACHED } from "../../attached/backend.ts";
 import { obstacleTo, USUAL } from "../../attached/pod-faults.ts";
 import { attachedIn } from "../../attached/project.ts";
 import type { Project } from "../../project/config.ts";
+import { resolveAll } from "../../run/resolve.ts";
 import { supportOf } from "../examine.ts";
 import { admissionOf, imageOf } from "./agent.ts";
 import { NEEDS, permissionsOfAgent, permissionsOfUser, userOf } from "./permissions.ts";
@@ -68,13 +69,16 @@ export async function examineKubernetes(system: SystemDefinition, project: Proje
   const isReady =
     !("lacks" in support) && Object.values(features).every((each) => !("lacks" in each) || each.isOptional);
   const absent = absentFaults(set, ofAgent?.others ?? []);
-  const faults = isReady ? support.faults.filter((name) => !absent.has(name)) : [];
+  const faults = isReady ? injectable(system, project).filter((name) => !absent.has(name)) : [];
   const byReason = [...new Set(absent.values())].map((lacks): [string, Point] => [
     [...absent.keys()].filter((name) => absent.get(name) === lacks).join(", "),
     { lacks, isOptional: true },
   ]);
+  const isSure = Object.values(features).every((each) => !("unknown" in each));
   const summary: Point = isReady
-    ? { has: `of ${system.name}: ${faults.join(", ")}` }
+    ? {
+        has: `of ${system.name}${isSure ? "" : ", if what was not checked is in order"}: ${faults.join(", ")}`,
+      }
     : { lacks: "lacks" in support ? support.lacks : "a run needs what is missing above" };
   return {
     ...{ system: system.name, context, namespace, pods: set.pods, faults, isReady },
@@ -82,8 +86,14 @@ export async function examineKubernetes(system: SystemDefinition, project: Proje
   };
 }
 
+/** Unlike the list of `supportOf`, it leaves out the faults that need more pods. */
+function injectable({ name: system }: SystemDefinition, project: Project): string[] {
+  const { rows } = resolveAll({ place: ATTACHED, system, faults: [] }, project).faultTable();
+  return rows.flatMap(({ name, refusal }) => (refusal === undefined ? name : []));
+}
+
 async function unreadable(error: UsageError): Promise<Points> {
-  if (!(error instanceof ForbiddenSet)) return { StatefulSet: { lacks: error.message } };
+  if (!(error instanceof ForbiddenSet)) return { "the settings": { lacks: error.message } };
   const { place } = error;
   const permissions = await permissionsOfUser(place, NEEDS.tester, await userOf(place));
   return {
@@ -148,7 +158,10 @@ async function examineAgent(
 
 /** Why each of the usual faults is missing. `others` are the machines that are not x86-64. */
 function absentFaults(set: StatefulSet, others: readonly string[]): ReadonlyMap<string, string> {
-  const ofClocks = others.length > 0 ? `it needs x86-64, unlike machine ${others.join(", ")}` : undefined;
+  const ofClocks =
+    others.length > 0
+      ? `it needs x86-64, unlike machine ${others.join(", ")}; name the other faults with --faults`
+      : undefined;
   return new Map(
     USUAL.flatMap((name) => {
       const why = obstacleTo(name, set) ?? (name === "clock" ? ofClocks : undefined);
