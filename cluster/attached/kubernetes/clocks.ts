@@ -13,6 +13,7 @@ export class PodClocks implements Clocks {
   /** The latest pod of each name that had a machine. The agent of that machine knows the skew. */
   readonly #placed = new Map<string, Pod>();
   readonly #rates = new Map<string, number>();
+  readonly #moved = new Set<string>();
   readonly #inTurn = turns();
 
   /** All pods have to run. */
@@ -23,16 +24,23 @@ export class PodClocks implements Clocks {
     pods.subscribe((pod) => this.#inTurn(() => this.#follow(pod)).catch(() => {}));
   }
 
+  get hasFault(): boolean {
+    return this.#moved.size > 0;
+  }
+
   jump(name: string, by: Nanos): Promise<Json> {
+    this.#moved.add(name);
     return this.#inTurn(() => this.#call("jump", name, by));
   }
 
   drift(name: string, rate: number): Promise<Json> {
+    this.#moved.add(name);
     this.#rates.set(name, rate);
     return this.#inTurn(() => this.#call("drift", name, rate));
   }
 
   reset(name: string): Promise<Json> {
+    this.#moved.delete(name);
     this.#rates.delete(name);
     return this.#inTurn(() => this.#call("reset", name));
   }

@@ -18,16 +18,21 @@ export interface Witnesses {
   isTakenDown(uid: string): boolean;
   /** Whether the node has not served since a fault took it down. */
   isStarting(node: NodeId): boolean;
+  /** Whether a fault is in force. */
+  hasFault(): boolean;
 }
 
 interface Seen {
   readonly end: NodeEnd;
+  readonly pod: Pod;
   /** Many programs exit if their peers are away when they start, and rely on the kubelet to try again. */
   readonly wasStarting: boolean;
 }
 
 /** The exit codes of SIGKILL and SIGTERM. Somebody else has sent those. */
 const SIGNALLED = [137, 143];
+/** The reasons of a container's end that say nothing about its program, which has not started or was lost from sight. */
+const OF_THE_RUNTIME = ["StartError", "ContainerCannotRun", "ContainerStatusUnknown", "Unknown"];
 const QUOTED = 300;
 
 export class Exits {
@@ -37,6 +42,8 @@ export class Exits {
   readonly #noted = new Set<string>();
   /** The names of the pods that have ended by themselves, and do not run again yet. */
   readonly #down = new Set<string>();
+  /** The `uid` of each pod whose store has ended while no fault was in force, and every pod had been started. */
+  readonly #failed = new Set<string>();
   readonly #inquiries: Promise<unknown>[] = [];
 
   constructor(witnesses: Witnesses) {
@@ -55,19 +62,24 @@ export class Exits {
     return this.#seen.some(({ end, wasStarting }) => end.kind === "crash" && !wasStarting);
   }
 
-  /** A failed start is a crash only if the node has never come back. */
+  /** Whether the store has ended in this pod without an excuse. After any other end, the kubelet owes it another start. */
+  hasFailed({ uid }: Pod): boolean {
+    return this.#failed.has(uid);
+  }
+
+  /** A failed start is a crash only if the node has never come back, and has also failed without an excuse. */
   ends(): NodeEnd[] {
     const { isStarting } = this.#witnesses;
     return this.#seen
       .map(
-        ({ end, wasStarting }): NodeEnd =>
-          wasStarting && !isStarting(end.node) ? { ...end, kind: "exit" } : end,
+        ({ end, pod, wasStarting }): NodeEnd =>
+          wasStarting && !(isStarting(end.node) && this.hasFailed(pod)) ? { ...end, kind: "exit" } : end,
       )
       .sort((a, b) => a.time - b.time);
   }
 
   #look(pod: Pod): void {
-    const { runtime, nodeOf, isTakenDown, isStarting } = this.#witnesses;
+    const { set, pods, runtime, nodeOf, isTakenDown, isStarting, hasFault } = this.#witnesses;
     const { name, uid, exit, isDeleted, running } = pod;
     if (isTakenDown(uid)) return;
     const [node, time] = [nodeOf(name), runtime.clock.monotonic()];
@@ -76,8 +88,12 @@ export class Exits {
       this.#noted.add(ended);
       this.#down.add(name);
       const wasStarting = isStarting(node);
+      const hasAll = set.pods
+        .map((each) => pods.get(each))
+        .every((each) => each && !each.isDeleted && (each.running ?? each.exit));
+      if (hasAll && !hasFault() && !OF_THE_RUNTIME.includes(exit?.reason ?? "")) this.#failed.add(uid);
       const note = (cause: Pick<NodeEnd, "kind" | "reason">): unknown =>
-        this.#seen.push({ end: { node, time, ...cause }, wasStarting });
+        this.#seen.push({ end: { node, time, ...cause }, pod, wasStarting });
       if (isDeleted) note({ kind: "exit", reason: "was deleted or evicted, and not by Faultline" });
       else this.#inquiries.push(this.#causeOf(pod, exit as Exit).then(note));
     }
@@ -88,6 +104,8 @@ export class Exits {
     const { exitCode, reason, containerID } = exit;
     if (reason === "OOMKilled")
       return { kind: "crash", reason: "was killed at its memory limit (OOMKilled)" };
+    if (OF_THE_RUNTIME.includes(reason ?? ""))
+      return { kind: "exit", reason: `could not be run by its container runtime (${reason})` };
     const probe = await this.#failedProbe(pod, exit);
     if (probe !== undefined) return { kind: "exit", reason: `was restarted by the kubelet, ${probe}` };
     if (SIGNALLED.includes(exitCode))

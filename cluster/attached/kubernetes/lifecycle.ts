@@ -23,6 +23,8 @@ export interface LifecycleParts {
   ready(node: NodeId): Promise<void>;
   /** Called just before the pod of this name is deleted. */
   beforeDeletion(name: string): Promise<void>;
+  /** Calls `release` when the replacement of the pod may start. */
+  admit(pod: Pod, release: () => Promise<void>): Promise<void>;
 }
 
 type Running = Pod & { readonly running: string };
@@ -40,6 +42,10 @@ export class PodLifecycle implements Processes {
 
   constructor(parts: LifecycleParts) {
     this.#parts = parts;
+  }
+
+  get hasFault(): boolean {
+    return this.#down.size + this.#paused.size > 0;
   }
 
   kill(node: NodeId): Promise<Json> {
@@ -64,11 +70,11 @@ export class PodLifecycle implements Processes {
   }
 
   start(node: NodeId): Promise<Json> {
-    const { agents, runtime, ready, pods, patienceMs } = this.#parts;
+    const { agents, runtime, ready, pods, patienceMs, admit } = this.#parts;
     return this.#change(node, async () => {
       const pod = this.#down.get(node);
       if (pod === undefined) return null;
-      await (await agents?.of(pod))?.channel.call("release", pod.name);
+      await admit(pod, async () => (await agents?.of(pod))?.channel.call("release", pod.name));
       this.starting.add(node);
       this.#down.delete(node);
       runtime.traceAt(node, "start", {});

@@ -13,6 +13,9 @@ interface Cut {
   dropped: number;
 }
 
+/** How long the replacement of a pod waits for the address of a peer's replacement. */
+const ARRIVAL_MS = 15_000;
+
 export class Partitions {
   /** Why a partition may not have held, in sentences. */
   readonly leaks = new Set<string>();
@@ -26,7 +29,10 @@ export class Partitions {
   readonly #applied = new Map<string, { readonly pod: Pod; readonly state: string }>();
   /** The pods whose addresses the rules of their peers have, by `uid`. */
   readonly #known = new Set<string>();
+  /** Resolves when the peers of each pod's latest replacement have its address. */
+  readonly #arrivals = new Map<string, Promise<unknown>>();
   readonly #inTurn = turns();
+  readonly #oneByOne = turns();
 
   constructor(names: readonly string[], pods: Pods, agents: Agents) {
     this.#names = names;
@@ -34,17 +40,47 @@ export class Partitions {
     this.#agents = agents;
     pods.subscribe((pod) => {
       if (this.#active.size === 0) return;
-      if (pod.machine !== undefined && !agents.covers(pod))
-        this.leaks.add(
-          `Pod ${pod.name} moved to a machine without an agent, so a partition may have reached it late.`,
+      const renew = (): Promise<unknown> =>
+        this.#renew().catch(({ message }: Error) =>
+          this.leaks.add(`A partition may not have held for the replacement of ${pod.name}: ${message}.`),
         );
-      this.#renew().catch(({ message }: Error) =>
-        this.leaks.add(`A partition may not have held for the replacement of ${pod.name}: ${message}.`),
+      void renew();
+      if (pod.machine === undefined || agents.covers(pod) || this.#peersOf(pod.name).length === 0) return;
+      this.leaks.add(
+        `Pod ${pod.name} moved to a machine without an agent, so a partition may have reached it late.`,
+      );
+      // The run learns of a failed agent from `Agents`.
+      agents.of(pod).then(renew, () => {});
+    });
+  }
+
+  get hasFault(): boolean {
+    return this.#active.size > 0;
+  }
+
+  /**
+   * Calls `release`, which lets the pod be replaced. Two replacements on both ends of a cut link could reach each other
+   * before either address is in a rule, so the second waits for the address of the first.
+   */
+  admit({ name, uid }: Pod, release: () => Promise<void>): Promise<void> {
+    return this.#oneByOne(async () => {
+      await Promise.all(this.#peersOf(name).map((peer) => this.#arrivals.get(peer)));
+      await release();
+      const arrival = this.#pods.until(
+        name,
+        (pod) => pod.uid !== uid && pod.addresses.length > 0,
+        ARRIVAL_MS,
+      );
+      this.#arrivals.set(
+        name,
+        arrival.then(() => this.#renew()).catch(() => {}),
       );
     });
   }
 
   async cut(links: Links): Promise<LinkHandle> {
+    const ends = links.flat().flatMap((name) => this.#pods.get(name) ?? []);
+    await Promise.all(ends.map((pod) => pod.machine && this.#agents.of(pod)));
     const cut = { links, dropped: 0 };
     const heal = async (): Promise<{ dropped: number }> => {
       this.#active.delete(cut);
@@ -85,7 +121,9 @@ export class Partitions {
 
   async #apply(name: string, isForced = false): Promise<void> {
     const [pod, before] = [this.#pods.get(name), this.#applied.get(name)];
-    const isThere = pod?.machine !== undefined && (!pod.isDeleted || pod.addresses.length > 0);
+    // The rules of the other pods do not wait for an agent that is starting.
+    const isThere =
+      pod !== undefined && this.#agents.covers(pod) && (!pod.isDeleted || pod.addresses.length > 0);
     const rules = isThere ? this.#rulesOf(pod) : [];
     if (before !== undefined && (rules.length === 0 || before.pod.uid !== pod?.uid)) {
       await this.#filter(before.pod, []);
@@ -102,6 +140,12 @@ export class Partitions {
     const { channel } = await this.#agents.of(pod);
     for (const [id, packets] of Object.entries(await channel.call("filter", pod, rules)))
       (this.#cuts[Number(id)] as Cut).dropped += packets;
+  }
+
+  /** The pods from which the pod of this name is cut off, in either direction. */
+  #peersOf(name: string): string[] {
+    const links = [...this.#active].flatMap((cut) => cut.links).filter((link) => link.includes(name));
+    return links.flat().filter((end) => end !== name);
   }
 
   #rulesOf({ name, uid }: Pod): Rule[] {

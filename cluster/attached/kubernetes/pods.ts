@@ -19,6 +19,7 @@ export interface Pod {
   readonly exit: Exit | undefined;
   /** Why the container does not run, such as "ImagePullBackOff". */
   readonly waiting: { readonly reason: string; readonly message?: string } | undefined;
+  readonly isReady: boolean;
   readonly isDeleted: boolean;
   readonly finalizers: readonly string[];
 }
@@ -170,7 +171,10 @@ export function podOf({ metadata, spec, status }: PodObject, container: string, 
     addresses: isOver ? [] : (status.podIPs ?? []).map(({ ip }) => ip),
     running: own?.state.running && !isOver ? bare(own.containerID) : undefined,
     exit: exit && { ...exit, containerID: bare(exit.containerID) },
-    waiting: own?.state.waiting ?? unscheduled,
+    waiting: own?.state.terminated
+      ? { reason: own.state.terminated.reason ?? "Terminated" }
+      : (own?.state.waiting ?? unscheduled),
+    isReady: status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true,
     isDeleted: isOver || metadata.deletionTimestamp !== undefined,
     finalizers: isGone ? [] : (metadata.finalizers ?? []),
   };

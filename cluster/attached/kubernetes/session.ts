@@ -18,6 +18,7 @@ import { Agents } from "./agents.ts";
 import { PodClocks } from "./clocks.ts";
 import { Exits } from "./exits.ts";
 import { Fronts } from "./fronts.ts";
+import { Hindrances } from "./hindrances.ts";
 import { removeAbandoned } from "./leftovers.ts";
 import { PodLifecycle } from "./lifecycle.ts";
 import { PodLogs } from "./logs.ts";
@@ -44,8 +45,6 @@ export interface SessionOptions {
 
 /** How long a pod may take to run at the start. The one before may just have released it. */
 const START_MS = 30_000;
-/** A pod in one of these states waits for Kubernetes, and not for the store. */
-const NOT_THE_STORE = /Unschedulable|Pending|Creating|Initializing|Image|Config/;
 
 const WITHOUT_AGENT: Omission = {
   what: "kills, pauses, partitions, skewed clocks, and holding a stopped pod down",
@@ -61,11 +60,13 @@ export class KubernetesSession {
   readonly #agents: Agents | undefined;
   readonly #lifecycle: PodLifecycle;
   readonly #partitions: Partitions | undefined;
-  #clocks: Clocks | undefined;
+  readonly #hindrances: Hindrances;
+  #clocks: PodClocks | undefined;
   #logs: PodLogs | undefined;
   #exits: Exits | undefined;
   /** While the nodes have to recover, no fault may touch them. */
   #isRecovering = false;
+  #hasBegunRecovery = false;
 
   constructor(options: SessionOptions) {
     const { set, mark, patienceMs } = options;
@@ -74,11 +75,17 @@ export class KubernetesSession {
     this.#options = options;
     this.#agents = agents;
     this.#forwards = new PortForwards(set);
+    this.#hindrances = new Hindrances(
+      set,
+      pods,
+      (pod) => this.#hasFault() || this.#exits?.hasFailed(pod) === true,
+    );
     this.#partitions = agents && new Partitions(set.pods, pods, agents);
     this.#lifecycle = new PodLifecycle({
       ...{ ...options, pods, agents },
       nameOf: (node) => this.#nameOf(node),
       beforeDeletion: async (name) => this.#partitions?.count(name).catch(() => {}),
+      admit: (pod, release) => this.#partitions?.admit(pod, release) ?? release(),
     });
     this.fronts = new Fronts(pods, async (pod) =>
       agents === undefined
@@ -118,7 +125,9 @@ export class KubernetesSession {
       nodeOf: (name) => this.#nodeOf(name),
       isTakenDown: (uid) => this.#lifecycle.takenDown.has(uid),
       isStarting: (node) => this.#lifecycle.starting.has(node),
+      hasFault: () => this.#hasFault(),
     });
+    await this.#hindrances.watch(this.#options.patienceMs);
   }
 
   /** Why connections do not reach a pod, if that is known. A client only sees that its front breaks them. */
@@ -145,6 +154,7 @@ export class KubernetesSession {
         hasCrashed: () => this.#exits?.hasCrash === true,
         healCore: async () => {
           this.#isRecovering = true;
+          this.#hasBegunRecovery = true;
           await this.#partitions?.healAll();
           for (const node of this.#options.nodes) {
             await this.#lifecycle.resume(node);
@@ -175,7 +185,9 @@ export class KubernetesSession {
     const nodeEnds = this.#exits?.ends() ?? [];
     const down = set.pods.filter((name) => this.#pods.get(name)?.running === undefined);
     const states = down.map((name) => [name, whyDown(this.#pods.get(name))] as const);
-    const [stuck, why] = states.find(([, state]) => NOT_THE_STORE.test(state)) ?? [];
+    // A run that is cut short gives its pods no time to come back.
+    const isCut = !this.#hasBegunRecovery && (this.#lifecycle.hasFault || this.#lifecycle.starting.size > 0);
+    const stuck = (isCut ? undefined : this.#hindrances.present) ?? this.#hindrances.delay;
     const [lapse] = [
       ...[this.#agents?.failure ?? []].flat(),
       ...(this.#pods.failure === undefined ? [] : [`the pods could not be watched (${this.#pods.failure})`]),
@@ -193,7 +205,7 @@ export class KubernetesSession {
             .map(({ node, reason }) => `pod ${this.#nameOf(node)} (${node}) ${reason}`),
         ),
       ].map((text) => warning("a run with only the planned faults", text)),
-      ...states.map(([name, state]) =>
+      ...(isCut ? [] : states).map(([name, state]) =>
         warning(`the recovery of pod ${name}`, `at the end, pod ${name} ${state}`),
       ),
       ...[...new Set(this.#logs?.failures.values())]
@@ -204,13 +216,14 @@ export class KubernetesSession {
     return {
       nodeEnds,
       notTried,
-      hindrance: lapse ?? (stuck && `Kubernetes has not started pod ${stuck}, which ${why}`),
+      hindrance: lapse ?? stuck,
     };
   }
 
   /** Returns what could not be healed. The reaper removes the Jobs. */
   async close(): Promise<readonly string[]> {
     this.#isRecovering = true;
+    this.#hindrances.close();
     this.fronts.close();
     await Promise.all([this.#logs?.close(), this.#forwards.close(), this.#pods.close()]);
     return (await this.#agents?.close()) ?? [];
@@ -224,6 +237,10 @@ export class KubernetesSession {
     throw new UsageError(
       `kubernetes: pod ${name} ${whyDown(this.#pods.get(name))}, but all pods have to run at the start; see kubectl describe pod ${name} --namespace ${this.#options.set.namespace}`,
     );
+  }
+
+  #hasFault(): boolean {
+    return [this.#lifecycle, this.#partitions, this.#clocks].some((each) => each?.hasFault);
   }
 
   #processes(): Processes {
