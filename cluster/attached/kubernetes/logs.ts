@@ -66,9 +66,9 @@ export class PodLogs {
     await Promise.all([...this.#streams.values()].map((stream) => stream?.command.close()));
   }
 
-  #follow({ name, running, exit }: Pod): void {
-    // A container may end before the API shows that it runs.
-    if (exit !== undefined && !this.#streams.has(exit.containerID))
+  #follow({ name, running, exit, isDeleted }: Pod): void {
+    // A container may end before the API shows that it runs. The name of a deleted pod may already be its replacement's.
+    if (exit !== undefined && !isDeleted && !this.#streams.has(exit.containerID))
       this.#open(name, exit.containerID, running === undefined ? [] : ["--previous"]);
     if (running !== undefined && !this.#streams.has(running)) this.#open(name, running, ["--follow"]);
   }

@@ -13,7 +13,7 @@ import { serveConnections } from "../../../real/network/tunnel/connections.ts";
 import { RealRuntime } from "../../../real/runtime.ts";
 import { Filters } from "./filters.ts";
 import { Holds } from "./holds.ts";
-import { kill, pause, processesOf, resume } from "./processes.ts";
+import { kill, pause, preventRestarts, processesOf, resume } from "./processes.ts";
 import type { AgentCalls, ClockMethod, Drops, PodId, Rule } from "./protocol.ts";
 
 /** How often each heal is tried at the end, one second apart. The API server may be away for a while. */
@@ -100,7 +100,9 @@ class Agent implements AgentCalls {
       await holds.release(pod.name).catch(() => {});
       throw error;
     }
-    return container === null ? null : kill(pod.uid, container).finally(() => this.#paused.delete(pod.name));
+    if (container === null) return null;
+    void preventRestarts(pod.uid, container);
+    return kill(pod.uid, container).finally(() => this.#paused.delete(pod.name));
   }
 
   async release(name: string): Promise<void> {

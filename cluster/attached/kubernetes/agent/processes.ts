@@ -6,6 +6,8 @@ import { ownerOf } from "./cgroups.ts";
 const POLL_MS = 2;
 /** A process that waits for its disk takes no signal meanwhile. */
 const PATIENCE_MS = 30_000;
+/** A runtime takes several times `pollMs` from a container's first process to its program. */
+const GUARD = { pollMs: 10, ms: 30_000 };
 
 /** The processes of one container, or of all containers of the pod. */
 export function processesOf(pod: string, container?: string): number[] {
@@ -24,6 +26,30 @@ export function pause(pod: string, container: string): Promise<number[]> {
 /** Resolves to the processes once all of them have ended. */
 export function kill(pod: string, container: string): Promise<number[]> {
   return signalUntil(pod, container, "SIGKILL", () => false);
+}
+
+/**
+ * Kills every container that starts in a deleted pod, until the pod's other containers have ended. A kubelet that is in
+ * the middle of syncing a pod restarts its dead container, and only then notices the deletion.
+ */
+export async function preventRestarts(pod: string, container: string): Promise<void> {
+  const ownerAt = (pid: number): ReturnType<typeof ownerOf> => ownerOf(readProc(pid, "cgroup"));
+  const settled = new Set(allPids());
+  const others = processesOf(pod).filter((pid) => ownerAt(pid)?.container !== container);
+  const spared = new Set(others.map((pid) => ownerAt(pid)?.container));
+  for (
+    const deadline = performance.now() + GUARD.ms;
+    performance.now() < deadline;
+    await sleep(GUARD.pollMs)
+  ) {
+    const pids = allPids();
+    if (others.length > 0 && !others.some((pid) => pids.includes(pid))) return;
+    for (const pid of pids.filter((each) => !settled.has(each))) {
+      const owner = ownerAt(pid);
+      if (owner?.pod === pod && !spared.has(owner.container)) signal(pid, "SIGKILL");
+      else if (owner !== undefined) settled.add(pid);
+    }
+  }
 }
 
 export function resume(pod: string, container?: string): number[] {
