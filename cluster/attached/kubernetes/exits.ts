@@ -1,5 +1,4 @@
 /** The ends of containers and pods that no fault has caused. */
-import { reasonOfExit } from "../../../core/cluster/logged-errors.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import type { NodeEnd } from "../../../core/result.ts";
 import type { RealRuntime } from "../../real/runtime.ts";
@@ -110,7 +109,7 @@ export class Exits {
     if (probe !== undefined) return { kind: "exit", reason: `was restarted by the kubelet, ${probe}` };
     if (SIGNALLED.includes(exitCode))
       return { kind: "exit", reason: `was ended by a signal that no fault has sent (${exitCode})` };
-    const words = reasonOfExit([...(await this.#witnesses.logs.lastLines(containerID))]).slice(0, QUOTED);
+    const words = (await this.#witnesses.logs.lastWords(containerID)).slice(0, QUOTED);
     return { kind: exitCode === 0 ? "exit" : "crash", reason: `ended by itself (${exitCode}): ${words}` };
   }
 

@@ -1,6 +1,7 @@
 /** Follows the log of each container that the store runs in. Kubernetes forgets the log of a deleted pod. */
 import fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { reasonOfExit, SEARCHED_LINES } from "../../../core/cluster/logged-errors.ts";
 import { unlessDiskFull } from "../../full-disk.ts";
 import { NodeLog } from "../../real/nodes/node-log.ts";
 import { LastingKubectl } from "./kubectl.ts";
@@ -9,12 +10,18 @@ import type { StatefulSet } from "./stateful-set.ts";
 
 /** How long the rest of a log may take to arrive, and how long a broken stream is left alone. */
 const PAUSE_MS = 2_000;
-/** So many of its last lines are kept to explain an exit. */
-const KEPT = 200;
+/** With such a line, Go begins a dump of all stacks, which may be far longer than the lines that are kept. */
+const DUMP = /^(?:panic|fatal error|SIG[A-Z]+): /;
 
 interface Stream {
   readonly command: LastingKubectl;
+  readonly tail: Tail;
+}
+
+/** What may explain the exit of a container. */
+interface Tail {
   readonly lines: string[];
+  dump?: string;
 }
 
 export class PodLogs {
@@ -54,11 +61,11 @@ export class PodLogs {
     pods.subscribe((pod) => this.#follow(pod));
   }
 
-  /** The last lines of a container that has ended. */
-  async lastLines(container: string): Promise<readonly string[]> {
+  /** Why a container has ended, in the words of its program. */
+  async lastWords(container: string): Promise<string> {
     const stream = this.#streams.get(container);
     await Promise.race([stream?.command.ended, sleep(PAUSE_MS, undefined, { ref: false })]);
-    return stream?.lines ?? [];
+    return stream?.tail.dump ?? reasonOfExit(stream?.tail.lines ?? []);
   }
 
   async close(): Promise<void> {
@@ -75,14 +82,15 @@ export class PodLogs {
 
   #open(name: string, container: string, flags: readonly string[]): void {
     if (this.#isClosed) return;
-    const lines = this.#streams.get(container)?.lines ?? [];
+    const tail = this.#streams.get(container)?.tail ?? { lines: [] };
     const words = ["logs", name, `--container=${this.#set.container}`, ...flags];
     const command = new LastingKubectl(this.#set, words, (text) => {
       const line = this.#redact(text);
-      if (lines.push(line) > KEPT) lines.shift();
+      if (tail.lines.push(line) > SEARCHED_LINES) tail.lines.shift();
+      if (DUMP.test(line)) tail.dump = line;
       this.#write(name, line);
     });
-    this.#streams.set(container, { command, lines });
+    this.#streams.set(container, { command, tail });
     void command.ended.then(async (message) => {
       if (/forbidden/i.test(message)) return void this.failures.set(name, message);
       await sleep(PAUSE_MS, undefined, { ref: false });
