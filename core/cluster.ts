@@ -131,6 +131,12 @@ export interface Processes {
   stop(node: NodeId): Promise<Json>;
   /** Starts a dead node from its disk; does nothing to a live one. */
   start(node: NodeId): Promise<Json>;
+  /**
+   * Resolves when a node runs again, for a backend whose `start` only lets somebody else start it.
+   *
+   * @hidden
+   */
+  untilStarted?(node: NodeId): Promise<void>;
   /** Pauses and resumes the process; its clocks keep running. */
   pause(node: NodeId): Promise<Json>;
   resume(node: NodeId): Promise<Json>;

@@ -72,7 +72,9 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
     if (event.f === "heal-all") last = { event, healed };
     if (healed.recovered !== null) continue;
     const what =
-      event.f === "heal-core" ? "a quorum of the nodes was up and connected" : "every fault had been healed";
+      event.f === "heal-core"
+        ? "the faults of a quorum of the nodes had been healed"
+        : "every fault had been healed";
     const lastError = lastErrorOf(history, healed.unserving, event.time);
     findings.add(
       "no recovery",

@@ -122,7 +122,9 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
   const cluster = new AttachedCluster(parts);
 
   let left: readonly string[] = [];
-  const close = async (): Promise<void> => {
+  let risks: readonly string[] = [];
+  const close = async (hasFailed = false): Promise<void> => {
+    risks = (hasFailed && kubernetes?.risks()) || [];
     commands.close();
     await operator.restore();
     await cluster.stop();
@@ -205,6 +207,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       const isRemoved = system.tenancy !== undefined || attached.commands[CLEANUP] !== undefined;
       return [
         plan.faults.length === 0 ? `Checked the cluster without faults: ${where}.` : `Attached to ${where}.`,
+        ...risks,
         ...[...commands.failures, ...left].map((text) => `Warning: ${text}.`),
         ...(isRemoved
           ? []

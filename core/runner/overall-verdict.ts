@@ -81,6 +81,8 @@ function missedSteps({ stated, missed, required = [] }: Steps): readonly string[
 function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly string[] {
   const vain = asked.filter((fault) => hitsOf(fault) === 0 && fault.error === undefined);
   const unstarted = vain.filter(({ starts, failed }) => starts === 0 && failed === undefined);
+  // If other injections overlapped requests and had no effect, more requests would not help.
+  const isUnseen = ({ unseen = 0, starts }: FaultSummary): boolean => unseen > 0 && unseen >= starts;
   const say = (faults: readonly FaultSummary[], what: string): string[] =>
     faults.length === 0 ? [] : [`${faults.map(({ fault }) => fault).join(", ")} ${what}`];
   return [
@@ -102,13 +104,11 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
       unconfirmed && !obstacle ? `${fault} is unconfirmed (${NO_SIGN})` : [],
     ),
     ...say(
-      vain.filter(({ unseen, unconfirmed, obstacle }) => unseen && !unconfirmed && !obstacle),
+      vain.filter((each) => isUnseen(each) && !each.unconfirmed && !each.obstacle),
       `overlapped no request (${scripted ? "add a call to the script while the fault lasts" : "raise --rate, or make the fault begin earlier or last longer"})`,
     ),
     ...say(
-      vain.filter(
-        ({ starts, unseen, unconfirmed, obstacle }) => starts > 0 && !unseen && !unconfirmed && !obstacle,
-      ),
+      vain.filter((each) => each.starts > 0 && !isUnseen(each) && !each.unconfirmed && !each.obstacle),
       `never took effect${scripted ? "" : " (raise --duration, or lower --fault-interval)"}`,
     ),
   ];

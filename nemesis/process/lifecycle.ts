@@ -40,6 +40,7 @@ async function outage(
     async heal() {
       const back: { [node: string]: Json } = {};
       for (const node of hit) back[node] = await up(node);
+      if (ability.untilStarted !== undefined) await Promise.all(hit.map(ability.untilStarted));
       return { evidence: { back }, hits: hit.length };
     },
   };

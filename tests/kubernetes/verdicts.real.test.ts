@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { parseAllDocuments } from "yaml";
 import { install } from "../compatibility/testing/installation.ts";
 import { bootKubernetes, type Kubernetes, lacksKubernetes } from "./testing/cluster.ts";
 import { manifest } from "./testing/manifests.ts";
@@ -41,7 +42,7 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
     await cluster.kubectl("create", "rolebinding", "faultline-agent", ...account);
   }, 400_000);
   afterEach(async () => {
-    await cluster.kubectl("delete", "statefulset/store");
+    await cluster.kubectl("delete", "statefulset/store", "--ignore-not-found");
     await cluster.kubectl("delete", "pods,persistentvolumeclaims", "--all", "--now");
   }, 120_000);
   afterAll(async () => {
@@ -100,8 +101,44 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
     await expectRun(
       "run --system etcd --attach store.json --plan plan.json",
       1,
-      /claims no volumes.*INVALID.*lost/is,
+      /claims no volumes.*INVALID.*lost.*claims no volumes/is,
     );
+  });
+
+  it("with a sidecar that ignores SIGTERM is back when its kill counts as healed", async () => {
+    const command = ["node", "-e", "process.on('SIGTERM', () => {}); setInterval(() => {}, 1e3)"];
+    const [service, set] = parseAllDocuments(manifest("etcd", { name: "store" })).map((each) => each.toJS());
+    const { spec } = set.spec.template;
+    spec.terminationGracePeriodSeconds = 300;
+    spec.containers.push({ name: "sidecar", image: "localhost/faultline-agent:1", command });
+    for (const object of [service, set]) await cluster.apply(JSON.stringify(object));
+    await cluster.ready("store");
+    const faultSchedule = [{ at: 2, fault: "kill", target: "all", duration: 1 }];
+    writeFileSync(join(home, "plan.json"), JSON.stringify({ rate: 20, duration: 25, faultSchedule }));
+    await expectRun("run --system etcd --attach store.json --plan plan.json", 0, /VALID/);
+
+    const lines = (file) =>
+      readFileSync(join(home, "store/latest", file), "utf8")
+        .trim()
+        .split("\n")
+        .map((line) => JSON.parse(line));
+    const trace = lines("trace.jsonl");
+    const began = trace.find(({ kind }) => kind === "began").detail.wall;
+    const healed = lines("history.jsonl").find(({ f, type }) => f === "heal-kill" && type === "ok").time;
+    const { items } = JSON.parse(await cluster.kubectl("get", "pods", "--output=json"));
+    const starts = trace.filter(({ kind }) => kind === "start");
+    expect(starts).toHaveLength(3);
+    for (const { node, time } of starts) {
+      const { state } = items[Number(node.slice(1)) - 1].status.containerStatuses.find(
+        ({ name }) => name === "etcd",
+      );
+      expect(began + time / 1e6).toBeGreaterThanOrEqual(Date.parse(state.running.startedAt));
+      expect(healed).toBeGreaterThanOrEqual(time);
+    }
+
+    await expectRun("repro split-brain --system etcd --attach store.json", 0, /made for 4 nodes.*VALID/s);
+    // The sidecars would use up their grace period.
+    await cluster.kubectl("delete", "statefulset/store", "--cascade=orphan");
   });
 
   it("with a planted bug fails the scenario split-brain", async () => {

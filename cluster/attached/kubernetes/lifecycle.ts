@@ -27,6 +27,9 @@ export interface LifecycleParts {
   admit(pod: Pod, release: () => Promise<void>): Promise<void>;
 }
 
+/** Node's timers overflow beyond this. */
+const LONGEST_MS = 0x7fff_ffff;
+
 type Running = Pod & { readonly running: string };
 
 export class PodLifecycle implements Processes {
@@ -34,6 +37,8 @@ export class PodLifecycle implements Processes {
   readonly takenDown = new Set<string>();
   /** The nodes that have been released, and do not serve yet. No fault hits them, as they count as dead. */
   readonly starting = new Set<NodeId>();
+  /** The names of the pods that did not run yet when their fault counted as healed. */
+  readonly late = new Set<string>();
   readonly #parts: LifecycleParts;
   readonly #down = new Map<NodeId, Pod>();
   readonly #paused = new Map<NodeId, Pod>();
@@ -63,28 +68,37 @@ export class PodLifecycle implements Processes {
       if (agents === undefined) await kubectl(set, ["delete", `pod/${pod.name}`, "--wait=false"]);
       else await (await agents.of(pod)).channel.call("takeDown", pod, null);
       runtime.traceAt(node, "stop", {});
-      const ended = await pods.until(pod.name, ({ running }) => running !== pod.running, patienceMs);
+      const ended = await pods.until(pod.name, ({ uid, isBusy }) => uid !== pod.uid || !isBusy, patienceMs);
       const exitCode = ended?.exit?.containerID === pod.running ? ended.exit.exitCode : null;
       return { pod: pod.name, exitCode, ...(ended === undefined && { isStillRunning: true }) };
     });
   }
 
   start(node: NodeId): Promise<Json> {
-    const { agents, runtime, ready, pods, patienceMs, admit } = this.#parts;
+    const { agents, runtime, ready, pods, admit } = this.#parts;
     return this.#change(node, async () => {
       const pod = this.#down.get(node);
       if (pod === undefined) return null;
       await admit(pod, async () => (await agents?.of(pod))?.channel.call("release", pod.name));
       this.starting.add(node);
       this.#down.delete(node);
-      runtime.traceAt(node, "start", {});
-      // The deleted pod may serve until its grace period is over.
-      void pods
-        .until(pod.name, ({ uid }) => uid !== pod.uid, patienceMs)
-        .then(() => ready(node))
-        .then(() => this.starting.delete(node));
+      const isReplaced = ({ uid, running }: Pod): boolean => uid !== pod.uid && running !== undefined;
+      void pods.until(pod.name, isReplaced, LONGEST_MS).then(async (replacement) => {
+        if (replacement === undefined) return;
+        runtime.traceAt(node, "start", {});
+        await ready(node);
+        this.starting.delete(node);
+      });
       return { pod: pod.name };
     });
+  }
+
+  /** A fault lasts until its pods run again. No other fault is healed meanwhile, so a pod that takes long is left behind. */
+  async untilStarted(node: NodeId): Promise<void> {
+    const { pods, nameOf, patienceMs } = this.#parts;
+    if (!this.starting.has(node)) return;
+    const runs = ({ uid, running }: Pod): boolean => !this.takenDown.has(uid) && running !== undefined;
+    if (!(await pods.until(nameOf(node), runs, patienceMs / 4))) this.late.add(nameOf(node));
   }
 
   pause(node: NodeId): Promise<Json> {

@@ -78,6 +78,15 @@ export class Partitions {
     });
   }
 
+  /** True if links were cut, and no packet tried to cross them. */
+  get hasDroppedNothing(): boolean {
+    return (
+      this.#active.size === 0 &&
+      this.#cuts.some(({ links }) => links.length > 0) &&
+      this.#cuts.every(({ dropped }) => dropped === 0)
+    );
+  }
+
   async cut(links: Links): Promise<LinkHandle> {
     const ends = links.flat().flatMap((name) => this.#pods.get(name) ?? []);
     await Promise.all(ends.map((pod) => pod.machine && this.#agents.of(pod)));

@@ -19,6 +19,8 @@ export interface Pod {
   readonly exit: Exit | undefined;
   /** Why the container does not run, such as "ImagePullBackOff". */
   readonly waiting: { readonly reason: string; readonly message?: string } | undefined;
+  /** Whether any of its containers runs, such as a sidecar. A deleted pod is replaced only after the last. */
+  readonly isBusy: boolean;
   readonly isReady: boolean;
   readonly isDeleted: boolean;
   readonly finalizers: readonly string[];
@@ -51,6 +53,7 @@ export interface PodObject {
     readonly reason?: string;
     readonly podIPs?: readonly { readonly ip: string }[];
     readonly conditions?: readonly { type: string; status: string; reason: string; message?: string }[];
+    readonly initContainerStatuses?: readonly { readonly state: ContainerState }[];
     readonly containerStatuses?: readonly {
       readonly name: string;
       readonly containerID?: string;
@@ -174,6 +177,9 @@ export function podOf({ metadata, spec, status }: PodObject, container: string, 
     waiting: own?.state.terminated
       ? { reason: own.state.terminated.reason ?? "Terminated" }
       : (own?.state.waiting ?? unscheduled),
+    isBusy:
+      !isOver &&
+      [status.containerStatuses, status.initContainerStatuses].flat().some((each) => each?.state.running),
     isReady: status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true,
     isDeleted: isOver || metadata.deletionTimestamp !== undefined,
     finalizers: isGone ? [] : (metadata.finalizers ?? []),

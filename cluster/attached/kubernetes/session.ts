@@ -46,6 +46,11 @@ export interface SessionOptions {
 /** How long a pod may take to run at the start. The one before may just have released it. */
 const START_MS = 30_000;
 
+const NOTHING_DROPPED: Omission = altered(
+  "partitions that cut traffic",
+  "The partitions dropped no packet, so the pods may be idle, or may reach each other through a NodePort or a load balancer.",
+);
+
 const WITHOUT_AGENT: Omission = {
   what: "kills, pauses, partitions, skewed clocks, and holding a stopped pod down",
   why: "the setting kubernetes has no agent",
@@ -205,6 +210,13 @@ export class KubernetesSession {
             .map(({ node, reason }) => `pod ${this.#nameOf(node)} (${node}) ${reason}`),
         ),
       ].map((text) => warning("a run with only the planned faults", text)),
+      ...[...this.#lifecycle.late].map((name) =>
+        warning(
+          "the time without a majority",
+          `pod ${name} stayed down long after its fault was healed, which the time without a majority leaves out`,
+        ),
+      ),
+      ...(this.#partitions?.hasDroppedNothing ? [NOTHING_DROPPED] : []),
       ...(isCut ? [] : states).map(([name, state]) =>
         warning(`the recovery of pod ${name}`, `at the end, pod ${name} ${state}`),
       ),
@@ -218,6 +230,13 @@ export class KubernetesSession {
       notTried,
       hindrance: lapse ?? stuck,
     };
+  }
+
+  /** What the manifest may have to do with a failure, in sentences. */
+  risks(): readonly string[] {
+    const { risks } = this.#options.set;
+    if (this.#lifecycle.takenDown.size === 0 || risks.length === 0) return [];
+    return [["A kill or a stop deletes its pod.", ...risks].join(" ")];
   }
 
   /** Returns what could not be healed. The reaper removes the Jobs. */
@@ -250,6 +269,7 @@ export class KubernetesSession {
     return {
       ...{ kill: unlessSpared("kill"), stop: unlessSpared("stop"), pause: unlessSpared("pause") },
       start: (node) => own.start(node),
+      untilStarted: (node) => own.untilStarted(node),
       resume: (node) => own.resume(node),
       state: (node) => own.state(node),
     };

@@ -76,7 +76,7 @@ export function remarkOn(
   if (invalid > 0) return `${shareOfRuns(invalid, cell)} failed`;
   return trend?.slowdowns.some((each) => each.cell === id && each.exceeds !== undefined)
     ? "a slowdown exceeds the suite's maxSlowdown"
-    : "the steps of a bug that this test found earlier still fail";
+    : "the steps of a known bug of this system still fail";
 }
 
 /** A trial that explores, or that repeats a scenario, has one verdict for many runs. */
@@ -92,7 +92,7 @@ export function whyInconclusive(cell: CellSummary): string {
   if (incomplete !== undefined) return incomplete;
   if (state === "vacuous")
     return `${toothless.join(", ")} never took effect; raise the test's duration, rate or seeds`;
-  if (unknown === 0) return "a bug that this test found earlier may still be there";
+  if (unknown === 0) return "a known bug of this system may still be there";
   // An exploration may lack a verdict although each of its runs has one.
   const subject = cell.tested?.kind === "explore" ? "the search" : shareOfRuns(unknown, cell);
   const [, checker, reason] = /^(?:([a-z][\w-]*): )?(.*)/.exec(undecided ?? "") ?? [];

@@ -34,8 +34,9 @@ export class Holds {
     await this.#request("PATCH", name, { metadata: { uid, finalizers: [this.#finalizer] } });
   }
 
-  delete({ name, uid }: PodId): Promise<void> {
-    return this.#request("DELETE", name, { preconditions: { uid } });
+  /** Without `gracePeriodSeconds`, the pod's own grace period applies. */
+  delete({ name, uid }: PodId, gracePeriodSeconds?: number): Promise<void> {
+    return this.#request("DELETE", name, { preconditions: { uid }, gracePeriodSeconds });
   }
 
   async release(name: string): Promise<void> {

@@ -16,6 +16,8 @@ import { Holds } from "./holds.ts";
 import { kill, pause, preventRestarts, processesOf, resume } from "./processes.ts";
 import type { AgentCalls, ClockMethod, Drops, PodId, Rule } from "./protocol.ts";
 
+/** The grace period of a killed pod. Its sidecars would otherwise keep its replacement away long after the heal. */
+const SIDECAR_SECONDS = 1;
 /** How often each heal is tried at the end, one second apart. The API server may be away for a while. */
 const ATTEMPTS = 20;
 
@@ -94,7 +96,7 @@ class Agent implements AgentCalls {
     try {
       await holds.hold(pod);
       if (container !== null) await this.pause(pod, container);
-      await holds.delete(pod);
+      await holds.delete(pod, container === null ? undefined : SIDECAR_SECONDS);
     } catch (error) {
       if (!wasPaused) await this.resume(pod.name);
       await holds.release(pod.name).catch(() => {});

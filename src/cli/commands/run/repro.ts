@@ -179,7 +179,9 @@ async function reproduce(name: string, command: Command): Promise<number> {
   if (isPath(name) || isFile(system) || (config ?? endpoints ?? attach) !== undefined)
     await openProject(command);
   const isFitted = placeOf(command.opts<ReproFlags>()) === ATTACHED && only !== "broken";
-  const named = scenariosNamed(name).map((scenario) => (isFitted ? forAttachedCluster(scenario) : scenario));
+  const named = scenariosNamed(name).map((scenario) =>
+    isFitted ? forAttachedCluster(scenario, command.opts<ReproFlags>().system) : scenario,
+  );
   const isFolder = named[0]?.name !== name;
   const having = named.filter((each) => only === undefined || formsOf(each).includes(only));
   // All are checked before the first one runs.
