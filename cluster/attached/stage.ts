@@ -166,6 +166,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
   return {
     cluster,
     runtime,
+    began: 0,
     close,
     redact: (event) => redactor.event(event),
     noteEvent: (event) => reachability.noteEvent(event),
@@ -205,10 +206,11 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       const each = [...layout.targets].map(([node, target], i) => `${node} ${set?.pods[i] ?? shown(target)}`);
       const where = set === undefined ? each.join(", ") : `${describeSet(set)} (${each.join(", ")})`;
       const isRemoved = system.tenancy !== undefined || attached.commands[CLEANUP] !== undefined;
+      // A brief verdict shows only the first remark.
       return [
-        plan.faults.length === 0 ? `Checked the cluster without faults: ${where}.` : `Attached to ${where}.`,
+        ...[...left, ...commands.failures].map((text) => `Warning: ${text}.`),
         ...risks,
-        ...[...commands.failures, ...left].map((text) => `Warning: ${text}.`),
+        plan.faults.length === 0 ? `Checked the cluster without faults: ${where}.` : `Attached to ${where}.`,
         ...(isRemoved
           ? []
           : [

@@ -74,10 +74,11 @@ describe.skipIf(lacksKubernetes() !== undefined)("a StatefulSet under test", () 
   it("keeps the partition and the skew of a pod that moves to a machine without an agent", async () => {
     await cordon("node-1");
     const run = await store.pass({
-      duration: 32,
+      duration: 42,
       faultSchedule: [
         { at: 1, fault: "partition", target: "n1|n2", duration: 30 },
-        { at: 1, ...skew("n1"), duration: 30 },
+        // If n2 leads, the new n1 serves only after the partition, and only then shows its time.
+        { at: 1, ...skew("n1"), duration: 40 },
         { at: 4, fault: "kill", target: "n1", duration: 1 },
       ],
     });

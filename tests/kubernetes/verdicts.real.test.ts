@@ -42,7 +42,8 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
     await cluster.kubectl("create", "rolebinding", "faultline-agent", ...account);
   }, 400_000);
   afterEach(async () => {
-    await cluster.kubectl("delete", "statefulset/store", "--ignore-not-found");
+    // Pods that are deleted with their StatefulSet would use up their grace period.
+    await cluster.kubectl("delete", "statefulset/store", "--cascade=orphan");
     await cluster.kubectl("delete", "pods,persistentvolumeclaims", "--all", "--now");
   }, 120_000);
   afterAll(async () => {
@@ -137,8 +138,6 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
     }
 
     await expectRun("repro split-brain --system etcd --attach store.json", 0, /made for 4 nodes.*VALID/s);
-    // The sidecars would use up their grace period.
-    await cluster.kubectl("delete", "statefulset/store", "--cascade=orphan");
   });
 
   it("with a planted bug fails the scenario split-brain", async () => {

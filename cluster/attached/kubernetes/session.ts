@@ -210,12 +210,14 @@ export class KubernetesSession {
             .map(({ node, reason }) => `pod ${this.#nameOf(node)} (${node}) ${reason}`),
         ),
       ].map((text) => warning("a run with only the planned faults", text)),
-      ...[...this.#lifecycle.late].map((name) =>
-        warning(
-          "the time without a majority",
-          `pod ${name} stayed down long after its fault was healed, which the time without a majority leaves out`,
+      ...[...this.#lifecycle.late]
+        .filter((name) => !down.includes(name))
+        .map((name) =>
+          warning(
+            `a timely restart of pod ${name}`,
+            `pod ${name} stayed down long after its fault was healed, and the time without a majority leaves that out`,
+          ),
         ),
-      ),
       ...(this.#partitions?.hasDroppedNothing ? [NOTHING_DROPPED] : []),
       ...(isCut ? [] : states).map(([name, state]) =>
         warning(`the recovery of pod ${name}`, `at the end, pod ${name} ${state}`),

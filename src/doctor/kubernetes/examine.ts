@@ -61,6 +61,9 @@ export async function examineKubernetes(system: SystemDefinition, project: Proje
     StatefulSet: { has: describeSet(set).replace(/^StatefulSet /, "") },
     pods: listed === undefined ? { unknown: "they cannot be listed" } : podsIn(set, listed),
     ...port,
+    ...(set.risks.length > 0 && {
+      "safe deletion of pods": { lacks: set.risks.join(" "), isOptional: true },
+    }),
     [`your permissions in namespace ${namespace}`]: own,
     "logs and events of the pods": "lacks" in ofWitness ? { ...ofWitness, isOptional: true } : ofWitness,
     ...ofAgent?.points,
