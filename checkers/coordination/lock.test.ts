@@ -59,3 +59,19 @@ it("says that it has not checked the end of a lock without a lease, whose releas
     notCompared: [{ what: "whether the lock becomes free in the end" }],
   });
 });
+
+it.each([
+  [1, "info release ! timeout", false],
+  [9, "info release ! timeout", true],
+  [9, undefined, false],
+])(
+  "after %i refusals that follow %s, mutual exclusion is unchecked: %s",
+  (refusals, outcome, isUnchecked) => {
+    const grant = 'ok acquire {"token":null,"leaseMs":null}';
+    const text = `0 invoke acquire\n0 ${grant}\n0 invoke release\n0 ok release\n1 invoke acquire\n1 ${grant}
+    ${outcome ? `1 invoke release\n1 ${outcome}` : ""}
+    ${`2 invoke acquire\n2 fail acquire ! ${TAKEN}\n`.repeat(refusals)}`;
+    const { notCompared } = scopeOfVerdicts([checkText(text)]);
+    expect(notCompared.some(({ what }) => what === "mutual exclusion")).toBe(isUnchecked);
+  },
+);

@@ -6,7 +6,7 @@
  * A renewal that succeeds says that the hold has lasted until then, and extends it by a lease from its own invocation.
  * A renewal that is refused ends the hold, and so does one of unknown outcome, after which the client is closed.
  */
-import type { Checker, Verdict } from "../../core/checker.ts";
+import type { Checker, Excused, Verdict } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { IDLE, type Nanos, type Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -84,7 +84,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
             ? "the lock was held only once, and no other client was refused meanwhile; add the step { f: try } during the hold if the plan has a script, and otherwise raise --duration"
             : undefined,
         excused: [
-          {
+          mostlyAbandoned(holds, history) ?? {
             guarantee: "mutual exclusion",
             unit: "holds of the lock",
             checked: certain.length,
@@ -134,6 +134,24 @@ function hadRival({ begun, guaranteedUntil, endAsked }: Hold, history: History<H
           each.process !== begun.process &&
           each.invokeIndex < endOfScript)),
   );
+}
+
+/**
+ * A lock that a client has left taken refuses every request, and no such refusal tests anything. Returns the excuse if
+ * most requests of the run came after that.
+ */
+function mostlyAbandoned(holds: readonly Hold[], history: History<HoldsSignature>): Excused | undefined {
+  const end = holds.reduce((latest, { endAsked }) => Math.max(latest, endAsked), -1);
+  const requests = history.byFunction("acquire").filter((each) => each.type === "ok" || isRefusal(each));
+  const futile = requests.filter(({ invokeIndex }) => invokeIndex > end).length;
+  if (2 * futile <= requests.length || !mayBeHeld(history)) return undefined;
+  return {
+    guarantee: "mutual exclusion",
+    unit: "requests for the lock",
+    checked: requests.length - futile,
+    causes: { "a client may have left the lock taken, and nobody got it again during the load": futile },
+    remedy: "Give the lock a short lease, or make many short runs.",
+  };
 }
 
 /**
