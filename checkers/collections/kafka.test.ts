@@ -36,6 +36,19 @@ function verdictOf(text: string) {
 }
 
 describe("kafka", () => {
+  it("names what it leaves out of subscribers and transactions, if the history has any", () => {
+    expect(verdictOf("0+0:1 1= 1-0:1").notCompared).toBeUndefined();
+    expect(verdictOf("0+0:1 1~ 1-0:1").notCompared).toMatchObject([
+      { what: expect.stringContaining("subscribers") },
+    ]);
+    const history = parseHistory<KafkaSignature>(
+      '0 invoke txn [["send","x",1]]\n0 ok txn [["send","x",[0,1]]]',
+    );
+    expect(kafka.check(history, new Budget(0)).notCompared).toMatchObject([
+      { what: "isolation between transactions" },
+    ]);
+  });
+
   it.each([
     ["lost message", "0+0:1 0+1:2 1-1:2", "0+0:1 0+1:2 1-0:1,1:2"],
     ["duplicated message", "0+0:1 1-0:1 2-3:1", "0+0:1 1-0:1 2-0:1"],

@@ -4,7 +4,7 @@
  * isolation of transactions.
  */
 
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Verdict } from "../../core/checker.ts";
 import { canonical } from "../../core/history/canonical.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
@@ -51,7 +51,7 @@ interface Log {
 
 export const kafka: Checker<KafkaSignature> = {
   name: "kafka",
-  check: (history) => new LogCheck(history).verdict(true),
+  check: (history) => check(history, true),
 };
 
 /**
@@ -60,7 +60,7 @@ export const kafka: Checker<KafkaSignature> = {
  */
 export const kafkaWithoutEnds: Checker<KafkaSignature> = {
   name: "kafka",
-  check: (history) => new LogCheck(history).verdict(false),
+  check: (history) => check(history, false),
 };
 
 /** Neither Jepsen's nor Maelstrom's workload bounds the time after which a poll must return a message. */
@@ -68,6 +68,27 @@ export const POLL_LAG: Omission = {
   what: "the lag of polls before the final polls",
   why: "this log guarantees no recency",
 };
+
+/** What the checker leaves out of a history that has such an operation. */
+const UNCHECKED = [
+  ["txn", { what: "isolation between transactions", why: "the checker of logs looks for no cycles" }],
+  [
+    "subscribe",
+    {
+      what: "skipped and repeated messages of subscribers",
+      why: "the store may reassign their keys at any time",
+      remedy: "Let some consumers use `assign`.",
+    },
+  ],
+] as const;
+
+function check(history: History<KafkaSignature>, checksEnds: boolean): Verdict {
+  const verdict = new LogCheck(history).verdict(checksEnds);
+  const notCompared = UNCHECKED.flatMap(([f, omission]) =>
+    history.byFunction(f).length > 0 ? omission : [],
+  );
+  return notCompared.length === 0 ? verdict : { ...verdict, notCompared };
+}
 
 /** Empty polls in a row that show the end of a log. One may just have timed out. */
 const EMPTY_POLLS = 2;

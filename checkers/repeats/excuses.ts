@@ -21,7 +21,10 @@ import {
   repeatedIn,
 } from "./requests.ts";
 
-/** Up to so many late attempts that were acknowledged are tried in all combinations. More count as unknown outcomes. */
+/**
+ * Up to so many late attempts that were acknowledged are tried in all combinations. More count as unknown outcomes,
+ * which can only excuse more. In both cases, the verdict lists the late repetitions as not checked.
+ */
 const MOST_COMBINED = 4;
 
 /** An application of a request after its first. */

@@ -228,6 +228,11 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
     remedy: "Let the client call `confirm` once the watch has begun.",
   };
   const unknown = { what: "events of writes with an unknown outcome", why: "their order is not known" };
+  const stored = {
+    what: "the stored values",
+    why: "a watch shows only changes, so a lost write may go unnoticed",
+    remedy: "Also run the workload `register`.",
+  };
   const overlapping = {
     what: "concurrent writes to a key",
     why: "their order would not be known",
@@ -238,7 +243,7 @@ function omissionsOf({ cursors, hasRevisions }: Writes, gaps: Gaps): Omissions {
       ...(gaps.isUnresumed ? [unresumed] : []),
       ...(gaps.isUnconfirmed ? [unconfirmed] : []),
       ...(gaps.hasUnknownWrites ? [unknown] : []),
-      { what: "the stored values", why: "a watch shows only changes, so a lost write may go unnoticed" },
+      stored,
     ],
     notTried: hasRevisions ? [] : [overlapping],
   };
