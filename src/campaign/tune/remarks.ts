@@ -150,8 +150,15 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Rema
     .filter((each) => each.load?.rate === 0 && playOf(each.plan).kind === "load")
     .filter((each) => !congested.includes(each.setting) && !isSaturated(each, rated, metrics))
     .map(({ setting }) => setting);
+  const shortened = ramped.flatMap(({ plan, readings }) =>
+    readings.flatMap(({ capacity }) =>
+      capacity && capacity.load.duration < (plan.duration ?? Infinity) ? capacity.load.duration : [],
+    ),
+  );
   const warnings = [
     ...ceilings,
+    shortened.length > 0 &&
+      `The capacity was measured in runs as short as ${figure(Math.min(...shortened))} s, which miss rare work such as a large compaction. To include that work, set a rate just below the capacity, and a long duration.`,
     unsaturated.length > 0 &&
       `With ${listed(few([...new Set(unsaturated)], ""))}, the number of clients may limit the throughput, and not the system: with rate: 0, each client waits for its last response. Raise concurrency, or leave the rate out to find the capacity.`,
     congested.length > 0 &&

@@ -144,6 +144,12 @@ describe("capacity", () => {
     expect(rated[0].lowerBounds ?? []).not.toContain("throughput");
   });
 
+  it("says how short its steps were, unless they had the whole duration", async () => {
+    const remarksWith = async (base) => (await study({ base, metrics: ["throughput"] })).remarks.join();
+    expect(await remarksWith({ duration: 20, "model.serviceMs": 5 })).toContain("miss rare work");
+    expect(await remarksWith({ duration: 2, "model.serviceMs": 20 })).not.toContain("miss rare work");
+  });
+
   it("is only a lower bound if the system never fell behind", async () => {
     const base = { duration: 1, "model.serviceMs": 0, "model.delayMs": 400 };
     const { rated, remarks } = await study({ base, metrics: ["throughput"] });
