@@ -79,7 +79,8 @@ function timedIn(run: FinishedRun): History["client"] {
 
 function latencyTile(run: FinishedRun): Tile | undefined {
   const [median, , p99] = latenciesOf(timedIn(run));
-  return median && p99 && { value: median.content, label: `median latency, p99 ${p99.content}` };
+  const since = isOpenLoop(run.plan) ? " after sending" : "";
+  return median && p99 && { value: median.content, label: `median latency${since}, p99 ${p99.content}` };
 }
 
 function outageTile(history: History): Tile {

@@ -11,3 +11,10 @@ it("counts the cut by which recovery is tested among the faults", async () => {
   expect(await line("heal-core", "heal-all")).toContain("; faults: a partition to test recovery;");
   expect(await line("heal-all")).toContain("; no faults;");
 });
+
+it("says so if a campaign has stored a simulated run without its messages", async () => {
+  const run = { ...(await real({ nodes: 3, seed: 1, faults: [], duration: 1 })), messages: [] };
+  const campaign = { name: "suite n", path: "suites/n/1", store: "store", own: "set/a" };
+  expect(await renderReport(run, { repeat: "", campaign })).toContain("stored without its messages");
+  expect(await renderReport(run, { repeat: "" })).not.toContain("stored without its messages");
+});

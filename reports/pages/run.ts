@@ -89,6 +89,8 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
       hasViolation,
       tested: details?.tested,
       replay: options.canExec ? replay?.command : undefined,
+      lacksMessages:
+        options.campaign !== undefined && run.plan.place === "simulated" && run.messages.length === 0,
     }),
     replay && embedded(RUN_RECORD, replay.record),
   ];

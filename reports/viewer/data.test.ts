@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { messageText, textOf } from "../../core/cluster/traffic/text.ts";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
@@ -15,8 +16,9 @@ import {
   withoutJson,
   wordsOf,
 } from "../browser/viewer/model.ts";
-import { passing } from "../browser/viewer/search.ts";
+import { describeMatches, passing } from "../browser/viewer/search.ts";
 import { viewOf } from "../browser/viewer/view.ts";
+import { runTiles } from "../pages/figures.ts";
 import { viewerData } from "./data.ts";
 
 const history = parseHistory(`
@@ -126,6 +128,28 @@ it("searches all of a long value, and counts those for which the file has no roo
   };
   expect(searched(3, 50_000)).toEqual([4, 0]);
   expect(searched(30, 100_000)).toEqual([1, 30]);
+});
+
+it("says that a search has covered the whole run only if the file has all of it", () => {
+  const described = (body: string, count = 1) => {
+    const message = { from: "n1", to: "n2", ...messageText(textOf(Buffer.from(body))), sent: 0, arrived: 1 };
+    const messages = Array.from({ length: count }, () => ({ ...message }));
+    const own = viewerData({ run: { ...run, messages }, scene, faults: [] }, (_, make) => make());
+    return describeMatches(modelOf(own), 0);
+  };
+  expect(described("x".repeat(1_500))).toContain("whole run");
+  expect(described("x", 6_010)).toMatch(/Not searched.*10 messages/);
+  // Both texts have fewer characters than the bytes that were read of them.
+  for (const body of ["é".repeat(1_500), "x    ".repeat(1_000)])
+    expect(described(body)).toMatch(/Not searched.*1 long text/);
+});
+
+it("knows that the requests of a steady load may have waited before they were sent", () => {
+  const steady = { ...run, plan: parsePlan({ arrivalProcess: "steady" }) };
+  const own = viewerData({ run: steady, scene, faults: [] }, (_, make) => make());
+  expect([data.isScheduled, own.isScheduled]).toEqual([false, true]);
+  const tiles = [run, steady].map((each) => runTiles(each, scene, true).text);
+  expect(tiles.map((each) => each.includes("after sending"))).toEqual([false, true]);
 });
 
 it.each([

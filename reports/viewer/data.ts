@@ -3,6 +3,7 @@
 import type { Nanos } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { isOpenLoop } from "../../core/runner/arrivals.ts";
 import type { DiagramStyle } from "../explain/explainer.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -45,6 +46,8 @@ export interface ViewerData extends OperationsData, Pick<Traffic, "sites"> {
   readonly omittedMessages: number;
   readonly messageGaps: Traffic["gaps"];
   readonly service: Service | undefined;
+  /** Whether requests were due at fixed times. The history lacks their wait until they were sent, which a study counts. */
+  readonly isScheduled: boolean;
   readonly gauges: readonly Gauge[];
   /** Whether the viewer opens with the clients' operations and the messages. */
   readonly isDetailed: boolean;
@@ -131,6 +134,7 @@ export function viewerData(input: ViewerInput, part: Attempt): ViewerData {
     omittedMessages: traffic?.omitted ?? 0,
     messageGaps: traffic?.gaps ?? [],
     service,
+    isScheduled: isOpenLoop(run.plan),
     gauges,
     isDetailed: now === undefined && (story !== undefined || around !== undefined || !isPlotted),
   };

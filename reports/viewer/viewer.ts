@@ -16,18 +16,25 @@ export interface ViewerParts {
   readonly tested?: Content;
   /** The command that replays the run, if a program can be run at a moment of it. */
   readonly replay?: string | undefined;
+  /** Set if a repetition of the run would record messages, and this run has not. */
+  readonly lacksMessages?: boolean;
 }
 
 const KEYS =
   "To zoom, drag, pinch, or press + − 0. To pan, drag with Shift, or press ← →. ↓ ↑ select the next and previous event, v the violation, Esc nothing. / searches.";
 const FIELDS =
   'Every word must match. Also: "two words", key:r0, f:read, type:fail, client 3, node:n1, kind:log';
+const NO_MESSAGES = html`<p class="muted">This run was stored without its messages. To see them, repeat the run.</p>`;
 
 export function viewer(parts: ViewerParts): Html {
   const { data, hasViolation, tested, replay } = parts;
   if (data === undefined) return html`<section id="viewer">${tabs(parts.panels)}</section>`;
   const search = html`<input id="search" class="scripted" type="search" placeholder="Search a key, a value, a text" aria-label="Search all lanes" title="${FIELDS}" autocomplete="off">`;
-  const events = { id: "events", title: "Events", content: eventList(data) };
+  const events = {
+    id: "events",
+    title: "Events",
+    content: [eventList(data), parts.lacksMessages ? NO_MESSAGES : undefined],
+  };
   return html`<section id="viewer" class="whole${parts.panels.length === 0 ? " bare" : ""}" aria-label="The run"${replay && html` data-replay="${replay}"`}>
 <noscript><style>#viewer :is(.scripted,[role=tablist],#events){display:none!important}#viewer [role=tabpanel]{display:block}#viewer.whole{display:block}#viewer .panel>h2{position:static;margin-top:1rem}</style><p class="muted">The timeline needs JavaScript.</p></noscript>
 ${toolbar(data, parts)}

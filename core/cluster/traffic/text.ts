@@ -50,12 +50,12 @@ export function cut(text: string, length: number): string {
   return text.length > length ? `${text.slice(0, length - 1)}…` : text;
 }
 
-/** Returns text as it is, and for binary data its length. `bytes` may be only the first of `length`. */
+/** Returns text as it is, with "…" if it goes on, and for binary data its length. `bytes` may be only the first of `length`. */
 export function textOf(bytes: Buffer, length = bytes.length): string {
   const text = bytes.toString("utf8", 0, LOOKED_AT);
   const unreadable = /(?!\s)[\p{Cc}\uFFFD]/gu;
   if ((text.match(unreadable)?.length ?? 0) > text.length / 4) return `${length} bytes`;
-  return text.replace(unreadable, "·");
+  return text.replace(unreadable, "·") + (length > LOOKED_AT ? "…" : "");
 }
 
 /** Bytes that are not understood, in a few words. AUTH begins a login in Redis's inline commands, SMTP and POP3. */

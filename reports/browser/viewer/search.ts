@@ -1,4 +1,5 @@
 /** Which events a search and the filters let pass. */
+import { counted, listed } from "../../html/format.ts";
 import { type Model, nodesOf, OUTCOME_WORDS, OUTCOMES, rankOf, rowOf } from "./model.ts";
 
 export interface Filter {
@@ -38,6 +39,20 @@ export function passing(model: Model, { search, level, node }: Filter): Uint8Arr
   for (const [i, { exchange }] of rows.entries())
     if (exchange !== undefined && found.has(exchange)) passed[model.count + i] = 1;
   return passed;
+}
+
+/** The result of a search, with all that the file lacks and that the search therefore could not find. */
+export function describeMatches({ data }: Model, matches: number): string {
+  const lacking = Object.entries({
+    operation: data.gaps.reduce((sum, { count }) => sum + count, 0),
+    message: data.omittedMessages,
+    "log line": data.rows.reduce((sum, { omitted }) => sum + (omitted?.count ?? 0), 0),
+  }).flatMap(([noun, count]) => (count > 0 ? counted(count, noun) : []));
+  if (data.truncated > 0) lacking.push(`the end of ${counted(data.truncated, "long text")}`);
+  const found = `${counted(matches, "event")} found`;
+  return lacking.length === 0
+    ? `${found} in the whole run`
+    : `${found}. Not searched, since this file lacks them: ${listed(lacking)}`;
 }
 
 function testOf(model: Model, term: string): Test {

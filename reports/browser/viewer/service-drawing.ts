@@ -10,6 +10,7 @@ import { box, dot, extentBetween, type Sheet, stroke, write } from "./sheet.ts";
 
 /** With more operations in view, their dots are smaller, and only those that did not succeed can be selected. */
 const CROWD = 5_000;
+const WITHOUT_WAIT = "each attempt after sending; a study adds the wait before";
 
 /** The bins of a window. If the file lacks an operation that would count in them, they come from the `summary`. */
 export function binsIn(
@@ -48,9 +49,12 @@ export function drawService(sheet: Sheet, service: Service): void {
   const { bins, summary } = binsIn(model, kind, { from: view.from, until: view.from + view.span });
   if (served.height > 0) drawServed(sheet, service, kind, bins);
   const quantiles = view.hasQuantiles ? QUANTILES.map(({ name }, i): Key => [`━ ${name}`, `q${i}`]) : [];
+  const [all, each] = model.data.isScheduled
+    ? [WITHOUT_WAIT, WITHOUT_WAIT]
+    : ["all requests", "each request, at the time when it was sent"];
   const caption = summary
-    ? `all requests, in steps of ${lasting((model.data.until * 1e3) / (summary.levels[0]?.length ?? 1))}`
-    : "each request, at the time when it was sent";
+    ? `${all}, in steps of ${lasting((model.data.until * 1e3) / (summary.levels[0]?.length ?? 1))}`
+    : each;
   const low = Math.floor(Math.log10(service.fastest));
   const decades = Math.max(1, Math.ceil(Math.log10(service.slowest)) - low);
   const yOf = drawFrame(sheet, latency, "Latency", [...quantiles, [caption, "muted"]], {

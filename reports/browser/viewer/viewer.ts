@@ -23,7 +23,7 @@ import {
   tiedTo,
 } from "./model.ts";
 import { followOrder } from "./orders.ts";
-import { passing } from "./search.ts";
+import { describeMatches, passing } from "./search.ts";
 import { isInView, type Targets } from "./sheet.ts";
 import { type Step, type View, viewOf } from "./view.ts";
 
@@ -77,10 +77,9 @@ function viewerOf(page: Page, model: Model): Viewer {
     viewer.targets = paint();
     const ids = viewer.listed();
     list.show(ids);
-    const { truncated, until } = model.data;
-    const rest = truncated === 0 ? "" : `; the end of ${counted(truncated, "very long text")} may be missing`;
+    const { until } = model.data;
     element("matches").textContent = isSearching()
-      ? `${counted(ids.length, "event")} found in the whole run${rest}`
+      ? describeMatches(model, ids.length)
       : `${counted(ids.length, "event")} from ${seconds(view.from)} to ${seconds(Math.min(until, view.from + view.span))}`;
   };
   const refresh = drawingSoon(page, draw);
