@@ -16,7 +16,7 @@ import type { Bisection } from "../store/bisection.ts";
 import { problemsOn } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
 import { type Invocation, layoutOf } from "./layout.ts";
-import { nightsOf } from "./nights.ts";
+import { appearanceOf } from "./nights.ts";
 import type { Repository } from "./repository.ts";
 import { Scratch } from "./scratch.ts";
 import { type Bounds, type Start, type Step, search } from "./search.ts";
@@ -57,7 +57,14 @@ export async function bisect(request: Request): Promise<Bisected | undefined> {
       onStep({ ...question, ...answer });
       return answer;
     });
-    if (bounds === undefined) return undefined;
+    if (bounds === undefined) {
+      const at = appearanceOf(record, request.store)?.at;
+      if (at?.isDirty)
+        request.warn(
+          `the night that first showed ${record.id} had uncommitted changes on top of commit ${shortHash(at.hash)}, so the bug may be in no commit`,
+        );
+      return undefined;
+    }
     const named = (hash: string) => ({ hash, subject: repository.subjectOf(hash) });
     const commit = { ...named(bounds.bad.commit), files: repository.filesOf(bounds.bad.commit) };
     return { bounds, bisection: { commit, others: bounds.between.map(named), isOpen: "open" in bounds } };
@@ -91,7 +98,7 @@ function startOf({ record, store, repository, warn, ...flags }: Request): Start 
   if (best === undefined)
     throw new UsageError(`${record.id} has no stored plan; run the search that found it again`);
   for (const problem of problemsOn(store, SUITES)) warn(`${problem}; the commits of that night are not used`);
-  const appeared = nightsOf(record, store).find(({ finding }) => finding.appeared)?.finding.appeared;
+  const appeared = appearanceOf(record, store);
   const good = flags.good === undefined ? recorded(appeared?.after?.hash) : required("--good", flags.good);
   const measured = [best.commit?.hash ?? []].flat().filter(isOwn);
   const known =

@@ -14,7 +14,7 @@ export interface Night {
 }
 
 /** Newest first. Those from before it was last gone are left out, since another commit had brought it then. */
-export function nightsOf({ id, first }: FindingRecord, store: string): readonly Night[] {
+function nightsOf({ id, first }: FindingRecord, store: string): readonly Night[] {
   return namesBelow(store, SUITES.folder)
     .flatMap((suite) => CampaignFiles.below(store, SUITES.folder, suite))
     .flatMap((directory) => {
@@ -25,6 +25,11 @@ export function nightsOf({ id, first }: FindingRecord, store: string): readonly 
     .sort(
       (a, b) => Number(a.summary.started < b.summary.started) - Number(a.summary.started > b.summary.started),
     );
+}
+
+/** The commits between which the finding has appeared, if a night has recorded them. */
+export function appearanceOf(record: FindingRecord, store: string): TrackedFinding["appeared"] {
+  return nightsOf(record, store).find(({ finding }) => finding.appeared)?.finding.appeared;
 }
 
 /** Adds it to the finding's record, from which later nights take it, and to the nights so far. Resolves to their pages. */

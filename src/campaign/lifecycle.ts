@@ -6,6 +6,7 @@ import type { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import { UncheckedPlan } from "../../core/result/schemas.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { builtins, type Registry } from "../registry.ts";
 import type { Gate } from "../run/gate/gate.ts";
 import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
 import type { Session } from "../run/session.ts";
@@ -118,15 +119,32 @@ export function requireSameProject(
   begun: Fingerprint,
   session: Session,
 ): void {
+  const now = fingerprintOf(session.project);
   const sides = [
     [`the ${command}`, begun],
-    ["this command", fingerprintOf(session.project)],
+    ["this command", now],
   ] as const;
   const remedy = `resume it with the code and the --system file that it had, or run ${command} without --resume`;
   const refusal = projectDifference(...sides, remedy);
   if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
   const other = difference(...sides);
   if (other !== undefined) session.notify({ kind: "warning", message: `${path} was started with ${other}` });
+  // Another build of Faultline changes the lockfile too.
+  else if (begun.packages && now.packages && begun.packages !== now.packages)
+    throw new UsageError(
+      `${path} was started with other packages; restore and install the lockfile that it had, or run ${command} without --resume`,
+    );
+  if (Object.keys(now.files).length === 0 && hasOwnCode(session.project))
+    session.notify({
+      kind: "warning",
+      message: `${path} is resumed without a check that your code is unchanged, since that code is in no config file. To have it checked, name its file in the option configFile`,
+    });
+}
+
+function hasOwnCode(project: Registry): boolean {
+  const isOwn = (kind: "systems" | "workloads" | "faults"): boolean =>
+    project[kind].some(({ name }) => builtins[kind].every((each) => each.name !== name));
+  return isOwn("systems") || isOwn("workloads") || isOwn("faults");
 }
 
 /** Concludes as if the campaign had run without shards. Rejects with UsageError. */

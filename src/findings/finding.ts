@@ -116,6 +116,8 @@ const OnOneBackend = z.object({
   acceptedAs: z.string().exactOptional(),
   /** If it is accepted, but fails because it has become much worse: in what way. */
   excess: z.string().exactOptional(),
+  /** If it is accepted: what else the acceptance has excused, or may hide, in words. */
+  acceptanceGaps: z.array(z.string()).readonly().exactOptional(),
   /** If it is gone, but under a higher limit than the one that it exceeded: that change, in words. */
   raisedLimit: z.string().exactOptional(),
   /** If it is gone, but without an option that it was seen with: that change, in words. */

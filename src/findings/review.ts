@@ -11,6 +11,7 @@ import { type Bug, type Finding, findingOf, type TrackedFinding } from "./findin
 import { group } from "./grouping.ts";
 import { idOf, type Pattern } from "./pattern.ts";
 import { FindingRecords } from "./records.ts";
+import { acceptanceGaps } from "./review/acceptance-gaps.ts";
 import { keptOf } from "./review/kept.ts";
 import { nextRecord } from "./review/next-record.ts";
 import { recall } from "./review/recall.ts";
@@ -110,11 +111,13 @@ export async function reviewFindings(
     const said = (figure?.account?.explanation ?? Object.values(plain.conditions ?? {})).join(" ");
     const otherSettings =
       shown && bestEffort(`the settings of ${id}`, () => drawnSettings(shown, stored, said, session.project));
+    const gaps = acceptance ? acceptanceGaps(bug, runsAgain(scope) && budget > 0) : [];
     const tracked = {
       ...plain,
       ...(figure?.isFaultless && { isFaultless: true }),
       ...(otherSettings && { otherSettings }),
       ...(excess && { excess }),
+      ...(gaps.length > 0 && { acceptanceGaps: gaps }),
       ...(bug.crossChecked && { crossCheck: bug.crossChecked.crossCheck }),
       ...(bug.crossChecked?.simulated && { simulated: locationOf(bug.crossChecked.simulated) }),
       ...(sameAs && { sameAs }),

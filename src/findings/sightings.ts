@@ -7,9 +7,8 @@ import { JUST_BEFORE } from "../run/repeatability.ts";
 import type { ShrunkRun } from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { settingsOf } from "./settings.ts";
-import { largest } from "./severity.ts";
 import { NO_TRAITS, Traits, traitsOf } from "./traits.ts";
-import { kindOf, Violation, violationsOf } from "./violation.ts";
+import { folded, kindOf, Violation, violationsOf } from "./violation.ts";
 
 export interface Sighting {
   readonly violation: Violation;
@@ -96,10 +95,9 @@ export class Sightings {
       const { violation, traits } = each;
       const kind = JSON.stringify([kindOf(violation), violation.requests, workload, traits, given]);
       const known = this.#byKind.get(kind);
-      const size = largest([known?.violation.size, violation.size]);
       if (known === undefined) this.#byKind.set(kind, { ...each, workload, trials: [trial], stored, shrunk });
       else if (known.trials.push(trial) <= PLANS) known.plans.push(plan);
-      if (known && size) this.#byKind.set(kind, { ...known, violation: { ...known.violation, size } });
+      if (known) this.#byKind.set(kind, { ...known, violation: folded(known.violation, violation) });
     }
   }
 }

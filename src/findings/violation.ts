@@ -13,7 +13,7 @@ import { DURABILITY, Failure, isSeen, LIVENESS } from "../../core/result/failure
 import { CRASH, type NodeEnd, withSignature } from "../../core/result.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { crashMessage, isOfProgram, logMessage } from "./last-words.ts";
-import { Size, sizeOf } from "./severity.ts";
+import { largest, Size, sizeOf } from "./severity.ts";
 import { serviceOf, sorted } from "./traits.ts";
 
 export const ViolationFields = z.object({
@@ -34,6 +34,18 @@ export const ViolationFields = z.object({
   requests: z.array(z.string()).readonly().exactOptional(),
   /** How long it lasted, or how much it affected, if the checker says so. */
   size: Size.exactOptional(),
+  /**
+   * The signatures of the violations that followed from it in the same run.
+   *
+   * @hidden
+   */
+  consequences: z.array(z.string()).readonly().exactOptional(),
+  /**
+   * For a crash: the checkers that could not decide its run.
+   *
+   * @hidden
+   */
+  undecided: z.array(z.string()).readonly().exactOptional(),
 });
 export interface Violation extends Readonly<z.infer<typeof ViolationFields>> {}
 export const Violation: z.ZodType<Violation> = ViolationFields;
@@ -71,18 +83,46 @@ export function kindOf({ signature, detail }: { signature: string; detail?: stri
 /** The violations of a run, one of each kind. Those that follow from another are left out, unless `withConsequences`. */
 export function violationsOf(run: Checked, withConsequences = false): readonly Violation[] {
   const all = instancesIn(run);
-  const own = all.filter((each) => withConsequences || causeOf(each, all, run) === undefined);
+  const causes = new Map(all.map((each) => [each, withConsequences ? undefined : causeOf(each, all, run)]));
+  const own = all.filter((each) => causes.get(each) === undefined);
   return [...groupBy(own, ({ violation }) => kindOf(violation)).values()].map((same) => {
     const requests = same.flatMap(({ anomaly }) =>
       typeof anomaly?.facts?.request === "string" ? anomaly.facts.request : [],
     );
     const size = sizeOf(same.flatMap(({ anomaly }) => anomaly ?? []));
+    const { violation } = same[0] as Instance;
+    // The last log entry of a crash, or a loss that two checkers have seen, is only a second name for its cause.
+    const consequences = all
+      .filter((each) => same.some((cause) => causes.get(each) === cause))
+      .flatMap(({ violation: { failure, signature } }) =>
+        failure.checker === LOGS || (failure.checker === DURABILITY && !isInvariant(violation.failure))
+          ? []
+          : signature,
+      );
+    const undecided = namesSite(violation.failure)
+      ? run.result.verdicts.flatMap(({ checker, validity }) => (validity === "unknown" ? checker : []))
+      : [];
     return {
-      ...(same[0] as Instance).violation,
+      ...violation,
+      ...(consequences.length > 0 && { consequences: sorted(consequences) }),
+      ...(undecided.length > 0 && { undecided: sorted(undecided) }),
       ...(requests.length > 0 && { requests: sorted(requests) }),
       ...(size && { size }),
     };
   });
+}
+
+/** The first of two violations of one kind, with the larger size and with whatever came after either of them. */
+export function folded(first: Violation, other: Violation): Violation {
+  const size = largest([first.size, other.size]);
+  const consequences = sorted([first, other].flatMap((each) => each.consequences ?? []));
+  const undecided = sorted([first, other].flatMap((each) => each.undecided ?? []));
+  return {
+    ...first,
+    ...(size && { size }),
+    ...(consequences.length > 0 && { consequences }),
+    ...(undecided.length > 0 && { undecided }),
+  };
 }
 
 /** The crashes and anomalies of the result that belong to these violations, or follow from them. */

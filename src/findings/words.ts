@@ -155,6 +155,7 @@ export function changesOf(finding: TrackedFinding): string[] {
   return [
     acceptedAs ? `when accepted, it was "${acceptedAs}"` : [],
     excess ? `the bug is much worse than when you accepted it: ${excess}` : [],
+    finding.acceptanceGaps ?? [],
     raisedLimit ?? [],
     changedOptions ?? [],
     state === "gone" && accepted !== undefined

@@ -35,14 +35,13 @@ export function commitOf(
 }
 
 /**
- * The project's source files and programs that Git ignores, such as the output of a build. No commit says what is in them.
- * Packages are not among them, since a fingerprint has none.
+ * Those of the project's source files and programs that Git ignores, such as the output of a build. No commit says what is
+ * in them.
  */
 export function ignoredSources(
   { configFile = "." }: Pick<Project, "configFile">,
-  { files }: Pick<Fingerprint, "files">,
+  sources: readonly string[],
 ): readonly string[] {
-  const sources = Object.keys(files);
   if (sources.length === 0) return [];
   const flags = ["-z", "--others", "--ignored", "--exclude-standard"];
   const listing = gitBeside(configFile)("ls-files", ...flags, "--", ...sources) ?? "";

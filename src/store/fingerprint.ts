@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { z } from "zod";
 import { digestOf } from "../../cluster/digest.ts";
-import { statsOf } from "../../cluster/files.ts";
+import { slashed, statsOf } from "../../cluster/files.ts";
 import type { Project } from "../project/config.ts";
 import { wholeBuild } from "./build.ts";
 
@@ -14,6 +14,8 @@ export const Fingerprint = z.object({
   build: z.string(),
   /** The hash of each file, by its path relative to the config or system file. */
   files: z.record(z.string(), z.string()),
+  /** The hash of the lockfile of its packages, if it has one. Missing before release 0.9. */
+  packages: z.string().exactOptional(),
 });
 export type Fingerprint = z.infer<typeof Fingerprint>;
 
@@ -21,6 +23,9 @@ const SOURCE = /\.([cm]?[jt]s|ya?ml|py|rb|sh|go|rs|java|clj|lua|sql|conf)$/;
 const ENDINGS = ["", ".ts", ".mts", ".js", ".mjs", ".yaml", ".yml", "/index.ts", "/index.js"];
 const COMMENT_LINE = /^\s*(\/\/|\/?\*|#).*$/gm;
 const WORD = /[\w@./-]+/g;
+/** The relative path of an import that loads code, and not only types. */
+const IMPORTED = /(?<=(?:^(?:import|export)\b(?! type )[^;"'=]*?|\b(?:import|require)\()["'])\.[\w@./-]+(?=["'])/gm;
+const LOCKFILES = ["package-lock.json", "pnpm-lock.yaml", "yarn.lock"];
 
 export function fingerprintOf(project: Project): Fingerprint {
   const files: Record<string, string> = {};
@@ -30,7 +35,22 @@ export function fingerprintOf(project: Project): Fingerprint {
       const name = relative(dirname(entry), path).replaceAll("\\", "/");
       files[(files[name] ?? hash) === hash ? name : `--system ${name}`] = hash;
     }
-  return { build: wholeBuild(), files };
+  const [entry] = entriesOf(project);
+  const lockfile = entry && lockfileAbove(dirname(entry));
+  const packages = lockfile && digestOf(readFileSync(lockfile, "utf8").replaceAll("\r\n", "\n"), 12);
+  return { build: wholeBuild(), files, ...(packages && { packages }) };
+}
+
+/** The lockfile of a workspace lies above its projects. */
+function lockfileAbove(folder: string): string | undefined {
+  const own = LOCKFILES.map((name) => join(folder, name)).find((path) => statsOf(path)?.isFile());
+  return own ?? (dirname(folder) === folder ? undefined : lockfileAbove(dirname(folder)));
+}
+
+/** The files that loading the config runs, relative to its folder. */
+export function importsOf({ configFile }: Pick<Project, "configFile">): readonly string[] {
+  const entry = configFile && codeAt(resolve(configFile));
+  return entry ? [...filesFrom(entry, IMPORTED).keys()].map((path) => slashed(relative(dirname(entry), path))) : [];
 }
 
 /** The text of each of the project's source files, without its comments. */
@@ -67,12 +87,12 @@ function entriesIn(flag: string): readonly string[] {
 }
 
 /** A file and all the code that it refers to, directly or not: imports, and the programs that its nodes run. */
-export function filesFrom(entry: string): ReadonlyMap<string, string | Buffer> {
+export function filesFrom(entry: string, reference = WORD): ReadonlyMap<string, string | Buffer> {
   const read = (path: string) =>
     SOURCE.test(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : readFileSync(path);
   const found = new Map([[entry, read(entry)]]);
   for (const [file, text] of found)
-    for (const word of new Set(typeof text === "string" ? text.replace(COMMENT_LINE, "").match(WORD) : [])) {
+    for (const word of new Set(typeof text === "string" ? text.replace(COMMENT_LINE, "").match(reference) : [])) {
       const isPath = (SOURCE.test(word) || /\/\w/.test(word)) && !word.includes("node_modules");
       const path = isPath ? codeAt(join(dirname(file), word)) : undefined;
       if (path !== undefined && !found.has(path)) found.set(path, read(path));

@@ -48,10 +48,18 @@ export function bodyOf(what: string, bytes: Buffer, headers: HttpResponse["heade
   // A hexadecimal id such as 12e45 only looks like a number.
   if (/^\d+e\d+\s*$/i.test(text) && !String(headers["content-type"]).includes("json")) return text;
   try {
-    return text === "" ? null : parseWithLongIntegers(text, (digits) => `"${digits}"`);
+    return text === ""
+      ? null
+      : parseWithLongIntegers(text, (digits) => (isRound(digits) ? digits : `"${digits}"`));
   } catch {
     return text;
   }
+}
+
+/** A round number that a double holds exactly, such as 10^18, is a quantity rather than an id. */
+function isRound(digits: string): boolean {
+  const number = Number(digits);
+  return digits.endsWith("000000") && String(number) === digits && BigInt(number) === BigInt(digits);
 }
 
 function decompressed(bytes: Buffer, encoding: string, options: { maxOutputLength: number }): Buffer {

@@ -148,9 +148,10 @@ describe("httpClient", () => {
     const http = httpClient(context);
     const id = 1152921504606846977n;
     expect(await http.post("/echo", [id, new Set([1])])).toMatchObject({ body: `[${id},[1]]` });
-    expect(await http.post("/same", [id, -id, 1700000000123000000n, 0.1234567890123456])).toEqual([
+    expect(await http.post("/same", [id, -id, 1e18, 1700000000123000000n, 0.1234567890123456])).toEqual([
       `${id}`,
       `-${id}`,
+      1e18,
       "1700000000123000000",
       0.1234567890123456,
     ]);

@@ -12,6 +12,7 @@ import { requireRunnable, withDefaults } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import { ignoredSources } from "../../store/commit.ts";
+import { importsOf } from "../../store/fingerprint.ts";
 import { resumeLine } from "../lifecycle.ts";
 import { linkRuns, writeSummary } from "../output/files.ts";
 import { reviewKilledNights } from "./bugs/killed-nights.ts";
@@ -160,5 +161,7 @@ function unbuiltSources(
   const isBuilt = cells.every(
     ({ plan, impossible }) => impossible !== undefined || systemOf(plan, project).build !== undefined,
   );
-  return commit && fingerprint && !isBuilt ? ignoredSources(project, fingerprint) : [];
+  if (commit === undefined || fingerprint === undefined) return [];
+  // A system's build runs only after its definition has been loaded.
+  return ignoredSources(project, isBuilt ? importsOf(project) : Object.keys(fingerprint.files));
 }

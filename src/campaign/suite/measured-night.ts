@@ -2,8 +2,12 @@
 
 import { join } from "node:path";
 import { groupBy } from "../../../core/history/group.ts";
+import { mergeScopes, type Omission, routine } from "../../../core/scope.ts";
 import type { Registry } from "../../registry.ts";
 import { REPORT } from "../../store/night-reports.ts";
+import { omitted } from "../scope.ts";
+import type { Declaration } from "./declarations.ts";
+import { nameOfTest } from "./scope.ts";
 import { figuresOfCell } from "./figures.ts";
 import type { CheckedLimits } from "./limits/night.ts";
 import { type Cell, cellsOf, type Suite } from "./suite.ts";
@@ -49,5 +53,28 @@ export function withLimits(summary: SuiteSummary, { trend, declarations }: Check
     (cell): CellSummary =>
       failing.has(cell.id) && cell.state !== "broken" ? { ...cell, state: "invalid" } : cell,
   );
-  return withDeclarations({ ...summary, cells, trend }, declarations);
+  const scope = mergeScopes([summary.scope, { notCompared: beyondLimits(cells, declarations) }]);
+  return withDeclarations({ ...summary, cells, trend, scope }, declarations);
+}
+
+/** The slowdowns that a night's limits cannot notice. */
+function beyondLimits(cells: readonly CellSummary[], limits: readonly Declaration[]): Omission[] {
+  if (limits.length === 0) return [];
+  const searches = cells.filter(({ tested }) => tested && tested.kind !== "plan");
+  const hasSimulatedLatency = cells.some(
+    ({ id, tested }) =>
+      tested?.place === "simulated" && limits.some(({ name, test }) => test === id && name.startsWith("latency")),
+  );
+  return routine([
+    ...omitted(
+      searches.map(({ id }) => `slowdowns in ${nameOfTest(id)}`),
+      "limits do not apply to a test with hunt, explore or scenarios",
+      "Add a test with fixed settings.",
+    ),
+    ...omitted(
+      hasSimulatedLatency ? ["the latency that more CPU work would add"] : [],
+      "computing takes no time in the simulator",
+      "Limit the latency of a test on real nodes too.",
+    ),
+  ]);
 }

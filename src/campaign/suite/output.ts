@@ -258,9 +258,9 @@ function unbuiltFact([first = "", ...rest]: readonly string[]): Caveat {
     "the code that ran may be older than this commit: the project uses ",
     span("code", first),
     rest.length > 0 ? ` and ${counted(rest.length, "other file")}` : "",
-    ", which Git ignores and Faultline did not build. Build before each night, or give the system a ",
+    ", which Git ignores and Faultline did not build. Build before each night, since a system's ",
     span("code", "build"),
-    " command",
+    " command covers only what its nodes run",
   ];
 }
 

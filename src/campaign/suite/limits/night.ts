@@ -351,6 +351,7 @@ function referencesOf(
         renewal,
         ...(isSetTonight && { isSetTonight }),
         ...(outside.length > 0 && { outside }),
+        ...(kind !== "commit" && !isSetTonight && !isSimulated(cell) && { isOfOneMachine: true }),
       };
       return { test: cell.id, reference: namedReference(cell, suite) ? reference : { ...reference, pin } };
     });

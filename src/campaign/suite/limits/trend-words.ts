@@ -54,7 +54,7 @@ export function renewalsIn({ slowdowns, references = [] }: Trend): readonly stri
 
 /** A night that has broken a limit prints only the line that accepts the slowdown, so that the two cannot be confused. */
 function referencesInWords({ references = [], slowdowns }: Trend): Text[] {
-  return references.map(({ kind, night, file, tests, pin, isSetTonight, outside }): Text => {
+  return references.map(({ kind, night, file, tests, pin, isSetTonight, outside, isOfOneMachine }): Text => {
     const whose =
       references.length > 1 ? ` of ${tests.length === 1 ? tests[0] : counted(tests.length, "test")}` : "";
     const stored = [`the night of ${minute(night.started)}`, file && [" in ", span("code", file)]];
@@ -66,6 +66,7 @@ function referencesInWords({ references = [], slowdowns }: Trend): Text[] {
             `the limits${whose} refer to `,
             kind === "commit" ? [nightInWords(night), pin && " of its first stored night"] : stored,
           ],
+      isOfOneMachine && ", whose figures hold only on the machine that has measured them",
       outside && `, and miss any change of ${listed(outside)} that no commit has made`,
       pin && !isExcessive(slowdowns)
         ? [". So that a lost store cannot move the reference, ", withCode(pin)]

@@ -15,6 +15,8 @@ frequent. To withdraw it, delete its entry.
 Examples:
   npx faultline accept F-3fa9c1 --reason "fixed upstream in 3.5.18"`;
 
+const SECOND_BUG = "A second bug that fails in the same way, and no worse, is accepted too.";
+
 export function acceptCommand(): Command {
   return new Command("accept")
     .description("accept a finding: it is still shown, but fails nothing")
@@ -25,6 +27,6 @@ export function acceptCommand(): Command {
     .action((names: readonly string[], { reason = "", store }: { reason?: string; store: string }) => {
       const entries = accept(names, reason, store);
       for (const { id, headline = "" } of entries) stdout.write(`accepted ${id}: ${printable(headline)}\n`);
-      stdout.write(`wrote ${ACCEPTED}; commit it\n`);
+      stdout.write(`wrote ${ACCEPTED}; commit it\n${SECOND_BUG}\n`);
     });
 }
