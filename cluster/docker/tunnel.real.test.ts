@@ -38,3 +38,11 @@ it.skipIf(missing !== undefined)("keep their disks, since their machine is out o
   expect(status).toBe(254);
   expect(stderr).toMatch(/the Docker daemon is on another machine: run faultline on /);
 });
+
+it.skipIf(missing !== undefined)("lose the requests of their clients", () => {
+  const step = { at: 1, fault: "lost-request", duration: 2, value: { from: "clients", nth: [2, 5] } };
+  const plan = { workload: "register", nodes: 1, duration: 4, seed: 1, faultSchedule: [step] };
+  fs.writeFileSync(join(home, "lost.yaml"), JSON.stringify(plan));
+  const { status, stdout, stderr } = runElsewhere("--plan", "lost.yaml");
+  expect([status, stdout], stderr).toEqual([0, expect.stringMatching(/faults: lost-request x[1-9]/)]);
+});

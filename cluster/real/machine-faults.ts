@@ -81,6 +81,11 @@ function cpusOf(nodes: Nodes): Cpus {
       nodes.roundedCpuLimits.add(
         `The container runtime has changed the CPU limit from ${percentOf(asked)} to ${percentOf(got)}.`,
       );
+    // runc with systemd rounds a limit up to a whole percent.
+    if (got === undefined && asked < Infinity && !/^\d+%$/.test(percentOf(asked)))
+      nodes.roundedCpuLimits.add(
+        `The CPU limit of ${percentOf(asked)} could not be read back, and the container runtime may have rounded it up to a whole percent.`,
+      );
   };
   return {
     enforced,

@@ -61,6 +61,8 @@ export interface Machines {
   advice?(launch: Launch, log: readonly string[]): readonly string[];
   /** Sentences that go with the verdict. */
   remarks?(): readonly string[];
+  /** The faults that these machines could not inject as they were planned. */
+  omissions?(): readonly Omission[];
   /** What the node has written where faults of disks and power do not reach. */
   unreachedData?(node: NodeId): Promise<Omission[]>;
   /** Stops and removes everything that is left. */

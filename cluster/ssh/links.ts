@@ -8,6 +8,8 @@ import type { Host } from "./hosts.ts";
 import type { Pairs } from "./protocol.ts";
 
 export class RemoteLinks implements LinkControl, Clients, Outage {
+  /** Whether several hosts have counted the requests or replies for one `nth`, each by itself. */
+  hasSplitCount = false;
   readonly #hostOf: (node: NodeId) => Host;
 
   constructor(hostOf: (node: NodeId) => Host) {
@@ -23,6 +25,7 @@ export class RemoteLinks implements LinkControl, Clients, Outage {
         return { host, id: await host.channel.call("injectLinks", own, fault) };
       }),
     );
+    this.hasSplitCount ||= parts.length > 1 && fault.aim?.nth !== undefined;
     let healed: ReturnType<LinkHandle["heal"]> | undefined;
     return {
       async heal() {

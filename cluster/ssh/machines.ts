@@ -5,8 +5,9 @@ import { basename } from "node:path";
 import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { nodesOf } from "../../core/plan/services.ts";
-import type { Plan } from "../../core/plan.ts";
+import { type Plan, statedSteps } from "../../core/plan.ts";
 import type { Starvation } from "../../core/runner/starvation.ts";
+import { altered, type Omission } from "../../core/scope.ts";
 import { addressIn } from "../processes/bridge.ts";
 import type { RunResources } from "../real/host/resources.ts";
 import type { Machines, Member, MemberOptions, NodeClocks, NodeDisks, Storage } from "../real/machines.ts";
@@ -26,6 +27,14 @@ import type { TesterCalls } from "./protocol.ts";
 import { receiverAt, sendFiles } from "./transfer.ts";
 
 const NOT_FOUND = /ENOENT|no such file|cannot find|not ?found/i;
+
+const SPLIT_COUNT: Omission = {
+  ...altered(
+    "nth as one count for the whole cluster",
+    "The hosts have each counted their own requests or replies for nth, so a fault may have hit others than planned, and more of them.",
+  ),
+  remedy: "Name one node in `target`, and one caller in `from`.",
+};
 
 export class RemoteMachines implements Machines {
   readonly mark: string;
@@ -194,6 +203,12 @@ export class RemoteMachines implements Machines {
   remarks(): readonly string[] {
     const settings = this.#installed.withheld.filter((path) => ENV_FILE.test(basename(path)));
     return [...(settings.length > 0 ? [notSent(settings)] : []), ...this.#remarks];
+  }
+
+  /** An `nth` that was drawn at random is as good on each host as for the whole cluster. */
+  omissions(): readonly Omission[] {
+    const statesNth = /"nth":/.test(JSON.stringify(statedSteps(this.#plan)));
+    return statesNth && this.links.hasSplitCount ? [SPLIT_COUNT] : [];
   }
 
   /** Tells the hosts that the nodes are dead, and the tester busy. Rejects if one is lost. */

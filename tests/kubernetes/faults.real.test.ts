@@ -206,7 +206,7 @@ describe.skipIf(lacksKubernetes() !== undefined)("a StatefulSet under test", () 
     await underLoad();
     await cluster.kubectl("delete", "pod", "etcd-1", "--wait=false");
     const run = await ended;
-    expect(run.status, run.output).toBe(0);
+    expect([run.status, run.output]).toEqual([2, expect.stringMatching(/not\s+by\s+this\s+run/)]);
     expect(latest("etcd-0").container.restartCount).toBe(1);
     expect(run.result.nodeEnds).toMatchObject([
       { node: "n2", kind: "exit", reason: expect.stringContaining("not by Faultline") },

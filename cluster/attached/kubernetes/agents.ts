@@ -111,7 +111,9 @@ export class Agents {
     const connections = new Connections(channel.stream());
     const own = set.pods.flatMap((each) => {
       const pod = this.#pods.get(each);
-      return pod?.machine === machine && pod.running && !pod.isDeleted ? { name: each, uid: pod.uid } : [];
+      return pod?.machine === machine && pod.running && !pod.isDeleted
+        ? { name: each, uid: pod.uid, container: pod.running }
+        : [];
     });
     try {
       const hasClocks = await channel.call("open", set.namespace, FINALIZER + mark, own);

@@ -61,6 +61,11 @@ export class Exits {
     return this.#seen.some(({ end, wasStarting }) => end.kind === "crash" && !wasStarting);
   }
 
+  /** The name of the first pod that somebody else has deleted, such as a run on another machine. */
+  get deletedByOthers(): string | undefined {
+    return this.#seen.find(({ pod }) => pod.isDeleted)?.pod.name;
+  }
+
   /** Whether the store has ended in this pod without an excuse. After any other end, the kubelet owes it another start. */
   hasFailed({ uid }: Pod): boolean {
     return this.#failed.has(uid);

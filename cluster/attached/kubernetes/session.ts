@@ -57,6 +57,11 @@ const WITHOUT_AGENT: Omission = {
   remedy: "Add `agent: { image }`, as docs/guides/kubernetes.md shows.",
 };
 
+const ON_HOST_NETWORK: Omission = {
+  what: "partitions",
+  why: "the pods have hostNetwork, so a partition would cut off their whole machines",
+};
+
 export class KubernetesSession {
   readonly fronts: Fronts;
   readonly #options: SessionOptions;
@@ -226,11 +231,16 @@ export class KubernetesSession {
         .slice(0, 1)
         .map((why) => ({ what: "the logs of the pods", why })),
       ...(set.agent === undefined && needs.has("processes") ? [WITHOUT_AGENT] : []),
+      ...(set.agent !== undefined && set.hasHostNetwork && set.pods.length > 1 ? [ON_HOST_NETWORK] : []),
     ];
+    const deleted = this.#exits?.deletedByOthers;
+    const intrusion =
+      deleted &&
+      `pod ${deleted} was deleted or evicted, and not by this run, so outages do not count; repeat the run when nothing else deletes pods`;
     return {
       nodeEnds,
       notTried,
-      hindrance: lapse ?? stuck,
+      hindrance: lapse ?? stuck ?? intrusion,
     };
   }
 

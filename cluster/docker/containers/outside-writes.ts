@@ -10,26 +10,35 @@ const NO_DATA =
 const DELETED = 2;
 const SHOWN = 3;
 
-/** Call it before the container starts. The returned function says what the faults have missed since then. */
+/**
+ * Call it before the container starts. The returned function says what the faults have missed since then. `spared` are
+ * the mount points that take no faults: shared volumes and tmpfs. The daemon does not list their changes.
+ */
 export async function watchOutsideWrites(
   node: string,
   container: Docker.Container,
   disk: string,
   mountPoints: readonly string[],
+  spared: readonly string[],
 ): Promise<() => Promise<Omission[]>> {
-  const known = new Set([...mountPoints, ...(await changedIn(container))]);
+  const known = new Set([...mountPoints, ...spared, ...(await changedIn(container))]);
   const initial = await listingOf(disk);
   return async () => {
     const files = (await changedIn(container)).filter((path) => !known.has(path) && !NO_DATA.test(path));
-    if (files.length === 0) return [];
-    const detail = `${node} wrote ${files.slice(0, SHOWN).join(", ")} outside its volumes`;
+    const hasReached = (await listingOf(disk)) !== initial;
+    const folders = hasReached ? [] : spared.filter((path) => !NO_DATA.test(path));
+    if (files.length + folders.length === 0) return [];
+    const detail =
+      files.length > 0
+        ? `${node} wrote ${files.slice(0, SHOWN).join(", ")} outside its volumes`
+        : `${node} may have written to ${folders.slice(0, SHOWN).join(", ")} (shared, or tmpfs) outside its own volumes`;
     const omission = {
       what: `faults of disks and power on some files of ${node}`,
-      why: "these faults reach only volumes",
+      why: "these faults reach only volumes that no other container shares",
       detail,
-      remedy: "Set `image.dataDirectory` to the folder of the data, or give that folder a volume.",
+      remedy: "Set `image.dataDirectory` to the folder of the data, or give that folder a volume of its own.",
     };
-    if ((await listingOf(disk)) !== initial) return [omission];
+    if (hasReached) return [omission];
     const remark = `${detail} and nothing inside them, so faults of disks and power missed its data`;
     return [{ ...omission, remark, isRequired: true }];
   };

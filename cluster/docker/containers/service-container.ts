@@ -98,12 +98,12 @@ export class ServiceContainer {
     const { disk, mounts, service } = this.parts;
     if (disk !== undefined) {
       await makeDurable(disk);
-      const mountPoints = [
-        ...mounts.map(({ path }) => path),
+      const mountPoints = [...mounts.map(({ path }) => path), CLOCK_MOUNT];
+      const spared = [
+        ...mounts.flatMap(({ path, shared }) => (shared ? path : [])),
         ...Object.keys(service.settings.HostConfig?.Tmpfs ?? {}),
-        CLOCK_MOUNT,
       ];
-      this.#outsideWrites = await watchOutsideWrites(service.name, container, disk, mountPoints);
+      this.#outsideWrites = await watchOutsideWrites(service.name, container, disk, mountPoints, spared);
     }
     this.#initialised = true;
     return container;

@@ -25,7 +25,7 @@ import { Shell } from "./shell.ts";
 /** Networks of runs: 10.214.0.0/24 up to 10.214.255.0/24. */
 const NETWORKS = 256;
 /** Addresses within one. The gateway is the daemon's machine. */
-const [GATEWAY, SWITCH, RELAY, FIRST_HOST] = [1, 2, 3, 11];
+const [GATEWAY, SWITCH, RELAY, GATE, FIRST_HOST] = [1, 2, 3, 4, 11];
 const BRIDGE = "switch";
 /** How Docker and Podman say that a subnet is taken. */
 const TAKEN = /overlap|already used|already in use/i;
@@ -103,7 +103,10 @@ export class RunNetwork implements Switch {
     this.#pristine = await this.#inAnchors(...TRACES);
     const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
     if (own.some(({ address }) => address === this.#at(GATEWAY))) return;
-    const gate = await this.#script(this.#switch, "cluster/real/network/tunnel/gate");
+    // Packet faults catch a packet as it enters a port of the bridge, which the switch's own packets never do.
+    const anchor = await this.#anchor({ name: "/gate", hostname: "gate", aliases: [] }, GATE);
+    await this.#plug([GATE]);
+    const gate = await this.#script(anchor, "cluster/real/network/tunnel/gate");
     this.#tunnel = await Tunnel.open(
       gate,
       this.#hosts.map(({ name }) => this.address(name)),
@@ -165,7 +168,7 @@ export class RunNetwork implements Switch {
   }
 
   get tester(): string {
-    return this.#at(this.#tunnel === undefined ? GATEWAY : SWITCH);
+    return this.#at(this.#tunnel === undefined ? GATEWAY : GATE);
   }
 
   nft(...calls: readonly (readonly string[])[]): Promise<string> {

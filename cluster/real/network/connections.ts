@@ -9,6 +9,7 @@ import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { ActiveFault, aimAt, isDelaying, refuses } from "../../link-faults.ts";
 import type { AddressPairs } from "./firewall.ts";
 import type { TcpSegment } from "./frame.ts";
+import type { Listening } from "./sockets.ts";
 
 /** One direction of a connection. */
 interface Flow {
@@ -24,9 +25,11 @@ export class ConnectionFaults {
   readonly #faults = new Map<number, { readonly links: ReadonlySet<string>; readonly active: ActiveFault }>();
   /** By link, then by ports. */
   readonly #flows = new Map<string, Map<string, Flow>>();
+  #listening: Listening = {};
 
-  add(id: number, pairs: AddressPairs, fault: LinkFault): void {
+  add(id: number, pairs: AddressPairs, fault: LinkFault, listening: Listening): void {
     if (fault.aim === undefined && fault.refuse !== true) return;
+    this.#listening = { ...this.#listening, ...listening };
     const links = new Set(pairs.map((pair) => pair.join(">")));
     this.#faults.set(id, { links, active: new ActiveFault(fault) });
   }
@@ -55,7 +58,7 @@ export class ConnectionFaults {
     if (faults.length === 0 || segment.flags.rst) return now;
     const { flags, length, seq, ack } = segment;
     if (flags.syn && !flags.ack && refuses(faults)) return "reset";
-    const flow = this.#flow(link, segment);
+    const flow = this.#flow(link, from, segment);
     const end = (seq + length) >>> 0;
     const { newest } = flow;
     // A retransmission is no new write. Sequence numbers wrap around.
@@ -73,15 +76,14 @@ export class ConnectionFaults {
     return [...this.#faults.values()].flatMap(({ links, active }) => (links.has(link) ? active : []));
   }
 
-  #flow(link: string, { ports: [source, destination], flags }: TcpSegment): Flow {
+  #flow(link: string, from: string, { ports: [source, destination], flags }: TcpSegment): Flow {
     const flows = this.#flows.get(link) ?? new Map<string, Flow>();
     this.#flows.set(link, flows);
     const name = `${source}>${destination}`;
     let flow = flows.get(name);
     if (flow === undefined || flags.syn) {
-      // For a connection that is older than the fault, the ports show which end is the caller: its port is from the top
-      // of the range.
-      const isCaller = flags.syn ? !flags.ack : source > destination;
+      // Of a connection that is older than the fault, the end at a listening port is the server.
+      const isCaller = flags.syn ? !flags.ack : !this.#listening[from]?.includes(source);
       flow = { turn: isCaller ? "request" : "reply", newest: undefined, until: 0, isReset: false };
       flows.set(name, flow);
     }

@@ -7,12 +7,12 @@ import { turns } from "../../turns.ts";
 import type { Outage, RealLinkHandle, RealLinks } from "../machines.ts";
 import type { TookEffect } from "../runtime.ts";
 import { type AddressPairs, type Firewall, packetsOf, unable } from "./firewall.ts";
-import { LIST_SOCKETS, peersIn } from "./sockets.ts";
+import { LIST_LISTENERS, LIST_SOCKETS, type Listening, peersIn, portsIn } from "./sockets.ts";
 
 /** Packet faults other than loss. */
 export interface Detour {
   /** Puts fault `id` in force beside all others. */
-  add(id: number, pairs: AddressPairs, fault: LinkFault): Promise<void>;
+  add(id: number, pairs: AddressPairs, fault: LinkFault, listening: Listening): Promise<void>;
   /** Ends it, if there is one of this number, and gives what it did to how many packets. */
   remove(id: number): Promise<{ readonly [effect: string]: number }>;
 }
@@ -60,9 +60,18 @@ export class FirewallLinks implements RealLinks, Clients, Outage {
   ): Promise<RealLinkHandle> {
     const address = (end: NodeId): string =>
       end === CLIENTS ? this.#switch.tester : this.#switch.address(end);
+    // Only the ports of the senders tell their requests from their replies. Clients listen nowhere.
+    const isOfConnections = fault.aim !== undefined || fault.refuse === true;
+    const senders = new Set(pairs.flatMap(([from]) => (isOfConnections && from !== CLIENTS ? from : [])));
+    const ports = await Promise.all(
+      [...senders].map(
+        async (node) => [address(node), portsIn(await this.#switch.runBeside(node, LIST_LISTENERS))] as const,
+      ),
+    );
     return this.#inject(
       pairs.map(([from, to]) => [address(from), address(to)]),
       fault,
+      Object.fromEntries(ports),
     );
   }
 
@@ -89,7 +98,11 @@ export class FirewallLinks implements RealLinks, Clients, Outage {
     return this.#unhealed === 0;
   }
 
-  async #inject(addresses: AddressPairs, fault: LinkFault): Promise<RealLinkHandle> {
+  async #inject(
+    addresses: AddressPairs,
+    fault: LinkFault,
+    listening: Listening = {},
+  ): Promise<RealLinkHandle> {
     const { firewall, detour } = this.#switch;
     const beyond = unable(fault);
     if (beyond !== undefined && detour === undefined)
@@ -103,7 +116,7 @@ export class FirewallLinks implements RealLinks, Clients, Outage {
       await this.#switch.nft([deletions + firewall.add(id, addresses, fault, this.#active)]);
       this.#healed = [];
       this.#active.push(id);
-      if (beyond !== undefined) await detour?.add(id, addresses, fault);
+      if (beyond !== undefined) await detour?.add(id, addresses, fault, listening);
     });
     let healed: ReturnType<LinkHandle["heal"]> | undefined;
     return {

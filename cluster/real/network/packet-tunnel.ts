@@ -12,6 +12,7 @@ import { MARK } from "../host/mark.ts";
 import type { AddressPairs } from "./firewall.ts";
 import type { Detour } from "./firewall-links.ts";
 import type { Order } from "./relay.ts";
+import type { Listening } from "./sockets.ts";
 
 const TYPE = "type ipv4_addr . ipv4_addr";
 /**
@@ -87,10 +88,10 @@ export class TunnelDetour implements Detour {
     await this.#built;
   }
 
-  async add(id: number, pairs: AddressPairs, fault: LinkFault): Promise<void> {
+  async add(id: number, pairs: AddressPairs, fault: LinkFault, listening: Listening): Promise<void> {
     await this.prepare();
     const { relay } = (await this.#built) as Built;
-    await relay.ask({ id, pairs, fault });
+    await relay.ask({ id, pairs, fault, listening });
     this.#faulty.set(id, pairs);
     await this.#divert();
   }

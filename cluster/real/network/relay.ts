@@ -12,6 +12,7 @@ import { ConnectionFaults } from "./connections.ts";
 import type { AddressPairs } from "./firewall.ts";
 import { addressesOf, finishChecksum, packetOf, resetsFor, segmentOf } from "./frame.ts";
 import { PacketFaults } from "./packets.ts";
+import type { Listening } from "./sockets.ts";
 
 /** IANA's port of VXLAN, where the kernel listens. */
 const TUNNEL_PORT = 4789;
@@ -21,7 +22,12 @@ const BUFFER = 8 * 1024 * 1024;
 const MOST_BUSY = 0.8;
 
 export type Order =
-  | { readonly id: number; readonly pairs: AddressPairs; readonly fault: LinkFault }
+  | {
+      readonly id: number;
+      readonly pairs: AddressPairs;
+      readonly fault: LinkFault;
+      readonly listening: Listening;
+    }
   | { readonly id: number; readonly over: true };
 
 interface Waiting {
@@ -93,7 +99,8 @@ socket.bind(0, own, () => {
     .on("line", (line) => {
       const order = JSON.parse(line) as Order;
       if ("fault" in order) {
-        for (const each of [faults, connections]) each.add(order.id, order.pairs, order.fault);
+        faults.add(order.id, order.pairs, order.fault);
+        connections.add(order.id, order.pairs, order.fault, order.listening);
         busy.set(order.id, busyShare());
       }
       stdout.write(`${JSON.stringify("over" in order ? heal(order.id) : {})}\n`);

@@ -1,7 +1,13 @@
-/** Reads from the output of `ss` which addresses a node talks to. */
+/** Reads from the output of `ss` which addresses a node talks to, and at which ports it listens. */
 
 /** Lists the TCP sockets of the network namespace in which it runs. */
 export const LIST_SOCKETS = ["ss", "-H", "-t", "-n", "-i", "-o", "state", "connected"];
+
+/** Lists the listening TCP sockets of the network namespace in which it runs. */
+export const LIST_LISTENERS = ["ss", "-H", "-t", "-n", "-l"];
+
+/** The ports at which each address listens. */
+export type Listening = { readonly [address: string]: readonly number[] };
 
 /** How long Linux keeps a closed socket in the state TIME-WAIT. */
 const TIME_WAIT_SECONDS = 60;
@@ -15,6 +21,11 @@ export function peersIn(listing: string): string[] {
     return address === undefined || state === "SYN-SENT" ? [] : [{ address, silence: silenceMs(socket) }];
   });
   return [...new Set(sockets.sort((a, b) => a.silence - b.silence).map(({ address }) => address))];
+}
+
+/** The ports in the output of `LIST_LISTENERS`. */
+export function portsIn(listing: string): number[] {
+  return [...listing.matchAll(/:(\d+)\s/g)].map(([, port]) => Number(port));
 }
 
 function silenceMs(socket: string): number {

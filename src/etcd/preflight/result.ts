@@ -1,5 +1,5 @@
 /** What a preflight comes to: JSON without secrets. */
-import { mergeScopes, type Scope } from "../../../core/scope.ts";
+import { mergeScopes, type Omission, type Scope } from "../../../core/scope.ts";
 import type { Finding, Status } from "./finding.ts";
 import { CHECK_NAMES, type CheckName } from "./options.ts";
 
@@ -39,12 +39,22 @@ export interface PreflightResult {
   readonly seconds: number;
 }
 
+const PEER_CERTIFICATES: Omission = {
+  what: "the certificates of the peer ports",
+  why: "preflight contacts only client ports",
+  remedy: "Check their expiry yourself.",
+};
+
 export function scopeOfChecks(checks: readonly CheckResult[]): Scope {
   const unselected = CHECK_NAMES.filter((name) => checks.every((check) => check.name !== name));
   return mergeScopes([
     ...checks.map(({ name, findings }): Partial<Scope> => {
       const open = findings.filter(({ status }) => status === "not-checked");
+      const hasPeerTls = findings.some(
+        ({ subject, status }) => name === "tls" && subject === "peers" && status === "pass",
+      );
       return {
+        notTried: hasPeerTls ? [PEER_CERTIFICATES] : [],
         checked: [{ kind: "checker", what: name, count: findings.length - open.length }],
         notCompared: open.map(({ subject, figure, remedy }) => ({
           what: subject === name ? name : `${subject} of ${name}`,

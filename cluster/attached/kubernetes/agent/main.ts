@@ -14,7 +14,7 @@ import { RealRuntime } from "../../../real/runtime.ts";
 import { Filters } from "./filters.ts";
 import { Holds } from "./holds.ts";
 import { kill, pause, preventRestarts, processesOf, resume } from "./processes.ts";
-import type { AgentCalls, ClockMethod, Drops, PodId, Rule } from "./protocol.ts";
+import type { AgentCalls, ClockMethod, Drops, PodId, Rule, RunningPod } from "./protocol.ts";
 
 /** The grace period of a killed pod. Its sidecars would otherwise keep its replacement away long after the heal. */
 const SIDECAR_SECONDS = 1;
@@ -69,14 +69,15 @@ class Agent implements AgentCalls {
   });
   #holds: Holds | undefined;
 
-  async open(namespace: string, finalizer: string, pods: readonly PodId[]): Promise<boolean> {
+  async open(namespace: string, finalizer: string, pods: readonly RunningPod[]): Promise<boolean> {
     const holds = new Holds(namespace, finalizer);
     const hasClocks = lacksClocks() === undefined;
     this.#holds = holds;
     for (const pod of pods) {
       const pids = processesOf(pod.uid);
-      if (pids.length === 0)
-        throw new Error(`it finds no process of pod ${pod.name}, which may run in a sandbox`);
+      // A sandbox has processes in the cgroup of its pod, but those of the store are hidden inside them.
+      if (processesOf(pod.uid, pod.container).length === 0)
+        throw new Error(`it finds no process of the store in pod ${pod.name}, which may run in a sandbox`);
       resume(pod.uid);
       for (const pid of hasClocks ? pids : []) ProcessClock.restore(pid);
       await this.#filters.clear(pod.uid);

@@ -7,6 +7,11 @@ export interface PodId {
   readonly uid: string;
 }
 
+export interface RunningPod extends PodId {
+  /** The id of the store's container. */
+  readonly container: string;
+}
+
 /** What one partition drops in one pod. */
 export interface Rule {
   readonly id: number;
@@ -28,7 +33,7 @@ export interface AgentCalls {
    * Checks that the agent can act on these pods, and heals what a killed agent has left in them. Returns whether it can
    * move clocks.
    */
-  open(namespace: string, finalizer: string, pods: readonly PodId[]): Promise<boolean>;
+  open(namespace: string, finalizer: string, pods: readonly RunningPod[]): Promise<boolean>;
   /** The pod of this name has been replaced. */
   follow(pod: PodId): void;
   /** Deletes the pod, and keeps its replacement away until `release`. With a container, it kills that at once. */
