@@ -213,8 +213,7 @@ export class DockerMachines implements Machines {
   }
 
   async unreachedData(node: NodeId): Promise<Omission[]> {
-    // A service of an application may have only temporary files.
-    return this.#order.plan.services === undefined ? this.#get(node).unreachedData() : [];
+    return this.#get(node).unreachedData(this.#order.plan.services === undefined);
   }
 
   advice(): string[] {

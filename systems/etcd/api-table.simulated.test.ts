@@ -1,5 +1,5 @@
 /**
- * The table of docs/databases/etcd.md: runs every workload in the simulator, encodes its requests as the gRPC client does,
+ * The table of README.md: runs every workload in the simulator, encodes its requests as the gRPC client does,
  * and reads them with the protobuf descriptors. `--update` rewrites the table.
  */
 import { readFileSync } from "node:fs";
@@ -126,7 +126,7 @@ async function sentBy(name: string): Promise<Set<string>> {
 
 const code = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");
 
-it("docs/databases/etcd.md says which workloads send each RPC and field, and why the rest is not sent", async () => {
+it("README.md says which workloads send each RPC and field, and why the rest is not sent", async () => {
   const sent = new Map<string, Set<string>>();
   for (const { name } of workloads) if (name !== "none") sent.set(name, await sentBy(name));
   const rows: string[] = [];
@@ -145,8 +145,8 @@ it("docs/databases/etcd.md says which workloads send each RPC and field, and why
     for (const [cell, names] of bySenders) rows.push(`| ${rpc} | ${code(names)} | ${cell} |\n`);
   }
   expect([...unsent].sort()).toEqual(Object.keys(NOT_SENT).sort());
-  const page = new URL("../../docs/databases/etcd.md", import.meta.url);
+  const page = new URL("./README.md", import.meta.url);
   const table = `| RPC | Fields | Sent by |\n|---|---|---|\n${rows.join("")}`;
   const text = readFileSync(page, "utf8").replace(/^\| RPC \| Fields .*\n(\|.*\n)*/m, () => table);
-  await expect(text).toMatchFileSnapshot("../../docs/databases/etcd.md");
+  await expect(text).toMatchFileSnapshot("./README.md");
 });

@@ -13,7 +13,15 @@ it.each([
   onTestFinished(() => fs.rmSync(disk, { recursive: true }));
   const missed = await watchOutsideWrites("n1", { changes: async () => [] }, disk, ["/data"], spared);
   if (usesDisk) fs.writeFileSync(join(disk, "log"), "entry");
-  expect(await missed()).toMatchObject(
+  expect(await missed(true)).toMatchObject(
     passes ? [] : [{ isRequired: true, remark: expect.stringContaining("/shared") }],
   );
+});
+
+it("names the files of an application's service that disk faults have missed, and lets the run pass", async () => {
+  const changes = [];
+  const missed = await watchOutsideWrites("db-1", { changes: async () => changes }, "/nowhere", [], []);
+  changes.push({ Path: "/srv/db/wal", Kind: 1 });
+  const [omission] = await missed(false);
+  expect([omission.detail, omission.isRequired]).toEqual([expect.stringContaining("/srv/db/wal"), undefined]);
 });

@@ -20,10 +20,10 @@ export async function watchOutsideWrites(
   disk: string,
   mountPoints: readonly string[],
   spared: readonly string[],
-): Promise<() => Promise<Omission[]>> {
+): Promise<(isStore: boolean) => Promise<Omission[]>> {
   const known = new Set([...mountPoints, ...spared, ...(await changedIn(container))]);
   const initial = await listingOf(disk);
-  return async () => {
+  return async (isStore) => {
     const files = (await changedIn(container)).filter((path) => !known.has(path) && !NO_DATA.test(path));
     const hasReached = (await listingOf(disk)) !== initial;
     const folders = hasReached ? [] : spared.filter((path) => !NO_DATA.test(path));
@@ -38,7 +38,8 @@ export async function watchOutsideWrites(
       detail,
       remedy: "Set `image.dataDirectory` to the folder of the data, or give that folder a volume of its own.",
     };
-    if (hasReached) return [omission];
+    // A service of an application may have only temporary files, so it can pass.
+    if (hasReached || !isStore) return [omission];
     const remark = `${detail} and nothing inside them, so faults of disks and power missed its data`;
     return [{ ...omission, remark, isRequired: true }];
   };

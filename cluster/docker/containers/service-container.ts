@@ -52,7 +52,7 @@ export type RunStep = (container: Docker.Container) => Promise<boolean>;
 export class ServiceContainer {
   #parts: Parts;
   #made: { readonly container: Docker.Container; readonly options: string } | undefined;
-  #outsideWrites: (() => Promise<Omission[]>) | undefined;
+  #outsideWrites: ((isStore: boolean) => Promise<Omission[]>) | undefined;
   #mounted = false;
   #initialised = false;
   #owner: Owner = ROOT;
@@ -110,8 +110,8 @@ export class ServiceContainer {
   }
 
   /** The files of the present container that faults of disks and power do not reach. */
-  async unreachedData(): Promise<Omission[]> {
-    return this.#outsideWrites?.() ?? [];
+  async unreachedData(isStore: boolean): Promise<Omission[]> {
+    return this.#outsideWrites?.(isStore) ?? [];
   }
 
   /** Removes the container and the volumes that it has to itself. Whoever owns its disk wipes that. */
