@@ -244,6 +244,8 @@ it("tests only commits, and blames a new cell for its setting although its night
     err: expect.stringContaining("uncommitted changes"),
   });
 
+  expect(absent.err).toContain(`the night that first showed ${id} had uncommitted changes`);
+
   history.git("stash", "--quiet");
   history.git("commit", "--quiet", "--amend", "--message", "Begin again");
   history.git("stash", "pop", "--quiet");

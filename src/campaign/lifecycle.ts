@@ -86,6 +86,7 @@ export async function runCampaign<Settings extends Stored["settings"], Entry, Ou
   const settings = earlier ? { ...kind.settings(earlier, session.gate), ...changes } : fresh();
   const origin = earlier ? originOf(earlier) : { started: new Date().toISOString(), shard: shard ?? WHOLE };
   const campaign = kind.open(settings, session, origin);
+  if (earlier) requireSameAfterBuild(kind.command, earlier.path, earlier.campaign.fingerprint, session);
   await requireQueue(session);
   const directory =
     earlier ?? ((shard ?? queue) && createDirectory(kind.command, settings, session, origin.started));
@@ -139,6 +140,22 @@ export function requireSameProject(
       kind: "warning",
       message: `${path} is resumed without a check that your code is unchanged, since that code is in no config file. To have it checked, name its file in the option configFile`,
     });
+}
+
+/** Completing a plan runs the system's build, which may replace a program from changed sources. Throws UsageError. */
+export function requireSameAfterBuild(
+  command: string,
+  path: string,
+  begun: Fingerprint,
+  { project }: Session,
+): void {
+  const remedy = `undo the change of its sources and build it again, or run ${command} without --resume`;
+  const refusal = projectDifference(
+    [`the ${command}`, begun],
+    ["the new build", fingerprintOf(project)],
+    remedy,
+  );
+  if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
 }
 
 function hasOwnCode(project: Registry): boolean {

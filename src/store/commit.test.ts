@@ -32,8 +32,8 @@ systemTest("knows the commit of a project, and whether its code has changed sinc
   }
   writeFileSync(join(home, ".gitignore"), "built.js\nunused.js\n");
   for (const file of ["built.js", "unused.js", "new.ts"]) writeFileSync(join(home, file), "");
-  const files = { "config.ts": "", "built.js": "", "new.ts": "" };
-  expect(ignoredSources({ configFile: join(home, "config.ts") }, { files })).toEqual(["built.js"]);
+  const files = ["config.ts", "built.js", "new.ts"];
+  expect(ignoredSources({ configFile: join(home, "config.ts") }, files)).toEqual(["built.js"]);
 });
 
 it("gives the parts of a suite a commit only if all have it", () => {

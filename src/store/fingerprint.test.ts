@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { builtins } from "../registry.ts";
-import { difference, fingerprintOf } from "./fingerprint.ts";
+import { difference, fingerprintOf, importsOf } from "./fingerprint.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-fingerprint-"));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -46,4 +46,15 @@ it("covers a program that --system names", () => {
   expect(
     fingerprintOf({ ...builtins, systemFiles: { maelstrom: `maelstrom:${program}` } }).files,
   ).toHaveProperty("node");
+});
+
+it("tells the files that loading a config runs from those that only its nodes run", () => {
+  const folder = mkdtempSync(join(home, "project-"));
+  const config = `import {\n  client,\n} from "./client.js";\nimport type { T } from "./types.js";\nexport const command = ["node", "./server.js"];\nexport default "./server.js";`;
+  writeFileSync(join(folder, "faultline.config.ts"), config);
+  for (const name of ["client.js", "types.js", "server.js"]) writeFileSync(join(folder, name), "");
+  expect(importsOf({ configFile: join(folder, "faultline.config.ts") })).toEqual([
+    "faultline.config.ts",
+    "client.js",
+  ]);
 });

@@ -24,7 +24,8 @@ const ENDINGS = ["", ".ts", ".mts", ".js", ".mjs", ".yaml", ".yml", "/index.ts",
 const COMMENT_LINE = /^\s*(\/\/|\/?\*|#).*$/gm;
 const WORD = /[\w@./-]+/g;
 /** The relative path of an import that loads code, and not only types. */
-const IMPORTED = /(?<=(?:^(?:import|export)\b(?! type )[^;"'=]*?|\b(?:import|require)\()["'])\.[\w@./-]+(?=["'])/gm;
+const IMPORTED =
+  /(?<=(?:^(?:import|export) (?!type )[^;"'=]*from |^import |\b(?:import|require)\()["'])\.[\w@./-]+(?=["'])/gm;
 const LOCKFILES = ["package-lock.json", "pnpm-lock.yaml", "yarn.lock"];
 
 export function fingerprintOf(project: Project): Fingerprint {
@@ -50,7 +51,9 @@ function lockfileAbove(folder: string): string | undefined {
 /** The files that loading the config runs, relative to its folder. */
 export function importsOf({ configFile }: Pick<Project, "configFile">): readonly string[] {
   const entry = configFile && codeAt(resolve(configFile));
-  return entry ? [...filesFrom(entry, IMPORTED).keys()].map((path) => slashed(relative(dirname(entry), path))) : [];
+  return entry
+    ? [...filesFrom(entry, IMPORTED).keys()].map((path) => slashed(relative(dirname(entry), path)))
+    : [];
 }
 
 /** The text of each of the project's source files, without its comments. */
@@ -92,7 +95,9 @@ export function filesFrom(entry: string, reference = WORD): ReadonlyMap<string, 
     SOURCE.test(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : readFileSync(path);
   const found = new Map([[entry, read(entry)]]);
   for (const [file, text] of found)
-    for (const word of new Set(typeof text === "string" ? text.replace(COMMENT_LINE, "").match(reference) : [])) {
+    for (const word of new Set(
+      typeof text === "string" ? text.replace(COMMENT_LINE, "").match(reference) : [],
+    )) {
       const isPath = (SOURCE.test(word) || /\/\w/.test(word)) && !word.includes("node_modules");
       const path = isPath ? codeAt(join(dirname(file), word)) : undefined;
       if (path !== undefined && !found.has(path)) found.set(path, read(path));

@@ -29,6 +29,7 @@ import {
   type Merging,
   originOfAll,
   reopenDirectory,
+  requireSameAfterBuild,
   requireSameProject,
   resumeLine,
 } from "../lifecycle.ts";
@@ -77,6 +78,7 @@ export async function runSuite(
     const directory = openSuite(path, session.gate);
     if (!part && directory.fingerprint) requireSameProject("suite", path, directory.fingerprint, session);
     const cells = await runnableCells(directory.suite, session);
+    if (directory.fingerprint) requireSameAfterBuild("suite", path, directory.fingerprint, session);
     return conductSuite(directory.resumed(session), part, cells, session, budget);
   }
   const suite = fresh();

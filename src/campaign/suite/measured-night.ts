@@ -7,9 +7,9 @@ import type { Registry } from "../../registry.ts";
 import { REPORT } from "../../store/night-reports.ts";
 import { omitted } from "../scope.ts";
 import type { Declaration } from "./declarations.ts";
-import { nameOfTest } from "./scope.ts";
 import { figuresOfCell } from "./figures.ts";
 import type { CheckedLimits } from "./limits/night.ts";
+import { nameOfTest } from "./scope.ts";
 import { type Cell, cellsOf, type Suite } from "./suite.ts";
 import type { CellSummary, SuiteSummary } from "./summary.ts";
 import { testedBy } from "./tested.ts";
@@ -63,7 +63,8 @@ function beyondLimits(cells: readonly CellSummary[], limits: readonly Declaratio
   const searches = cells.filter(({ tested }) => tested && tested.kind !== "plan");
   const hasSimulatedLatency = cells.some(
     ({ id, tested }) =>
-      tested?.place === "simulated" && limits.some(({ name, test }) => test === id && name.startsWith("latency")),
+      tested?.place === "simulated" &&
+      limits.some(({ name, test }) => test === id && name.startsWith("latency")),
   );
   return routine([
     ...omitted(

@@ -66,7 +66,7 @@ function referencesInWords({ references = [], slowdowns }: Trend): Text[] {
             `the limits${whose} refer to `,
             kind === "commit" ? [nightInWords(night), pin && " of its first stored night"] : stored,
           ],
-      isOfOneMachine && ", whose figures hold only on the machine that has measured them",
+      isOfOneMachine ? ", whose measurements hold only on the machine that has made them" : undefined,
       outside && `, and miss any change of ${listed(outside)} that no commit has made`,
       pin && !isExcessive(slowdowns)
         ? [". So that a lost store cannot move the reference, ", withCode(pin)]

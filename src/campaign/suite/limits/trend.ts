@@ -74,6 +74,8 @@ const Reference = z
     pin: z.string().exactOptional(),
     /** True if tonight's figures are themselves the reference, so that the limits could not be broken. */
     isSetTonight: z.boolean().exactOptional(),
+    /** True if the reference is stored figures of real nodes, which another machine would measure differently. */
+    isOfOneMachine: z.boolean().exactOptional(),
     /** The programs, images and other software outside the repository that the commit takes as they are tonight. */
     outside: z.array(z.string()).readonly().exactOptional(),
   })

@@ -1,0 +1,80 @@
+/** A night must not mix the runs of two versions of a system, nor pass old code off as its commit. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { History } from "../../bisect/testing/history.ts";
+import { CommandLine, NODE } from "../../cli/testing/command-line.ts";
+import { suite } from "../from-code.ts";
+import { tiny } from "../hunt/testing/tiny.ts";
+
+const home = mkdtempSync(join(tmpdir(), "faultline-changed-code-"));
+const commandLine = new CommandLine();
+afterAll(async () => {
+  await commandLine.close();
+  rmSync(home, { recursive: true });
+});
+
+const CONFIG = `
+import { defineConfig, defineSystem, request, serve } from "faultline";
+import { stored } from "./built.mjs";
+export default defineConfig({ systems: [defineSystem({
+  name: "cell",
+  build: ["cp", "server.txt", "built.mjs"],
+  defaults: { nodes: 1, workload: "register", duration: 1, rate: 20, faults: [] },
+  node(runtime) {
+    const values = new Map();
+    serve(runtime, {
+      read: (key) => values.get(key) ?? null,
+      write: (key, value) => void values.set(key, stored(value)),
+    });
+  },
+  clients: { register: (node) => ({
+    read: (key) => request(node, "read", key),
+    write: (key, value) => request(node, "write", key, value),
+  }) },
+})] });
+`;
+const SOURCE = "export const stored = (value) => value;\n";
+
+it("names built code that the config imports, and is not resumed with other packages or sources", async () => {
+  const history = new History(join(home, "project"));
+  history.commit("Begin", {
+    ".gitignore": "built.mjs\nstore\nnode_modules\n",
+    "faultline.config.mjs": CONFIG,
+    "package-lock.json": "{}",
+    "server.txt": SOURCE,
+    "suite.json": JSON.stringify({ name: "s", matrices: [{ name: "m" }] }),
+  });
+  history.write({ "built.mjs": SOURCE });
+  const call = (line: string) => commandLine.run(line.split(" "), { cwd: history.top, node: NODE });
+  const { directory, unbuilt } = JSON.parse((await call("suite suite.json --jobs 1 --json")).out);
+  expect(unbuilt).toEqual(["built.mjs"]);
+  const resume = () => call(`suite --jobs 1 --resume ${directory}`);
+  expect(await resume()).toMatchObject({ code: 0 });
+
+  history.write({ "package-lock.json": '{ "packages": {} }' });
+  expect(await resume()).toMatchObject({ code: 254, err: expect.stringContaining("other packages") });
+
+  history.write({ "package-lock.json": "{}", "server.txt": `${SOURCE}// Changed\n` });
+  expect(await resume()).toMatchObject({ code: 254, err: expect.stringContaining("built.mjs differs") });
+});
+
+it("says that it cannot compare a system that is in no file, and what its limits leave out", async () => {
+  const warnings: string[] = [];
+  const onEvent = (event) => event.kind === "warning" && warnings.push(event.message);
+  const options = { store: join(home, "store"), config: { systems: [tiny] }, onEvent };
+  const given = {
+    name: "s",
+    base: { system: "tiny", workload: "counter", faults: [], duration: 2 },
+    maxSlowdown: { latency: 50 },
+    matrices: [{ name: "m" }, { name: "search", hunt: true }],
+  };
+  const { directory, scope } = await suite(given, options);
+  expect(scope.notCompared.map(({ what }) => what)).toEqual(
+    expect.arrayContaining(['slowdowns in the test "search"', expect.stringContaining("more CPU work")]),
+  );
+  expect(warnings.join()).not.toContain("configFile");
+  await suite(given, { ...options, resume: directory });
+  expect(warnings.join()).toContain("configFile");
+});
