@@ -40,12 +40,6 @@ export const ViolationFields = z.object({
    * @hidden
    */
   consequences: z.array(z.string()).readonly().exactOptional(),
-  /**
-   * For a crash: the checkers that could not decide its run.
-   *
-   * @hidden
-   */
-  undecided: z.array(z.string()).readonly().exactOptional(),
 });
 export interface Violation extends Readonly<z.infer<typeof ViolationFields>> {}
 export const Violation: z.ZodType<Violation> = ViolationFields;
@@ -99,13 +93,9 @@ export function violationsOf(run: Checked, withConsequences = false): readonly V
           ? []
           : signature,
       );
-    const undecided = namesSite(violation.failure)
-      ? run.result.verdicts.flatMap(({ checker, validity }) => (validity === "unknown" ? checker : []))
-      : [];
     return {
       ...violation,
       ...(consequences.length > 0 && { consequences: sorted(consequences) }),
-      ...(undecided.length > 0 && { undecided: sorted(undecided) }),
       ...(requests.length > 0 && { requests: sorted(requests) }),
       ...(size && { size }),
     };
@@ -116,12 +106,10 @@ export function violationsOf(run: Checked, withConsequences = false): readonly V
 export function folded(first: Violation, other: Violation): Violation {
   const size = largest([first.size, other.size]);
   const consequences = sorted([first, other].flatMap((each) => each.consequences ?? []));
-  const undecided = sorted([first, other].flatMap((each) => each.undecided ?? []));
   return {
     ...first,
     ...(size && { size }),
     ...(consequences.length > 0 && { consequences }),
-    ...(undecided.length > 0 && { undecided }),
   };
 }
 

@@ -24,15 +24,12 @@ function gapsOf(runs: readonly object[], canShrink = true): string[] {
   return acceptanceGaps({ patterns: [], cases: [...sightings.all] }, canShrink);
 }
 
-it("names what followed an accepted crash, and what could not be checked, in any of its runs", () => {
-  const verdicts = [
-    invalid("liveness", "no recovery"),
-    { checker: "set", validity: "unknown", anomalies: [] },
-  ];
+it("names what followed an accepted crash in any of its runs", () => {
+  const verdicts = [invalid("liveness", "no recovery")];
   expect(gapsOf([{ nodeEnds: CRASHED }])).toEqual([]);
   expect(gapsOf([{ nodeEnds: CRASHED }, { nodeEnds: CRASHED, verdicts }])).toEqual([
     expect.stringMatching(/followed this bug: Liveness/),
-    expect.stringMatching(/^not checked .*: set$/),
+    expect.stringContaining("final reads"),
   ]);
 });
 

@@ -19,14 +19,15 @@ export function acceptanceGaps(
   if (violations.length === 0) return [];
   const followed = sorted(violations.flatMap(({ consequences = [] }) => consequences));
   const names = sorted(followed.map((signature) => nameOf({ signature })));
-  const undecided = sorted(violations.flatMap(({ undecided = [] }) => undecided));
   // A case of exploring is minimal as it is, and the place of a crash identifies its bug.
   const needsShrinking = cases.some(
     ({ plans: [plan], violation }) => playOf(plan).kind !== "case" && !namesSite(violation.failure),
   );
   return [
     names.length > 0 ? `the acceptance has also excused what followed this bug: ${listed(names)}` : [],
-    undecided.length > 0 ? `not checked in some runs with this bug: ${listed(undecided)}` : [],
+    followed.includes("liveness: no recovery")
+      ? "the system did not recover from this bug, so the final reads may have missed lost data"
+      : [],
     needsShrinking && (!canShrink || (isRough && !reduction?.isMinimal))
       ? "these runs were not shrunk, so the acceptance may hide another bug with the same violation"
       : [],
