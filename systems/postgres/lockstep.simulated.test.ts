@@ -279,6 +279,32 @@ describe("migrations", () => {
 });
 
 describe("the template", () => {
+  it("keeps the keepalives that a command has set, so a silent client loses its lock", async () => {
+    const sql = [
+      "alter database postgres set tcp_keepalives_idle = 5",
+      "alter role faultline set tcp_keepalives_interval = 1",
+      "alter system set tcp_keepalives_count = 2",
+    ];
+    const service = postgres({
+      migrate: ["psql", ...sql.flatMap((each) => ["-c", each])],
+      migrateInputs: [],
+    });
+    const { value } = await simulate(service, async (scene) => {
+      await (await connect(scene)).query("select pg_advisory_lock(1)");
+      const cut = await scene.can.links.inject(
+        [
+          [NODE, "clients"],
+          ["clients", NODE],
+        ],
+        { cut: true },
+      );
+      await scene.sleep(9_000);
+      await cut.heal();
+      return rows(scene, "select pg_try_advisory_lock(1)");
+    });
+    expect(value).toEqual([[true]]);
+  });
+
   it("is the same when it is built again, with its times and random values", async () => {
     const schema =
       "select pg_sleep(0.05); create table seeded as select now() as at, random(), gen_random_uuid()";

@@ -14,6 +14,11 @@ it.each([
   ["P", "name\0select pg_read_file($1)\0\0\0", "the function pg_read_file"],
   ["Q", "insert into notes values ('pg_read_file(x)', $$pg_ls_dir()$$) -- pg_stat_file()\0", undefined],
   ["B", "pg_read_file(x)", undefined],
+  [
+    "Q",
+    "alter role app set tcp_keepalives_idle = 5\0",
+    "ALTER on a setting tcp_* outside the options schema, migrations and migrate",
+  ],
 ])("in the message %s %j it refuses %s, however the bytes are split", (type, body, refused) => {
   const bytes = Buffer.concat([...OPENING, message("Q", "select 1\0"), message(type, body)]);
   for (const size of [1, 7, bytes.length]) {
@@ -31,4 +36,15 @@ it("has Linux's keepalive until the session sets its own", () => {
   expect(keepAlive()).toEqual({ idle: 60, interval: 75, count: 3 });
   request(message("Q", "SET tcp_user_timeout = 2500\0"));
   expect(keepAlive()).toEqual({ idle: 60, interval: 75, count: 3, userTimeout: 2.5 });
+});
+
+it("applies a stored keepalive only to the sessions of its role, over the server's flags", () => {
+  const stored = [
+    { user: null, database: null, text: "tcp_keepalives_count=2" },
+    { user: "faultline", database: null, text: "tcp_keepalives_idle=5" },
+    { user: "other", database: null, text: "tcp_keepalives_interval=1" },
+  ];
+  const { request, keepAlive } = filter(stored, "tcp_keepalives_idle=60,tcp_keepalives_count=3");
+  request(Buffer.concat(OPENING));
+  expect(keepAlive()).toEqual({ idle: 5, interval: 75, count: 3 });
 });

@@ -7,7 +7,7 @@ import type { Filter, Server, TemplateBuilder } from "../../cluster/simulator/lo
 import { UsageError } from "../../core/usage-error.ts";
 import { migrate } from "../sql/migrations/command.ts";
 import type { Script } from "../sql/migrations/script.ts";
-import { keepAliveAfter } from "./keep-alive.ts";
+import { keepAliveAfter, keepAliveOfSession, STORED, STORED_FILE, type Stored } from "./keep-alive.ts";
 import type { ServerOptions } from "./options.ts";
 import { dialect, scriptsOf } from "./scripts.ts";
 import { binOf, flagsOf, initdb, PORT, psql, STOP_SIGNAL, settingsOf, UNHURRIED } from "./server.ts";
@@ -46,10 +46,8 @@ const VACUUM = "analyze\nvacuum\n";
 
 export function lockstep(options: ServerOptions): Server {
   const scripts = scriptsOf(options);
-  const lasting = scripts.flatMap(
-    ({ sql }) => sql.match(/^\s*alter (?:system|database|role|user)\b[^;]*/gim) ?? [],
-  );
-  const keepAlive = keepAliveAfter([...lasting, ...flagsOf(options.settings ?? {})].join());
+  const flags = flagsOf(options.settings ?? {}).join();
+  const isEmpty = scripts.length === 0 && options.migrate === undefined;
   const base = emptyCluster(options);
   return {
     program: join(binOf(options), "postgres"),
@@ -57,20 +55,20 @@ export function lockstep(options: ServerOptions): Server {
     socket: `data/.s.PGSQL.${PORT}`,
     forks: true,
     stopSignal: STOP_SIGNAL,
-    template:
-      scripts.length === 0 && options.migrate === undefined
-        ? base
-        : {
-            base,
-            key: () => [
-              JSON.stringify([WHILE_BUILDING, options.settings, options.migrate]),
-              ...scripts.map(({ sql }) => sql),
-              inputsOf(options),
-            ],
-            isTransient: hasUnknownInputs(options, scripts),
-            build: (builder) => build(builder, scripts, options),
-          },
-    filter: () => filter(keepAlive),
+    template: isEmpty
+      ? base
+      : {
+          base,
+          key: () => [
+            JSON.stringify([WHILE_BUILDING, options.settings, options.migrate, STORED]),
+            ...scripts.map(({ sql }) => sql),
+            inputsOf(options),
+          ],
+          isTransient: hasUnknownInputs(options, scripts),
+          build: (builder) => build(builder, scripts, options),
+        },
+    filter: (directory) =>
+      filter(isEmpty ? [] : JSON.parse(readFileSync(join(directory, STORED_FILE), "utf8")), flags),
   };
 }
 
@@ -131,19 +129,26 @@ async function build(
   for (const { name, sql } of scripts) await builder.run(name, client, sql);
   if (command !== undefined)
     await builder.forward((port, env) => migrate(command, dialect.variables("127.0.0.1", port), env));
+  await builder.run(
+    "the query of stored settings",
+    [...client, "--tuples-only", "--no-align"],
+    `\\o ${STORED_FILE}\n${STORED};`,
+  );
   await builder.run("the stop of PostgreSQL", [...control, "stop"]);
 }
 
 /** Calls of functions that show the machine's files, or their real times. */
 const REFUSED = /\b(pg_stat_file|pg_ls_\w*dir|pg_read_(?:binary_)?file)\s*\(/i;
+/** Such a statement would have to reach later sessions, which know only what the template has stored. */
+const LASTING = /\balter\s+(?:system|database|role|user)\b[^;]*\btcp_/i;
 /** A literal or a comment may name them. */
 const NOT_CODE = /'[^']*'|--.*|\/\*[\s\S]*?\*\/|(\$\w*\$)[\s\S]*?\1/g;
 /** Requests for encryption, after which the client sends its startup message. */
 const NEGOTIATIONS = [80_877_103, 80_877_104];
 
 /** Reads the SQL in Query and Parse messages. */
-export function filter(ofServer = keepAliveAfter("")): Filter {
-  let keepAlive = ofServer;
+export function filter(stored: readonly Stored[] = [], flags = ""): Filter {
+  let keepAlive = keepAliveOfSession("", stored, flags);
   let pending: Buffer[] = [];
   let length = 0;
   let needed = 0;
@@ -163,10 +168,13 @@ export function filter(ofServer = keepAliveAfter("")): Filter {
         if (rest.length < needed) break;
         if (!hasStarted) {
           hasStarted = !NEGOTIATIONS.includes(rest.readUInt32BE(4));
-          keepAlive = keepAliveAfter(rest.toString("latin1", header, needed), keepAlive);
+          keepAlive = keepAliveOfSession(rest.toString("utf8", header, needed), stored, flags);
         } else if ("QP".includes(rest.toString("latin1", 0, 1))) {
           const sql = rest.toString("latin1", header, needed);
-          keepAlive = keepAliveAfter(sql, keepAlive);
+          const next = keepAliveAfter(sql, keepAlive);
+          if (next !== keepAlive && LASTING.test(sql.replace(NOT_CODE, "")))
+            return "ALTER on a setting tcp_* outside the options schema, migrations and migrate";
+          keepAlive = next;
           const name = REFUSED.test(sql) ? REFUSED.exec(sql.replace(NOT_CODE, ""))?.[1] : undefined;
           if (name !== undefined) return `the function ${name}`;
         }

@@ -44,8 +44,8 @@ export interface Server {
   readonly stopSignal?: NodeJS.Signals;
   /** What the node's directory holds at first; nothing by default. */
   readonly template?: Template;
-  /** Makes the filter of one connection. */
-  filter?(): Filter;
+  /** Makes the filter of one connection. `directory` is the path under which Faultline reaches the node's directory. */
+  filter?(directory: string): Filter;
 }
 
 /** A directory that is built once and cached. */

@@ -110,7 +110,10 @@ export class ServerNode extends EventLoop {
     socket.on("error", () => {});
     const { keepAliveSeconds } = this.#settings.server;
     if (keepAliveSeconds !== undefined) socket.setKeepAlive(true, 1_000 * keepAliveSeconds);
-    const filter = this.#settings.server.filter?.();
+    let filter: Filter | undefined;
+    this.#outside(() => {
+      filter = this.#machine && this.#settings.server.filter?.(this.#machine.directory);
+    });
     let keepAlive: ReturnType<NonNullable<Filter["keepAlive"]>> | undefined;
     const updateKeepAlive = (): void => {
       const next = filter?.keepAlive?.();
