@@ -64,6 +64,11 @@ export class DiskFaults {
     return this.#inForce.some(({ kind }) => kind === "lying-sync");
   }
 
+  /** This is not counted either. */
+  get isSlow(): boolean {
+    return this.#inForce.some(({ kind }) => kind === "slow");
+  }
+
   add(fault: LastingFault): void {
     this.#inForce.push(fault);
   }

@@ -257,6 +257,11 @@ export class SimulatedDisk extends Drive {
 
   // The methods below take no time and throw DiskError. They serve programs that make blocking calls.
 
+  /** Unlike `slowness`, this does not count as an effect of the fault. */
+  get isSlow(): boolean {
+    return this.faults.isSlow;
+  }
+
   /** How much longer than usual a request takes. */
   slowness(): Nanos {
     return this.faults.slowness();

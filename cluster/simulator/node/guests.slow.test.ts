@@ -274,6 +274,48 @@ describe("an incarnation", () => {
     expect(lines.toSorted()).toEqual(["n1 1 true", "n2 1 true", "n3 1 true"]);
   });
 
+  it("keeps to itself the marks and the state that it puts on Node's classes", async () => {
+    const { lines } = await play(
+      `const { prototype } = require("net").Socket;
+       console.log(prototype.isMarked, prototype.cache, prototype.late);
+       Object.assign(prototype, { isMarked: true, cache: new Map() });
+       setTimeout(() => { if (process.env.NODE === "n2") prototype.late = () => {}; }, 100);
+       setTimeout(() => console.log(prototype.isMarked, prototype.cache.size, typeof prototype.late), 1500);`,
+      { plan: { nodes: 2 }, during: restart },
+    );
+    const fresh = "undefined undefined undefined";
+    expect(lines).toEqual([
+      `n1 ${fresh}`,
+      `n2 ${fresh}`,
+      `n1 ${fresh}`,
+      "n2 true 0 function",
+      "n1 true 0 undefined",
+    ]);
+  });
+
+  it("says if it changes a class of Node's in a way that others see", async () => {
+    const { remarks } = await play(
+      `Object.defineProperty(require("dgram").Socket.prototype, "shared", { get() {}, configurable: true });
+       setInterval(() => {}, 1e6);`,
+    );
+    expect(remarks).toEqual([expect.stringContaining("defined shared on Node's Socket.prototype")]);
+  });
+
+  it("says nothing of classes that it only uses", async () => {
+    const source = `require("http"); [Response, Request, Headers, globalThis.WebSocket, URL]; setInterval(() => {}, 1e6);`;
+    expect((await play(source, { plan: { nodes: 2 }, during: restart })).remarks).toEqual([]);
+  });
+
+  it.each([
+    ['fs.writeFileSync("file", "x")', 1],
+    ['fs.writeSync(1, "x"); fs.writeFile("file", "x", () => {})', 0],
+  ])("says if a slow disk cannot delay it: %s", async (call, count) => {
+    const { remarks } = await play(`const fs = require("fs"); setTimeout(() => { ${call} }, 2000);`, {
+      during: ({ can }) => can.disks.inject("n1", { kind: "slow", latency: SECOND }),
+    });
+    expect(remarks.filter((remark) => remark.includes("disk-slow"))).toHaveLength(count);
+  });
+
   it("is dead after process.exit, even if it catches that", async () => {
     const { lines, ends } = await play(`
       process.on("exit", (code) => console.log("exit", code));

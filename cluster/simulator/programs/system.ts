@@ -40,6 +40,7 @@ import {
 import { eventsOfGuests } from "./logged-events.ts";
 import { SimulatedNodes } from "./managed.ts";
 import { OBSERVER, type Observed } from "./observer.ts";
+import { omissionsOf } from "./omissions.ts";
 import { operatorHooks } from "./operator.ts";
 import { stallsOf } from "./stalls.ts";
 import { interiors } from "./visit/interior.ts";
@@ -84,6 +85,8 @@ export async function guestSystem(
       attach(simulation) {
         const launches = launchesOf(system, simulation.plan);
         guests = new GuestNodes(simulation, system, launches, needs.has("stalls"));
+        for (const omission of omissionsOf(system, plan, needs, launches))
+          guests.guests.surroundings.remarks.omit(omission);
         const ofLinux = new Map<string, Launch>([...launches].filter(([, { isLinux }]) => isLinux));
         const { [OBSERVER]: observer } = system as Observed;
         observer?.attach(guests.guests.surroundings.addresses, names);

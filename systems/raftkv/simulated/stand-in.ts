@@ -18,12 +18,24 @@ interface Status {
   readonly raftTerm?: string;
 }
 
+/** The options of etcd that tune its storage engine, or name its program. */
+const WITHOUT_EFFECT = [
+  "binary",
+  "compactionBatchLimit",
+  "compactionSleepMs",
+  "batchIntervalMs",
+  "batchLimit",
+  "leaseCheckpoints",
+  "corruptCheckMs",
+] as const;
+
 export function etcdStandIn(given: Partial<EtcdServiceOptions>): SharedService {
   return defineService<EtcdServiceOptions>({
     name: "etcd",
     options: EtcdServiceOptions,
     settings: given,
     standIn: { by: "raftkv", of: "etcd" },
+    remarks,
     program: withTls((node) => ({
       command: [
         "node",
@@ -44,7 +56,16 @@ export function etcdStandIn(given: Partial<EtcdServiceOptions>): SharedService {
   });
 }
 
-/** The other options of etcd tune its storage engine, or name its program. */
+function remarks(options: EtcdServiceOptions): string[] {
+  const usual = EtcdServiceOptions.parse({});
+  const set = WITHOUT_EFFECT.filter((name) => options[name] !== usual[name]);
+  return set.length === 0
+    ? []
+    : [
+        `The built-in store stands in for etcd, and ignores ${set.join(" and ")}; to run etcd itself, name its service in linuxPrograms.`,
+      ];
+}
+
 function flagsOf(options: EtcdServiceOptions): string[] {
   const settings = {
     "heartbeat-interval": options.heartbeatMs,

@@ -38,6 +38,8 @@ export interface FsProcess extends Outside, Caller, Watching {
   readonly stalls?: StallPoints | undefined;
   readonly openFiles?: Map<number, OpenFile>;
   readonly globals?: { readonly Promise: PromiseConstructor };
+  /** Names in the verdict something that the run goes on without. */
+  ignore?(what: string, consequence: string): void;
   /** The one value that `make` gives for this process. */
   local<Value>(make: (guest: FsProcess) => Value): Value;
 }

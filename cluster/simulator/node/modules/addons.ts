@@ -40,8 +40,14 @@ export class Addons {
     const family = name?.replace(/-(linux|darwin|win32|freebsd).*/, "");
     const names = [name, family, family?.replace(/^@(.*)\/\1$/, "$1"), basename(file)];
     const what = `the native addon ${relative(".", hostPath(file))}${name === undefined ? "" : ` of ${name}`}`;
-    if (this.#allowed.some((each) => names.includes(each) || resolve(each) === hostPath(file)))
+    if (this.#allowed.some((each) => names.includes(each) || resolve(each) === hostPath(file))) {
+      this.#guest.surroundings.remarks.omit({
+        what: `any use of files, sockets, the clock or randomness by the native addon ${basename(file)}`,
+        why: "the simulator assumes that an allowed addon only computes",
+        isFixed: true,
+      });
       return openAddon(this.#guest, hostPath(file));
+    }
     const { runtime } = this.#guest;
     // Prisma's engine opens its own sockets, so allowing it would not help.
     const allow = basename(file).includes("query_engine")
