@@ -12,7 +12,6 @@ import { commandParts } from "./testing/parts/commands.ts";
 import { faultParts } from "./testing/parts/faults.ts";
 import { fieldParts } from "./testing/parts/fields.ts";
 import { figureParts } from "./testing/parts/figures.ts";
-import { kernelParts } from "./testing/parts/kernel.ts";
 import { storeParts } from "./testing/parts/store.ts";
 import { workloadParts } from "./testing/parts/workloads.ts";
 import { schemas } from "./testing/schemas.ts";
@@ -27,7 +26,6 @@ const parts = {
   ...faultParts(),
   ...fieldParts(),
   ...figureParts(),
-  ...kernelParts(),
   ...storeParts(),
   ...workloadParts(),
 };

@@ -2,7 +2,7 @@
 import { OPTION } from "./sockets/options.ts";
 
 /** With what happens instead. */
-export const IGNORED_FLAGS = {
+const IGNORED_FLAGS = {
   O_DIRECT: "no alignment is required, and a pipe keeps no boundaries",
   O_ASYNC: "no SIGIO is sent",
   MSG_MORE: "the bytes are sent at once",
@@ -52,7 +52,7 @@ export const HARMLESS_OPTIONS = {
 };
 
 /** The names of the common options that have no effect. Any other goes by its numbers. */
-export const IGNORED_OPTIONS = {
+const IGNORED_OPTIONS = {
   SO_SNDBUF: 1_007,
   SO_RCVBUF: 1_008,
   SO_PASSCRED: 1_016,
