@@ -106,8 +106,11 @@ it("owes service only by a majority of members that are sure", async () => {
   expect(damage.isTolerable).toBe(false);
   roster.set("n1", "leaving");
   expect(damage.isTolerable).toBe(false);
-  // Without n1, n2 could not have acknowledged it.
-  damage.noteWrite();
+  // The node was added again, but its removal has had no response.
+  roster.set("n1", "member");
+  roster.mayLeave.add("n1");
+  expect(damage.isTolerable).toBe(false);
+  roster.mayLeave.clear();
   expect(damage.isTolerable).toBe(true);
 });
 

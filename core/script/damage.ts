@@ -47,8 +47,6 @@ export class Damage {
   #hasDestroyed = false;
   /** Whether a node may not have heard of the last change of members. */
   #isUnsettled = false;
-  /** The nodes whose removal was requested, and has been seen not to have happened. */
-  readonly #staying = new Set<NodeId>();
   #healedAt: Nanos = 0;
   /** All spans so far. */
   readonly #started: Span[] = [];
@@ -130,17 +128,7 @@ export class Damage {
     return span.isOver;
   }
 
-  /** Notes that `rest` has acknowledged a write. A node without which it would be no majority is still a member. */
-  noteWrite(): void {
-    const { rest } = this;
-    if (this.#isUnsettled || this.#doubtful.length !== 1 || 2 * (rest.length - 1) > this.#members.length - 1)
-      return;
-    for (const node of rest)
-      if (rosterOf(this.#scene.cluster).standing(node) === "leaving") this.#staying.add(node);
-  }
-
   #noteChange({ changesMembers, did }: Span): void {
-    if (changesMembers) this.#staying.clear();
     this.#isUnsettled ||= changesMembers;
     if (did.instant !== true) this.#healedAt = this.#scene.now();
   }
@@ -231,10 +219,13 @@ export class Damage {
     return nodes.filter((node) => rosterOf(cluster).standing(node) !== "removed");
   }
 
-  /** Those of them that may also be none. */
+  /**
+   * Those of them that may also be none. A removal without a response may take effect at any later time, even after a
+   * write or an addition has shown that its node is a member: a leader that has stepped down may pass the request on.
+   */
   get #doubtful(): NodeId[] {
-    const { members } = rosterOf(this.#scene.cluster);
-    return this.#members.filter((node) => !members.includes(node) && !this.#staying.has(node));
+    const { members, mayLeave } = rosterOf(this.#scene.cluster);
+    return this.#members.filter((node) => !members.includes(node) || mayLeave.has(node));
   }
 
   get #running(): NodeId[] {

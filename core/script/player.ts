@@ -175,7 +175,6 @@ export class Player {
     try {
       if (this.#needsLeaderFirst(steps, position)) await this.#cast.groupsOf("leader");
       await this.#playStep(step, position, due);
-      if (step.until === "writable") this.#damage.noteWrite();
       return true;
     } catch (error) {
       if (!(error instanceof NeverHeld)) throw error;
