@@ -7,7 +7,10 @@ vi.mock("./replicated/trial.ts", async (original) => ({
   tryCluster: async () => ({ ports: [], failure: "n1 ended at boot" }),
 }));
 
-vi.mock("./replicated/script.ts", () => ({ observedCluster: async () => undefined }));
+vi.mock("./replicated/script.ts", () => ({
+  observedCluster: async () => undefined,
+  requireNoOldData: async () => [],
+}));
 
 const answering = (root: string, text: string) => {
   const answers = text.split("\n");

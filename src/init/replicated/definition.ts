@@ -17,6 +17,7 @@ import { type Client, httpClientOf } from "./http-client.ts";
 import { numbersOf } from "./ports.ts";
 import { type Expressions, sourceOf } from "./program-source.ts";
 import { candidatesIn } from "./requests.ts";
+import { requireNoOldData } from "./script.ts";
 import { isCopyName } from "./script-secrets.ts";
 import { skeletonFor } from "./skeleton.ts";
 import { columnsOf, systemNameIn, type Trial, tryCluster } from "./trial.ts";
@@ -59,6 +60,7 @@ export async function replicatedStore(
     ? await tryCluster(name, cluster, candidatesIn(documents, code), proto)
     : { ports: [] };
   // The project has been built by now.
+  const onOldData = await requireNoOldData(tree, cluster, announce);
   const configOf = (client: Client, ports: readonly number[]): string =>
     config(name, { ...cluster, build: undefined }, client, ports, trial);
   const protocol =
@@ -78,6 +80,7 @@ export async function replicatedStore(
     ],
     ...(build ? [["build", build.join(" ")] as const] : []),
     ...(cluster.notes ?? []),
+    ...onOldData,
     ...failureOf(cluster, trial),
     ...(portless.length > 0 && trial.failure === undefined
       ? [

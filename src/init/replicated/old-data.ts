@@ -10,7 +10,7 @@ import { isFile, namesIn, statsOf } from "../../../cluster/files.ts";
 import { isInside } from "../../../cluster/services/start/project.ts";
 import type { ScriptTrace } from "../../../cluster/simulator/linux/script-trace.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { isSource } from "../application/tree.ts";
+import { filesIn, isSource, type Tree } from "../application/tree.ts";
 import { removedBy } from "./script-events.ts";
 import { serversAmong } from "./script-nodes.ts";
 
@@ -18,6 +18,9 @@ import { serversAmong } from "./script-nodes.ts";
 const CONFIGURATION = /\.(conf|cfg|ini|toml|ya?ml)$/;
 /** A server replaces or continues these, and caches hold no data. */
 const HARMLESS = /\.(pid|log|lock|sock)$|(^|\/)(node_modules|__pycache__|\.?venv|\.git|\.cache)(\/|$)/;
+/** What projects have beside their source code. */
+const OF_PROJECT =
+  /\.(md|sh|proto|map|tgz|mod|sum)$|(^|\/)(\.(env|git|docker|npm|foreman|goreman).*|Procfile|Dockerfile|Makefile|LICENSE|requirements.*|package(-lock)?\.json|[jt]sconfig.*|faultline-app\d*)$|^\.github\//;
 const MOST_NAMED = 8;
 
 /** Undefined if the project has no old data. `traceWithout` runs the script again, and hides these paths from it. */
@@ -44,8 +47,20 @@ export async function oldDataError(
     .map((path) => relative(root, path));
   if (paths.length === 0) return undefined;
   return new UsageError(
-    `${script} found the data of an earlier start: ${namedPaths(paths)}. With that data, the script or its servers may skip steps that a new cluster needs.
+    `${script} found the data of an earlier start: ${namedPaths(paths)}. With that data, the servers or their start may skip steps that a new cluster needs.
 Move the servers' data out of the project, with its folders, and run init again. If the nodes are meant to start with these files, add the files to Git.`,
+  );
+}
+
+/** The files that could be data, as far as their names and Git tell. A project without any needs no run to look for data. */
+export function unknownFilesIn({ root, files }: Tree): string[] {
+  const hidden = namesIn(root).filter((name) => name.startsWith(".") && !HARMLESS.test(name));
+  const tracked = trackedIn(root);
+  return [...files, ...hidden.flatMap((name) => filesIn(root, name))].filter(
+    (file) =>
+      !tracked.has(join(root, file)) &&
+      !isSource(file) &&
+      [HARMLESS, CONFIGURATION, OF_PROJECT].every((names) => !names.test(file)),
   );
 }
 
@@ -72,12 +87,7 @@ function leftoversIn(trace: ScriptTrace, root: string): { certain: string[]; dou
   const named = servers.flatMap(({ words, cwd }) =>
     words.map((word) => resolve(cwd, word.replace(/^-.*?=/, ""))),
   );
-  const { stdout } = spawnSync("git", ["ls-files", "-z"], {
-    cwd: root,
-    encoding: "utf8",
-    maxBuffer: Infinity,
-  });
-  const tracked = withFolders((stdout ?? "").split("\0").map((path) => join(root, path)));
+  const tracked = trackedIn(root);
   const isLeftover = (path: string): boolean =>
     path !== root &&
     isInside(root, path) &&
@@ -109,6 +119,16 @@ function leftoversIn(trace: ScriptTrace, root: string): { certain: string[]; dou
     (path) => !inputs.has(path) && !isInput(path) && !certain.includes(path) && isLeftover(path),
   );
   return { certain: [...new Set(certain)], doubtful: [...new Set(doubtful)] };
+}
+
+/** The files that Git tracks, and their folders. */
+function trackedIn(root: string): Set<string> {
+  const { stdout } = spawnSync("git", ["ls-files", "-z"], {
+    cwd: root,
+    encoding: "utf8",
+    maxBuffer: Infinity,
+  });
+  return withFolders((stdout ?? "").split("\0").map((path) => join(root, path)));
 }
 
 function withFolders(paths: readonly string[]): Set<string> {

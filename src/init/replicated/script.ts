@@ -1,6 +1,7 @@
 /** Runs a project's start script on one simulated machine, where it reaches no real network and changes no real file. */
 import { existsSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, join } from "node:path";
+import { quoted } from "../../../cluster/shell.ts";
 import { withoutRealBackends } from "../../../cluster/simulator/elsewhere.ts";
 import { ScriptTrace, type TracedCommand } from "../../../cluster/simulator/linux/script-trace.ts";
 import { lacksSupervisor } from "../../../cluster/simulator/linux/supervisor/sandbox.ts";
@@ -13,8 +14,9 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { Note } from "../application/server.ts";
 import type { Tree } from "../application/tree.ts";
 import { FEWEST_NODES, type FoundCluster, groups, stemOf } from "./commands.ts";
-import { namedPaths, oldDataError } from "./old-data.ts";
+import { namedPaths, oldDataError, unknownFilesIn } from "./old-data.ts";
 import { procfileAsScript } from "./procfile.ts";
+import { notesOnBranches } from "./script-branches.ts";
 import { nodesIn } from "./script-nodes.ts";
 import { patternOf } from "./script-substitution.ts";
 import { bootOnce, systemNameIn } from "./trial.ts";
@@ -186,19 +188,15 @@ async function clusterOfScript(
     return new UsageError(`init cannot run ${name} in the simulator: ${withoutRealBackends(lack)}`);
   const { trace, status, log, address, failure } = await runOf(tree, script);
   if (failure) return new UsageError(`${name} cannot be run: ${withoutRealBackends(failure.message)}`);
-  const oldData = (): Promise<UsageError | undefined> =>
-    oldDataError(trace, tree.root, name, async (hides) => {
-      announce(
-        `Running ${name} again without ${namedPaths(hides)}, to see whether an earlier start has left data.`,
-      );
-      return (await runOf(tree, script, hides)).trace;
-    });
+  const oldData = (): Promise<UsageError | undefined> => oldDataOf(tree, script, trace, announce);
   const source = [script.text, ...tree.files.filter((file) => file.endsWith(".sh")).map(tree.text)].join(
     "\n",
   );
   const { nodes, notes, gaps } = nodesIn(trace, tree.root, source);
+  const played = tree.files.filter((file) => file.endsWith(".sh") && trace.loaded.has(join(tree.root, file)));
+  const branches = notesOnBranches([script.text, ...played.map(tree.text)].join("\n"), trace.commands);
   const ending = status === 0 ? "" : `, and exited with ${status}`;
-  const quoted =
+  const output =
     log.length === 0 ? ["It printed nothing."] : ["Its output ends:", ...log.map((line) => `  ${line}`)];
   if (nodes.length < 2) {
     // A script may refuse to start over old data.
@@ -206,13 +204,13 @@ async function clusterOfScript(
     if (obstacle) return obstacle;
     const count = nodes.length === 0 ? "no server" : "only one server";
     return new UsageError(
-      [`in the simulator, ${name} started ${count} with a TCP port${ending}.`, ...quoted].join("\n"),
+      [`in the simulator, ${name} started ${count} with a TCP port${ending}.`, ...output].join("\n"),
     );
   }
   const doubts =
     status === 0
       ? []
-      : [`${name} started ${nodes.length} servers${ending}, so nodes or steps may be missing.`, ...quoted];
+      : [`${name} started ${nodes.length} servers${ending}, so nodes or steps may be missing.`, ...output];
   return {
     source: `the ${nodes.length} servers that ${name} started`,
     // The machine's own address, if the script has looked it up, would lead to the first node alone.
@@ -229,9 +227,50 @@ async function clusterOfScript(
       ],
       ...(settings?.notes ?? []),
       ...notes,
+      ...branches,
       ...doubts.map((line): Note => ["unsure", line]),
     ],
   };
+}
+
+function oldDataOf(
+  tree: Tree,
+  script: Script,
+  trace: ScriptTrace,
+  announce: (line: string) => void,
+): Promise<UsageError | undefined> {
+  return oldDataError(trace, tree.root, script.name, async (hides) => {
+    announce(
+      `Running ${script.name} again without ${namedPaths(hides)}, to see whether an earlier start has left data.`,
+    );
+    return (await runOf(tree, script, hides)).trace;
+  });
+}
+
+/**
+ * Looks for old data as for a script, if the nodes are plain commands of a project that has been built. Rejects with
+ * UsageError if there is some, and returns a note if the commands could not be watched.
+ */
+export async function requireNoOldData(
+  tree: Tree,
+  { nodes, compose, scriptPath, variables = {} }: FoundCluster,
+  announce: (line: string) => void,
+): Promise<Note[]> {
+  const unknown = compose === undefined && scriptPath === undefined ? unknownFilesIn(tree) : [];
+  if (nodes.length === 0 || unknown.length === 0) return [];
+  const lines = nodes.map(({ text, program: { command = [], env = {} } = {} }) => {
+    const words = command[0] === "npm" ? ["sh", "-c", text] : command.map(String);
+    return `${quoted(["env", ...Object.entries(env).map((pair) => pair.join("=")), ...words])} &`;
+  });
+  const text = ['PATH="$PWD/node_modules/.bin:$PATH"', ...lines].join("\n");
+  const script = { name: "the start commands", text, command: ["sh", "-c", text], settings: { variables } };
+  const run =
+    lacksSupervisor() === undefined && !NEEDS_HOST.test(text) ? await runOf(tree, script) : undefined;
+  const obstacle = run && (await oldDataOf(tree, script, run.trace, announce));
+  if (obstacle) throw obstacle;
+  if (run?.trace.commands.some(({ ports }) => ports.size > 0)) return [];
+  const doubt = `the nodes start with the project's files, such as ${namedPaths(unknown)}. If an earlier start has left data among them, move that data out of the project`;
+  return [["unsure", doubt]];
 }
 
 /** The last lines of a log, after its last error if a stack or a usage text has followed that. */

@@ -315,3 +315,19 @@ it("refuses the data of an earlier start, which makes a script skip steps", asyn
   await used.run("init store");
   expect(used.config()).toMatch(/"touch", "made1".*"ask", "7001"/s);
 });
+
+const started = projectWith({
+  Procfile: [1, 2, 3].map((id) => `s${id}: ./node.sh 700${id}\n`).join(""),
+  "node.sh": "#!/bin/sh\n[ -e id$1 ] || touch made$1\nexec idd $1\n",
+  id7002: "1",
+});
+it("refuses the data of an earlier start for plain commands too", async () => {
+  expect(await started.run("init store", 254)).toContain("an earlier start: id7002.");
+});
+
+const branching = projectWith({
+  "start.sh": "idd 7001 & sleep 1\nif idd ask 7001 join 1; then respd 7002; else respd 7003; fi",
+});
+it("says that the definition repeats one branch of a request's exit code", async () => {
+  expect(await branching.run("init store")).toMatch(/Unsure:.*branches on the exit code of idd ask/s);
+});
