@@ -3,6 +3,7 @@
  * carries. A remark only informs, as about a port.
  */
 
+import { hasCapabilities } from "../../cluster/installation.ts";
 import { type Launch, launchOf } from "../../cluster/services/launch.ts";
 import { isPortFree } from "../../cluster/services/ports.ts";
 import { type Service, servicesOf } from "../../cluster/services/services.ts";
@@ -13,6 +14,7 @@ import type { Plan } from "../../core/plan.ts";
 import type { Test } from "../../core/runner/run.ts";
 import { altered, type Omission, remarksIn } from "../../core/scope.ts";
 import { optionsOf } from "../../core/system.ts";
+import { builtinServices } from "../../systems/builtin-services.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 
 export function remarksOn(system: SystemDefinition, plan: Plan): string[] {
@@ -41,7 +43,53 @@ export function alterationsOf(system: SystemDefinition, plan: Plan): Omission[] 
         launchOfService(system, plan, service)?.remarks,
       ),
     ),
+    ...otherRealPrograms(system, plan).flatMap(({ name, launch }) =>
+      named(`the network that ${name} asks for`, name, ignoredNetwork(launch, plan)),
+    ),
   ];
+}
+
+interface OtherProgram {
+  readonly name: string;
+  readonly launch: Launch;
+}
+
+/** The user's programs that do not run in Node.js. */
+export function otherPrograms(system: SystemDefinition, plan: Plan): OtherProgram[] {
+  return servicesOf(system, plan).flatMap((service) => {
+    if (Object.hasOwn(builtinServices, service.definition.name)) return [];
+    const launch = launchOfService(system, plan, service);
+    return launch && !hasNode(launch) ? { name: service.name || system.name, launch } : [];
+  });
+}
+
+function otherRealPrograms(system: SystemDefinition, plan: Plan): OtherProgram[] {
+  return ["processes", "docker", "ssh"].includes(plan.place) ? otherPrograms(system, plan) : [];
+}
+
+/** Outside the simulator, these fields rest on a module that only Node.js loads. */
+function ignoredNetwork({ exposesLocalhost, aliases = [] }: Launch, { place }: Plan): string[] {
+  const resolvesNames = place === "docker" || (place === "processes" && hasCapabilities());
+  const sentences = [];
+  if (exposesLocalhost)
+    sentences.push(
+      `on the backend ${place}, exposesLocalhost affects only Node.js programs; let other programs use node.listen and the addresses of their peers`,
+    );
+  if (aliases.length > 0 && !resolvesNames)
+    sentences.push(
+      `on the backend ${place}${place === "processes" ? " without root" : ""}, only Node.js programs can resolve the host names in aliases; give other programs the addresses of their peers`,
+    );
+  return sentences;
+}
+
+/** The processes of a real node share one file of assertions. `faultline/assert` only appends to that file. */
+export function erasableAssertions(system: SystemDefinition, plan: Plan): Omission[] {
+  return otherRealPrograms(system, plan).map(({ name, launch: { init, commands } }) => ({
+    what: `the assertions of all but the latest process of ${name}`,
+    why: "an Antithesis SDK empties the node's file of assertions when its process starts",
+    remedy: "If several processes of a node make assertions, test them with `--place simulated`.",
+    ...(init.length + commands.length <= 1 && { isRoutine: true }),
+  }));
 }
 
 export const ESTIMATED_CPU: Omission = altered(

@@ -2,6 +2,7 @@
 import type { Verdict } from "../../../core/checker.ts";
 import type { Fault } from "../../../core/fault.ts";
 import { suggestion } from "../../../core/plan.ts";
+import { ASSERTIONS } from "../../../core/result/assertions/verdict.ts";
 import type { DeclarationsReport } from "../../../core/runner/interfaces.ts";
 import { type Omission, remarksIn } from "../../../core/scope.ts";
 import { builtinServices } from "../../../systems/builtin-services.ts";
@@ -12,6 +13,7 @@ import { requestsOf, withOwnRequests } from "../../../systems/requests.ts";
 import type { ClientObserver } from "../../../workloads/connection.ts";
 import { builtins, clientOf } from "../../registry.ts";
 import type { Resolved } from "../assemble.ts";
+import { erasableAssertions } from "../remarks.ts";
 import { uncomparedReplicas } from "../stores.ts";
 import { HookCalls } from "./calls.ts";
 import { unusedIn, unusedMethods } from "./unused.ts";
@@ -72,8 +74,12 @@ export class Declarations {
       [...found, ...verdicts].every(
         ({ checker, validity }) => checker !== "final-state" && validity === "valid",
       );
+    const hasAssertions = found.some(({ checker }) => checker === ASSERTIONS);
     const omissions = {
-      notCompared: hasNoState ? [this.#uncomparedState()] : uncomparedReplicas(system, workload, plan),
+      notCompared: [
+        ...(hasNoState ? [this.#uncomparedState()] : uncomparedReplicas(system, workload, plan)),
+        ...(hasAssertions ? erasableAssertions(system, plan) : []),
+      ],
       notTried: [...calls.omissions(), ...unused, ...this.#unsentRequests()],
     };
     return { verdicts, omissions, remarks: remarksIn(omissions) };
