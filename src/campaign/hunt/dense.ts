@@ -66,9 +66,13 @@ export function isStore({ system, workloads }: Space): boolean {
   return system.services === undefined && (hasBuiltInClient || isCluster);
 }
 
+export function settingsAgainstDenseRuns({ fixed }: Space): string[] {
+  return (["roundsPerBoot", "faultSchedule"] as const).filter((name) => fixed[name] !== undefined);
+}
+
 /** Whether the hunt may choose when faults start. An attached cluster may be in use, and is left more time to recover. */
-export function isTimingOpen({ fixed, place }: Space): boolean {
-  return (fixed.roundsPerBoot ?? fixed.faultSchedule) === undefined && place !== "attached";
+export function isTimingOpen(space: Space): boolean {
+  return settingsAgainstDenseRuns(space).length === 0 && space.place !== "attached";
 }
 
 /** The share of the dense runs that have this fault among `all`. Undefined for a fault that is drawn by its weight. */

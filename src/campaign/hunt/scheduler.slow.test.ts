@@ -7,7 +7,8 @@ import { defineWorkload } from "../../../workloads/defined/define.ts";
 import { projectOf } from "../../project/config.ts";
 import { spaceOf } from "../space/space.ts";
 import { Hunter } from "./hunter.ts";
-import { summarize } from "./summary.ts";
+import { unreachedBy } from "./scope.ts";
+import { coverageOf, summarize } from "./summary.ts";
 
 const api = { ports: [80], program: () => ({ command: ["node", "-e", "0"] }) };
 const led = { ...api, replicas: 3, leads: async () => true };
@@ -110,4 +111,40 @@ it("scales the dense runs of a store by its measured failover", () => {
 it("draws dense runs for a store, whatever its interval of faults, and none for a service", () => {
   const drafts = [...hunted(service, {}, 2), ...hunted(store, { nodes: 3, faultInterval: 7 }, 1)];
   expect(drafts.map(({ failoverRatio }) => failoverRatio)).toEqual([undefined, undefined, 0.75]);
+});
+
+const leftOutBy = (system, input, seen = {}) => {
+  const hunter = hunterOf(system, input);
+  hunted(system, input, Object.keys(seen).length, clocks(seen), hunter);
+  return unreachedBy(hunter, coverageOf(hunter)).map(({ what, why }) => `${what}: ${why}`);
+};
+const kv = {
+  ...api,
+  workloads: [],
+  defaults: { nodes: 3 },
+  clients: { "unique-ids": () => ({ generate() {} }) },
+};
+
+it.each([
+  [/test cases: ruled out by `concurrency`/, service, { concurrency: 1 }, {}],
+  [/test cases: ruled out by `target`/, service, { target: "api" }, {}],
+  [/wait of 150 s.*ruled out by `rate`/, service, { rate: 7 }, { leases: [150] }],
+  [/watch is checked: ruled out by `duration`/, service, { duration: 7 }, { watches: [0] }],
+  [/another replica leads: ruled out by `faultDuration`/, { services: { led } }, { faultDuration: 1 }, {}],
+  [/zone.*ruled out by `duration`/, { services: { store: etcd({ replicas: 3 }), api } }, { duration: 7 }, {}],
+  [/overlapping outages: ruled out by `roundsPerBoot`/, kv, { roundsPerBoot: 2 }, {}],
+  [/test cases: ruled out by `duration`/, kv, { place: "processes", duration: 7 }, {}],
+  [/calls with serial runs/, service, { faults: [] }, {}],
+])("names what a setting takes away, and only with that setting: %s", (words, system, input, seen) => {
+  expect(leftOutBy(system, input, seen)).toContainEqual(expect.stringMatching(words));
+  expect(leftOutBy(system, {}, seen)).not.toContainEqual(expect.stringMatching(words));
+});
+
+it("names the timers that it has not outlasted, and those that it cannot see", () => {
+  const worker = { ports: [80], program: () => ({ command: ["python3", "-c", "0"] }) };
+  const system = { services: { db: postgres(), api, worker } };
+  expect(leftOutBy(system, {}, { timers: [4_500] }).filter((each) => each.includes("timer"))).toEqual([
+    expect.stringMatching(/^a wait of 4500 s/),
+    expect.stringMatching(/^long timers of worker/),
+  ]);
 });

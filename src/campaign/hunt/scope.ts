@@ -18,6 +18,7 @@ import { hasOwnSystem, isAskedFor, reasonInWords, UNDECLARED } from "../space/sp
 import { replacedByScripts } from "./evidence.ts";
 import type { Hunter } from "./hunter.ts";
 import type { Explored } from "./ledger.ts";
+import { beyondReachOf } from "./reach.ts";
 import { withoutOvertaking } from "./strategies/commits.ts";
 import { withoutScripts } from "./strategies/exploring.ts";
 import type { Ending, HuntCoverage } from "./summary.ts";
@@ -111,7 +112,8 @@ export function hasDrawnScripts({ checked }: Scope): boolean {
 }
 
 /** What the hunt may not draw, and the coverage points and the scripts that it has not reached. */
-export function unreachedBy({ ledger, space }: Hunter, coverage: HuntCoverage): Omission[] {
+export function unreachedBy(hunter: Hunter, coverage: HuntCoverage): Omission[] {
+  const { ledger, space } = hunter;
   const { faults, points, leftOut } = coverage;
   const undeclared = leftOut.filter(({ reason }) => reason === UNDECLARED).map(({ name }) => name);
   const wider = [...faults.covered, ...faults.missed, undeclared[0]].join(",");
@@ -123,6 +125,7 @@ export function unreachedBy({ ledger, space }: Hunter, coverage: HuntCoverage): 
       `List them in the system's \`swarm.faults\`, or add \`--faults ${wider}\`.`,
     ).flatMap((each) => (isAskedFor(space, "fault", each.what) ? each : routine([each]))),
     ...routine(ledger.explored?.coverage.events.drawn ? [] : withoutScripts(space)),
+    ...beyondReachOf(hunter),
     ...(hasOwnSystem(space) ? unreached : routine(unreached)),
     ...leftOut.flatMap(({ kind, name, reason }) => {
       if (reason === UNDECLARED) return [];

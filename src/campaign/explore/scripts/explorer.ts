@@ -187,12 +187,23 @@ export class ScriptExplorer implements CaseSource {
     ]);
   }
 
-  /** What no script could inject. */
+  /** What no script could inject, and the workloads under which no script runs. */
   sparedOmissions(): Omission[] {
-    return [...this.spared].flatMap(([what, reason]) => {
+    const space = this.#space;
+    const faults = [...this.spared].flatMap(([what, reason]) => {
       const omission = { what, why: reasonInWords(reason) };
-      return isAskedFor(this.#space, "fault", what) ? omission : routine([omission]);
+      return isAskedFor(space, "fault", what) ? omission : routine([omission]);
     });
+    const workloads = space.workloads.flatMap(({ name }) => {
+      if (this.workloads.includes(name)) return [];
+      const omission = {
+        what: `workload ${name}`,
+        why: "explore ran its scripts under other workloads",
+        remedy: "Name a workload with `--workload`.",
+      };
+      return isAskedFor(space, "workload", name) ? omission : routine([omission]);
+    });
+    return [...faults, ...workloads];
   }
 
   scope(end: End): Scope {

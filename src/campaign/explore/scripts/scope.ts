@@ -114,7 +114,7 @@ const unless = (holds: boolean, omission: Omission): Omission[] => (holds ? [] :
 
 /** The scripts that a store's style rules out, in a hunt too. Only a definition that speaks of a leader gets advice on one. */
 export function ruledOutBy(
-  { style, essentialNodes }: ScriptExplorer,
+  { style, essentialNodes, spared }: ScriptExplorer,
   { protocol, admin }: SystemDefinition,
 ): Omission[] {
   return [
@@ -127,6 +127,7 @@ export function ruledOutBy(
       what: `serving without ${essentialNodes.join(" or ")}`,
       why: "the first cases showed that the store needs every node named here",
     }),
+    ...unless(style.hasEnding || !style.failsOver || !spared.has("partition"), UNPARTITIONED),
   ];
 }
 
@@ -186,9 +187,7 @@ export function scopeOfScripts(explorer: ScriptExplorer, end: End): Scope {
       why: "the store stopped serving when a minority of its nodes was away",
       remedy: 'If it should keep serving, declare `quorum: "majority"`.',
     }),
-    ...(style.hasEnding || !style.failsOver
-      ? []
-      : [explorer.spared.has("partition") ? UNPARTITIONED : UNENDED]),
+    ...unless(style.hasEnding || !style.failsOver || explorer.spared.has("partition"), UNENDED),
     ...unless(style.readsFollowers, {
       what: "reads of followers under faults",
       why: "these reads fail even without faults",

@@ -13,6 +13,7 @@ import { type FailoverEstimate, isTimingOpen } from "../dense.ts";
 import { SEEDS } from "../draft.ts";
 import type { Hunter } from "../hunter.ts";
 import { faultKey, workloadKey } from "./avoiding.ts";
+import { settingsAgainstCases } from "./exploring.ts";
 import type { Finished, Proposal, Strategy, Turn } from "./strategy.ts";
 
 /** Once every workload has had a trial, one turn in so many is left to the strategies that draw other sizes, rates and lengths. */
@@ -31,11 +32,21 @@ const FAULT_SHARES: { readonly [fault: string]: number } = {
   membership: 1.5,
 };
 
-/** Whether the system is a replicated store with a real cluster for each trial, whose user has not set the timing of faults. */
-export function mayAim(space: Space): boolean {
+/** Whether the system is a replicated store with a real cluster for each trial. */
+export function isRealStore(space: Space): boolean {
   const { system, nodes } = space;
   const isReplicated = !system.services && 2 * nodes.filter((count) => count > 1).length > nodes.length;
-  return bootsRealClusters(space) && isReplicated && isTimingOpen(space);
+  return bootsRealClusters(space) && isReplicated;
+}
+
+/** Whether the user of such a store has left the timing of faults open. */
+export function mayAim(space: Space): boolean {
+  return isRealStore(space) && isTimingOpen(space);
+}
+
+/** A script would ignore the user's `duration`, and makes several calls at once. */
+export function settingsAgainstScripts(space: Space): string[] {
+  return [...(space.fixed.duration === undefined ? [] : ["duration"]), ...settingsAgainstCases(space)];
 }
 
 export class Aiming implements Strategy {
@@ -53,14 +64,13 @@ export class Aiming implements Strategy {
   #hasLeader: boolean | undefined;
 
   constructor({ space, recalled, ledger, failover }: Hunter) {
-    const { system, fixed, workloads } = space;
+    const { system, workloads } = space;
     this.#space = space;
     this.#ledger = ledger;
     this.#failover = failover;
     this.#recalled = recalled.map(({ seed }) => seed);
     if (system.leads ?? system.logs?.events?.["become-leader"]) this.#hasLeader = true;
-    // A script would ignore the user's `duration`, and makes several calls at once.
-    const allowsScripts = fixed.duration === undefined && fixed.concurrency !== 1;
+    const allowsScripts = settingsAgainstScripts(space).length === 0;
     this.#agenda = agendaOf(
       workloads,
       ({ name }) =>

@@ -50,8 +50,15 @@ export function casesOfHunt(space: Space, seed: number): CaseSource | undefined 
 }
 
 /** The scripts of a store keep a `target` by themselves, but the cases of a service do not. */
-export function isNarrowed({ fixed, system }: Space): boolean {
-  return (fixed.target !== undefined && system.services !== undefined) || fixed.concurrency === 1;
+export function settingsAgainstCases({ fixed, system }: Space): string[] {
+  return [
+    ...(fixed.target !== undefined && system.services !== undefined ? ["target"] : []),
+    ...(fixed.concurrency === 1 ? ["concurrency"] : []),
+  ];
+}
+
+export function isNarrowed(space: Space): boolean {
+  return settingsAgainstCases(space).length > 0;
 }
 
 /** The scripts that the search draws, as a scope calls them. */
@@ -60,7 +67,7 @@ export const DRAWN_SCRIPTS = "random sequences of targeted faults";
 /** What the hunt of a simulated store says if it has drawn no script. */
 export function withoutScripts(space: Space): Omission[] {
   const { system, deterministic } = space;
-  if (!deterministic || system.services) return [];
+  if (!deterministic || system.services || isNarrowed(space)) return [];
   if (casesOfHunt(space, 0) !== undefined) return omitted([DRAWN_SCRIPTS], HUNT_ENDED, MORE_TIME);
   return system.quorum === "majority"
     ? omitted(

@@ -19,8 +19,8 @@ const FAULTS = ["partition", "power", "partition", "pause", "kill"];
 const IN_TIME = 3 / 4;
 
 /** The targets for the leader of each service of programs. */
-function leadersIn({ system, fixed, replicas = {} }: Space): string[] {
-  if (fixed.target !== undefined || system.services === undefined) return [];
+export function leadersIn({ system, fixed, replicas = {} }: Space): string[] {
+  if (system.services === undefined) return [];
   // If only a log shows promotions, the target may be a random node, but the fault is still long enough.
   const hasLeader = ({ program, leads, logs }: Partial<SystemDefinition>): boolean =>
     program !== undefined && (leads ?? logs?.events?.["become-leader"]) !== undefined;
@@ -48,7 +48,7 @@ export function failovers(hunter: Hunter): Strategy {
     return all.length === 0 ? undefined : all[taken++ % all.length];
   };
   return {
-    applies: () => mayOutlast(space, "failover"),
+    applies: () => space.fixed.target === undefined && mayOutlast(space, "failover"),
     propose: (turn, work) =>
       drawOutlasting(hunter, turn, (isAllowed) =>
         choose((each) => isAllowed(each.fault) && outlaster.affords(each, work)),

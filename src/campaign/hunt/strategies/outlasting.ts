@@ -74,11 +74,18 @@ export class Outlaster {
   }
 }
 
-/** Whether the user has left the time of trials open. The rate in a system's defaults is meant for usual loads. */
-export function mayOutlast({ deterministic, system, fixed }: Space, what: "clock" | "failover"): boolean {
-  const time = fixed.duration ?? fixed.faultDuration ?? fixed.maxFaultDuration ?? fixed.roundsPerBoot;
-  const mayStretch = system.services !== undefined && [undefined, system.defaults?.rate].includes(fixed.rate);
-  return deterministic && time === undefined && (what === "failover" || mayStretch);
+const TIME_SETTINGS = ["duration", "faultDuration", "maxFaultDuration", "roundsPerBoot"] as const;
+
+/** The settings with which the user has fixed the time of trials. The rate in a system's defaults is meant for usual loads. */
+export function settingsAgainstWaits({ system, fixed }: Space, what: "clock" | "failover"): string[] {
+  const hasRate = what === "clock" && ![undefined, system.defaults?.rate].includes(fixed.rate);
+  return [...TIME_SETTINGS.filter((name) => fixed[name] !== undefined), ...(hasRate ? ["rate"] : [])];
+}
+
+export function mayOutlast(space: Space, what: "clock" | "failover"): boolean {
+  const { deterministic, system } = space;
+  const applies = deterministic && (what === "failover" || system.services !== undefined);
+  return applies && settingsAgainstWaits(space, what).length === 0;
 }
 
 /** Undefined if nothing is chosen, or its plan cannot be run. */
