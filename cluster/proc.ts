@@ -90,6 +90,16 @@ export function cpuSeconds(pids: readonly number[]): number {
   return seconds;
 }
 
+/** How often a process's busiest thread has run: its context switches, plus its ticks of CPU time. */
+export function activityOf(pid: number): number {
+  const counts = threadsOf(pid).map((thread) => {
+    const switches = readProc(pid, `task/${thread}/status`).match(/(?<=ctxt_switches:\s*)\d+/g) ?? [];
+    const ticks = fieldsOf(pid, `task/${thread}/stat`).slice(11, 13);
+    return [...switches, ...ticks].reduce((sum, count) => sum + Number(count), 0);
+  });
+  return Math.max(0, ...counts);
+}
+
 /** The resident and swapped memory of a program's processes. Their code and their shared memory count once. */
 export function memoryBytes(pids: readonly number[]): number {
   let [own, shared] = [0, 0];

@@ -3,6 +3,7 @@
 import { abilityOf } from "../../core/cluster/abilities.ts";
 import { type Clocks, UNMOVED } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
+import { fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
@@ -90,9 +91,14 @@ function withReset(
     async heal() {
       await before();
       const offsets: { [node: string]: number } = {};
+      const unread: NodeId[] = [];
       for (const node of nodes) {
         offsets[node] = await clocks.offset(node);
-        await clocks.reset(node);
+        if (fields(await clocks.reset(node)).isUnread) unread.push(node);
+      }
+      if (unread.length > 0 && nodes.every((node) => unread.includes(node) || offsets[node] === 0)) {
+        const obstacle = `${unread.join(", ")} ran without reading a clock through the vDSO, so no program saw the wrong time; leave clock out, or use --place simulated`;
+        return { evidence: { offsets, obstacle }, hits: 0 };
       }
       // A node that was down at the start may have read its clock since.
       return {

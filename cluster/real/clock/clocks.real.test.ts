@@ -8,8 +8,10 @@ import { createInterface } from "node:readline";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { UNMOVED } from "../../../core/cluster.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { clock as fault } from "../../../nemesis/clock/skew.ts";
 import { symbolsOf } from "../../elf.ts";
 import { withDescendants } from "../../proc.ts";
+import { RealRuntime } from "../runtime.ts";
 import { ProcessClocks } from "./clocks.ts";
 import { PreloadedClock, withPreload } from "./preloaded.ts";
 import { lacksClocks } from "./trial.ts";
@@ -183,6 +185,30 @@ while True: print(flush=True); libc.sem_timedwait(lock, (c_long * 2)(int(time.ti
     expect(await clocks.reset("n1")).toHaveProperty("isMistimed");
     expect(await clocks.reset("n2")).not.toHaveProperty("isMistimed");
     clocks.close();
+  });
+
+  it.each([
+    ["bypasses the vDSO", "syscall(SYS_clock_gettime, CLOCK_REALTIME, &now)", 100, 0],
+    ["uses the vDSO", "clock_gettime(CLOCK_REALTIME, &now)", 100, 1],
+    ["is idle", "clock_gettime(CLOCK_REALTIME, &now)", 0, 1],
+  ])("of a program that %s gives the fault its count", async (_, call, requests, hits) => {
+    const directory = fs.mkdtempSync(join(tmpdir(), "faultline-clock-"));
+    const input = `${["sys/syscall", "time", "unistd"].map((name) => `#include <${name}.h>\n`).join("")}
+      int main() { struct timespec now; char c; while (read(0, &c, 1) > 0) { ${call}; usleep(100); write(1, &c, 1); } }`;
+    execFileSync("cc", ["-xc", "-", "-o", join(directory, "echo")], { input });
+    const echo = spawn(join(directory, "echo"));
+    const clocks = new ProcessClocks(runtime, () => [echo.pid]);
+    onTestFinished(() => {
+      clocks.close();
+      echo.kill("SIGKILL");
+      fs.rmSync(directory, { recursive: true });
+    });
+    const request = () => echo.stdin.write("?") && once(echo.stdout, "data");
+    await request();
+    const injector = fault.open({ nodes: ["n1"], can: { clocks } }, new RealRuntime(1));
+    await injector.invoke("start-clock", { kind: "jump-forward", target: "all", byMs: 60_000 });
+    for (let i = 0; i < requests; i++) await request();
+    expect(await injector.invoke("heal-clock", null)).toHaveProperty("bites", hits);
   });
 
   it("is given up when the process ends meanwhile", async () => {

@@ -5,6 +5,9 @@
  * that tell the wall clock are redirected, in this process's private copy of the page, to ones that ask the kernel and
  * add an offset. The monotonic clock is left alone. That works for any program that does not make the system call by
  * itself, Go's included, which LD_PRELOAD does not reach. Linux on x86-64, with the right to trace the process.
+ *
+ * The new functions also set a mark, which shows that the program calls them. They cannot write to their own page, so
+ * the mark is the last byte of the main stack, which Linux leaves unused.
  */
 import fs from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
@@ -16,6 +19,8 @@ import { readProc, statusOf, threadsOf } from "../../proc.ts";
 
 /** Seconds, nanoseconds and microseconds to add, each 64 bits: what the replaced functions read. */
 const OFFSET_BYTES = 24;
+/** The address of the mark follows the offset. It is 0 if the process has no place for a mark. */
+const DATA_BYTES = OFFSET_BYTES + 8;
 /** The length of a jump. Some kernels' functions are nothing more than one. */
 const JUMP_BYTES = 5;
 /** How often a process is stopped and let go until none of its threads is inside the page. */
@@ -27,7 +32,13 @@ const SECONDS: Piece = { datum: 0 };
 const NANOSECONDS: Piece = { datum: 8 };
 const MICROSECONDS: Piece = { datum: 16 };
 
-/** Linux' numbers of the system calls, in the functions' first instruction. */
+const SET_MARK: readonly Piece[] = [
+  "48 8b 05", // rax = …
+  { datum: OFFSET_BYTES },
+  "48 85 c0 74 03 c6 00 01", // unless rax is 0: *rax = 1
+];
+
+/** Linux' numbers of the system calls, in the first instruction of each. */
 const CLOCK_GETTIME: readonly Piece[] = [
   "b8 e4 00 00 00 0f 05", // eax = 228; syscall
   "85 ff 74 05", // CLOCK_REALTIME (0): go on below
@@ -58,9 +69,9 @@ const TIME: readonly Piece[] = [
 ];
 
 const REPLACED = {
-  __vdso_clock_gettime: CLOCK_GETTIME,
-  __vdso_gettimeofday: GETTIMEOFDAY,
-  __vdso_time: TIME,
+  __vdso_clock_gettime: [...SET_MARK, ...CLOCK_GETTIME],
+  __vdso_gettimeofday: [...SET_MARK, ...GETTIMEOFDAY],
+  __vdso_time: [...SET_MARK, ...TIME],
 } as const;
 
 /** The machine code of a function that begins at `at`, if the data begin at `data`. */
@@ -92,7 +103,7 @@ function patchOf(image: Buffer): {
     if (symbol.size < JUMP_BYTES) throw new Error(`${name} is too short for a jump: ${symbol.size} bytes`);
     return { ...symbol, pieces };
   });
-  const length = OFFSET_BYTES + assemble(Object.values(REPLACED).flat(), 0, 0).length;
+  const length = DATA_BYTES + assemble(Object.values(REPLACED).flat(), 0, 0).length;
   // The headers of the sections end the file, and the rest of its last page is free. So is a function after its jump.
   const data = [
     { start: long(image, 40) + image.readUInt16LE(58) * image.readUInt16LE(60), end: image.length },
@@ -101,7 +112,7 @@ function patchOf(image: Buffer): {
     .map(({ start, end }) => ({ start: Math.ceil(start / 8) * 8, end }))
     .find(({ start, end }) => start + length <= end)?.start;
   if (data === undefined) throw new Error("the vDSO has no room for other code");
-  let free = data + OFFSET_BYTES;
+  let free = data + DATA_BYTES;
   const code = functions.flatMap(({ address, pieces }) => {
     const body = { at: free, bytes: assemble(pieces, free, data) };
     free += body.bytes.length;
@@ -118,6 +129,21 @@ function imageOf(memory: number, page: Span): Buffer {
   const image = Buffer.alloc(page.end - page.start);
   fs.readSync(memory, image, 0, image.length, page.start);
   return image;
+}
+
+/** Linux ends a stack with the program's file name and eight zeros. Returns the address of the last zero, or else 0. */
+function markOf(pid: number, memory: number): number {
+  const [AT_EXECFN, PAGE] = [31, 4_096];
+  const find = (): number => {
+    const vector = fs.readFileSync(`/proc/${pid}/auxv`);
+    let at = 0;
+    while (long(vector, at) !== AT_EXECFN) at += 16;
+    const start = long(vector, at + 8);
+    const end = (Math.floor(start / PAGE) + 1) * PAGE;
+    const rest = imageOf(memory, { start, end });
+    return rest.indexOf(0) === rest.length - 9 && rest.subarray(-8).every((byte) => byte === 0) ? end - 1 : 0;
+  };
+  return unlessThrown(find, 0);
 }
 
 /** Throws unless the patch fits this kernel's page, and the page can be written. It writes a byte that is there already. */
@@ -162,6 +188,9 @@ export class ProcessClock {
       try {
         await stopOutside(pid, page, wasStopped ? 1 : ATTEMPTS);
         clock.set(offset);
+        const mark = Buffer.alloc(8);
+        mark.writeBigUInt64LE(BigInt(markOf(pid, memory)));
+        fs.writeSync(memory, mark, 0, mark.length, page.start + data + OFFSET_BYTES);
         for (const { at, bytes } of code) fs.writeSync(memory, bytes, 0, bytes.length, page.start + at);
       } finally {
         // One that somebody else had stopped stays so.
@@ -204,6 +233,13 @@ export class ProcessClock {
     const bytes = Buffer.alloc(OFFSET_BYTES);
     if (fs.readSync(this.#memory, bytes, 0, bytes.length, this.#data) === 0) return undefined;
     return Number(bytes.readBigInt64LE(0)) * SECOND + Number(bytes.readBigInt64LE(8));
+  }
+
+  /** Whether the process has read a clock through the patch. It is presumed to have if it has no place for a mark. */
+  wasRead(): boolean {
+    const bytes = imageOf(this.#memory, { start: this.#data, end: this.#data + DATA_BYTES });
+    const mark = long(bytes, OFFSET_BYTES);
+    return mark === 0 || imageOf(this.#memory, { start: mark, end: mark + 1 })[0] !== 0;
   }
 
   close(): void {
