@@ -11,7 +11,6 @@ import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { LateHeals } from "../late-heals.ts";
 import { RealRuntime } from "../real/runtime.ts";
 import { Setups } from "../services/boot.ts";
 import { declaredTls } from "../services/tls/declaration.ts";
@@ -164,17 +163,13 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
   runtime.begin();
   reachability.begin();
 
-  const lateHeals = new LateHeals(plan);
   return {
     cluster,
     runtime,
     began: 0,
     close,
     redact: (event) => redactor.event(event),
-    noteEvent(event) {
-      reachability.noteEvent(event);
-      lateHeals.noteEvent(event);
-    },
+    noteEvent: (event) => reachability.noteEvent(event),
     observedSoFar: () => ({ trace: runtime.events, nodeEnds: [] }),
     async drive(work, limit) {
       const late = wait(runtime, limit + PATIENCES * (can.recovery?.bound ?? 0));
@@ -197,7 +192,6 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
         notTried: [
           ...cluster.search.notTried(plan),
           ...(ofPods?.notTried ?? []),
-          ...lateHeals.omissions,
           ...[...commands.failures].map((why) => ({
             what: "some faults as they were planned",
             why,

@@ -6,14 +6,13 @@ import { join } from "node:path";
 import type { Verdict } from "../../core/checker.ts";
 import type { Usage } from "../../core/cluster/usage.ts";
 import type { Ability } from "../../core/cluster.ts";
-import type { Nanos, NodeId, Op } from "../../core/history/op.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
 import type { Observed, Stage } from "../../core/place.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omission, remarksIn } from "../../core/scope.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { isDiskFull, tolerateFullDisk } from "../full-disk.ts";
-import { LateHeals } from "../late-heals.ts";
 import { RealCluster } from "./cluster.ts";
 import { noteStarvation } from "./host/starvation.ts";
 import { usageOf } from "./host/usage.ts";
@@ -67,7 +66,6 @@ class RealStage<Api> implements Stage<Api> {
   readonly #nodes: Nodes;
   readonly #remains: string;
   readonly #unreachedData: Omission[] = [];
-  readonly #lateHeals: LateHeals;
   #states: Verdict | undefined;
 
   constructor(cluster: RealCluster<Api>, nodes: Nodes, remains: string) {
@@ -75,11 +73,6 @@ class RealStage<Api> implements Stage<Api> {
     this.runtime = nodes.runtime;
     this.#nodes = nodes;
     this.#remains = remains;
-    this.#lateHeals = new LateHeals(nodes.plan);
-  }
-
-  noteEvent(event: Op): void {
-    this.#lateHeals.noteEvent(event);
   }
 
   async drive(work: Promise<void>, limit: Nanos, hurry?: AbortSignal): Promise<string | undefined> {
@@ -161,7 +154,6 @@ class RealStage<Api> implements Stage<Api> {
     const { machines, clocks, wasRelayOverloaded, roundedCpuLimits } = this.#nodes;
     return [
       ...this.#unreachedData,
-      ...this.#lateHeals.omissions,
       ...(machines.omissions?.() ?? []),
       ...(wasRelayOverloaded ? [NARROWER_LINK] : []),
       ...[...roundedCpuLimits].map((text) => altered("the CPU limit as it was set", text)),

@@ -22,6 +22,7 @@ import { omittedSteps, withRemediesFor } from "../script/step-scope.ts";
 import { longestOutageIn } from "../timeline/summary.ts";
 import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
+import { lateHeals } from "./faults/late-heals.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
@@ -124,6 +125,7 @@ export function checkedRun(
     stages.omissions?.(history),
     workload.omissions?.(),
     observed.omissions,
+    { notTried: lateHeals(history.nemesis, plan) },
   ]);
   const play = playOf(plan);
   const result: RunResult = {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { NEMESIS } from "../core/history/op.ts";
-import { SECOND } from "../core/runtime/runtime.ts";
-import { LateHeals } from "./late-heals.ts";
+import { NEMESIS } from "../../history/op.ts";
+import { SECOND } from "../../runtime/runtime.ts";
+import { lateHeals } from "./late-heals.ts";
 
 const schedule = (duration?: number) => ({ faultSchedule: [{ at: 0, fault: "partition", duration }] });
 
@@ -13,7 +13,6 @@ it.each([
   ["a schedule without an end", schedule(), 10, false],
   ["no length", {}, 10, false],
 ])("with %s (%j), a stop of %i s names the partition that it prolongs: %s", (_, plan, stop, isNamed) => {
-  const heals = new LateHeals(plan);
   const calls = [
     ["start-partition", 0, 0.1],
     ["start-stop", 2, 2 + stop],
@@ -21,10 +20,16 @@ it.each([
     ["heal-stop", 2.1 + stop, 2.2 + stop],
     ["heal-all", 20, 60],
   ];
-  for (const [f, from, until] of calls)
-    for (const [type, time] of Object.entries({ invoke: from, ok: until }))
-      heals.noteEvent({ process: NEMESIS, type, f, value: null, time: time * SECOND });
-  expect(heals.omissions.map(({ remark }) => remark)).toEqual(
+  const events = calls.flatMap(([f, from, until]) =>
+    Object.entries({ invoke: from, ok: until }).map(([type, time]) => ({
+      process: NEMESIS,
+      type,
+      f,
+      value: null,
+      time: time * SECOND,
+    })),
+  );
+  expect(lateHeals(events, plan).map(({ remark }) => remark)).toEqual(
     isNamed ? [expect.stringMatching(/partition .* 3\.0 s.* start-stop/)] : [],
   );
 });
