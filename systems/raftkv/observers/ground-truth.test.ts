@@ -61,6 +61,18 @@ class Scene {
 }
 
 describe("ground truth", () => {
+  it("names the writes that it has skipped", async () => {
+    const scene = new Scene();
+    await scene.send("info");
+    expect(scene.truth.verdict().notCompared).toBeUndefined();
+    await scene.send("ok", { kind: "lease-grant", ttl: 5 });
+    await scene.send("ok", { kind: "lock", name: "l", lease: "1" });
+    expect(scene.truth.verdict().notCompared.map(({ what }) => what)).toEqual([
+      expect.stringContaining("leases"),
+      expect.stringContaining("locks"),
+    ]);
+  });
+
   it.each([
     ["ok", "applied", []],
     ["ok", "refused", ["acknowledged, not carried out as sent"]],

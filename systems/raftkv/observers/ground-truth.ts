@@ -32,6 +32,14 @@ const WRITES: ReadonlySet<KvRequest["kind"]> = new Set([
   "lease-revoke",
 ]);
 
+/** Writes that a member turns into other commands, so that they cannot be followed. */
+const UNFOLLOWED: ReadonlyMap<KvRequest["kind"], string> = new Map([
+  ["lease-grant", "grants of leases"],
+  ...(["lock", "unlock", "proclaim", "resign"] as const).map(
+    (kind) => [kind, "locks and elections"] as const,
+  ),
+]);
+
 /** A transaction that only reads never goes through the log. */
 function isWrite(request: KvRequest): boolean {
   return WRITES.has(request.kind) && !(request.kind === "txn" && isReadOnly(request));
@@ -63,6 +71,8 @@ export class GroundTruth {
   readonly #sites: SiteWatch;
   readonly #now: () => Nanos;
   readonly #writes: Write[] = [];
+  /** The kinds of writes that clients sent and that were not followed. */
+  readonly #skipped = new Set<string>();
   readonly #byRequest = new Map<object, Write>();
   /** With what was proposed: members may give one number to two proposals, by mistake. */
   readonly #byProposal = new Map<number, { readonly write: Write; readonly data: Uint8Array }[]>();
@@ -98,10 +108,13 @@ export class GroundTruth {
   overhear(api: KvApi, node: NodeId, process?: Process): KvApi & Connectable {
     return {
       [CONNECT]: () => connectAhead(api),
-      request: (request, caller) =>
-        isWrite(request) && caller === undefined
-          ? this.#follow(api, { node, process }, request)
-          : api.request(request, caller),
+      request: (request, caller) => {
+        const isFollowable = isWrite(request);
+        if (isFollowable && caller === undefined) return this.#follow(api, { node, process }, request);
+        const skipped = isFollowable ? "writes of authenticated users" : UNFOLLOWED.get(request.kind);
+        if (skipped !== undefined) this.#skipped.add(skipped);
+        return api.request(request, caller);
+      },
       watch: (request, handlers, caller) => api.watch(request, handlers, caller),
       close: () => api.close(),
     };
@@ -171,6 +184,13 @@ export class GroundTruth {
         `the log has each acknowledged request once, and none that failed; writes checked: ${this.#writes.length}`,
       checked: this.#writes.length,
       anomalies: found.map(({ anomaly }) => anomaly),
+      ...(this.#skipped.size > 0 && {
+        notCompared: [...this.#skipped].map((what) => ({
+          what: `the log's entries for ${what}`,
+          why: "ground-truth cannot match them with their requests",
+          isFixed: true,
+        })),
+      }),
       ...(first?.write.process === undefined
         ? {}
         : { evidence: { process: first.write.process, asked: first.write.sent } }),
