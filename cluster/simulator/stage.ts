@@ -131,6 +131,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
         { notTried: search.notTried(machines.plan), notCompared: machines.raft?.notCompared() ?? [] },
         machines.hooks.omissions?.(),
         { notTried: [...machines.brake.omissions(), ...sparedCaches(machines), ...movedDate(machines)] },
+        { notTried: machines.links.traffic.omissions() },
       ]),
       assertions: world.assertions,
       events: world.events,

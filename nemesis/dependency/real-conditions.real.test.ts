@@ -141,6 +141,8 @@ const ROWS = [
         "select * from pg_is_in_recovery()",
         "select 'pg_is_in_recovery()' as a",
       ],
+      { text: "select setting from pg_settings where name = $1", values: ["in_hot_standby"] },
+      "select s.name, s.setting from pg_catalog.pg_settings s where name ~ 'hot_standby$|n_read_only' order by 1",
       { text: "select not pg_is_in_recovery() and $1 as writable", values: [true] },
       ...["SHOW transaction_read_only", "show in_hot_standby", "select current_setting('in_hot_standby')"],
       ...["show default_transaction_read_only", "select 1 from t for update", "create temp table u ()"],

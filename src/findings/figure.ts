@@ -1,6 +1,7 @@
 /** A finding's headline, picture and steps, from the stored run that shows it. */
 
 import { dirname } from "node:path";
+import { EXACT_STANDBY } from "../../core/cluster/traffic/traffic.ts";
 import { DURABILITY } from "../../core/result/failure.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { accountLines, lesserSteps, stepLines } from "../../reports/account/text.ts";
@@ -26,6 +27,7 @@ export interface Figure {
   readonly steps: Pick<TrackedFinding, "steps" | "lesserSteps">;
   readonly isFaultless: boolean;
   readonly notes: ScriptNotes;
+  readonly caveat: string | undefined;
 }
 
 /** Undefined if the run is too large, or shows nothing. */
@@ -39,6 +41,7 @@ export function figureOf(path: string, patterns: readonly Pattern[], project: Pr
     headline: story.headline,
     evidence: html`${evidenceOf(story, colourOf)}${backgroundOf(story)}`,
     notes: notesOn(story),
+    caveat: story.run.result?.scope?.notTried.find(({ what }) => what === EXACT_STANDBY)?.remark,
     steps: { steps: stepLines({ ...story, note: "" }), lesserSteps: lesserSteps(story) },
     isFaultless: isFaultless(story),
     ...(explanation && { account: { explanation, lesserSteps: lesserSteps(story) } }),

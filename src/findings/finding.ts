@@ -97,6 +97,8 @@ const OnOneBackend = z.object({
   lesserSteps: z.array(z.number()).readonly().exactOptional(),
   /** What a node kept repeating while the store did not serve, in words. */
   livelock: z.string().exactOptional(),
+  /** A limit of a fault that may have caused the failure. */
+  caveat: z.string().exactOptional(),
   /** The conditions under which it occurs, in words; "" if none are known. */
   needs: z.string(),
   /** True if experiments confirmed all of `needs`. */

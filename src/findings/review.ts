@@ -123,6 +123,7 @@ export async function reviewFindings(
       ...(sameAs && { sameAs }),
       ...(figure?.account ?? (lines ? {} : figure?.steps)),
       ...(figure?.notes.livelock && { livelock: figure.notes.livelock }),
+      ...(figure?.caveat && { caveat: figure.caveat }),
       ...(lines && { script: withNotes(lines, notesFor(script, figure?.notes)) }),
       ...(shrunk && { shrunk }),
       ...(stored && { stored }),

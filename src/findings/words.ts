@@ -191,6 +191,7 @@ export function remarksOn(finding: TrackedFinding): string[] {
     historyOf(finding),
     accepted === undefined ? "" : `accepted: ${accepted}`,
     ...changesOf(finding),
+    finding.caveat ?? "",
     conditionsInWords(finding),
     finding.otherSettings ?? "",
     "plan" in finding && Object(finding.plan).beginsAtSnapshot ? RESTARTED : "",

@@ -13,6 +13,8 @@ testCases(open, {
   "demote-begin": { ...demoted("demote-begin"), ...STUCK, prints: ["read-only transaction"] },
   "demote-recovery": { ...demoted("demote-recovery"), code: 0 },
   "demote-setting": { ...demoted("demote-setting"), code: 0 },
+  "demote-view": { ...demoted("demote-view"), code: 0 },
+  "demote-function": { ...demoted("demote-function"), ...STUCK, prints: ["a stored function after demote"] },
   "mysql-demote": { args: `${DEMOTE} --system mysql-demote`, ...STUCK, prints: ["--read-only"] },
   "mysql-demote-fixed": { args: `${DEMOTE} --system mysql-demote --set fixed=true`, code: 0 },
   "wrong-value": {

@@ -87,3 +87,6 @@ export interface WireConnection {
   /** Resets both ends. */
   reset(): void;
 }
+
+/** What a run omits if a demoted connection may still have reported a primary. */
+export const EXACT_STANDBY = "an exact standby";

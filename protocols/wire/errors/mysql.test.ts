@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { MysqlSession } from "./mysql.ts";
+import { packetOf } from "./mysql-packets.ts";
 
 const WRITE = "update t set a = 'x'";
 
@@ -19,4 +20,15 @@ it.each([
     session.request({ source, frame: Buffer.alloc(0), isAlone: true }),
   );
   expect("1213" in failures.at(-1)).toBe(can);
+});
+
+it.each([
+  ["select @@read_only", true],
+  ["select a from t", false],
+])("%s, if it was prepared earlier, may get past a demotion: %s", (source, may) => {
+  const session = new MysqlSession();
+  session.rewrite("client", packetOf(0, `\x16${source}`));
+  session.demote();
+  session.request({ source, frame: packetOf(0, "\x17"), isAlone: true });
+  expect(session.loophole !== undefined).toBe(may);
 });

@@ -24,6 +24,7 @@ const AUTOCOMMIT = /^set\b.*\bautocommit ?= ?(\w+)/;
 const LOCKS = /^(insert|update|delete|replace) |\b(for update|for share|lock in share mode)\b/;
 const NEVER_WAITS = /\b(skip locked|nowait)\b/;
 
+const [PREPARE, EXECUTE] = [22, 23];
 const DEADLOCK = "\xff\xbd\x04#40001Deadlock found when trying to get lock; try restarting transaction";
 /** The error 1290 of a server with `read_only`, and the start of 1792, which is that of a read-only transaction. */
 const READ_ONLY =
@@ -45,6 +46,7 @@ const READS_VARIABLES = /^.{3}\0[\cC\cV](?:\s|\/\*.*?\*\/)*(?:select\b.*@@|show\
  */
 export class MysqlSession implements Session {
   commit: Commit | undefined;
+  loophole: string | undefined;
   readonly #commits = new MysqlCommits();
   #autocommits = true;
   #hasBegun = false;
@@ -52,6 +54,8 @@ export class MysqlSession implements Session {
   #demotion: "due" | "done" | undefined;
   #isHiding = false;
   #hasStandIns = false;
+  /** The statements about `read_only` that were prepared before the demotion, and so have no stand-ins. */
+  readonly #unchanged = new Set<string>();
 
   isTrailer(side: Side, frame: Buffer): boolean {
     if (side === "server") this.#commits.replied(frame);
@@ -62,6 +66,15 @@ export class MysqlSession implements Session {
     const statements = statementsIn(source);
     const [sql = "", second] = statements;
     const isDemoted = this.#demotion !== undefined;
+    if (isDemoted && frame[4] === EXECUTE && this.#unchanged.has(source))
+      this.loophole = "a statement that was prepared before the fault";
+    else if (
+      isDemoted &&
+      /^call\b|^select (?!(?:version|now|database|last_insert_id|get_lock|release_lock)\b)[\w.]+ ?\((?!.*\bfrom )/.test(
+        sql,
+      )
+    )
+      this.loophole ??= "a stored routine";
     const commit = this.#commits.request(statements, frame, isAlone);
     // A deadlock that is injected has rolled the rows back.
     this.commit = commit === "itself" && !this.#hasLocks ? undefined : commit;
@@ -102,7 +115,12 @@ export class MysqlSession implements Session {
   }
 
   rewrite(side: Side, frame: Buffer): Buffer | undefined {
-    if (this.#demotion === undefined) return undefined;
+    if (this.#demotion === undefined) {
+      const prepared =
+        side === "client" && frame[3] === 0 && frame[4] === PREPARE ? frame.toString("utf8", 5) : "";
+      if (/read_only/i.test(prepared)) this.#unchanged.add(prepared);
+      return undefined;
+    }
     const text = frame.toString("latin1");
     if (side === "server" && text.startsWith(READ_ONLY_TRANSACTION, 4))
       return packetOf(frame.readUInt8(3), READ_ONLY);

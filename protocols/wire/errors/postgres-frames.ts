@@ -19,7 +19,7 @@ const NOT_CODE =
   /"[^"]*"|\be'(?:[^'\\]|\\.|'')*'|'(?:[^']|'')*'|\$([a-z_]\w*|)\$.*?\$\1\$|--[^\n]*|\/\*.*?\*\//gs;
 /** Plain names, and the names and values of settings. */
 const MATTERS =
-  /^("[\w.]*"|'(serializable|repeatable read|read \w+|on|off|true|false|\w+_(read_only|standby))')$/;
+  /^("[\w.]*"|'(serializable|repeatable read|read \w+|on|off|true|false|\w+_(read_only|standby|isolation))')$/;
 
 /** The code of `sql` in lower case, with blanks in place of the rest, so that all positions stay. */
 export function codeOf(sql: string): string {

@@ -34,18 +34,31 @@ export function refusalOf(code: string): Refusal | undefined {
 
 const DEFAULT = "default_transaction_read_only";
 const SETTINGS = `(in_hot_standby|${DEFAULT})`;
+/** The words that may follow a table and are not its alias. */
+const CLAUSE =
+  /(?:where|order|group|having|limit|offset|fetch|for|window|union|intersect|except|join|inner|left|right|full|cross|natural|on|using)\b/
+    .source;
 const QUESTIONS = new RegExp(
   [
     `\\bshow\\s+${SETTINGS}\\b`,
     `\\b(?:pg_catalog\\.)?current_setting\\s*\\(\\s*'${SETTINGS}'[^()]*\\)`,
     /\b(from\s+)?(?:pg_catalog\.)?pg_is_in_recovery\s*\(\s*\)(?=(\s*(?:;|$))|)/.source,
+    `(?<=\\b(?:from|join)\\s+)((?:pg_catalog\\.)?pg_settings)\\b(?=(\\s+(?!${CLAUSE})[a-z_"])|)`,
   ].join("|"),
   "g",
+);
+/** A call of a routine that is not built in. Its body runs in the server, which knows that it is a primary. */
+const BUILT_IN =
+  /(?:pg_\w+|current_\w+|set_config|version|now|count|sum|min|max|avg|coalesce|exists|cast|nextval|\w+_agg|not|distinct|from|in|any|and|or|as)\b/
+    .source;
+const CALLS_ROUTINE = new RegExp(
+  `^(call|do)\\b|^select (?:not |.*\\bfrom |(?!.*\\bfrom ).*[ (])?(?!${BUILT_IN})[a-z_"][\\w."]* ?\\(`,
 );
 /** After these, the session may no longer be read-only. */
 const LIFTS = /^(reset|discard)\b|read.(only|write)/;
 
 export class Standby {
+  loophole: string | undefined;
   #state: "primary" | "due" | "standby" = "primary";
   /** What the caller has set `default_transaction_read_only` to. */
   #default = "off";
@@ -62,6 +75,7 @@ export class Standby {
 
   /** To be called with the code of every statement. */
   follow(code: string): void {
+    if (this.isDemoted && CALLS_ROUTINE.test(code)) this.loophole = "a stored function";
     if (!LIFTS.test(code)) return;
     if (this.isDemoted && !/^(begin|start|show)\b/.test(code)) this.#state = "due";
     if (/^(reset|discard) (all|default_transaction_read_only)/.test(code)) this.#default = "off";
@@ -96,7 +110,7 @@ export class Standby {
     const start = type === "Q" ? 5 : frame.indexOf(0, 5) + 1;
     const end = frame.indexOf(0, start);
     const sql = frame.toString("latin1", start, end);
-    const answered = /recovery|standby|read_only/i.test(sql) ? this.#answered(sql) : sql;
+    const answered = /recovery|standby|read_only|pg_settings/i.test(sql) ? this.#answered(sql) : sql;
     if (answered === sql) return undefined;
     if (!this.isDemoted) {
       if (start > 6) this.#questions.set(frame.toString("latin1", 5, start - 1), frame);
@@ -111,15 +125,22 @@ export class Standby {
     return changed;
   }
 
+  /** The rows of `pg_settings` on a standby. */
+  #settings(): string {
+    const setting = `case name when 'in_hot_standby' then 'on' when '${DEFAULT}' then '${this.#default}' else setting end`;
+    return `(select r.* from pg_catalog.pg_settings s, jsonb_populate_record(s, jsonb_build_object('setting', ${setting})) r)`;
+  }
+
   /** Each answer keeps the name and the type of its column. */
   #answered(sql: string): string {
     const literal = (setting: string): string => `text '${setting === DEFAULT ? this.#default : "on"}'`;
     let answered = sql;
     for (const match of [...codeOf(sql).matchAll(QUESTIONS)].reverse()) {
-      const [question, shown, read, from, last] = match;
+      const [question, shown, read, from, last, view, alias] = match;
       let answer = "(select true as pg_is_in_recovery)";
       if (shown !== undefined) answer = `select ${literal(shown)} as ${shown}`;
       else if (read !== undefined) answer = `(select ${literal(read)} as current_setting)`;
+      else if (view !== undefined) answer = `${this.#settings()}${alias === undefined ? " pg_settings" : ""}`;
       else if (from !== undefined)
         answer = `from bool(true)${last === undefined ? "" : " pg_is_in_recovery"}`;
       answered = answered.slice(0, match.index) + answer + answered.slice(match.index + question.length);

@@ -18,6 +18,8 @@ import {
 } from "./session.ts";
 
 const LEVEL = /isolation(?: level| to|\s?=)\s?["']?(serializable|repeatable|read)/;
+const SETS_DEFAULT =
+  /^(reset|discard) all|^(connect |set (?!local )|reset |.*\bset_config ?\().*(default_transaction_isolation|session characteristics.*isolation)/;
 const BEGIN = /^(begin|start transaction)\b/;
 const COMMIT = /^((commit|end)( work| transaction)?( and( no)? chain)?|prepare transaction)$/;
 const END = /^(commit|end|abort|prepare transaction|rollback(?!.* to ))\b/;
@@ -35,7 +37,12 @@ export class PostgresSession implements Session {
   commit: Commit | undefined;
   readonly #asides = new Asides();
   readonly #standby = new Standby();
+  /** The default level. A server may have a stricter one, which only allows more conflicts than are injected. */
   #level = "read";
+  /** The level that the caller gave when it connected, to which a reset returns. */
+  #firstLevel = "read";
+  /** A default that was set in the open transaction, and holds only if that commits. */
+  #nextLevel: string | undefined;
   #transaction:
     | { level: string; hasLocks: boolean; mayWrite?: boolean; hidesWrites?: boolean; isAborted?: boolean }
     | undefined;
@@ -85,6 +92,10 @@ export class PostgresSession implements Session {
       this.#follow(code);
     }
     return failures;
+  }
+
+  get loophole(): string | undefined {
+    return this.#standby.loophole;
   }
 
   demote(): void {
@@ -161,17 +172,30 @@ export class PostgresSession implements Session {
     return substituted(Buffer.concat([...end, UNKNOWN_PORTAL]), INJECTED, reply);
   }
 
+  /** A level that is in doubt counts as the weakest, under which no conflict is injected that the server could not have. */
+  #followDefault(sql: string, level: string | undefined): void {
+    if (/^(commit|end|rollback|abort)\b/.test(sql)) {
+      if (COMMIT.test(sql) && !this.#transaction?.isAborted) this.#level = this.#nextLevel ?? this.#level;
+      this.#nextLevel = undefined;
+    } else if (SETS_DEFAULT.test(sql)) {
+      const next = /^(reset|discard)|default$/.test(sql) ? this.#firstLevel : (level ?? "read");
+      if (sql.startsWith("connect")) this.#firstLevel = next;
+      if (this.#transaction === undefined) this.#level = next;
+      else [this.#level, this.#nextLevel] = ["read", next];
+    }
+  }
+
   #follow(sql: string): void {
     this.#standby.follow(sql);
     const level = /^(connect|set|begin|start) /.test(sql) ? LEVEL.exec(sql)?.[1] : undefined;
+    this.#followDefault(sql, level);
     if (BEGIN.test(sql)) this.#transaction ??= { level: this.#level, hasLocks: false };
     else if (END.test(sql))
       this.#transaction = sql.endsWith("and chain")
         ? { level: this.#transaction?.level ?? this.#level, hasLocks: false }
         : undefined;
     const transaction = this.#transaction;
-    if (/default_transaction|session characteristics/.test(sql)) this.#level = level ?? this.#level;
-    else if (transaction !== undefined) {
+    if (transaction !== undefined && !/default_transaction|session characteristics/.test(sql)) {
       transaction.level = level ?? transaction.level;
       transaction.hasLocks ||= CHANGES.test(sql) || LOCKS.test(sql);
       transaction.mayWrite ||= mayWrite(sql);

@@ -48,6 +48,8 @@ export interface Session {
   isTrailer?(side: Side, frame: Buffer): boolean;
   /** Makes the server act as a standby of `primary` on this connection. */
   demote?(primary: { readonly host: string; readonly port: number }): void;
+  /** What the caller has used since the demotion that may still have reported a primary, such as "a stored function". */
+  readonly loophole?: string | undefined;
   /**
    * Requests that change the session's state, and go to the server ahead of this frame of the caller. `hide` removes
    * their replies.

@@ -132,7 +132,7 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
   const next = commands.find(([, line]) => line === finding.repro) ?? commands[0];
   const under = (lines: readonly Text[]): Text[] => indented(indented(lines));
   // These stay beside the headline even if the summary is shortened.
-  const changes = [...changesOf(finding), ...backendLines(finding)];
+  const changes = [...changesOf(finding), ...backendLines(finding), ...[finding.caveat ?? []].flat()];
   const title = indented([
     [span(toneOfFinding(finding), `${id} ${labelOf(finding)}`), ": ", span("strong", brief(headline))],
     ...indented(changes),

@@ -1,8 +1,9 @@
 /** The ability `traffic`. Connections are decoded only in runs whose faults need it, and that alone changes no run. */
 
-import type { Traffic, WireCall } from "../../../../core/cluster/traffic/traffic.ts";
+import { EXACT_STANDBY, type Traffic, type WireCall } from "../../../../core/cluster/traffic/traffic.ts";
 import type { NodeId } from "../../../../core/history/op.ts";
 import { CLIENTS } from "../../../../core/plan/regions.ts";
+import { altered, type Omission } from "../../../../core/scope.ts";
 import type { SimulatedNetwork } from "../network.ts";
 import type { End } from "../stream.ts";
 import { type Shared, Wiretap } from "./wiretap.ts";
@@ -29,7 +30,13 @@ export class SimulatedTraffic implements Traffic {
 
   /** To be called before the first connection opens. */
   decode(observer: Shared["observer"]): void {
-    this.#shared = { firstWrites: new Map(), observer };
+    this.#shared = { firstWrites: new Map(), loopholes: new Set(), observer };
+  }
+
+  omissions(): Omission[] {
+    const used = [...(this.#shared?.loopholes ?? [])].join(" and ");
+    const sentence = `A connection used ${used} after demote, where the server still reports a primary; if your service detects standbys in that way, a failure to recover may be false.`;
+    return used === "" ? [] : [altered(EXACT_STANDBY, sentence)];
   }
 
   dialled(from: NodeId, to: NodeId): void {

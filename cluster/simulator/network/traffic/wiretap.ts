@@ -34,6 +34,8 @@ interface Observer {
 
 /** What all connections of a run share. */
 export interface Shared {
+  /** What callers have used on demoted connections that may still have reported a primary. */
+  readonly loopholes: Set<string>;
   readonly listeners: ReadonlySet<(call: WireCall) => void>;
   readonly firstWrites: FirstWrites;
   readonly observer: Observer;
@@ -273,6 +275,7 @@ export class Wiretap implements WireConnection {
     const frame = frames.at(-1) as Buffer;
     const isAlone = this.#open.size === 0 && gate.passed <= start;
     const possible = this.#session?.request({ source, frame, isAlone, stream }) ?? {};
+    if (this.#session?.loophole !== undefined) this.#shared.loopholes.add(this.#session.loophole);
     const failures = flow.isLastOnItsWay ? possible : {};
     const exchange: Exchange = { listeners: [] };
     const fail: WireCall["fail"] = (error, took) => {
