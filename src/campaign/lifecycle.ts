@@ -6,19 +6,20 @@ import type { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import { UncheckedPlan } from "../../core/result/schemas.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { builtins, type Registry } from "../registry.ts";
 import type { Gate } from "../run/gate/gate.ts";
 import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
 import type { Session } from "../run/session.ts";
 import { type Shard, WHOLE } from "../settings/shard.ts";
 import { CampaignDirectory, type Campaign as Stored } from "../store/campaign-directory.ts";
-import { difference, type Fingerprint, fingerprintOf, projectDifference } from "../store/fingerprint.ts";
+import { fingerprintOf } from "../store/fingerprint.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { linkedFolder } from "../store/run-files.ts";
 import type { Shards } from "../store/shards.ts";
+import { variableDigests } from "../store/variables.ts";
 import { type Campaign, conduct, type Journal, type Ledger, type Spent } from "./engine.ts";
 import { adoptRun, type Move, parseMoved, type RunNames } from "./executor/moved-run.ts";
 import { requireQueue } from "./executor/open.ts";
+import { requireSameProject, requireSameSetup } from "./same-code.ts";
 
 /** Sweep, hunt, zoo or tune. Its functions throw UsageError, and write nothing. */
 export interface CampaignKind<Settings, Entry, Outcome, Event = never>
@@ -86,7 +87,7 @@ export async function runCampaign<Settings extends Stored["settings"], Entry, Ou
   const settings = earlier ? { ...kind.settings(earlier, session.gate), ...changes } : fresh();
   const origin = earlier ? originOf(earlier) : { started: new Date().toISOString(), shard: shard ?? WHOLE };
   const campaign = kind.open(settings, session, origin);
-  if (earlier) requireSameAfterBuild(kind.command, earlier.path, earlier.campaign.fingerprint, session);
+  if (earlier) await requireSameSetup(kind.command, earlier.path, earlier.campaign, campaign.plans, session);
   await requireQueue(session);
   const directory =
     earlier ?? ((shard ?? queue) && createDirectory(kind.command, settings, session, origin.started));
@@ -99,8 +100,8 @@ export function createDirectory(
   { project, store, shard }: Session,
   started: string,
 ): CampaignDirectory {
-  const fingerprint = fingerprintOf(project);
-  return CampaignDirectory.create(store, { version: 1, command, started, shard, fingerprint, settings });
+  const code = { fingerprint: fingerprintOf(project), variables: variableDigests(project) };
+  return CampaignDirectory.create(store, { version: 1, command, started, shard, ...code, settings });
 }
 
 /** Throws UsageError. */
@@ -111,57 +112,6 @@ export function reopenDirectory(command: string, path: string, session: Session)
     throw new UsageError(`${path} belongs to a ${its}; run npx faultline ${its} --resume ${quote(path)}`);
   requireSameProject(its, path, fingerprint, session);
   return directory;
-}
-
-/** A verdict must not mix the trials of two versions of a system. Another build only gets a warning. Throws UsageError. */
-export function requireSameProject(
-  command: string,
-  path: string,
-  begun: Fingerprint,
-  session: Session,
-): void {
-  const now = fingerprintOf(session.project);
-  const sides = [
-    [`the ${command}`, begun],
-    ["this command", now],
-  ] as const;
-  const remedy = `resume it with the code and the --system file that it had, or run ${command} without --resume`;
-  const refusal = projectDifference(...sides, remedy);
-  if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
-  const other = difference(...sides);
-  if (other !== undefined) session.notify({ kind: "warning", message: `${path} was started with ${other}` });
-  // Another build of Faultline changes the lockfile too.
-  else if (begun.packages && now.packages && begun.packages !== now.packages)
-    throw new UsageError(
-      `${path} was started with other packages; restore and install the lockfile that it had, or run ${command} without --resume`,
-    );
-  if (Object.keys(now.files).length === 0 && hasOwnCode(session.project))
-    session.notify({
-      kind: "warning",
-      message: `${path} is resumed without a check that your code is unchanged, since that code is in no config file. To have it checked, name its file in the option configFile`,
-    });
-}
-
-/** Completing a plan runs the system's build, which may replace a program from changed sources. Throws UsageError. */
-export function requireSameAfterBuild(
-  command: string,
-  path: string,
-  begun: Fingerprint,
-  { project }: Session,
-): void {
-  const remedy = `undo the change of its sources and build it again, or run ${command} without --resume`;
-  const refusal = projectDifference(
-    [`the ${command}`, begun],
-    ["the new build", fingerprintOf(project)],
-    remedy,
-  );
-  if (refusal !== undefined) throw new UsageError(`${path} was started with ${refusal}`);
-}
-
-function hasOwnCode(project: Registry): boolean {
-  const isOwn = (kind: "systems" | "workloads" | "faults"): boolean =>
-    project[kind].some(({ name }) => builtins[kind].every((each) => each.name !== name));
-  return isOwn("systems") || isOwn("workloads") || isOwn("faults");
 }
 
 /** Concludes as if the campaign had run without shards. Rejects with UsageError. */

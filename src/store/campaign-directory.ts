@@ -18,6 +18,7 @@ import { Fingerprint } from "./fingerprint.ts";
 import { RunDirectory } from "./run-directory.ts";
 import { foldersIn } from "./run-files.ts";
 import { readText } from "./settings-file.ts";
+import { VariableDigests } from "./variables.ts";
 
 const CAMPAIGN = "campaign.json";
 const FINISHED = "finished";
@@ -30,6 +31,8 @@ const Campaign = z.object({
   started: z.iso.datetime(),
   shard: Shard.optional(),
   fingerprint: Fingerprint,
+  /** Missing before release 0.9. */
+  variables: VariableDigests.optional(),
   /** The settings of the command. */
   settings: z.record(z.string(), z.unknown()),
 });

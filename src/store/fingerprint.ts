@@ -66,17 +66,6 @@ export function sourcesOf(project: Project): ReadonlyMap<string, string> {
   );
 }
 
-/** The names of the variables that are set, and that the project's code may read, since it mentions them. */
-export function variablesOf(project: Project): readonly string[] {
-  const words = new Set([...sourcesOf(project).values()].flatMap((text) => text.match(/\w+/g) ?? []));
-  return Object.keys(process.env).filter((name) => name !== "_" && process.env[name] && words.has(name));
-}
-
-/** Tells the values of a variable apart. The digest is too short to give a password away. */
-export function valueDigest(name: string): string {
-  return digestOf(process.env[name] ?? "", 4);
-}
-
 function entriesOf({ configFile, systemFiles = {} }: Project): readonly string[] {
   return [configFile ?? [], Object.values(systemFiles)].flat().flatMap(entriesIn);
 }

@@ -2,7 +2,6 @@
 import { expect, it } from "vitest";
 import { defineSystem } from "../../../systems/define.ts";
 import { etcd } from "../../../systems/etcd/service.ts";
-import { postgres } from "../../../systems/postgres/service.ts";
 import { defineWorkload } from "../../../workloads/defined/define.ts";
 import { projectOf } from "../../project/config.ts";
 import { spaceOf } from "../space/space.ts";
@@ -12,6 +11,7 @@ import { coverageOf, summarize } from "./summary.ts";
 
 const api = { ports: [80], program: () => ({ command: ["node", "-e", "0"] }) };
 const led = { ...api, replicas: 3, leads: async () => true };
+const sql = { ...api, name: "postgres" };
 const calls = defineWorkload({ name: "calls", operations: ({ read }) => ({ get: read({ run() {} }) }) });
 
 function hunterOf(system, input) {
@@ -78,7 +78,7 @@ it("cuts off the zone of each caller early, but only if its store is replicated"
 
 it("tries slow commits for longer if none is overtaken, and says so", () => {
   const hunt = (trials, seen) => {
-    const hunter = hunterOf({ services: { db: postgres(), api } }, { faults: ["slow-commit"] });
+    const hunter = hunterOf({ services: { db: sql, api } }, { faults: ["slow-commit"] });
     const drafts = hunted(
       {},
       {},
@@ -142,7 +142,7 @@ it.each([
 
 it("names the timers that it has not outlasted, and those that it cannot see", () => {
   const worker = { ports: [80], program: () => ({ command: ["python3", "-c", "0"] }) };
-  const system = { services: { db: postgres(), api, worker } };
+  const system = { services: { db: sql, api, worker } };
   expect(leftOutBy(system, {}, { timers: [4_500] }).filter((each) => each.includes("timer"))).toEqual([
     expect.stringMatching(/^a wait of 4500 s/),
     expect.stringMatching(/^long timers of worker/),

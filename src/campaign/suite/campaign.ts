@@ -29,12 +29,11 @@ import {
   type Merging,
   originOfAll,
   reopenDirectory,
-  requireSameAfterBuild,
-  requireSameProject,
   resumeLine,
 } from "../lifecycle.ts";
 import { withMeasuredLoad } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
+import { requireSameProject, requireSameSetup } from "../same-code.ts";
 import type { Sighted } from "../sighted.ts";
 import { secondsForRealScripts } from "./bugs/script-runs.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
@@ -78,7 +77,13 @@ export async function runSuite(
     const directory = openSuite(path, session.gate);
     if (!part && directory.fingerprint) requireSameProject("suite", path, directory.fingerprint, session);
     const cells = await runnableCells(directory.suite, session);
-    if (directory.fingerprint) requireSameAfterBuild("suite", path, directory.fingerprint, session);
+    await requireSameSetup(
+      "suite",
+      path,
+      directory,
+      cells.map(({ plan }) => plan),
+      session,
+    );
     return conductSuite(directory.resumed(session), part, cells, session, budget);
   }
   const suite = fresh();

@@ -1,5 +1,5 @@
 /** A night must not mix the runs of two versions of a system, nor pass old code off as its commit. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -58,6 +58,32 @@ it("names built code that the config imports, and is not resumed with other pack
 
   history.write({ "package-lock.json": "{}", "server.txt": `${SOURCE}// Changed\n` });
   expect(await resume()).toMatchObject({ code: 254, err: expect.stringContaining("built.mjs differs") });
+});
+
+it("warns if a program outside the project or a variable has changed since the start", async () => {
+  const program = join(home, "outside.mjs");
+  const server = `import { createServer } from "node:http";
+    createServer((request, response) => response.end("null")).listen(8080);`;
+  writeFileSync(program, server);
+  const history = new History(join(home, "outside"));
+  history.commit("Begin", {
+    ".gitignore": "store\nnode_modules\n",
+    "faultline.config.mjs": `import { defineConfig, defineSystem, defineWorkload } from "faultline";
+      const ping = defineWorkload({ name: "ping", operations: ({ read }) => ({ get: read({ run: ({ http }) => http.get("/") }) }) });
+      export default defineConfig({ systems: [defineSystem({
+        name: "outside", ports: [8080], workloads: [ping],
+        defaults: { nodes: 1, duration: 1, rate: 20, faults: [] },
+        program: () => ({ command: ["node", "${program}"], env: { FLAVOUR: process.env.FLAVOUR } }),
+      })] });`,
+    "suite.json": JSON.stringify({ name: "s", matrices: [{ name: "m" }] }),
+  });
+  const call = (line: string, FLAVOUR = "plain") =>
+    commandLine.run(line.split(" "), { cwd: history.top, node: NODE, env: { FLAVOUR } });
+  const resume = `suite --jobs 1 --resume ${JSON.parse((await call("suite suite.json --jobs 1 --json")).out).directory}`;
+  expect((await call(resume)).err).not.toContain("two versions");
+  expect((await call(resume, "other")).err).toContain("the variable FLAVOUR has another value");
+  writeFileSync(program, `${server}// Changed\n`);
+  expect((await call(resume)).err).toContain("outside.mjs was replaced");
 });
 
 it("says that it cannot compare a system that is in no file, and what its limits leave out", async () => {

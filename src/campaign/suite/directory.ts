@@ -7,10 +7,11 @@ import type { Session } from "../../run/session.ts";
 import { requireBounded } from "../../settings/limits.ts";
 import { CampaignFiles, type Kept, keptIn } from "../../store/campaign-files.ts";
 import { Commit, commitOf, commonCommit, shortHash } from "../../store/commit.ts";
-import { Fingerprint, fingerprintOf, valueDigest, variablesOf } from "../../store/fingerprint.ts";
+import { Fingerprint, fingerprintOf } from "../../store/fingerprint.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readText } from "../../store/settings-file.ts";
 import { ownStaleness } from "../../store/stale-build.ts";
+import { VariableDigests, variableDigests } from "../../store/variables.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { parseSuite, type Suite } from "./suite.ts";
 import type { SuiteSummary } from "./summary.ts";
@@ -26,7 +27,7 @@ const Begun = z.object({
   overrides: z.array(z.string()).readonly().optional(),
   origin: z.string().optional(),
   methods: Methods.optional(),
-  variables: z.record(z.string(), z.array(z.string()).readonly()).optional(),
+  variables: VariableDigests.optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
 export const BEGUN = { file: SUITE, schema: Begun, isSettings: true };
@@ -76,7 +77,7 @@ export class SuiteDirectory extends CampaignFiles {
     RunDirectory.requireWritable(store);
     const fingerprint = fingerprintOf(project);
     const commit = commitOf(project, fingerprint);
-    const variables = Object.fromEntries(variablesOf(project).map((name) => [name, [valueDigest(name)]]));
+    const variables = variableDigests(project);
     return SuiteDirectory.#write(
       store,
       { ...begun, fingerprint, commit, methods: METHODS, variables },

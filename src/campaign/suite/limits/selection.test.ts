@@ -2,10 +2,10 @@ import { afterEach, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { defineSystem } from "../../../../systems/define.ts";
 import { builtins } from "../../../registry.ts";
-import { valueDigest } from "../../../store/fingerprint.ts";
+import { otherVariables, valueDigest } from "../../../store/variables.ts";
 import { overrideFlags } from "../overrides.ts";
 import { cellsOf, parseSuite } from "../suite.ts";
-import { otherVariables, selectionOf } from "./selection.ts";
+import { selectionOf } from "./selection.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 

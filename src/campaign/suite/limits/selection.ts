@@ -5,13 +5,12 @@
  */
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { withoutSecrets } from "../../../../core/secrets/declared.ts";
-import type { Project } from "../../../project/config.ts";
 import { builtins, systemOf } from "../../../registry.ts";
 import { schemaOf } from "../../../run/gate/declarations.ts";
 import { guardedValues, type Leaf, leavesOf } from "../../../run/gate/guarded-values.ts";
 import type { Session } from "../../../run/session.ts";
 import { layered, type Settings } from "../../../settings/spellings.ts";
-import { valueDigest, variablesOf } from "../../../store/fingerprint.ts";
+import { OF_TERMINAL } from "../../../store/variables.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { settingsSetBy } from "../overrides.ts";
 import { canonicalJson } from "../readings.ts";
@@ -29,24 +28,9 @@ export interface Selection {
 const NAMES_CODE =
   /(^|_)(image|tag|version|release|revision|commit|sha|build|bin|binary|executable|jar|module)$/;
 
-/** These variables only say where a command runs. */
-const OF_TERMINAL = /^(CI|USER|HOSTNAME|LANG|TERM|SHELL|NO_COLOR|TMPDIR|npm_.*)$/;
-/** The jobs of one night may differ in these variables. Each trial records the programs that they lead to. */
-const OF_MACHINE = /^(PATH|HOME|PWD)$/;
-
 /** The names of the variables that may have changed the runs of the night. */
 function variablesIn({ variables = {} }: SuiteDirectory): readonly string[] {
   return Object.keys(variables).filter((name) => !OF_TERMINAL.test(name));
-}
-
-/** The variables that may change a run, and that this process has set otherwise than the night's own runs had. */
-export function otherVariables(night: SuiteDirectory, project: Project): readonly string[] {
-  const { variables } = night;
-  if (variables === undefined) return [];
-  return [...new Set([...Object.keys(variables), ...variablesOf(project)])].filter(
-    (name) =>
-      !OF_TERMINAL.test(name) && !OF_MACHINE.test(name) && !variables[name]?.includes(valueDigest(name)),
-  );
 }
 
 export function selectionOf(
