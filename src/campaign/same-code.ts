@@ -6,9 +6,15 @@ import type { Project } from "../project/config.ts";
 import { builtins, type Registry } from "../registry.ts";
 import { outsidersOf } from "../run/origins.ts";
 import { identityOf } from "../run/outside/identity.ts";
+import { otherVariables } from "../run/outside/variables.ts";
 import type { Session } from "../run/session.ts";
-import { difference, type Fingerprint, fingerprintOf, projectDifference } from "../store/fingerprint.ts";
-import { otherVariables, type VariableDigests } from "../store/variables.ts";
+import {
+  difference,
+  type Fingerprint,
+  fingerprintOf,
+  projectDifference,
+  type VariableDigests,
+} from "../store/fingerprint.ts";
 
 /** What a campaign has recorded at its start. Earlier releases recorded less. */
 interface Beginning {

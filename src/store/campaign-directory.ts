@@ -14,11 +14,10 @@ import { UsageError } from "../../core/usage-error.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Shard } from "../settings/shard.ts";
 import { CampaignFiles } from "./campaign-files.ts";
-import { Fingerprint } from "./fingerprint.ts";
+import { Fingerprint, VariableDigests } from "./fingerprint.ts";
 import { RunDirectory } from "./run-directory.ts";
 import { foldersIn } from "./run-files.ts";
 import { readText } from "./settings-file.ts";
-import { VariableDigests } from "./variables.ts";
 
 const CAMPAIGN = "campaign.json";
 const FINISHED = "finished";

@@ -19,6 +19,10 @@ export const Fingerprint = z.object({
 });
 export type Fingerprint = z.infer<typeof Fingerprint>;
 
+/** For each environment variable that the project mentions, a digest of its value in each shard. */
+export const VariableDigests = z.record(z.string(), z.array(z.string()).readonly());
+export type VariableDigests = z.infer<typeof VariableDigests>;
+
 const SOURCE = /\.([cm]?[jt]s|ya?ml|py|rb|sh|go|rs|java|clj|lua|sql|conf)$/;
 const ENDINGS = ["", ".ts", ".mts", ".js", ".mjs", ".yaml", ".yml", "/index.ts", "/index.js"];
 const COMMENT_LINE = /^\s*(\/\/|\/?\*|#).*$/gm;

@@ -15,8 +15,8 @@ import { builtins, isDeterministic, systemOf } from "../../registry.ts";
 import { leavesOf } from "../../run/gate/guarded-values.ts";
 import { isOutsideCode, outsidersOf } from "../../run/origins.ts";
 import { identityOf } from "../../run/outside/identity.ts";
+import { variablesOf } from "../../run/outside/variables.ts";
 import { filesFrom, sourcesOf } from "../../store/fingerprint.ts";
-import { variablesOf } from "../../store/variables.ts";
 
 export const OutsideCode = z
   .object({

@@ -2,7 +2,7 @@ import { afterEach, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { defineSystem } from "../../../../systems/define.ts";
 import { builtins } from "../../../registry.ts";
-import { otherVariables, valueDigest } from "../../../store/variables.ts";
+import { otherVariables, valueDigest } from "../../../run/outside/variables.ts";
 import { overrideFlags } from "../overrides.ts";
 import { cellsOf, parseSuite } from "../suite.ts";
 import { selectionOf } from "./selection.ts";

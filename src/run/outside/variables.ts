@@ -1,12 +1,7 @@
 /** The environment variables that may change a campaign's runs. */
-import { z } from "zod";
-import { digestOf } from "../../cluster/digest.ts";
-import type { Project } from "../project/config.ts";
-import { sourcesOf } from "./fingerprint.ts";
-
-/** For each variable, the `valueDigest` that it had in each shard. */
-export const VariableDigests = z.record(z.string(), z.array(z.string()).readonly());
-export type VariableDigests = z.infer<typeof VariableDigests>;
+import { digestOf } from "../../../cluster/digest.ts";
+import type { Project } from "../../project/config.ts";
+import { sourcesOf, type VariableDigests } from "../../store/fingerprint.ts";
 
 /** These variables only say where a command runs. */
 export const OF_TERMINAL = /^(CI|USER|HOSTNAME|LANG|TERM|SHELL|NO_COLOR|TMPDIR|npm_.*)$/;
