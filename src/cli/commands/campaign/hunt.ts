@@ -62,7 +62,7 @@ const FOUND = 1;
 const EXAMPLES = `
 A hunt first runs short, systematic cases, and then makes random runs. Each such run has a
 random workload, cluster size and faults, among those that the system declares it survives. A flag
-such as --workload sets that choice for all trials, and --faults lists the faults to pick from.
+such as --workload sets that choice for all runs, and --faults lists the faults to pick from.
 
 Examples:
   npx faultline hunt --budget 10m        search your system, or else the built-in store, for bugs

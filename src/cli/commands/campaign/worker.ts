@@ -33,7 +33,7 @@ interface WorkerFlags {
 const GRACE_MS = 20_000;
 
 const EXAMPLES = `
-Start it with the same project and the same build of Faultline as the command that hands out trials.
+Start it with the same project and the same build of Faultline as the command that hands out runs.
 The password of the queue is in FAULTLINE_QUEUE_PASSWORD.
 
 Examples:
