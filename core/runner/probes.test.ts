@@ -8,7 +8,12 @@ import { probeAll } from "./probes.ts";
 const NODES = ["n1", "n2", "n3"];
 
 /** `rounds` names the nodes that served a read in each round of one long fault. In the end only n1 serves. */
-async function unserved(rounds: string[], status: number, store?: { followersRefuse: boolean }) {
+async function unserved(
+  rounds: string[],
+  status: number,
+  store?: { followersRefuse: boolean },
+  hanging: string[] = [],
+) {
   const error = `GET /a: ${status} (declared)`.replace("500 (declared)", "500");
   const events = [
     ...["invoke", "ok"].map((type) => ({ process: NEMESIS, type, f: "start-restart" })),
@@ -30,14 +35,17 @@ async function unserved(rounds: string[], status: number, store?: { followersRef
     body();
   };
   const probed = await probeAll({
-    probes: [{ f: "read", isRead: true }],
+    probes: [{ f: "read", isRead: true }, ...(hanging.length > 0 ? [{ f: "write", isRead: false }] : [])],
     nodes: NODES,
     history: new History(events.map((event, index) => ({ ...event, index, time: index, value: null }))),
     runtime: { clock: { monotonic: () => now }, timer, random: seededRandom(1) },
     bound: 2 * SECOND,
     timeout: SECOND,
     store,
-    invoke: async (node) => (node === "n1" ? { type: "ok", value: 1 } : { type: "fail", error }),
+    invoke: async (node, { f }) => {
+      if (hanging.includes(`${node} ${f}`)) return { type: "info", error: "timed out" };
+      return node === "n1" ? { type: "ok", value: 1 } : { type: "fail", error };
+    },
     isOver: () => false,
   });
   return probed.unserved.filter(({ certain }) => certain).map(({ node }) => node);
@@ -54,4 +62,12 @@ it.each([
   ["replicas of a service fail with 500", ["n1", "n1"], 500, undefined, ["n2", "n3"]],
 ])("blames the right nodes if %s", async (_name, rounds, status, store, blamed) => {
   expect(await unserved(rounds, status, store)).toEqual(blamed);
+});
+
+it.each([
+  ["all followers refuse reads and hold writes", ["n2 write", "n3 write"], []],
+  ["one follower holds the writes that the other refuses", ["n2 write"], ["n2"]],
+  ["a follower responds to nothing", ["n2 read", "n2 write", "n3 write"], ["n2", "n2"]],
+])("blames only hung nodes if %s", async (_name, hanging, blamed) => {
+  expect(await unserved(["n1", "n2", "n1"], 503, STORE, hanging)).toEqual(blamed);
 });

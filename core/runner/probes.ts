@@ -155,8 +155,9 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   const hasWorked = serving > 0 || successes.length > 0;
   const together = (): number => servedTogether(earlier, history, store !== undefined);
   // A leader that was replaced may have served beside its successor.
-  const mayFollow = store && succeeded === 0 && serving === 1 && isResponse(failure);
-  if (mayFollow && together() <= Math.min(2, nodes.length - 1)) return undefined;
+  const mayFollow = store && succeeded === 0 && serving === 1 && together() <= Math.min(2, nodes.length - 1);
+  if (mayFollow && isResponse(failure)) return undefined;
+  if (mayFollow && followersHold(pair, all)) return unserved(false);
   if (isMalfunction(error.kind)) {
     const slow = successes.filter(({ invokeTime, completeTime }) => completeTime - invokeTime > timeout / 4);
     const mayBeSlow = error.kind === "timeout" && 2 * slow.length > successes.length;
@@ -183,6 +184,18 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   // The state may rightly have changed for good, as when an item is sold out, but seldom just at a fault.
   const refusing = all.filter((other) => other.probe === probe && other.succeeded === 0);
   return refusing.every((other) => refusesSinceFault(other, history)) ? unserved(false) : undefined;
+}
+
+/** Whether all followers keep the operation waiting alike, while the pair's node responds to another operation. */
+function followersHold({ probe, node }: Pair, all: readonly Pair[]): boolean {
+  const responds = ({ succeeded, failure }: Pair): boolean =>
+    succeeded > 0 || (failure !== undefined && isResponse(failure));
+  const holds = ({ failure }: Pair): boolean =>
+    failure !== undefined && classify(failure, probe.isRead).kind === "timeout";
+  return (
+    all.filter((each) => each.probe === probe && each.succeeded === 0).every(holds) &&
+    all.some((each) => each.node === node && responds(each))
+  );
 }
 
 /** The most nodes that have served by turns. It is 1 where only a leader serves, however often that changed. */
