@@ -46,6 +46,7 @@ interface Ranked extends Outcome {
 const EXPIRING_MS = 5_000;
 /** How many other seeds a difference must outlast: more, if the service is seen to draw random values. */
 const [LEAST_SEEDS, MOST_SEEDS] = [4, 8];
+const SEEDS_OF_CASE = [10, 11];
 
 export class Search {
   readonly case: Case;
@@ -120,6 +121,28 @@ export class Search {
     const terms = { compared: [], intended: this.specification.intended };
     const { mismatches } = this.comparison.compare(this.actual, { course, order }, terms);
     return mismatches.every(({ result }) => result.part !== "read");
+  }
+
+  /** Whether these fields all have other values when the case itself, with its faults, runs with another seed. */
+  async changesWithSeed(fields: readonly string[]): Promise<boolean> {
+    for (const reseed of SEEDS_OF_CASE) {
+      // The finding stands, whether or not this run comes to its end.
+      const course = await this.specification
+        .run({ ...this.case, compare: false }, { reseed })
+        .catch(() => {});
+      if (!course) continue;
+      const changed = this.comparison.unmasked(
+        this.actual,
+        new Search(this.case, course, this.specification).actual,
+      );
+      if (
+        fields.every((field) =>
+          changed.some((each) => `${field}.`.startsWith(`${each}.`) || each.startsWith(`${field}.`)),
+        )
+      )
+        return true;
+    }
+    return false;
   }
 
   step(step: number): Step {

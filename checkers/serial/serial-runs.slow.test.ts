@@ -202,7 +202,8 @@ describe("the seeds that a difference must outlast", () => {
       return { write, read: () => n, doubled: inTurn(() => (n += 5), write) };
     };
     expect((await anomalyOf(boot, "doubled")).name).toBe("wrong state");
-    return seeds.filter((seed) => seed > 0).sort();
+    // The case itself is repeated with the seeds from 10 on.
+    return seeds.filter((seed) => seed > 0 && seed < 10).sort();
   };
 
   it("are four, with one run each, if only times vary", async () => {
@@ -221,6 +222,22 @@ describe("the seeds that a difference must outlast", () => {
     };
     expect(await omitted(boot, "retried")).toContain("read.shard: the value varies even without faults");
   });
+});
+
+it.each([
+  ["a value that a write rarely draws", (world: World) => world.seed === 0, true],
+  ["the effect of a fault", () => true, false],
+])("suggests `varying` only for what changes with the seed: %s", async (_, isSet, isSuggested) => {
+  const boot: Boot = (world) => {
+    let coupon: Json = null;
+    return {
+      write: () => null,
+      read: () => ({ coupon }),
+      hit: inTurn(() => (coupon = isSet(world) ? "gift" : null), null),
+    };
+  };
+  const { explanation } = await anomalyOf(boot, "hit");
+  expect(/read\.coupon.*intended\.varying/.test(explanation)).toBe(isSuggested);
 });
 
 describe("a sample of reads", () => {

@@ -75,7 +75,7 @@ async function anomalyOf(
   return {
     name,
     guarantee: "serial equivalence",
-    explanation,
+    explanation: explanation + (isThorough ? await doubtAbout(search, name, mismatches) : ""),
     witness: [...during.flat(), ...(part === "reread" ? after.flat() : []), ...shown]
       .filter(({ completion }) => !isOutside(completion))
       .flatMap((each) => [each.invocation.index, each.completion.index])
@@ -88,6 +88,21 @@ async function anomalyOf(
       declaration: name === LASTING ? undefined : declarationOf(search, mismatches),
     },
   };
+}
+
+/**
+ * No number of serial runs is sure to show a value that a write draws only rarely. Such a value goes away with the seed,
+ * whereas the effect of a fault stays. The wrong numbers of a race go away too, so they raise no doubt.
+ */
+async function doubtAbout(search: Search, name: string, mismatches: readonly Mismatch[]): Promise<string> {
+  const mayBeDrawn = ({ result, how, actual }: Mismatch): boolean =>
+    result.completion.type === "ok" &&
+    how === undefined &&
+    !Array.isArray(actual) &&
+    (name === RACE ? typeof actual !== "number" : name.startsWith("wrong "));
+  const fields = [...new Set(mismatches.map(({ field }) => field))];
+  if (!mismatches.every(mayBeDrawn) || !(await search.changesWithSeed(fields))) return "";
+  return `; another seed changes ${fields.join(" and ")}, so if the service sometimes sets that at random, declare it in intended.varying`;
 }
 
 /** Release 0.3 took an operation that failed for one that was lost or applied, and counted no repetitions of it. */
