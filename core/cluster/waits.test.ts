@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { SECOND } from "../runtime/runtime.ts";
 import { ClockLog, leaseIn } from "./waits.ts";
 
-it("rounds timers and leases up, and leaves out the timers that any trial or none outlasts", () => {
+it("rounds timers and leases up, and notes a timer that no trial outlasts", () => {
   const log = new ClockLog();
   for (const seconds of [1, 30, 600, 1e6, Infinity]) log.timer(seconds);
   for (const text of ["Lease/LeaseGrant {1: 5}", "SET a b EX 15", "GET a"]) log.request(text);
-  expect(log.clocks).toEqual({ timers: [40, 1_100], leases: [8, 40], retries: [] });
+  expect(log.clocks).toEqual({ timers: [40, 1_100], leases: [8, 40], retries: [], hasLonger: true });
 });
 
 it.each([

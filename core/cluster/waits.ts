@@ -6,6 +6,7 @@
 import { z } from "zod";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import type { Omission } from "../scope.ts";
 
 /**
  * Seconds: somewhat more than 5, 10 and 30 s, than one, two, five and fifteen minutes, than an hour, and most of a day.
@@ -25,9 +26,20 @@ export const Clocks = z
     leases: z.array(z.number()).readonly(),
     retries: z.array(z.number()).readonly(),
     watches: z.array(z.number()).readonly().exactOptional(),
+    /** Set if a timer or a lease was longer than all `WAITS`. */
+    hasLonger: z.literal(true).exactOptional(),
   })
   .readonly();
 export type Clocks = z.infer<typeof Clocks>;
+export type ClockKind = Exclude<keyof Clocks, "hasLonger">;
+
+/** What a search leaves out if its `Clocks` have `hasLonger`. */
+export const LONGER_CLOCKS: Omission = {
+  what: "timers and leases of more than 22 hours",
+  why: "a program has set one, and no run waits that long",
+  remedy: "Configure a shorter time for the test.",
+  isRoutine: true,
+};
 
 /** Seconds. Any trial outlasts a shorter timer. */
 const SHORTEST_TIMER = 15;
@@ -52,12 +64,13 @@ export class ClockLog {
       leases: sorted(leases),
       retries: sorted([...retries, ...open.map(({ wait }) => wait)]),
       ...(this.#hasWatches && { watches: [NO_WAIT] }),
+      ...((timers.has(0) || leases.has(0)) && { hasLonger: true }),
     };
   }
 
   /** A program has set a timer, or sleeps or waits with a timeout. */
   timer(seconds: number): void {
-    if (seconds >= SHORTEST_TIMER) this.#seen.timers.add(outlasting(seconds));
+    if (seconds >= SHORTEST_TIMER && seconds < Infinity) this.#seen.timers.add(outlasting(seconds));
   }
 
   /** A program has sent a request with this text. */

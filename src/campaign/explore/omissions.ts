@@ -1,7 +1,9 @@
 /** What exploring leaves out, as data: its bounds, and the operations, arguments and calls that got no case. */
+
 import { printed } from "../../../checkers/properties/values.ts";
 import { below, differences } from "../../../checkers/serial/values.ts";
 import { kindOfCall } from "../../../core/cluster/traffic/remote-calls.ts";
+import { LONGER_CLOCKS } from "../../../core/cluster/waits.ts";
 import { BRIEF_MS } from "../../../core/plan/case.ts";
 import { MALFUNCTIONS } from "../../../core/result/error-kinds.ts";
 import type { Omission } from "../../../core/scope.ts";
@@ -226,6 +228,7 @@ function callsIn({ scenes, survey, outside, polls }: Cases): Omission[] {
       "kill is not among the faults",
       "Add kill to `--faults`.",
     ),
+    ...(survey.clocks?.hasLonger ? [LONGER_CLOCKS] : []),
     ...each(
       survey.clocks?.hasWatches ? ["single events of a watch"] : [],
       "a fault can hit a call, but not one event within it",

@@ -32,7 +32,12 @@ export type Call = z.infer<typeof Call>;
 
 /** The longest timer that the programs have set, and the longest expiry that their calls name; rounded up. */
 export const Clocks = z
-  .object({ hasWatches: z.boolean().exactOptional(), timerMs: z.number(), leaseMs: z.number() })
+  .object({
+    hasWatches: z.boolean().exactOptional(),
+    hasLonger: z.boolean().exactOptional(),
+    timerMs: z.number(),
+    leaseMs: z.number(),
+  })
   .readonly();
 export type Clocks = z.infer<typeof Clocks>;
 

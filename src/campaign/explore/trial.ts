@@ -248,6 +248,7 @@ function clocksOf({ clocks }: Run): Clocks {
     timerMs: longest(clocks?.timers),
     leaseMs: longest(clocks?.leases),
     ...(clocks?.watches && { hasWatches: true }),
+    ...(clocks?.hasLonger && { hasLonger: true }),
   };
 }
 

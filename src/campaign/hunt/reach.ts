@@ -1,5 +1,6 @@
 /** The kinds of run that a hunt has not made although they suit its system, because a setting or its length rules them out. */
 
+import { LONGER_CLOCKS } from "../../../core/cluster/waits.ts";
 import { type Omission, routine } from "../../../core/scope.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { parsePlan } from "../../../systems/plan.ts";
@@ -61,7 +62,7 @@ function laterCases({ space, ledger }: Hunter): Omission[] {
   );
 }
 
-function clocks({ space, outlaster: { clocks, tried } }: Hunter): Omission[] {
+function clocks({ space, outlaster: { clocks, tried, hasLongerClocks } }: Hunter): Omission[] {
   const settings = settingsAgainstWaits(space, "clock");
   const longest = Math.max(...clocks.timers, ...clocks.leases, ...clocks.retries);
   const isOutlasted = longest <= ORDINARY_WAIT || tried.some(({ wait }) => wait >= longest);
@@ -75,6 +76,7 @@ function clocks({ space, outlaster: { clocks, tried } }: Hunter): Omission[] {
     ...(clocks.watches.size > 0 && space.faults.length > 0
       ? takenAway("faults that last until a watch is checked", settings)
       : []),
+    ...(hasLongerClocks ? [LONGER_CLOCKS] : []),
     ...hiddenTimers(space),
   ];
 }

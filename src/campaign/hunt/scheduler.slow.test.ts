@@ -143,8 +143,11 @@ it.each([
 it("names the timers that it has not outlasted, and those that it cannot see", () => {
   const worker = { ports: [80], program: () => ({ command: ["python3", "-c", "0"] }) };
   const system = { services: { db: sql, api, worker } };
-  expect(leftOutBy(system, {}, { timers: [4_500] }).filter((each) => each.includes("timer"))).toEqual([
+  expect(
+    leftOutBy(system, {}, { timers: [4_500], hasLonger: true }).filter((each) => each.includes("timer")),
+  ).toEqual([
     expect.stringMatching(/^a wait of 4500 s/),
+    expect.stringMatching(/more than 22 hours/),
     expect.stringMatching(/^long timers of worker/),
   ]);
 });

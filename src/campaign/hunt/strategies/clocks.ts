@@ -1,11 +1,11 @@
 /** Outlasts the timers, leases and retries that the simulator has seen in the programs, and breaks their watches. */
-import { type Clocks, NO_WAIT } from "../../../../core/cluster/waits.ts";
+import { type ClockKind, NO_WAIT } from "../../../../core/cluster/waits.ts";
 import type { Hunter } from "../hunter.ts";
 import { drawOutlasting, type IsAllowed, mayOutlast, type Outlasting } from "./outlasting.ts";
 import type { Strategy } from "./strategy.ts";
 
 /** What may go wrong when each kind of clock runs out, the likeliest first. */
-const FAULTS: { readonly [kind in keyof Clocks]-?: readonly (string | undefined)[] } = {
+const FAULTS: { readonly [kind in ClockKind]: readonly (string | undefined)[] } = {
   watches: ["compact", "partition", "power"],
   retries: ["outage", "partition"],
   leases: ["partition", "pause", undefined, "outage"],
@@ -47,7 +47,7 @@ export function clocks(hunter: Hunter): Strategy {
   const { clocks, tried } = outlaster;
   const trials = ({ wait }: Outlasting): number => tried.filter((each) => each.wait === wait).length;
   const choose = (isAllowed: IsAllowed, work: number): Outlasting | undefined =>
-    (Object.keys(FAULTS) as (keyof Clocks)[])
+    (Object.keys(FAULTS) as ClockKind[])
       .flatMap((kind) => [...clocks[kind]].flatMap((wait) => FAULTS[kind].map((fault) => ({ wait, fault }))))
       .filter((each) => isAllowed(each.fault) && outlaster.affords(each, work, trials(each) > 0))
       .sort((a, b) => trials(a) - trials(b) || b.wait - a.wait || timesIn(tried, a) - timesIn(tried, b))[0];

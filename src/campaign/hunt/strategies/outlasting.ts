@@ -1,6 +1,6 @@
 /** Trials with one kind of fault, which outlasts a clock or a failover of the programs, or breaks their watches. */
 
-import { type Clocks, NO_WAIT } from "../../../../core/cluster/waits.ts";
+import { type ClockKind, NO_WAIT } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
@@ -46,6 +46,7 @@ const waits = (): Set<number> => new Set();
 /** What the strategies that wait know: the clocks, those that were outlasted, and what waiting costs, in events. */
 export class Outlaster {
   readonly clocks = { watches: waits(), retries: waits(), leases: waits(), timers: waits() };
+  hasLongerClocks = false;
   readonly tried: Outlasting[] = [];
   /** Next to nothing, unless the programs poll. */
   eventsPerSecond = Infinity;
@@ -55,7 +56,8 @@ export class Outlaster {
 
   absorb({ outlasts: wait, faults, target }: Draft, { clocks, counts }: Observation, cost: number): void {
     for (const [kind, known] of Object.entries(this.clocks))
-      for (const each of clocks?.[kind as keyof Clocks] ?? []) known.add(each);
+      for (const each of clocks?.[kind as ClockKind] ?? []) known.add(each);
+    this.hasLongerClocks ||= clocks?.hasLonger === true;
     if (counts.virtualSeconds > 0)
       this.eventsPerSecond = Math.min(this.eventsPerSecond, counts.events / counts.virtualSeconds);
     const ordinary = this.#ordinary;
