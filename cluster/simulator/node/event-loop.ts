@@ -19,6 +19,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import type { SocketFiles } from "../files/sockets.ts";
 import type { Wire } from "../network/socket.ts";
 import type { Remarks } from "../world/remarks.ts";
+import type { SharedChanges } from "./modules/shared-changes.ts";
 import { type Phase, Phases } from "./phases.ts";
 import type { GuestRecorder } from "./recording/recorder.ts";
 import type { Scheduler } from "./scheduler.ts";
@@ -42,6 +43,7 @@ export interface Handle {
 export interface Surroundings extends Wire {
   readonly scheduler: Scheduler;
   readonly remarks: Remarks;
+  readonly sharedChanges: SharedChanges;
   /** The wall clock at the start of the run. */
   readonly epoch: Nanos;
   /** What a reading of a clock takes. */

@@ -130,7 +130,11 @@ export class Guest extends EventLoop {
     isWorker = false,
   ) {
     super(surroundings, host.runtime, host.runtime.random);
-    this.realm = new Realm(() => this.random(), isWorker);
+    this.realm = new Realm(
+      () => this.random(),
+      isWorker,
+      (value) => this.surroundings.sharedChanges.note(value),
+    );
     this.stalls = isWorker ? undefined : new StallPoints(this);
     this.host = host;
     this.disk = host.disk;

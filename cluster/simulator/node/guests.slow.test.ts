@@ -301,6 +301,20 @@ describe("an incarnation", () => {
     expect(remarks).toEqual([expect.stringContaining("defined shared on Node's Socket.prototype")]);
   });
 
+  it.each(['require("net").Socket', 'require("zlib").Gzip', "Uint8Array"])(
+    "names what it has left on %s, and no later run sees that",
+    async (type) => {
+      const source = `const { prototype } = ${type};
+        console.log(prototype.count, prototype.helper);
+        setTimeout(() => Object.assign(prototype, { count: 1, helper() {} }), 100);
+        setInterval(() => {}, 1e6);`;
+      for (const { lines, remarks } of [await play(source), await play(source)]) {
+        expect(lines).toEqual(["n1 undefined undefined"]);
+        expect(remarks).toEqual([expect.stringContaining("has set count on Node's")]);
+      }
+    },
+  );
+
   it("says nothing of classes that it only uses", async () => {
     const source = `require("http"); [Response, Request, Headers, globalThis.WebSocket, URL]; setInterval(() => {}, 1e6);`;
     expect((await play(source, { plan: { nodes: 2 }, during: restart })).remarks).toEqual([]);

@@ -20,6 +20,7 @@ import { ProcessTable } from "./children/table.ts";
 import { EventLoop, type LoopRuntime, type Surroundings } from "./event-loop.ts";
 import { Guest, type GuestEnd, type GuestHandlers, type GuestHost, type GuestProgram } from "./guest.ts";
 import { Counters } from "./modules/counters.ts";
+import { SharedChanges } from "./modules/shared-changes.ts";
 import { Sources } from "./modules/sources.ts";
 import { patchNode } from "./patches/index.ts";
 import type { GuestRecorder } from "./recording/recorder.ts";
@@ -49,7 +50,7 @@ export class Guests {
     run: (done, limit) => this.#run(done, limit),
     close: () => this.#close(),
     coverage: () => this.#sources.counters?.coverage ?? [],
-    remarks: () => this.#surroundings.remarks.all,
+    remarks: () => this.#remarks(),
     omissions: () => ({ notTried: this.#surroundings.remarks.notTried }),
     systemCalls: {
       subscribe: (listener) => {
@@ -92,6 +93,7 @@ export class Guests {
       scheduler: new Scheduler(world, (loop, stack) => this.#endless(loop, stack)),
       addresses: new Addresses(links, nodes, remarks),
       remarks,
+      sharedChanges: new SharedChanges(),
       split: plan.network.split ?? SPLIT,
       epoch: world.epoch,
       readTime: (plan.simulatedClock?.readMs ?? 0) * MILLISECOND,
@@ -257,6 +259,13 @@ export class Guests {
   }
 
   /** Sockets of clients are destroyed, so that pools which outlive the run let go of them. */
+  #remarks(): string[] {
+    const { remarks, sharedChanges } = this.#surroundings;
+    const { remark } = sharedChanges;
+    if (remark !== undefined) remarks.add("shared class", remark);
+    return remarks.all;
+  }
+
   async #close(): Promise<void> {
     const clients = this.#clients;
     this.#surroundings.recorder?.calls.stop();
@@ -267,6 +276,7 @@ export class Guests {
       clients.windDown();
     });
     await scheduler.slice(clients, () => clients.end());
+    this.#surroundings.sharedChanges.undo();
   }
 
   #endless(loop: EventLoop, stack: readonly string[]): void {

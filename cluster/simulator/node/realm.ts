@@ -87,7 +87,7 @@ export class Realm {
   /** Maps a prototype of the tester's realm to that of this realm. */
   readonly #twins = new Map<unknown, object>();
 
-  constructor(random: () => number, hasOwnMicrotasks = false) {
+  constructor(random: () => number, hasOwnMicrotasks = false, onShared: (value: unknown) => void) {
     asTester(trimHeap);
     this.context = vm.createContext(PLAIN ?? {}, hasOwnMicrotasks ? { microtaskMode: "afterEvaluate" } : {});
     this.globals = globalOf.runInContext(this.context) as typeof globalThis;
@@ -117,9 +117,14 @@ export class Realm {
     globals.Object.setPrototypeOf = (value, prototype) =>
       value instanceof Stream ? reshaped(value, prototype) : setPrototypeOf(value, prototype);
     Realm.virtualize(globals, random);
-    for (const name of BINARY) this.define(name, Reflect.get(globalThis, name));
-    for (const name of SHARED)
-      this.defineLazily(name, () => noteShared(Reflect.get(globalThis, name), this.shared));
+    const sharedGlobal = (name: string): unknown => {
+      const value: unknown = Reflect.get(globalThis, name);
+      onShared(value);
+      return value;
+    };
+    for (const name of BINARY) this.define(name, sharedGlobal(name));
+    onShared(Object.getPrototypeOf(Uint8Array));
+    for (const name of SHARED) this.defineLazily(name, () => noteShared(sharedGlobal(name), this.shared));
     // Before the language had these symbols, Node defined them, but only in its main realm.
     for (const name of ["dispose", "asyncDispose"])
       if (name in Symbol && !(name in globals.Symbol))

@@ -104,6 +104,7 @@ export class Loader extends Linker {
     const name = specifier.replace(/^node:/, "");
     if (!this.#builtins.has(name)) {
       this.#builtins.set(name, this.#makeBuiltin(name));
+      this.#guest.surroundings.sharedChanges.noteModule(name, this.#builtins.get(name));
       notePrototypes(name, this.#builtins.get(name), this.#guest);
       this.#hasLoaded = true;
     }

@@ -135,18 +135,28 @@ function authorOf(
   return isWrapper ? latest : realmOf(value as object);
 }
 
-function realmOf(value: object): Guest | undefined {
+export function realmOf(value: object): Guest | undefined {
   for (let above: object | null = value; above !== null; above = Object.getPrototypeOf(above))
     if (owners.has(above)) return owners.get(above);
   return undefined;
 }
 
+/** To be called when a change to a property has been undone. */
+export function forgetValue(prototype: object, key: PropertyKey): void {
+  const slot = slots.get(prototype)?.get(key);
+  const property = Reflect.getOwnPropertyDescriptor(prototype, key);
+  if (slot && !property?.get) slot.usual = property && { value: property.value };
+}
+
+export function nameOfOwner(owner: object): string {
+  return typeof owner === "function" ? owner.name : `${owner.constructor.name}.prototype`;
+}
+
 /** An accessor or a property that is not configurable cannot be given to one guest alone. */
 function remarkOn(guest: Guest | undefined, prototype: object, key: PropertyKey): void {
   if (!guest?.alive) return;
-  const name = typeof prototype === "function" ? prototype.name : `${prototype.constructor.name}.prototype`;
   guest.surroundings.remarks.add(
     "shared class",
-    `The program of ${guest.runtime.node} has defined ${String(key)} on Node's ${name}, which other nodes and later runs see too; if the program keeps state there, use --place processes.`,
+    `The program of ${guest.runtime.node} has defined ${String(key)} on Node's ${nameOfOwner(prototype)}, which the other nodes see too; if the program keeps state there, use --place processes.`,
   );
 }
