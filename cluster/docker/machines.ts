@@ -181,6 +181,7 @@ export class DockerMachines implements Machines {
       usage: () => member.usage(),
       async start(spec) {
         const evidence = await startup.start(node, async () => member.start(await prepare(spec)));
+        container.followAssertions();
         // Named services, and nodes that join others, start one after the other, so none can wait for all.
         if (!startsInTurn) await startup.complete(node);
         return evidence;
@@ -224,6 +225,7 @@ export class DockerMachines implements Machines {
     const [lease, isHealed] = [this.#lease, this.links?.close() === true];
     this.#lease = undefined;
     this.clocks?.close();
+    for (const node of this.#members.keys()) this.#get(node).stopFollowingAssertions();
     await this.#startup.close();
     await (lease?.release(isHealed && !this.#booting, () => this.#remove()) ?? this.#remove());
   }

@@ -23,6 +23,19 @@ it.each([
   await expect(boot({ name: "broken", ports: [7000], program: () => program })).rejects.toThrow(message);
 });
 
+it.each([true, false])(
+  "warns only if a node works in the project itself: createDirectory %s",
+  async (createDirectory) => {
+    const serve = "http.createServer((_, response) => response.end()).listen(7002, process.argv[1])";
+    const program = ({ listen }) => ({ command: [process.execPath, "-e", serve, listen], createDirectory });
+    const stage = await boot({ name: "bare", ports: [7002], program });
+    onTestFinished(() => stage.close(false));
+    expect(stage.remarks().some((text) => text.includes("work in the project itself"))).toBe(
+      !createDirectory,
+    );
+  },
+);
+
 it("runs prepare once and init for each cluster, and counts the nodes' CPU time", async () => {
   const uuid = "cat /proc/sys/kernel/random/uuid";
   const serve = `while (process.cpuUsage().user < 1e6);

@@ -16,6 +16,7 @@ import { ipcNamespace } from "./ipc.ts";
 import { lacksNamespaces } from "./namespaces.ts";
 import { ProcessMember } from "./process.ts";
 import { adviceOn } from "./programs.ts";
+import { watchSystemV } from "./system-v.ts";
 
 export interface Parts {
   /** The nodes that run on this machine. */
@@ -40,6 +41,7 @@ export async function processMachines(resources: RunResources, parts: Parts): Pr
   const hosts = named && writeHosts(resources.directory, named, parts);
   const ipc = await Promise.all(nodes.map(() => ipcNamespace(mark, hosts)));
   if (ipc.includes(undefined)) trackSharedMemory(resources.directory);
+  const systemV = ipc.includes(undefined) ? watchSystemV() : undefined;
   const directory = (node: NodeId): string => join(disks?.path(node) ?? resources.directory, node);
   const preloaded = parts.preloadsClocks
     ? new Map(nodes.map((node) => [node, new PreloadedClock(join(resources.directory, `${node}-clock`))]))
@@ -88,6 +90,7 @@ export async function processMachines(resources: RunResources, parts: Parts): Pr
     },
     advice: (launch, log) => adviceOn(launch, log, lacksNamespaces() !== undefined),
     remarks: () => [...remarks],
+    omissions: () => systemV?.() ?? [],
     async close() {
       await fabric.close();
       await resources.close();

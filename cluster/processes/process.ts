@@ -6,6 +6,7 @@ import type { Json } from "../../core/history/op.ts";
 import { SDK_FILE, sdkEnvironment } from "../../core/result/assertions/antithesis.ts";
 import { countServerCpu } from "../cpu-time.ts";
 import { cpuSeconds, signal, statusOf } from "../proc.ts";
+import { AssertionFile } from "../real/assertion-file.ts";
 import { SANDBOXED } from "../real/clock/preload.ts";
 import { withPreload } from "../real/clock/preloaded.ts";
 import { directoryOf } from "../real/host/mark.ts";
@@ -22,6 +23,8 @@ import { type User, userOf } from "./user.ts";
 
 /** How long a node may take to end when it is asked to. */
 const SHUTDOWN_MS = 10_000;
+/** The least pause between two reads of its assertions. */
+const FOLLOW_MS = 20;
 
 export interface ProcessOptions extends MemberOptions {
   readonly host: Host;
@@ -59,6 +62,10 @@ export class ProcessMember implements Member {
   #unfinished = false;
   #user: User | undefined;
   #views: ProjectViews | undefined;
+  readonly #assertions = new AssertionFile(async () => {
+    const file = join(this.#options.output, SDK_FILE);
+    return fs.existsSync(file) ? fs.readFileSync(file, "utf8") : "";
+  });
 
   constructor(options: ProcessOptions) {
     this.#options = options;
@@ -90,11 +97,9 @@ export class ProcessMember implements Member {
   }
 
   async assertions(): Promise<string> {
-    const file = join(this.#options.output, SDK_FILE);
-    if (!fs.existsSync(file)) return "";
-    const text = fs.readFileSync(file, "utf8");
-    fs.rmSync(file);
-    return text;
+    await this.#assertions.close();
+    fs.rmSync(join(this.#options.output, SDK_FILE), { force: true });
+    return this.#assertions.take();
   }
 
   async kill(tookEffect?: TookEffect): Promise<Json> {
@@ -162,6 +167,10 @@ export class ProcessMember implements Member {
     this.#user ??= userOf(launch.user);
     fs.mkdirSync(output, { recursive: true, mode: 0o700 });
     if (this.#user !== undefined) fs.chownSync(output, this.#user.uid, this.#user.gid);
+    if (launch.mayChangeProject)
+      this.#options.remark(
+        "Nodes whose program has `createDirectory: false` work in the project itself, so a write by a relative path changes the project's real files; --place docker prevents that.",
+      );
     const cwd = launch.createDirectory ? spec.directory : process.cwd();
     const life: Life = {
       session: { launch, user: this.#user, cwd },
@@ -173,6 +182,7 @@ export class ProcessMember implements Member {
       ending: undefined,
     };
     this.#incarnations++;
+    this.#assertions.follow(FOLLOW_MS);
     life.booted = this.#boot(life, given).catch((error: Error) => this.#failed(life, error.message));
     return life;
   }
@@ -255,6 +265,7 @@ export class ProcessMember implements Member {
       for (const { child } of life.commands) child.kill("SIGKILL");
       await Promise.all([life.booted, ...life.commands.map(({ exit }) => exit)]);
       life.session.view?.close();
+      this.#assertions.stopFollowing();
       this.#life = undefined;
       if (how !== undefined) this.#options.ended(how);
       return killed;

@@ -24,12 +24,20 @@ fs.writeFileSync("marker", "");
 require("node:http").createServer((_, response) => response.end(crypto.randomUUID())).listen(8471, process.argv[2]);
 `;
 
-it.each(["processes", "docker"])("are read from every life of a node: %s", async (place) => {
+/** Fails an assertion, and empties the file later, as the SDK of a second process does. */
+const ERASING = `
+const fs = require("node:fs");
+require("./assert.cjs").always(false, "it is kept");
+setTimeout(() => fs.writeFileSync(process.env.ANTITHESIS_SDK_LOCAL_OUTPUT, ""), 3000);
+require("node:http").createServer((_, response) => response.end(crypto.randomUUID())).listen(8471, process.argv[2]);
+`;
+
+async function run(place: string, server: string, flags: string) {
   const image = localImage();
   if (place === "docker" && (await find(await connect(), image.name)) === undefined)
     await image.make(await connect());
   const files = {
-    "server.cjs": SERVER,
+    "server.cjs": server,
     "assert.cjs": fs.readFileSync(fileURLToPath(new URL("../../dist/assert.cjs", import.meta.url)), "utf8"),
   };
   fs.writeFileSync(
@@ -43,10 +51,22 @@ it.each(["processes", "docker"])("are read from every life of a node: %s", async
       clients: { "unique-ids": ({ address }) => ({ generate: async () => (await fetch("http://" + address + ":8471")).text() }) },
     };`,
   );
-  const plan = `--place ${place} --nodes 1 -w unique-ids -f kill -d 3s --fault-interval 1s -v --store ${place}`;
+  const plan = `--place ${place} --nodes 1 -w unique-ids ${flags} -v --store ${place}`;
   const words = [program("src/cli/main"), "run", "--system", `./${place}.mjs`, ...plan.split(" ")];
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd: home, encoding: "utf8" });
   expect(status, stdout + stderr).toBe(1);
+  return stdout;
+}
+
+it.each(["processes", "docker"])("outlast a process that empties their file: %s", async (place) => {
+  const stdout = await run(place, ERASING, "-f none -d 6s --shrink-budget 0");
+  expect(stdout).toContain('always("it is kept") was false on n1');
+  expect(stdout).toContain("process of n1 emptied the file");
+});
+
+it.each(["processes", "docker"])("are read from every life of a node: %s", async (place) => {
+  const stdout = await run(place, SERVER, "-f kill -d 3s --fault-interval 1s");
+  expect(stdout).not.toContain("emptied the file");
   expect(stdout).toContain('always("it has a marker") was false on n1: {"pid":"1"}');
   const { reached } = JSON.parse(fs.readFileSync(join(home, place, "latest/result.json"), "utf8"));
   expect(reached["sometimes: it restarts"]).toBeGreaterThan(0);

@@ -87,12 +87,18 @@ export const ProgramFields = z.strictObject({
 export const IN_IMAGE: unique symbol = Symbol.for("faultline.inImage");
 export type ProgramInImage = Program & { readonly [IN_IMAGE]?: ImagePlace };
 
+/** Marks a built-in program that writes only in the directory that it creates, wherever the program works. */
+export const SPARES_PROJECT: unique symbol = Symbol.for("faultline.sparesProject");
+export type SparingProgram = Program & { readonly [SPARES_PROJECT]?: true };
+
 /** A `Program` whose `command` is among its `commands`. These are empty where an image's own command is meant. */
 export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command" | "prepare">> & {
   /** How many of the first commands of `init` are the program's `prepare`. */
   readonly prepared?: number;
   /** Its working directory, if that is not its own. */
   readonly project?: Project;
+  /** Set if it works in the real project, and is not known to leave the project's files alone. */
+  readonly mayChangeProject?: boolean;
   /** See `jobOf`. */
   readonly jobs?: { readonly [command: string]: Job };
   /** What its commands leave out, or do not see. */
@@ -184,6 +190,9 @@ export function launchOf(
     ...(ports.length > 0 && { ports }),
     init: [...prepare, ...init],
     ...(prepare.length > 0 && { prepared: prepare.length }),
+    ...(backend === "processes" &&
+      !others.createDirectory &&
+      !(program as SparingProgram)[SPARES_PROJECT] && { mayChangeProject: true }),
   };
   if (!rest.createDirectory && rest.init.length + Object.keys(rest.files).length > 0)
     throw new UsageError(`${what}: files and init need the node's directory; leave out createDirectory`);

@@ -2,7 +2,8 @@
 
 import type { ContainerSystem } from "../../cluster/docker/definition.ts";
 import { onPath } from "../../cluster/installation.ts";
-import type { NodeContext, Program } from "../../cluster/services/program.ts";
+import { SPARES_PROJECT, type SparingProgram } from "../../cluster/services/launch.ts";
+import type { NodeContext } from "../../cluster/services/program.ts";
 import type { Plan } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { ETCD_COMPACTION_SECONDS, lapseOptions } from "../../workloads/etcd/watch/lapse.ts";
@@ -53,7 +54,7 @@ function checkLapse(lapse: ReturnType<typeof lapseOptions>, { electionMs }: Etcd
     );
 }
 
-export function program(node: NodeContext<EtcdOptions>): Program {
+export function program(node: NodeContext<EtcdOptions>): SparingProgram {
   const { binary, image, flags } = node.options;
   const { imageVersion } = node;
   const expected = (): string | undefined =>
@@ -72,6 +73,7 @@ export function program(node: NodeContext<EtcdOptions>): Program {
       ...flags,
     ],
     createDirectory: false,
+    [SPARES_PROJECT]: true,
   };
 }
 

@@ -8,6 +8,7 @@ import type Docker from "dockerode";
 import { SDK_FILE, sdkEnvironment } from "../../../core/result/assertions/antithesis.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { noteSetting } from "../../../core/secrets/secrets.ts";
+import { AssertionFile } from "../../real/assertion-file.ts";
 import { withPreload } from "../../real/clock/preloaded.ts";
 import type { Launch } from "../../services/launch.ts";
 import { CLOCK_MOUNT } from "../clock/protocol.ts";
@@ -45,6 +46,8 @@ export interface Parts {
 
 /** Where a program writes its assertions: outside the volumes, so that no disk fault reaches them. */
 const OUTPUT = "/.faultline-assertions";
+/** The least pause between two reads of them. */
+const FOLLOW_MS = 250;
 
 /** Runs a container to its end, and gives whether it succeeded. */
 export type RunStep = (container: Docker.Container) => Promise<boolean>;
@@ -56,8 +59,9 @@ export class ServiceContainer {
   #mounted = false;
   #initialised = false;
   #owner: Owner = ROOT;
-  /** The file of assertions as it was read last, and what of it nobody has taken yet. */
-  #assertions = { read: "", pending: "" };
+  readonly #assertions = new AssertionFile(
+    async () => (this.#made && (await readText(this.#made.container, `${OUTPUT}/${SDK_FILE}`))) ?? "",
+  );
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -142,25 +146,23 @@ export class ServiceContainer {
     if (this.#made !== undefined) await copyOut(this.#made.container, this.parts.directory, target);
   }
 
-  /** What was written since the last call. */
-  async assertions(): Promise<string> {
-    await this.#readAssertions();
-    const { read, pending } = this.#assertions;
-    this.#assertions = { read, pending: "" };
-    return pending;
+  /** The daemon opens a container's volumes for each read, which would interfere with the faults of a disk. */
+  followAssertions(): void {
+    if (this.parts.disk === undefined) this.#assertions.follow(FOLLOW_MS);
   }
 
-  /** A program either appends to the file of its last life, or empties it. */
-  async #readAssertions(): Promise<void> {
-    if (this.#made === undefined) return;
-    const text = (await readText(this.#made.container, `${OUTPUT}/${SDK_FILE}`)) ?? "";
-    const { read, pending } = this.#assertions;
-    const fresh = text.startsWith(read) ? text.slice(read.length) : text;
-    this.#assertions = { read: text, pending: pending + fresh };
+  stopFollowingAssertions(): void {
+    this.#assertions.stopFollowing();
+  }
+
+  /** What was written since the last call. */
+  assertions(): Promise<string> {
+    this.#assertions.stopFollowing();
+    return this.#assertions.take();
   }
 
   async #discard(): Promise<void> {
-    await this.#readAssertions();
+    await this.#assertions.close();
     if (this.#made !== undefined) await unlessMissing(removeContainer(this.#made.container));
     this.#made = undefined;
     this.#outsideWrites = undefined;

@@ -25,6 +25,7 @@ import type { NodeContext, Peer, RealSystem } from "../../services/program.ts";
 import { type Service, serviceAt, servicesOf } from "../../services/services.ts";
 import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import { planOfNode } from "../../services/versions.ts";
+import { ERASURE } from "../assertion-file.ts";
 import { ProcessClocks } from "../clock/clocks.ts";
 import { lacksClocks } from "../clock/trial.ts";
 import type { Machines, Member, NodeClocks } from "../machines.ts";
@@ -77,6 +78,8 @@ export class Nodes implements ManagedNodes {
   /** Resolves with the first of them; `how` is its exit code or signal. */
   readonly firstEnd: Promise<{ readonly node: NodeId; readonly how: number | string }>;
   readonly assertions = new AssertionLog();
+  /** The nodes on which one process has erased the assertions of another. */
+  readonly erasedAssertions = new Set<NodeId>();
   /** Nodes that no fault may touch: those that have to recover. */
   readonly core = new Set<NodeId>();
   /** Whether the packet relay could not keep up with a limit of the bandwidth. */
@@ -212,7 +215,9 @@ export class Nodes implements ManagedNodes {
   }
 
   async collectAssertions(node: NodeId): Promise<void> {
-    readAssertions(this.assertions, node, undefined, (await this.get(node).member.assertions?.()) ?? "");
+    const text = (await this.get(node).member.assertions?.()) ?? "";
+    if (text.includes(ERASURE)) this.erasedAssertions.add(node);
+    readAssertions(this.assertions, node, undefined, text);
   }
 
   resume(node: NodeId): Promise<Json> {
