@@ -13,10 +13,11 @@ async function unserved(
   status: number,
   store?: { followersRefuse: boolean },
   hanging: string[] = [],
+  hasFault = true,
 ) {
-  const error = `GET /a: ${status} (declared)`.replace("500 (declared)", "500");
+  const error = status ? `GET /a: ${status} (declared)`.replace("500 (declared)", "500") : "timed out";
   const events = [
-    ...["invoke", "ok"].map((type) => ({ process: NEMESIS, type, f: "start-restart" })),
+    ...(hasFault ? ["invoke", "ok"] : []).map((type) => ({ process: NEMESIS, type, f: "start-restart" })),
     ...rounds.flatMap((serving) =>
       NODES.flatMap((node) => [
         { process: 0, type: "invoke", f: "read", node },
@@ -70,4 +71,13 @@ it.each([
   ["a follower responds to nothing", ["n2 read", "n2 write", "n3 write"], ["n2", "n2"]],
 ])("blames only hung nodes if %s", async (_name, hanging, blamed) => {
   expect(await unserved(["n1", "n2", "n1"], 503, STORE, hanging)).toEqual(blamed);
+});
+
+it.each([
+  ["have held every request without any fault", 0, false, []],
+  ["have held every request only since a fault", 0, true, ["n2", "n3", "n2", "n3"]],
+  ["used to refuse", 503, false, ["n2", "n3", "n2", "n3"]],
+])("tells a habit from a hang if silent followers %s", async (_name, status, hasFault, blamed) => {
+  const hanging = ["n2 read", "n2 write", "n3 read", "n3 write"];
+  expect((await unserved(["n1", "n1"], status, STORE, hanging, hasFault)).sort()).toEqual(blamed.sort());
 });

@@ -157,7 +157,7 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   // A leader that was replaced may have served beside its successor.
   const mayFollow = store && succeeded === 0 && serving === 1 && together() <= Math.min(2, nodes.length - 1);
   if (mayFollow && isResponse(failure)) return undefined;
-  if (mayFollow && followersHold(pair, all)) return unserved(false);
+  if (mayFollow && followersHold(pair, all, history)) return unserved(false);
   if (isMalfunction(error.kind)) {
     const slow = successes.filter(({ invokeTime, completeTime }) => completeTime - invokeTime > timeout / 4);
     const mayBeSlow = error.kind === "timeout" && 2 * slow.length > successes.length;
@@ -186,15 +186,23 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   return refusing.every((other) => refusesSinceFault(other, history)) ? unserved(false) : undefined;
 }
 
-/** Whether all followers keep the operation waiting alike, while the pair's node responds to another operation. */
-function followersHold({ probe, node }: Pair, all: readonly Pair[]): boolean {
+/**
+ * Whether all followers keep the operation waiting alike, and are not simply hung: the pair's node responds to another
+ * operation, or followers have done nothing else since before the first fault.
+ */
+function followersHold({ probe, node }: Pair, all: readonly Pair[], history: History): boolean {
   const responds = ({ succeeded, failure }: Pair): boolean =>
     succeeded > 0 || (failure !== undefined && isResponse(failure));
   const holds = ({ failure }: Pair): boolean =>
     failure !== undefined && classify(failure, probe.isRead).kind === "timeout";
+  const failed = history.client.filter(({ type }) => type !== "ok");
+  const firstFault = faultStarts(history)[0]?.index ?? Infinity;
+  const isHabit =
+    failed.some((each) => each.invokeIndex < firstFault && classify(each, true).kind === "timeout") &&
+    !failed.some(isResponse);
   return (
     all.filter((each) => each.probe === probe && each.succeeded === 0).every(holds) &&
-    all.some((each) => each.node === node && responds(each))
+    (isHabit || all.some((each) => each.node === node && responds(each)))
   );
 }
 
