@@ -53,7 +53,9 @@ async function responseTo(
   const visited = [context.node];
   for (let url = new URL(`${origin}${endpoint?.path ?? ""}${path}`); ; ) {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      (url.protocol === "https:" ? getSecurely : get)(url, options, resolve).on("error", reject);
+      const request = (url.protocol === "https:" ? getSecurely : get)(url, options, resolve);
+      // Node stops listening to the socket at the end of a response, and an abort just before that end still fails the socket.
+      request.on("error", reject).on("socket", (socket) => socket.on("error", reject));
     });
     const head = { status: response.statusCode ?? 0, headers: { location: response.headers.location } };
     const next = endpoint === undefined ? redirectOf(head, {}, context, visited) : undefined;
