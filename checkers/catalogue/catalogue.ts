@@ -478,7 +478,13 @@ const entries: readonly Specification[] = [
     summary: "a value that only grows, with inc, read and read-at, all of which give [timestamp, value]",
     calls: calls.growingValue,
     fits: calling("inc"),
-    checker: () => untyped(monotonic({ linearizable: true })),
+    checker: () =>
+      untyped(
+        omitting(monotonic({ linearizable: true }), {
+          what: "values that no increments make",
+          why: "the model monotonic does not know the initial value",
+        }),
+      ),
   },
   {
     name: "sequential",

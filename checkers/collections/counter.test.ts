@@ -76,6 +76,17 @@ describe("counter checker", () => {
     expect(verdict.validity).toBe("valid");
   });
 
+  it.each([100_000, 12.5])(
+    "says that it has checked only the bounds beside an unknown add of %d",
+    (amount) => {
+      const unknown = `1 invoke add ${amount}\n1 info add ${amount} ! timeout`;
+      expect(check(`0 invoke add 10\n0 ok add\n${unknown}\n2 invoke read\n2 ok read 12`)).toMatchObject({
+        validity: "valid",
+        notCompared: [{ what: "the exact values of some reads" }],
+      });
+    },
+  );
+
   const back = (amount: number): string => `
       0 invoke add 2
       0 ok     add
@@ -196,6 +207,7 @@ describe("counter checker where reads may lag behind", () => {
   it("asks for every add in the last reads, and in no others", () => {
     expect(last(5)).toMatchObject({ validity: "valid", checked: 1 });
     expect(last(3)).toMatchObject({ validity: "valid", checked: 1 });
+    expect(found(last(4))).toEqual([["impossible sum", [8, 9]]]);
     expect(found(last(2))).toEqual([["value below the bounds", [8, 9]]]);
     expect(found(last(6))).toEqual([["value above the bounds", [8, 9]]]);
   });

@@ -4,12 +4,14 @@
  *
  * An add acknowledged before the read began must be in it; one that failed, or began after the read had ended, must
  * not; every other may be. That gives an interval for each read, in O(n log n) for all. After Jepsen's counter
- * (jepsen/src/jepsen/checker.clj), with amounts of either sign. From one read to a later read, a linearizable
- * counter also moves no further in either direction than the adds that may lie between the two reads allow.
+ * (jepsen/src/jepsen/checker.clj), with amounts of either sign. A read must also be a sum of the adds, which Jepsen's
+ * checker does not demand. From one read to a later read, a linearizable counter also moves no further in either
+ * direction than the adds that may lie between the two reads allow.
  */
 
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
+import type { Omission } from "../../core/scope.ts";
 import type { Replicas } from "../convergence/replicas.ts";
 import { Findings, who } from "../findings.ts";
 import { omitting } from "../omitting.ts";
@@ -32,12 +34,14 @@ export interface CounterCheckerOptions {
   readonly regular?: boolean;
   /** If reads may lag, these say by when they must have caught up. Without them, the last reads must. */
   readonly replicas?: Replicas<CounterSignature>;
-  /**
-   * If true, every read must also be a sum of adds, even a read that may lag. Jepsen's checker does not demand that.
-   * `replicas` implies it for the last reads.
-   */
+  /** If true, even a read that may lag must be a sum of adds. Every other read always must. */
   readonly isExact?: boolean;
 }
+
+const ONLY_BOUNDS: Omission = {
+  what: "the exact values of some reads",
+  why: "the amounts are fractions or allow too many sums, so only the bounds of those reads were checked",
+};
 
 export function counterChecker({
   linearizable,
@@ -55,10 +59,10 @@ export function counterChecker({
       const { due: reads, early } = isFresh
         ? { due: history.byFunction("read").filter((read) => read.type === "ok"), early: [] }
         : lastReads(history, replicas);
-      let widest = 0;
+      let [widest, undecided] = [0, 0];
       const checkValues = (some: readonly Read[], found: Findings): void => {
         widest = Math.max(widest, checkBounds(adds, some, found));
-        if ((isExact || replicas !== undefined) && found.none) checkSums(adds, some, found);
+        if (found.none) undecided += checkSums(adds, some, found);
       };
       checkValues(reads, findings);
       const lag = doubtOfEarly(history, replicas, (found) => checkValues(early, found));
@@ -71,16 +75,22 @@ export function counterChecker({
       for (const direction of linearizable ? ([1, -1] as const) : [])
         if (adds.some((add) => add.input * direction > 0)) checkDirection(adds, reads, direction, findings);
       const succeeded = adds.filter((add) => add.type === "ok").length;
-      return findings.verdict("counter", reads.length + early.length, isFresh ? "reads" : "last reads", {
-        doubt: succeeded === 0 ? "no add succeeded, so no read could miss one" : lag.doubt,
-        reads,
-        evidence: {
-          adds: succeeded,
-          unknown: adds.length - succeeded,
-          widestInterval: widest,
-          ...lag.evidence,
+      const verdict = findings.verdict(
+        "counter",
+        reads.length + early.length,
+        isFresh ? "reads" : "last reads",
+        {
+          doubt: succeeded === 0 ? "no add succeeded, so no read could miss one" : lag.doubt,
+          reads,
+          evidence: {
+            adds: succeeded,
+            unknown: adds.length - succeeded,
+            widestInterval: widest,
+            ...lag.evidence,
+          },
         },
-      });
+      );
+      return undecided === 0 ? verdict : { ...verdict, notCompared: [ONLY_BOUNDS] };
     },
   };
   if (isFresh || isExact) return checker;
@@ -178,11 +188,16 @@ function isAmong({ least, width, bits }: Sums, sum: number): boolean {
   return width > WIDEST_SUMS || (Number.isInteger(sum) && ((bits >> BigInt(sum - least)) & 1n) === 1n);
 }
 
-/** A read within its bounds is the sum of the adds that were acknowledged before it, and of some of the others. */
-function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findings): void {
+/**
+ * A read within its bounds is the sum of the adds that were acknowledged before it, and of some of the others. Returns the
+ * number of reads for which that was not decided.
+ */
+function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findings): number {
+  // A sum of fractions depends on the order in which they were rounded.
+  if (!adds.every(({ input }) => Number.isInteger(input))) return reads.length;
   let unknown: Sums = { least: 0, width: 0, bits: 1n };
   let running: Add[] = [];
-  let [certain, next] = [0, 0];
+  let [certain, next, undecided] = [0, 0, 0];
   for (const read of reads) {
     for (let add = adds[next]; add && add.invokeIndex < read.invokeIndex; add = adds[++next])
       if (add.type === "ok") running.push(add);
@@ -193,6 +208,7 @@ function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findi
     let sums = running.reduce(withOptional, unknown);
     for (let i = next; (adds[i]?.invokeIndex ?? Infinity) < read.completeIndex; i++)
       sums = withOptional(sums, adds[i] as Add);
+    if (sums.width > WIDEST_SUMS) undecided++;
     if (isAmong(sums, read.output - certain)) continue;
     findings.add(
       "impossible sum",
@@ -203,6 +219,7 @@ function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findi
       { value: read.output },
     );
   }
+  return undecided;
 }
 
 /** A read that lags may lack any add, but is still the sum of some of the adds that began before it ended. */

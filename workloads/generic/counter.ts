@@ -42,14 +42,14 @@ export const genericCounter: WorkloadFactory<SystemConnection<CounterClient>> = 
   swarm: { options: { reads: [0.2, 0.4, 0.7] } },
   create(run) {
     const options = parseOptions("counter", Options, run.options);
-    const regular = counterChecker({ linearizable: false, regular: true, isExact: true });
+    const regular = counterChecker({ linearizable: false, regular: true });
     const { final, ...load } = counterWorkload(options);
     const replicas = new Replicas<CounterSignature>(wholeLedger("value"), patienceOf(run, options.settleMs));
     const lagging = counterChecker({ linearizable: false, replicas, isExact: true });
     const level = {
       linearizable: {
         final,
-        checkers: [advisingRegular(counterChecker({ linearizable: true, isExact: true }), regular)],
+        checkers: [advisingRegular(counterChecker({ linearizable: true }), regular)],
       },
       regular: { final, checkers: [regular] },
       eventual: {
@@ -84,7 +84,7 @@ export function counterWorkload({ reads, most, negative }: Load): ClientWorkload
       { f: "add", isRead: false, isUnconditional: true, draw: () => ({ value: 1 }) },
       { f: "read", isRead: true },
     ],
-    checkers: [counterChecker({ linearizable: true, isExact: true })],
+    checkers: [counterChecker({ linearizable: true })],
     setup: (client) => client.setup?.(),
     handlers: (connection) => ({
       add: (amount) => connection.write((client) => completed(client.add(amount))),

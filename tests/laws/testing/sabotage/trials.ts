@@ -1,4 +1,6 @@
 /** Corrupts the passing histories of a subject, and compares the checkers' verdicts with the oracle's. */
+import { specifications } from "../../../../checkers/catalogue/catalogue.ts";
+import { guess, mismatch } from "../../../../checkers/catalogue/recognition.ts";
 import { OPEN_CYCLES } from "../../../../checkers/transactions/open-orders.ts";
 import { Budget, type Checker, type Verdict } from "../../../../core/checker.ts";
 import { History } from "../../../../core/history/history.ts";
@@ -29,14 +31,14 @@ export interface Trial {
 }
 
 /** A short run. Every other seed has faults, and its short timeout leaves some outcomes unknown. */
-function planOf({ workload, client, options = {}, plan }: Subject, seed: number): PlanInput {
+export function planOf({ workload, client, options = {}, plan }: Subject, seed: number): PlanInput {
   const faults = seed % 2 === 0 ? { faults: ["kill", "pause"], faultInterval: 0.3 } : { faults: [] };
   const load = { nodes: 3, concurrency: 3, duration: 1, rate: 20, timeout: 0.5 };
   return { workload, client, workloadOptions: options, seed, ...load, ...faults, ...plan };
 }
 
 /** A short run may have too few successes for a verdict, so further seeds are tried. */
-async function passingRun(
+export async function passingRun(
   subject: Subject,
   seed: number,
   attempts = 10,
@@ -62,7 +64,9 @@ export async function trialsOf(subject: Subject, seed: number, count: number): P
   const checkers = checkersOfPlan(plan).workload;
   const random = seededRandom(seed).fork("sabotage");
   const trial = (corruption: string, history: History): Trial => {
-    const [outcome, verdicts] = compared(history, plan, checkers, oracle);
+    const [own, ofRun] = compared(history, plan, checkers, oracle);
+    const lenient = own === "convicted" ? passOfModel(subject, history, plan, checkers) : undefined;
+    const [outcome, verdicts] = lenient ? ["survived" as const, [...ofRun, lenient]] : [own, ofRun];
     const found = {
       corruption,
       outcome,
@@ -102,6 +106,29 @@ export async function trialsOf(subject: Subject, seed: number, count: number): P
     target = { history: next, parts: partsOf(next), random };
   }
   return trials;
+}
+
+/** The pass that a model of `check` gives to a history which the same checker convicts in a run. */
+function passOfModel(
+  { workload, options = {} }: Subject,
+  history: History,
+  plan: Plan,
+  checkers: readonly Checker[],
+): Verdict | undefined {
+  const named = specifications.find(({ name }) => name === workload);
+  const model = named && mismatch(named, history) === undefined ? named : guess(history);
+  // A model has the default slack, since it knows no plan.
+  if (model === undefined || "expirySlackMs" in options || "clockSlackMs" in options) return undefined;
+  const check = (checker: Checker): Verdict[] => [...checkAll([checker], history, new Budget(plan.budget))];
+  const [verdict] = check(model.checker({ init: null, nilIsUnknown: false }));
+  if (verdict?.validity !== "valid") return undefined;
+  const inRun = checkers.filter(({ name }) => name === verdict.checker).flatMap(check);
+  const isConvicted = inRun.some(
+    ({ validity, notCompared = [] }) =>
+      // A model may check less than a run if it says so.
+      validity === "invalid" && notCompared.length >= (verdict.notCompared?.length ?? 0),
+  );
+  return isConvicted ? { ...verdict, checker: `the model ${model.name}` } : undefined;
 }
 
 function compared(
