@@ -3,7 +3,7 @@
  * the response that began the tenure to the granted ttl after the last successful renewal was sent: a lease that could
  * be renewed had been alive all along. Times are those of the tester.
  */
-import type { Facts } from "../../core/checker.ts";
+import type { Excused, Facts } from "../../core/checker.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
 import type { Interval } from "../precedence.ts";
 
@@ -111,6 +111,23 @@ export function cannotHavePreceded({
 /** Whether the lease was sure to live when the response that began the tenure arrived. */
 export function isCertain({ begun, guaranteedUntil }: Tenure): boolean {
   return guaranteedUntil > begun.completeTime;
+}
+
+/** The excuse of all holds of a lock if none has met one of the `requests` for that lock. No two holds could overlap then. */
+export function withoutRivals(holds: readonly Tenure[], requests: readonly Interval[]): Excused | undefined {
+  const hasRival = ({ begun, endAsked }: Tenure): boolean =>
+    requests.some(
+      ({ invokeIndex, completeIndex }) =>
+        invokeIndex !== begun.invokeIndex && invokeIndex < endAsked && completeIndex > begun.invokeIndex,
+    );
+  if (holds.length === 0 || holds.some(hasRival)) return undefined;
+  return {
+    guarantee: "mutual exclusion",
+    unit: "holds of the lock",
+    checked: 0,
+    causes: { "no other client requested the lock meanwhile": holds.length },
+    remedy: "Let a second client request the lock during a hold.",
+  };
 }
 
 /** When each term was first heard of; it began no later. */

@@ -191,9 +191,22 @@ describe("lease checker", () => {
       1ms 0 invoke grant {"ttl":2,"lease":"7"}
       2ms 0 ok     grant {"lease":"7","ttl":2}
       9s  0 invoke grant {"ttl":2,"lease":"${second}"}
-      10s 0 ok     grant {"lease":"${second}","ttl":2}`;
+      10s 0 ok     grant {"lease":"${second}","ttl":2}
+      10s 0 invoke inspect {"lease":"${second}"}
+      10s 0 ok     inspect {"ttl":2,"keys":[]}`;
     expect(check(granted("7")).validity).toBe("unknown");
     expect(check(granted("8")).validity).toBe("valid");
+  });
+
+  it("does not know if a call names a lease that nobody has granted", () => {
+    const verdict = check(`
+      0s 0 invoke grant {"ttl":2}
+      0s 0 ok     grant {"lease":"8","ttl":2}
+      0s 0 invoke inspect {"lease":"8"}
+      0s 0 ok     inspect {"ttl":2,"keys":[]}
+      1s 0 invoke inspect {"lease":"7"}
+      1s 0 ok     inspect {"ttl":-1,"keys":[]}`);
+    expect(verdict).toMatchObject({ validity: "unknown", reason: expect.stringContaining("lease 7") });
   });
 
   it("does not know without a lease", () => {

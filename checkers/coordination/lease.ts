@@ -130,10 +130,41 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
         for (const read of history.byFunction("read"))
           if (read.type === "ok")
             for (const put of shown.get(read)?.impossible ?? []) reportOrigin(put, read, findings);
-      const verdict = findings.verdict("lease", leases.size, "leases", { evidence });
+      const observed = observedIn(history, leases);
+      const doubt =
+        ungrantedIn(history, leases) ?? (leases.size > 0 && observed === 0 ? UNOBSERVED : undefined);
+      const found = findings.verdict("lease", observed, "leases", { doubt, evidence });
+      const verdict =
+        found.validity === "unknown" && doubt !== undefined ? { ...found, reason: doubt } : found;
       return expiry.addedTo(verdict, "the minimum lifetime of leases");
     },
   };
+}
+
+const UNOBSERVED =
+  "no client observed a lease after its grant; add an inspect, a keepalive or a put if the plan has a script, and otherwise raise --duration";
+
+/** Counts the leases of which a response has said whether they live. A grant alone cannot show a wrong lifetime. */
+function observedIn({ client }: History<LeaseSignature>, leases: ReadonlyMap<string, Lease>): number {
+  const asked = new Set<string>();
+  for (const each of client)
+    if (each.type === "ok" && (each.f === "inspect" || each.f === "keepalive")) asked.add(each.input.lease);
+  return [...leases.values()].filter(({ id, present, absent }) => asked.has(id) || present || absent).length;
+}
+
+/** No rule applies to a call for a lease that nobody has granted, so a script with such a call tests less than it says. */
+function ungrantedIn(
+  history: History<LeaseSignature>,
+  leases: ReadonlyMap<string, Lease>,
+): string | undefined {
+  const requested = new Set(history.byFunction("grant").map(({ input }) => input.lease));
+  for (const each of history.client) {
+    if (each.f === "grant" || each.f === "read") continue;
+    const id = each.input.lease;
+    if (!leases.has(id) && !requested.has(id))
+      return `the call ${each.f} names lease ${id}, which no grant has requested or returned; in a script, add lease: "${id}" to the value of the grant`;
+  }
+  return undefined;
 }
 
 function stampsOf({ client }: History<LeaseSignature>): Stamp[] {

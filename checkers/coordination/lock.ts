@@ -129,7 +129,7 @@ function hadRival({ begun, guaranteedUntil, endAsked }: Hold, history: History<H
   return history.client.some(
     (each) =>
       each.invokeIndex > begun.completeIndex &&
-      ((isRefusal(each) && each.completeTime < guaranteedUntil && each.invokeIndex < endAsked) ||
+      ((isRefusal(each) && each.completeTime < guaranteedUntil && each.completeIndex < endAsked) ||
         (["try", "acquire"].includes(each.f) &&
           each.process !== begun.process &&
           each.invokeIndex < endOfScript)),

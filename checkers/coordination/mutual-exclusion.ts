@@ -30,6 +30,7 @@ import {
   seconds,
   simultaneous,
   type Tenure,
+  withoutRivals,
 } from "./lease-lifetime.ts";
 import { checkOverdueHolders } from "./overdue-holders.ts";
 import { checkSuccession, checkTokens, FENCES } from "./tokens.ts";
@@ -100,7 +101,7 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
       const expiry = checkOverdueHolders(history, options.expirySlack ?? EXPIRY_SLACK, findings);
       const verdict = findings.verdict("mutual-exclusion", holds.length, "holds of the lock", {
         excused: [
-          {
+          withoutRivals(holds, history.byFunction("acquire")) ?? {
             guarantee: "mutual exclusion",
             unit: "holds of the lock",
             checked: holds.length - late,

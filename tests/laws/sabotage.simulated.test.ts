@@ -1,6 +1,8 @@
 /**
  * Law: a corrupted history is convicted, unless the guarantee allows the corruption. The corruptions know no checker,
  * and an oracle that follows the manual says what is allowed. An unknown verdict is neither a pass nor a conviction.
+ * The models of `check` must convict what the same checker convicts in a run. A script's verdict lists a guarantee of
+ * leases or locks only if some corruption of the script's history would have broken that guarantee.
  *
  * With SABOTAGE_TABLE=FILE, the test writes to FILE how the corruptions have ended for each checker. SABOTAGE_SEED sets
  * the first seed, and SABOTAGE_RUNS the number of runs of each workload.
@@ -9,6 +11,7 @@ import { writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import { builtins, clientOf } from "../../src/registry.ts";
 import { cases } from "./testing/cases.ts";
+import { emptyPassesOf } from "./testing/sabotage/scripts.ts";
 import { nameOf } from "./testing/sabotage/subject.ts";
 import { SUBJECTS } from "./testing/sabotage/subjects.ts";
 import { tablesOf } from "./testing/sabotage/table.ts";
@@ -41,6 +44,14 @@ for (const subject of SUBJECTS.filter(({ isRare }) => !isRare || cases({ quick: 
     expect(count("convicted"), "convictions").toBeGreaterThan(0);
     expect(count("unknown"), "unknown verdicts").toBeLessThan(trials.length / 2);
   });
+
+const variants = new Map(SUBJECTS.toReversed().map((each) => [`${each.workload}/${each.client}`, each]));
+
+for (const [name, subject] of variants)
+  if (["lease", "lock"].includes(subject.workload))
+    it(`passes no script of ${name} that could not have failed`, async () => {
+      expect(await emptyPassesOf(subject, Number(SABOTAGE_SEED))).toEqual([]);
+    });
 
 afterAll(() => {
   if (SABOTAGE_TABLE) writeFileSync(SABOTAGE_TABLE, tablesOf(trialsBySubject));
