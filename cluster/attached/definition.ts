@@ -34,7 +34,7 @@ export interface KubernetesAttachment {
   readonly namespace?: string | undefined;
   /** By default, kubectl's current context. */
   readonly context?: string | undefined;
-  /** The container that runs the store. By default, it is the only container, or the one that declares `port`. */
+  /** The container that runs the store. It is required if a pod has several containers. */
   readonly container?: string | undefined;
   /**
    * Lets Faultline run its agent beside the pods, which is as powerful as root on their machines. Without the agent, pods

@@ -40,10 +40,14 @@ function actionsOf(name: string): readonly string[] {
 }
 
 /** Why a fault of pods cannot hit this StatefulSet, if it cannot. */
-export function obstacleTo(name: string, { agent, hasHostNetwork }: StatefulSet): string | undefined {
+export function obstacleTo(
+  name: string,
+  { agent, hasHostNetwork, pendingUpdate }: StatefulSet,
+): string | undefined {
   const actions = actionsOf(name);
   if (agent === undefined && actions.some((action) => action !== "stop"))
     return "it needs the agent; add agent: { image } to the setting kubernetes (see docs/guides/kubernetes.md)";
+  if (actions.includes("kill") || actions.includes("stop")) return pendingUpdate;
   return hasHostNetwork && actions.includes("partition")
     ? "the pods have hostNetwork, so a partition would cut off their whole machines"
     : undefined;

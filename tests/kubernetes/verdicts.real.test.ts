@@ -7,6 +7,7 @@ import { parseAllDocuments } from "yaml";
 import { install } from "../compatibility/testing/installation.ts";
 import { bootKubernetes, type Kubernetes, lacksKubernetes } from "./testing/cluster.ts";
 import { manifest } from "./testing/manifests.ts";
+import { PATIENCE } from "./testing/witnessed-store.ts";
 
 const OWN_CLIENT = `
 import { defineSystem } from "faultline";
@@ -34,6 +35,10 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
     install(home, []);
     const kubernetes = { statefulSet: "store", port: 2379, agent: { image: "localhost/faultline-agent:1" } };
     writeFileSync(join(home, "store.json"), JSON.stringify({ kubernetes }));
+    writeFileSync(
+      join(home, "named.json"),
+      JSON.stringify({ kubernetes: { ...kubernetes, container: "etcd" } }),
+    );
     cluster = await bootKubernetes();
     await cluster.apply(
       readFileSync(new URL("../../examples/kubernetes/rbac.yaml", import.meta.url), "utf8"),
@@ -56,9 +61,31 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
     await cluster.ready("store");
   }
 
+  /** Deploys an etcd, after `change` has changed the spec of its pods. */
+  async function deployChanged(change, variant = {}) {
+    const objects = parseAllDocuments(manifest("etcd", { name: "store", ...variant })).map((each) =>
+      each.toJS(),
+    );
+    change(objects[1].spec.template.spec);
+    for (const object of objects) await cluster.apply(JSON.stringify(object));
+    await cluster.ready("store");
+  }
+
+  const script = (name, code) => ({
+    name,
+    image: "localhost/faultline-agent:1",
+    command: ["node", "-e", code],
+  });
+  const podsHave = (path) => cluster.kubectl("get", "pods", `--output=jsonpath={.items[*].${path}}`);
+  const patch = (spec) => cluster.kubectl("patch", "statefulset/store", "--patch", JSON.stringify({ spec }));
+  const staged = (value) => ({
+    template: { spec: { containers: [{ name: "etcd", env: [{ name: "STAGED", value }] }] } },
+  });
+
   async function expectRun(line: string, status: number, pattern: RegExp) {
     const main = join(home, "node_modules/faultline/dist/src/cli/main.js");
-    const ended = await cluster.run([process.execPath, main, ...line.split(" "), "--yes"], { cwd: home });
+    const consent = line.startsWith("doctor") ? [] : ["--yes"];
+    const ended = await cluster.run([process.execPath, main, ...line.split(" "), ...consent], { cwd: home });
     const text = ended.stderr + ended.stdout;
     expect.soft(ended.status, text).toBe(status);
     expect.soft(text).toMatch(pattern);
@@ -107,16 +134,13 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
   });
 
   it("with a sidecar that ignores SIGTERM is back when its kill counts as healed", async () => {
-    const command = ["node", "-e", "process.on('SIGTERM', () => {}); setInterval(() => {}, 1e3)"];
-    const [service, set] = parseAllDocuments(manifest("etcd", { name: "store" })).map((each) => each.toJS());
-    const { spec } = set.spec.template;
-    spec.terminationGracePeriodSeconds = 300;
-    spec.containers.push({ name: "sidecar", image: "localhost/faultline-agent:1", command });
-    for (const object of [service, set]) await cluster.apply(JSON.stringify(object));
-    await cluster.ready("store");
+    await deployChanged((spec) => {
+      spec.terminationGracePeriodSeconds = 300;
+      spec.containers.push(script("sidecar", "process.on('SIGTERM', () => {}); setInterval(() => {}, 1e3)"));
+    });
     const faultSchedule = [{ at: 2, fault: "kill", target: "all", duration: 1 }];
     writeFileSync(join(home, "plan.json"), JSON.stringify({ rate: 20, duration: 25, faultSchedule }));
-    await expectRun("run --system etcd --attach store.json --plan plan.json", 0, /VALID/);
+    await expectRun("run --system etcd --attach named.json --plan plan.json", 0, /VALID/);
 
     const lines = (file) =>
       readFileSync(join(home, "store/latest", file), "utf8")
@@ -137,7 +161,90 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
       expect(healed).toBeGreaterThanOrEqual(time);
     }
 
-    await expectRun("repro split-brain --system etcd --attach store.json", 0, /made for 4 nodes.*VALID/s);
+    await expectRun("repro split-brain --system etcd --attach named.json", 0, /made for 4 nodes.*VALID/s);
+  });
+
+  it("with a pending update keeps its pods, and is unknown if a held pod is updated", async () => {
+    await deploy("etcd", { replicas: 1 });
+    const uids = await podsHave("metadata.uid");
+    const run = "run --system etcd --attach store.json --rate 10";
+    await patch({ updateStrategy: { rollingUpdate: { partition: 1 } }, ...staged("1") });
+    await expectRun(`${run} --faults stop`, 254, /pending\s+update/);
+    await patch({ updateStrategy: { type: "OnDelete", rollingUpdate: null } });
+    await expectRun(`${run} --faults kill`, 254, /pending\s+update/);
+    await expectRun("doctor --system etcd --attach store.json", 0, /kill, stop.*pending\s+update/s);
+    await expectRun(`${run} --duration 10s --fault-interval 2s --seed 1`, 0, /kills\s+and\s+stops/);
+    expect(await podsHave("metadata.uid")).toBe(uids);
+
+    await cluster.kubectl("delete", "pod/store-0");
+    await expect.poll(() => podsHave("status.phase"), PATIENCE).toBe("Running");
+    const kill = { fault: "kill", target: "n1" };
+    const faultSchedule = [{ ...kill, at: 1, duration: 8 }];
+    writeFileSync(join(home, "plan.json"), JSON.stringify({ duration: 10, faultSchedule }));
+    const held = expectRun(`${run} --plan plan.json`, 2, /returned\s+with\s+another\s+revision/);
+    await expect.poll(() => podsHave("metadata.deletionTimestamp"), PATIENCE).not.toBe("");
+    await patch(staged("2"));
+    await held;
+
+    const updated = await podsHave("metadata.uid");
+    const late = [{ ...kill, at: 12, duration: 1 }];
+    writeFileSync(join(home, "plan.json"), JSON.stringify({ duration: 14, faultSchedule: late }));
+    const jobs = () => cluster.kubectl("get", "jobs", "--namespace=faultline", "--output=name");
+    await expect.poll(jobs, PATIENCE).toBe("");
+    const spared = expectRun(`${run} --plan plan.json`, 2, /pending\s+update/);
+    await expect.poll(jobs, PATIENCE).not.toBe("");
+    await patch(staged("3"));
+    await spared;
+    expect(await podsHave("metadata.uid")).toBe(updated);
+  });
+
+  it("with sidecars needs the store's name, and reports those that end or do not start", async () => {
+    const proxy = `const net = require("net");
+      net.createServer((a) => require("stream").pipeline(a, net.connect(2379), a, () => {})).listen(8379)`;
+    await cluster.kubectl("create", "configmap", "proxy");
+    await deployChanged(
+      (spec) => {
+        spec.initContainers = [script("prepare", "")];
+        spec.containers.push(
+          {
+            ...script("proxy", proxy),
+            ports: [{ containerPort: 8379 }],
+            envFrom: [{ configMapRef: { name: "proxy" } }],
+          },
+          script("exporter", "require('net').createServer(() => process.exit(3)).listen(9100)"),
+        );
+      },
+      { replicas: 1 },
+    );
+    const run = "run --system etcd --attach proxy.json --rate 10 --plan plan.json";
+    const kubernetes = { statefulSet: "store", port: 8379, agent: { image: "localhost/faultline-agent:1" } };
+    const faultSchedule = [{ at: 1, fault: "kill", target: "n1", duration: 1 }];
+    writeFileSync(join(home, "plan.json"), JSON.stringify({ duration: 20, faultSchedule }));
+    writeFileSync(join(home, "proxy.json"), JSON.stringify({ kubernetes }));
+    await expectRun(run, 254, /containers etcd, proxy, exporter.*kubernetes\.container/s);
+
+    const named = { kubernetes: { ...kubernetes, container: "etcd" } };
+    writeFileSync(join(home, "proxy.json"), JSON.stringify(named));
+    const uid = await podsHave("metadata.uid");
+    const reported = expectRun(
+      run,
+      0,
+      /^(?!.*container\s+(prepare|proxy)).*container\s+exporter\s+of\s+pod\s+store-0/s,
+    );
+    await expect.poll(() => podsHave("metadata.uid"), PATIENCE).not.toMatch(new RegExp(`^(${uid})?$`));
+    const connect = async () => {
+      const code = `require("net").connect(9100, "${await podsHave("status.podIP")}")`;
+      return (await cluster.run([process.execPath, "-e", code])).status;
+    };
+    await expect.poll(() => podsHave("status.phase"), PATIENCE).toBe("Running");
+    await expect.poll(connect, PATIENCE).toBe(0);
+    await reported;
+
+    await expect.poll(() => podsHave("status.containerStatuses[*].ready"), PATIENCE).toBe("true true true");
+    await cluster.kubectl("delete", "configmap", "proxy");
+    writeFileSync(join(home, "plan.json"), JSON.stringify({ duration: 3, faultSchedule }));
+    writeFileSync(join(home, "proxy.json"), JSON.stringify({ ...named, patience: 25 }));
+    await expectRun(run, 2, /not\s+started\s+container\s+proxy/);
   });
 
   it("with a planted bug fails the scenario split-brain", async () => {

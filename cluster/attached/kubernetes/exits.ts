@@ -35,6 +35,8 @@ const OF_THE_RUNTIME = ["StartError", "ContainerCannotRun", "ContainerStatusUnkn
 const QUOTED = 300;
 
 export class Exits {
+  /** The ends of other containers than the store's, in words. They are no ends of a node. */
+  readonly ofSidecars = new Set<string>();
   readonly #witnesses: Witnesses;
   readonly #seen: Seen[] = [];
   /** The containers and pods whose ends have been noted. */
@@ -48,7 +50,8 @@ export class Exits {
   constructor(witnesses: Witnesses) {
     this.#witnesses = witnesses;
     const { set, pods } = witnesses;
-    for (const name of set.pods) this.#noted.add(pods.get(name)?.exit?.containerID ?? "");
+    for (const pod of set.pods.map((name) => pods.get(name) as Pod))
+      for (const { exit } of [pod, ...pod.otherExits]) this.#noted.add(exit?.containerID ?? "");
     pods.subscribe((pod) => this.#look(pod));
   }
 
@@ -99,26 +102,41 @@ export class Exits {
       const note = (cause: Pick<NodeEnd, "kind" | "reason">): unknown =>
         this.#seen.push({ end: { node, time, ...cause }, pod, wasStarting });
       if (isDeleted) note({ kind: "exit", reason: "was deleted or evicted, and not by Faultline" });
-      else this.#inquiries.push(this.#causeOf(pod, exit as Exit).then(note));
+      else this.#inquiries.push(this.#causeOf(pod, set.container, exit as Exit).then(note));
     }
+    if (!isDeleted) this.#lookAtSidecars(pod, node);
     if (running !== undefined && !isDeleted && this.#down.delete(name)) runtime.traceAt(node, "start", {});
   }
 
-  async #causeOf(pod: Pod, exit: Exit): Promise<Pick<NodeEnd, "kind" | "reason">> {
+  #lookAtSidecars(pod: Pod, node: NodeId): void {
+    for (const { container, exit } of pod.otherExits) {
+      if (this.#noted.has(exit.containerID)) continue;
+      this.#noted.add(exit.containerID);
+      this.#inquiries.push(
+        this.#causeOf(pod, container, exit).then(({ reason }) =>
+          this.ofSidecars.add(`container ${container} of pod ${pod.name} (${node}) ${reason}`),
+        ),
+      );
+    }
+  }
+
+  async #causeOf(pod: Pod, container: string, exit: Exit): Promise<Pick<NodeEnd, "kind" | "reason">> {
     const { exitCode, reason, containerID } = exit;
     if (reason === "OOMKilled")
       return { kind: "crash", reason: "was killed at its memory limit (OOMKilled)" };
     if (OF_THE_RUNTIME.includes(reason ?? ""))
       return { kind: "exit", reason: `could not be run by its container runtime (${reason})` };
-    const probe = await this.#failedProbe(pod, exit);
+    const probe = await this.#failedProbe(pod, container, exit);
     if (probe !== undefined) return { kind: "exit", reason: `was restarted by the kubelet, ${probe}` };
     if (SIGNALLED.includes(exitCode))
       return { kind: "exit", reason: `was ended by a signal that no fault has sent (${exitCode})` };
-    const words = (await this.#witnesses.logs.lastWords(containerID)).slice(0, QUOTED);
-    return { kind: exitCode === 0 ? "exit" : "crash", reason: `ended by itself (${exitCode}): ${words}` };
+    const { set, logs } = this.#witnesses;
+    const words =
+      container === set.container ? `: ${(await logs.lastWords(containerID)).slice(0, QUOTED)}` : "";
+    return { kind: exitCode === 0 ? "exit" : "crash", reason: `ended by itself (${exitCode})${words}` };
   }
 
-  async #failedProbe({ uid }: Pod, { startedAt = "" }: Exit): Promise<string | undefined> {
+  async #failedProbe({ uid }: Pod, container: string, { startedAt = "" }: Exit): Promise<string | undefined> {
     const { set } = this.#witnesses;
     const selector = `--field-selector=involvedObject.uid=${uid},reason=Killing`;
     try {
@@ -127,12 +145,12 @@ export class Exits {
         "events",
         selector,
       )) {
-        const [, container, probe] = /^Container (\S+) failed (\w+ probe)/.exec(message) ?? [];
-        if (container === set.container && lastTimestamp >= startedAt) return `since it failed its ${probe}`;
+        const [, failed, probe] = /^Container (\S+) failed (\w+ probe)/.exec(message) ?? [];
+        if (failed === container && lastTimestamp >= startedAt) return `since it failed its ${probe}`;
       }
       return undefined;
     } catch {
-      return set.hasLivenessProbe
+      return set.probed.includes(container)
         ? "perhaps since it failed its liveness probe; the events cannot be read"
         : undefined;
     }

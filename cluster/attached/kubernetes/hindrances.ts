@@ -43,7 +43,13 @@ export class Hindrances {
     const pod = all.find(
       (pod, i) => pod.running === undefined && !this.#isExplained(pod) && !awaitsStore(pod, i),
     );
-    return pod && `Kubernetes has not started pod ${pod.name}, which ${whyDown(pod)}`;
+    if (pod !== undefined) return `Kubernetes has not started pod ${pod.name}, which ${whyDown(pod)}`;
+    // The clients may reach the store only through that container.
+    const { name, unstarted } = all.find(({ running, unstarted }) => running && unstarted) ?? {};
+    return (
+      unstarted &&
+      `Kubernetes has not started container ${unstarted.container} of pod ${name}, which is in the state ${unstarted.reason}`
+    );
   }
 
   close(): void {

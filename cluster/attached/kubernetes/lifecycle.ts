@@ -21,6 +21,8 @@ export interface LifecycleParts {
   nameOf(node: NodeId): string;
   /** Resolves when the node serves. */
   ready(node: NodeId): Promise<void>;
+  /** Why no pod may be deleted now, if that is so. */
+  obstacle(): string | undefined;
   /** Called just before the pod of this name is deleted. */
   beforeDeletion(name: string): Promise<void>;
   /** Calls `release` when the replacement of the pod may start. */
@@ -130,6 +132,8 @@ export class PodLifecycle implements Processes {
 
   #takeDown(node: NodeId, down: (pod: Running) => Promise<Json>): Promise<Json> {
     return this.#inject(node, async (pod) => {
+      const obstacle = this.#parts.obstacle();
+      if (obstacle !== undefined) throw new Error(obstacle);
       await this.#parts.beforeDeletion(pod.name);
       this.takenDown.add(pod.uid);
       this.#down.set(node, pod);

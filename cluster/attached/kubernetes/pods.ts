@@ -9,6 +9,10 @@ import type { StatefulSet } from "./stateful-set.ts";
 export interface Pod {
   readonly name: string;
   readonly uid: string;
+  /** The revision of the StatefulSet that it was made from. */
+  readonly revision: string | undefined;
+  /** The digest of the store's image, once that has been pulled. */
+  readonly image: string | undefined;
   /** The Kubernetes node that runs it, once it has been scheduled. */
   readonly machine: string | undefined;
   /** Empty before it has a network, and once its addresses may have gone to other pods. */
@@ -19,6 +23,10 @@ export interface Pod {
   readonly exit: Exit | undefined;
   /** Why the container does not run, such as "ImagePullBackOff". */
   readonly waiting: { readonly reason: string; readonly message?: string } | undefined;
+  /** How its other containers have last ended, except for init containers that have done their work. */
+  readonly otherExits: readonly { readonly container: string; readonly exit: Exit }[];
+  /** The first of its containers that has never run. */
+  readonly unstarted: { readonly container: string; readonly reason: string } | undefined;
   /** Whether any of its containers runs, such as a sidecar. A deleted pod is replaced only after the last. */
   readonly isBusy: boolean;
   readonly isReady: boolean;
@@ -39,27 +47,34 @@ interface ContainerState {
   readonly terminated?: Exit;
 }
 
+interface ContainerStatus {
+  readonly name: string;
+  readonly containerID?: string;
+  readonly imageID?: string;
+  readonly state: ContainerState;
+  readonly lastState?: ContainerState;
+}
+
 export interface PodObject {
   readonly metadata: {
     readonly name: string;
     readonly uid: string;
+    readonly labels?: { readonly [name: string]: string };
     readonly deletionTimestamp?: string;
     readonly finalizers?: readonly string[];
     readonly ownerReferences?: readonly { readonly uid: string }[];
   };
-  readonly spec: { readonly nodeName?: string };
+  readonly spec: {
+    readonly nodeName?: string;
+    readonly initContainers?: readonly { readonly name: string; readonly restartPolicy?: string }[];
+  };
   readonly status: {
     readonly phase?: string;
     readonly reason?: string;
     readonly podIPs?: readonly { readonly ip: string }[];
     readonly conditions?: readonly { type: string; status: string; reason: string; message?: string }[];
-    readonly initContainerStatuses?: readonly { readonly state: ContainerState }[];
-    readonly containerStatuses?: readonly {
-      readonly name: string;
-      readonly containerID?: string;
-      readonly state: ContainerState;
-      readonly lastState?: ContainerState;
-    }[];
+    readonly initContainerStatuses?: readonly ContainerStatus[];
+    readonly containerStatuses?: readonly ContainerStatus[];
   };
 }
 
@@ -130,6 +145,10 @@ export async function podsOf(set: StatefulSet): Promise<Pod[]> {
       throw new UsageError(`kubernetes: the pods cannot be listed (${error.message}); run ${set.doctor}`);
     },
   );
+  return ownPods(objects, set);
+}
+
+export function ownPods(objects: readonly PodObject[], set: Pick<StatefulSet, "uid" | "container">): Pod[] {
   return objects.filter((each) => isOwned(each, set)).map((each) => podOf(each, set.container));
 }
 
@@ -160,30 +179,50 @@ export async function watchPods(
 }
 
 export function podOf({ metadata, spec, status }: PodObject, container: string, isGone = false): Pod {
-  const own = status.containerStatuses?.find(({ name }) => name === container);
+  const all = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  const own = all.find(({ name }) => name === container);
   const isOver = isGone || status.phase === "Failed" || status.phase === "Succeeded";
-  const exit = own?.state.terminated ?? own?.lastState?.terminated;
+  const unstarted = all.find((each) => each.state.waiting && exitOf(each) === undefined);
+  const runsOnce = (name: string): boolean =>
+    spec.initContainers?.some((each) => each.name === name && each.restartPolicy !== "Always") === true;
   const unscheduled = status.conditions?.find(
     ({ type, status }) => type === "PodScheduled" && status === "False",
   );
-  const bare = (id = ""): string => id.replace(/^.*\/\//, "");
   return {
     name: metadata.name,
     uid: metadata.uid,
+    revision: metadata.labels?.["controller-revision-hash"],
+    image: own?.imageID?.split("@").at(-1) || undefined,
     machine: spec.nodeName,
     addresses: isOver ? [] : (status.podIPs ?? []).map(({ ip }) => ip),
     running: own?.state.running && !isOver ? bare(own.containerID) : undefined,
-    exit: exit && { ...exit, containerID: bare(exit.containerID) },
+    exit: own && exitOf(own),
     waiting: own?.state.terminated
       ? { reason: own.state.terminated.reason ?? "Terminated" }
       : (own?.state.waiting ?? unscheduled),
-    isBusy:
-      !isOver &&
-      [status.containerStatuses, status.initContainerStatuses].flat().some((each) => each?.state.running),
+    otherExits: all.flatMap((each) => {
+      const exit = each === own ? undefined : exitOf(each);
+      return exit && !(exit.exitCode === 0 && runsOnce(each.name)) ? { container: each.name, exit } : [];
+    }),
+    unstarted: unstarted && {
+      container: unstarted.name,
+      reason: unstarted.state.waiting?.reason ?? "Pending",
+    },
+    isBusy: !isOver && all.some(({ state }) => state.running),
     isReady: status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true,
     isDeleted: isOver || metadata.deletionTimestamp !== undefined,
     finalizers: isGone ? [] : (metadata.finalizers ?? []),
   };
+}
+
+function exitOf({ state, lastState }: ContainerStatus): Exit | undefined {
+  const exit = state.terminated ?? lastState?.terminated;
+  return exit && { ...exit, containerID: bare(exit.containerID) };
+}
+
+/** The ID of a container, without the name of its runtime. */
+function bare(id = ""): string {
+  return id.replace(/^.*\/\//, "");
 }
 
 /** Why a pod does not run, to follow its name. */
@@ -194,10 +233,10 @@ export function whyDown(pod: Pod | undefined): string {
   return `is in the state ${reason}${message ? ` (${message.split("\n", 1)[0]})` : ""}`;
 }
 
-function selectorOf({ pods }: StatefulSet): string {
+export function selectorOf({ pods }: Pick<StatefulSet, "pods">): string {
   return `statefulset.kubernetes.io/pod-name in (${pods.join(",")})`;
 }
 
-function isOwned({ metadata }: PodObject, set: StatefulSet): boolean {
+function isOwned({ metadata }: PodObject, set: Pick<StatefulSet, "uid">): boolean {
   return metadata.ownerReferences?.some(({ uid }) => uid === set.uid) === true;
 }

@@ -25,6 +25,7 @@ import { PodLogs } from "./logs.ts";
 import { Partitions } from "./partitions.ts";
 import { type Pod, Pods, whyDown } from "./pods.ts";
 import { PortForwards } from "./port-forwards.ts";
+import { Revisions } from "./revisions.ts";
 import type { StatefulSet } from "./stateful-set.ts";
 
 export interface SessionOptions {
@@ -71,6 +72,7 @@ export class KubernetesSession {
   readonly #lifecycle: PodLifecycle;
   readonly #partitions: Partitions | undefined;
   readonly #hindrances: Hindrances;
+  readonly #revisions: Revisions;
   #clocks: PodClocks | undefined;
   #logs: PodLogs | undefined;
   #exits: Exits | undefined;
@@ -90,10 +92,12 @@ export class KubernetesSession {
       pods,
       (pod) => this.#hasFault() || this.#exits?.hasFailed(pod) === true,
     );
+    this.#revisions = new Revisions(set, pods);
     this.#partitions = agents && new Partitions(set.pods, pods, agents);
     this.#lifecycle = new PodLifecycle({
       ...{ ...options, pods, agents },
       nameOf: (node) => this.#nameOf(node),
+      obstacle: () => this.#revisions.obstacle,
       beforeDeletion: async (name) => this.#partitions?.count(name).catch(() => {}),
       admit: (pod, release) => this.#partitions?.admit(pod, release) ?? release(),
     });
@@ -137,7 +141,7 @@ export class KubernetesSession {
       isStarting: (node) => this.#lifecycle.starting.has(node),
       hasFault: () => this.#hasFault(),
     });
-    await this.#hindrances.watch(this.#options.patienceMs);
+    await Promise.all([this.#hindrances.watch(this.#options.patienceMs), this.#revisions.watch()]);
   }
 
   /** Why connections do not reach a pod, if that is known. A client only sees that its front breaks them. */
@@ -192,7 +196,11 @@ export class KubernetesSession {
 
   observed(): Pick<Observed, "nodeEnds" | "hindrance"> & { readonly notTried: readonly Omission[] } {
     const { set, needs } = this.#options;
-    const nodeEnds = this.#exits?.ends() ?? [];
+    const { updated, withOtherImage } = this.#revisions;
+    // The crash of another revision says nothing about the store under test.
+    const nodeEnds = (this.#exits?.ends() ?? []).map((end) =>
+      updated.has(this.#nameOf(end.node)) ? { ...end, kind: "exit" as const } : end,
+    );
     const down = set.pods.filter((name) => this.#pods.get(name)?.running === undefined);
     const states = down.map((name) => [name, whyDown(this.#pods.get(name))] as const);
     // A run that is cut short gives its pods no time to come back.
@@ -201,6 +209,9 @@ export class KubernetesSession {
     const [lapse] = [
       ...[this.#agents?.failure ?? []].flat(),
       ...(this.#pods.failure === undefined ? [] : [`the pods could not be watched (${this.#pods.failure})`]),
+      ...[...updated].map(
+        (name) => `the StatefulSet was updated, and pod ${name} returned with another revision`,
+      ),
     ];
     const warning = (what: string, why: string): Omission => ({ what, why, remark: `Warning: ${why}.` });
     const notTried = [
@@ -214,6 +225,8 @@ export class KubernetesSession {
             .filter(({ kind }) => kind === "exit")
             .map(({ node, reason }) => `pod ${this.#nameOf(node)} (${node}) ${reason}`),
         ),
+        ...(this.#exits?.ofSidecars ?? []),
+        ...[...withOtherImage].map((name) => `the store of pod ${name} returned with another image`),
       ].map((text) => warning("a run with only the planned faults", text)),
       ...[...this.#lifecycle.late]
         .filter((name) => !down.includes(name))
@@ -230,6 +243,7 @@ export class KubernetesSession {
       ...[...new Set(this.#logs?.failures.values())]
         .slice(0, 1)
         .map((why) => ({ what: "the logs of the pods", why })),
+      ...(set.pendingUpdate === undefined ? [] : [{ what: "kills and stops", why: set.pendingUpdate }]),
       ...(set.agent === undefined && needs.has("processes") ? [WITHOUT_AGENT] : []),
       ...(set.agent !== undefined && set.hasHostNetwork && set.pods.length > 1 ? [ON_HOST_NETWORK] : []),
     ];
@@ -255,6 +269,7 @@ export class KubernetesSession {
   async close(): Promise<readonly string[]> {
     this.#isRecovering = true;
     this.#hindrances.close();
+    this.#revisions.close();
     this.fronts.close();
     await Promise.all([this.#logs?.close(), this.#forwards.close(), this.#pods.close()]);
     return (await this.#agents?.close()) ?? [];

@@ -4,6 +4,9 @@ import { suggestion } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { KubernetesAttachment } from "../definition.ts";
 import { kubectlSync, type Where } from "./kubectl.ts";
+import { ownPods, type PodObject, selectorOf } from "./pods.ts";
+import { pendingUpdateOf, type Rollout } from "./revisions.ts";
+import { risksOf } from "./risks.ts";
 
 /** Plain data. */
 export interface StatefulSet extends Where {
@@ -16,11 +19,15 @@ export interface StatefulSet extends Where {
   /** The container that runs the store. */
   readonly container: string;
   readonly port: number;
+  /** Those of all containers. */
   readonly declaredPorts: readonly number[];
   readonly agent: AgentSetting | undefined;
   /** True if the pods use the network of their machine, so that a rule for a pod would hit the machine. */
   readonly hasHostNetwork: boolean;
-  readonly hasLivenessProbe: boolean;
+  /** The names of the containers that have a liveness probe. */
+  readonly probed: readonly string[];
+  /** Why no pod may be deleted, if the StatefulSet had a pending update when it was looked up. */
+  readonly pendingUpdate: string | undefined;
   /** What deleting a pod can do with this manifest, in sentences. */
   readonly risks: readonly string[];
   /** The command that examines this cluster, for the remedies of errors. */
@@ -32,26 +39,36 @@ export interface AgentSetting extends Where {
   readonly namespace: string;
 }
 
-interface Container {
+export interface Container {
   readonly name: string;
+  readonly image: string;
+  readonly imagePullPolicy?: string;
   readonly ports?: readonly { readonly containerPort: number }[];
+  readonly volumeMounts?: readonly { name: string; mountPath: string; readOnly?: boolean }[];
   readonly readinessProbe?: object;
   readonly livenessProbe?: object;
 }
 
-interface Manifest {
-  readonly metadata: { readonly namespace: string; readonly uid: string };
-  readonly spec: {
-    readonly replicas: number;
-    readonly serviceName?: string;
-    readonly podManagementPolicy: string;
-    readonly ordinals?: { readonly start?: number };
-    readonly volumeClaimTemplates?: readonly object[];
-    readonly template: {
-      readonly spec: { readonly containers: readonly Container[]; readonly hostNetwork?: boolean };
+export interface SetSpec {
+  readonly replicas: number;
+  readonly serviceName?: string;
+  readonly podManagementPolicy: string;
+  readonly ordinals?: { readonly start?: number };
+  readonly volumeClaimTemplates?: readonly { readonly metadata: { readonly name: string } }[];
+  readonly template: {
+    readonly spec: {
+      readonly containers: readonly Container[];
+      readonly initContainers?: readonly Container[];
+      readonly volumes?: readonly { readonly name: string }[];
+      readonly hostNetwork?: boolean;
     };
   };
 }
+
+type Manifest = Rollout & {
+  readonly metadata: { readonly namespace: string; readonly uid: string };
+  readonly spec: SetSpec;
+};
 
 /** The user may not read the StatefulSet. */
 export class ForbiddenSet extends UsageError {
@@ -75,21 +92,29 @@ export function findStatefulSet(setting: KubernetesAttachment, doctor = DOCTOR):
   const { statefulSet: name, port, agent } = setting;
   const context =
     setting.context ?? unlessThrown(() => kubectlSync({}, ["config", "current-context"]).trim());
-  const { metadata, spec } = manifestOf(name, { context, namespace: setting.namespace }, doctor);
+  const manifest = manifestOf(name, { context, namespace: setting.namespace }, doctor);
+  const { metadata, spec } = manifest;
   if (spec.replicas === 0)
     throw new UsageError(`kubernetes: StatefulSet ${name} has no replicas; scale it up`);
-  const container = containerOf(spec.template.spec.containers, setting);
-  return {
+  const { containers, initContainers = [], hostNetwork } = spec.template.spec;
+  const all = [...initContainers, ...containers];
+  const store = containerOf(containers, setting);
+  const set = {
     ...{ context, name, port, doctor, namespace: metadata.namespace, uid: metadata.uid },
     service: spec.serviceName ?? "",
     pods: Array.from({ length: spec.replicas }, (_, i) => `${name}-${(spec.ordinals?.start ?? 0) + i}`),
-    container: container.name,
-    declaredPorts: container.ports?.map(({ containerPort }) => containerPort) ?? [],
+    container: store.name,
+    declaredPorts: all.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort)),
     agent: agent && { context, image: agent.image, namespace: agent.namespace ?? AGENT_NAMESPACE },
-    hasHostNetwork: spec.template.spec.hostNetwork === true,
-    hasLivenessProbe: container.livenessProbe !== undefined,
-    risks: risksOf(spec, container),
+    hasHostNetwork: hostNetwork === true,
+    probed: all.filter(({ livenessProbe }) => livenessProbe).map(({ name }) => name),
+    risks: risksOf(spec, store),
   };
+  // If the pods cannot be listed, a run says so before its first fault.
+  const words = ["get", "pods", `--selector=${selectorOf(set)}`, "--output=json"];
+  const objects: readonly PodObject[] = unlessThrown(() => JSON.parse(kubectlSync(set, words)).items) ?? [];
+  const revisions = ownPods(objects, set).map(({ revision }) => revision);
+  return { ...set, pendingUpdate: pendingUpdateOf(manifest, revisions) };
 }
 
 /** Such as "StatefulSet etcd in namespace default of context staging". */
@@ -114,30 +139,14 @@ function manifestOf(name: string, where: Where, doctor: string): Manifest {
   }
 }
 
-/** A fault in a sidecar would test nothing, so the container is never guessed. */
-function containerOf(all: readonly Container[], { container, port }: KubernetesAttachment): Container {
+/** A fault in a sidecar would test nothing, so the container is never guessed. A proxy may declare the clients' port. */
+function containerOf(all: readonly Container[], { container }: KubernetesAttachment): Container {
   const names = all.map(({ name }) => name);
-  const isMeant = ({ name, ports = [] }: Container): boolean =>
-    container === undefined
-      ? all.length === 1 || ports.some(({ containerPort }) => containerPort === port)
-      : name === container;
-  const found = all.find(isMeant);
+  const found = all.find(({ name }) => (container === undefined ? all.length === 1 : name === container));
   if (found !== undefined) return found;
   throw new UsageError(
     container === undefined
-      ? `kubernetes: none of the containers ${names.join(", ")} declares port ${port}; name the store's with kubernetes.container`
+      ? `kubernetes: the pods have the containers ${names.join(", ")}; name the one that runs the store with kubernetes.container`
       : `kubernetes.container: the pods have no container ${container}; ${suggestion(container, names)}`,
   );
-}
-
-function risksOf(spec: Manifest["spec"], { readinessProbe }: Container): string[] {
-  const isOrdered = spec.podManagementPolicy === "OrderedReady" && readinessProbe !== undefined;
-  return [
-    spec.volumeClaimTemplates?.length
-      ? []
-      : "The StatefulSet claims no volumes, so a deleted pod may lose all its data, including data that is not Faultline's.",
-    isOrdered
-      ? "The StatefulSet replaces pods in order (OrderedReady), so it cannot recover from the loss of a majority if readiness needs a majority."
-      : [],
-  ].flat();
 }

@@ -127,7 +127,7 @@ async function portOf(set: StatefulSet, [pod]: readonly Pod[]): Promise<Points> 
   const { port, declaredPorts, agent } = set;
   const isDeclared = declaredPorts.includes(port);
   const hint =
-    isDeclared || declaredPorts.length === 0 ? "" : `; the container declares ${declaredPorts.join(", ")}`;
+    isDeclared || declaredPorts.length === 0 ? "" : `; the pod declares ${declaredPorts.join(", ")}`;
   const lacks = `it cannot be reached in pod ${pod.name} (${why})${hint}; check kubernetes.port`;
   return { [`port ${port}`]: { lacks, isOptional: isDeclared && agent !== undefined } };
 }

@@ -17,7 +17,12 @@ export const PODS = ["etcd-0", "etcd-1", "etcd-2"];
 export const PATIENCE = { timeout: 120_000, interval: 500 };
 /** The only pod of another StatefulSet, whose name and labels resemble those of the store. */
 export const BYSTANDER = "etcd-1-0";
-export const SETTING = { statefulSet: "etcd", port: 2379, agent: { image: "localhost/faultline-agent:1" } };
+export const SETTING = {
+  statefulSet: "etcd",
+  port: 2379,
+  container: "etcd",
+  agent: { image: "localhost/faultline-agent:1" },
+};
 /** An entry of a schedule that sets a node's clock an hour ahead. */
 export const skew = (target: string) => ({
   fault: "clock",
