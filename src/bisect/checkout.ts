@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { headOf, namesIn, textOf } from "../../cluster/files.ts";
+import { OWN_MARKS } from "../store/work-tree.ts";
 import { Repository } from "./repository.ts";
 import { type Scratch, Untestable } from "./scratch.ts";
 import { submodulesFor } from "./submodules.ts";
@@ -66,6 +67,7 @@ async function create(source: Repository, commit: string, target: string, scratc
     shallow: textOf(source.pathOf("shallow")),
     "packed-refs": source.refs.map((line) => `${line}\n`).join(""),
     HEAD: `${commit}\n`,
+    [OWN_MARKS]: "\n",
   };
   for (const [name, text] of Object.entries(files)) if (text) writeFileSync(join(target, ".git", name), text);
 }

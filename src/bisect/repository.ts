@@ -1,16 +1,8 @@
 /** Reads a Git repository. Only `assumeUnchanged` writes, and is meant for checkouts. */
-import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
-
-/** The variables with which a hook or an alias points Git at one repository. */
-const LOCATING = /^GIT_(DIR|COMMON_DIR|WORK_TREE|INDEX_FILE|OBJECT_DIRECTORY|PREFIX)$/;
-
-/** The variables of this process, for a command that must act only on the repository of its own folder. */
-export function environment(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !LOCATING.test(name)));
-}
+import { git, WorkTree } from "../store/work-tree.ts";
 
 export interface Submodule {
   readonly path: string;
@@ -196,6 +188,7 @@ export class Repository {
     return [
       ...this.#fields("diff-index", "-z", "--name-only", "--ignore-submodules=none", commit, "--"),
       ...marked.map((entry) => entry.slice(2)),
+      ...new WorkTree(this.top).changedSubmodules.map((path) => relative(this.top, path)),
       ...this.#fields("ls-files", "-z", "--others", "--exclude-standard", "--exclude=node_modules"),
     ];
   }
@@ -217,7 +210,7 @@ export class Repository {
 
   /** Whether a tracked file has uncommitted changes. */
   get isDirty(): boolean {
-    return this.#lines("status", "--porcelain", "--untracked-files=no").length > 0;
+    return new WorkTree(this.top).isDirty;
   }
 
   #lines(...words: readonly string[]): string[] {
@@ -248,10 +241,4 @@ function submodulesIn(entries: readonly string[]): Submodule[] {
     const [, commit, path = ""] = /^160000 (?:commit )?(\w+)(?: \d)?\t(.*)/s.exec(entry) ?? [];
     return commit === undefined ? [] : { path, commit };
   });
-}
-
-function git(cwd: string, words: readonly string[], input = "") {
-  // The index belongs to the user, so it is not refreshed.
-  const all = ["--no-optional-locks", ...words];
-  return spawnSync("git", all, { cwd, input, env: environment(), encoding: "utf8", maxBuffer: Infinity });
 }

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { program } from "../../cluster/installation.ts";
+import { environment } from "../store/work-tree.ts";
 import { killGroup } from "./process-group.ts";
-import { environment } from "./repository.ts";
 
 /** The reason why a commit cannot be tested. */
 export class Untestable extends Error {

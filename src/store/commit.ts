@@ -1,9 +1,12 @@
 /** The Git commit that a suite tests. */
 import { spawnSync } from "node:child_process";
-import { dirname } from "node:path";
+import { realpathSync } from "node:fs";
+import { dirname, relative, resolve } from "node:path";
 import { z } from "zod";
+import { slashed } from "../../cluster/files.ts";
 import type { Project } from "../project/config.ts";
 import type { Fingerprint } from "./fingerprint.ts";
+import { WorkTree } from "./work-tree.ts";
 
 export const Hash = z.string().regex(/^[0-9a-f]{40,64}$/);
 
@@ -28,9 +31,9 @@ export function commitOf(
   const head = git("log", "-1", "--no-show-signature", "--encoding=UTF-8", "--format=%H%n%s", "HEAD", "--");
   const [hash, subject] = head?.split("\n") ?? [];
   if (hash === undefined) return undefined;
-  const sources = Object.keys(files);
-  const untracked = sources.length > 0 && git("ls-files", "--others", "--exclude-standard", "--", ...sources);
-  const isDirty = Boolean(untracked) || git("status", "--porcelain", "--untracked-files=no") !== "";
+  const tree = workTreeOf(configFile);
+  const isDirty =
+    tree?.isDirty !== false || untracked(tree, configFile, Object.keys(files), "new").length > 0;
   return Commit.safeParse({ hash, isDirty, ...(subject && { subject }) }).data;
 }
 
@@ -43,9 +46,25 @@ export function ignoredSources(
   sources: readonly string[],
 ): readonly string[] {
   if (sources.length === 0) return [];
-  const flags = ["-z", "--others", "--ignored", "--exclude-standard"];
-  const listing = gitBeside(configFile)("ls-files", ...flags, "--", ...sources) ?? "";
-  return listing.split("\0").filter((path) => path !== "");
+  const tree = workTreeOf(configFile);
+  return tree ? untracked(tree, configFile, sources, "ignored") : [];
+}
+
+function workTreeOf(file: string): WorkTree | undefined {
+  const top = gitBeside(file)("rev-parse", "--show-toplevel");
+  return top ? new WorkTree(resolve(top)) : undefined;
+}
+
+/** The `sources` and the result are relative to the folder of the config. */
+function untracked(
+  tree: WorkTree,
+  config: string,
+  sources: readonly string[],
+  kind: "ignored" | "new",
+): string[] {
+  const folder = realpathSync(dirname(config));
+  const paths = sources.map((name) => resolve(folder, name));
+  return tree.untrackedAmong(paths, kind).map((path) => slashed(relative(folder, path)));
 }
 
 /** Runs Git in the folder of this file. The result is what Git has printed, or undefined if it has failed. */

@@ -89,6 +89,20 @@ it.each([
           const outcome = await project.night(course, options);
           if (outcome) expectVerdict(outcome, steps > 1 ? "invalid" : "valid");
         }
+        if (!hasFile) return;
+        // An uncommitted change is never a part of its reference, even if Git is told to overlook the change.
+        const mark = dice.oneOf(["--assume-unchanged", "--skip-worktree"]);
+        project.note(`slow the store down after git update-index ${mark}`);
+        project.writeSuite({
+          maxSlowdown: { latency: LIMIT },
+          reference: "current",
+          matrices: [{ name: head.tree.name, seeds: 4, base: { duration: head.tree.duration, rate: 5 } }],
+        });
+        project.git("tag", "current", project.commit());
+        project.git("update-index", mark, "code.yaml");
+        project.writeCode({ ms: 50 * STEP ** (head.tree.slowness + 3) });
+        const options = { first: LUCKY + 100 * (days + 1), configFile: CONFIG_FILE };
+        expectVerdict(await project.night("whole", options), "invalid");
       }),
     ),
 );
