@@ -13,7 +13,8 @@ import { WORKFLOW, workflow } from "./workflow.ts";
 function stepsFor(files, parts = {}) {
   const top = realpathSync(mkdtempSync(join(tmpdir(), "faultline-workflow-")));
   onTestFinished(() => rmSync(top, { recursive: true }));
-  for (const [path, text] of Object.entries({ ".git/HEAD": "", ...files })) {
+  const repository = { ".git/HEAD": "ref: refs/heads/main", ".git/objects/none": "", ".git/refs/none": "" };
+  for (const [path, text] of Object.entries({ ...repository, ...files })) {
     mkdirSync(dirname(join(top, path)), { recursive: true });
     writeFileSync(join(top, path), typeof text === "string" ? text : JSON.stringify(text));
   }
@@ -132,6 +133,14 @@ it("checks out all that an earlier commit needs, and keeps its results for longe
   expect(steps[0].with).toEqual({ "fetch-depth": 0, submodules: "recursive", lfs: true });
   expect(steps.at(-1).with["retention-days"]).toBeGreaterThan(7);
 });
+
+it.each([".gitattributes", "app/.gitattributes", "app/data/.gitattributes", "shared/.gitattributes"])(
+  "checks out the submodules of the whole repository, and the large files of %s",
+  (file) => {
+    const steps = stepsFor({ "app/package.json": {}, ".gitmodules": "", [file]: "*.bin filter=lfs" });
+    expect(steps[0].with).toEqual({ "fetch-depth": 0, submodules: "recursive", lfs: true });
+  },
+);
 
 it("compares a pull request with its target, builds both alike, and keeps away from the nights' cache", () => {
   const build = `make NAME="a: b" && echo 'done'`;

@@ -5,7 +5,8 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { textOf } from "../../cluster/files.ts";
+import { plainTextOf } from "../../cluster/files.ts";
+import { upwards } from "../../cluster/services/start/packages.ts";
 import {
   COMMANDS,
   INSTALLATIONS,
@@ -14,6 +15,7 @@ import {
   packageManager,
 } from "../project/package-manager.ts";
 import { quote } from "../run/repeat-line.ts";
+import { git } from "../store/work-tree.ts";
 import { nodeVersion } from "./node-version.ts";
 
 export const WORKFLOW = ".github/workflows/faultline.yml";
@@ -69,12 +71,21 @@ function script(lines: string): string {
   return `run: |\n${lines.replace(/^/gm, " ".repeat(10))}`;
 }
 
+/** Any folder may have attributes of its own. */
+function usesLfs(top: string): boolean {
+  const words = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", ":(glob)**/.gitattributes"];
+  return [".gitattributes", ...(git(top, words).stdout ?? "").split("\0")].some((name) =>
+    /\bfilter=lfs\b/.test(plainTextOf(join(top, name)) ?? ""),
+  );
+}
+
 /** A comparison builds an earlier commit, which needs its history, its tags, and its own submodules and large files. */
 function checkout(folder: string, isTrusted: boolean): string {
-  const hasLfs = /\bfilter=lfs\b/.test(textOf(join(folder, ".gitattributes")) ?? "");
+  const top = upwards(folder).find((each) => existsSync(join(each, ".git"))) ?? folder;
+  const hasLfs = usesLfs(top);
   const inputs = [
     "fetch-depth: 0",
-    ...(existsSync(join(folder, ".gitmodules")) ? ["submodules: recursive"] : []),
+    ...(existsSync(join(top, ".gitmodules")) ? ["submodules: recursive"] : []),
     // Git LFS needs the credentials to download the files of the earlier commit.
     ...(hasLfs ? ["lfs: true"] : isTrusted ? [] : ["persist-credentials: false"]),
   ];
