@@ -6,6 +6,7 @@ describe.each(Object.entries(DECIDERS))("%s, if a tenth of the runs are six time
   // Of 30 experiments with a true error rate of 3%, more than four go wrong less than once in 500 times.
   it.each(Object.entries(QUESTIONS))("%s", async (_, question) => {
     const share = await shareOf(decide, question, KINDS["a tenth six times slower"], 30);
-    expect(Math.abs(share - Math.round(question.required[0]))).toBeLessThan(5 / 30);
+    const [least, most] = question.required;
+    expect(Math.max(least - share, share - most)).toBeLessThan(3.4 / 30);
   });
 });

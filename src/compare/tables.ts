@@ -1,8 +1,10 @@
 /** The tables of a comparison: those that explain its answer, and those behind a click. */
+
 import { groupBy } from "../../core/history/group.ts";
 import { capital } from "../../reports/html/format.ts";
 import type { Row, Table } from "../../reports/study/table.ts";
 import { numeric, type Span, span, type Text } from "../campaign/output/summary.ts";
+import { hasWidth } from "../metrics/statistics/paired.ts";
 import { findMetric } from "../metrics/table.ts";
 import { fixed, headingOf, rounded } from "../metrics/words.ts";
 import {
@@ -136,7 +138,7 @@ export function intervalsOf(row: Titled, sides: Sides): string[] {
     const value = row[side];
     if (lowerBoundOf(row, side))
       return `${columnOf(sides[side])}: requests timed out, so their true latency is unknown`;
-    return typeof value === "object" && Number.isFinite(value.high - value.low)
+    return typeof value === "object" && hasWidth(value)
       ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${fixed(value.high, wordsOf(row).unit)} (95% confidence interval)`
       : [];
   });

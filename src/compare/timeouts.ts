@@ -1,4 +1,5 @@
 /** A latency that has reached the clients' timeout is only a lower bound, so two such latencies say nothing about a change. */
+import { hasWidth } from "../metrics/statistics/paired.ts";
 import type { Difference } from "./comparison.ts";
 
 /** A real timer may fire slightly early. */
@@ -20,7 +21,7 @@ export function lowerBoundOf(row: Difference, side: "a" | "b"): string | undefin
   const figure = row[side];
   if (typeof figure !== "object" || !row.name.startsWith("latency")) return undefined;
   // Releases before 0.8 did not store the timeout, but no other cause gives exactly its default in every run.
-  const isDefault = [figure.low, figure.high].every((ms) => Math.abs(ms - DEFAULT_TIMEOUT_MS) < 1e-6);
+  const isDefault = !hasWidth(figure) && Math.abs(figure.value - DEFAULT_TIMEOUT_MS) < 1e-6;
   const share = row.timedOut?.[side] ?? Number(isDefault);
   if (share < 0.5) return undefined;
   return share === 1 ? "over the timeout" : `over ${roundedDown(figure.value)}`;

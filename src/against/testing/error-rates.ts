@@ -60,6 +60,13 @@ export const QUESTIONS = {
     counted: ["not worse", "better"],
     required: [0, 0.05],
   },
+  // The interval by which a limit has held is not widened for added seeds.
+  "just over it, not worse": {
+    truth: (kind, random) => [steady(random), (1.001 + LIMIT / 100) * kind(random)],
+    limit: LIMIT,
+    counted: ["not worse", "better"],
+    required: [0, 0.2],
+  },
   "30% slower, found": {
     truth(kind, random) {
       const usual = kind(random);

@@ -35,6 +35,21 @@ describe("an interval", () => {
     expect(covered).toBeGreaterThan(0.91);
   });
 
+  it.each([2, 3, 4, 6])("holds the true mean of %i values", (size) => {
+    const draws = [
+      (random: Random) => 1 + normal(random),
+      (random: Random) => random.exponential(1),
+      (random: Random) => 2 * random.below(2),
+    ];
+    for (const draw of draws) {
+      const covered = share(300, (random) => {
+        const { low, high } = interval(sample(size, () => draw(random)));
+        return low <= 1 && 1 <= high;
+      });
+      expect(covered, `${draw}`).toBeGreaterThan(0.91);
+    }
+  });
+
   it("gets narrower with the root of the number of values", () => {
     const random = seededRandom(1);
     const width = (size: number): number => {
@@ -44,13 +59,10 @@ describe("an interval", () => {
     expect(width(1_600) / width(100)).toBeCloseTo(1 / 4, 1);
   });
 
-  it("knows nothing from one value, and all of what never varies", () => {
-    expect(interval([3])).toEqual({
-      value: 3,
-      low: Number.NEGATIVE_INFINITY,
-      high: Number.POSITIVE_INFINITY,
-    });
-    expect(interval([3, 3, 3])).toEqual({ value: 3, low: 3, high: 3 });
+  it("knows nothing from one value or a few equal ones, and has no width for many equal ones", () => {
+    for (const size of [1, 3, 5])
+      expect(interval(sample(size, () => 0.1))).toEqual({ value: 0.1, low: -Infinity, high: Infinity });
+    expect(interval(sample(6, () => 0.1))).toEqual({ value: 0.1, low: 0.1, high: 0.1 });
   });
 
   it("of a rate at which nothing was seen ends where that was hardly likely", () => {

@@ -5,8 +5,7 @@
  * `ratio.ts`, the slowest run counts twice for the upper end.
  */
 import { sumOf } from "../../../core/statistics.ts";
-import { LEVEL, normalTail } from "./paired.ts";
-import { criticalValue } from "./ratio.ts";
+import { criticalValue, LEVEL, normalTail } from "./paired.ts";
 
 /** So many requests of one run took this long. */
 export interface Bucket {

@@ -9,7 +9,7 @@ import { numberOr } from "../../../core/result/schemas.ts";
 import { Interval, meanOf, sumOf } from "../../../core/statistics.ts";
 import type { Metric, Sample } from "../metric.ts";
 import { ratioOfMaxima } from "./maxima.ts";
-import { fewestPairs, LEVEL, normalTail } from "./paired.ts";
+import { criticalValue, fewestPairs, LEVEL } from "./paired.ts";
 
 export const Comparison = z
   .object({
@@ -236,21 +236,6 @@ function verdictOf({ value, low, high }: Interval, criteria: Criteria): Comparis
   if (isClose(low) && isClose(high)) return "equivalent";
   if ((low <= 1 && high >= 1) || (criteria.ignoresSmallDifferences && isClose(value))) return "undecided";
   return (high < 1 ? "less" : "more") === criteria.better ? "better" : "worse";
-}
-
-/**
- * A t-test rejects a mean of 0 for `n` differences d if (Σd)² / Σd² exceeds this value. For repeated looks, it is where
- * the test's martingale reaches 1 / level (Wang & Ramdas, Anytime-valid t-tests and confidence sequences for Gaussian
- * means with unknown variance, with c = 1). For one look, it approximates Student's quantile (Wallace, Bounds on normal
- * approximations to Student's and the chi-square distributions, 1959).
- */
-export function criticalValue(n: number, level: number, looksOnce: boolean): number {
-  // Wallace's formula is far off for two values, where Student's distribution is Cauchy's.
-  if (looksOnce && n === 2) return 2 - (Math.PI * level * Math.PI * level) / 2;
-  const z = normalTail(level / 2);
-  return looksOnce
-    ? n * (1 - Math.exp((-z * z) / (n - 1.5)))
-    : (n + 1) * (1 - Math.exp((2 * Math.log(level) - Math.log(n + 1)) / n));
 }
 
 function ratioOf(pairs: readonly Pair[]): number {

@@ -1,6 +1,8 @@
 /** The answer to a question such as "Which timeout fails over fastest?", in words. */
+
 import type { Interval } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
+import { hasWidth } from "../../../metrics/statistics/paired.ts";
 import type { Comparison } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { isDeterministic } from "../../../registry.ts";
@@ -185,6 +187,9 @@ function doubtsAboutLimits(study: Study, best: Rated): readonly string[] {
   return unprovenLimits(study, best).flatMap((metric) => {
     const { low, high } = best.figures[metric] as Interval;
     if (high === 0) return [];
-    return `${best.setting} may still break the limit of ${limitText(metric, study.limits[metric] as number)} for ${metric} (95% confidence interval ${figure(low)} to ${figure(high)}).`;
+    const interval = hasWidth({ low, high })
+      ? ` (95% confidence interval ${figure(low)} to ${figure(high)})`
+      : "";
+    return `${best.setting} may still break the limit of ${limitText(metric, study.limits[metric] as number)} for ${metric}${interval}.`;
   });
 }
