@@ -224,6 +224,115 @@ sys.meta_path.append(Finder)`,
     expect(await outputs(top, "HEAD", IMPORT)).toEqual(refusal(/requirements.txt declares other.*--build/));
     expect(await outputs(top, "HEAD", IMPORT, "true")).toEqual(OWN);
   });
+
+  const BUMPED = (top) => ({ ...LISTED(top), "my_dep-2.0.dist-info/METADATA": "" });
+  function bumped(place, file, text) {
+    const { top, history } = installed(place, BUMPED);
+    history.commit("Declare", { [file]: text.replace("#", "1") });
+    history.write({ [file]: text.replace("#", "2") });
+    return top;
+  }
+
+  it.each([
+    ["requirements/base.txt", "My.Dep[fast] == #.0"],
+    ["constraints.in", "my-dep>=#"],
+    ["setup.py", 'setup(install_requires=["my-dep~=#.0"])'],
+    ["setup.cfg", "install_requires =\n  my_dep >= #"],
+    ["pyproject.toml", '[tool.poetry.dependencies]\nmy-dep = "^#.0"'],
+    ["pylock.toml", 'name = "my-dep"\nversion = "#.0"'],
+    ["Makefile", "\tpip install my-dep==#.0"],
+    ["deps", "my-dep @ git+https://example.invalid/a@v#"],
+    ["wheels/my_dep-2.0-py3-none-any.whl", "\0#"],
+  ])("refuses another version of an installed package in %s", async (file, text) => {
+    expect(await outputs(bumped("project/.venv", file, text), "HEAD", IMPORT)).toEqual(
+      refusal(`${file} declares other.*--build`),
+    );
+  });
+
+  it.each([
+    ["README.md", "pip install my-dep==#.0"],
+    ["src/count.py", "my_dep = #\nif my_dep == #: pass"],
+    ["docs/packages.txt", "not-installed==#.0"],
+  ])("accepts a change of %s that names no version of an installed package", async (file, text) => {
+    expect(await outputs(bumped("project/.venv", file, text), "HEAD", IMPORT)).toEqual(OWN);
+  });
+
+  describe.each(["project/.venv", undefined])("after a build, with the virtual environment %s", (place) => {
+    it("refuses the version that only the other side declares", async () => {
+      expect(await outputs(bumped(place, "deps.txt", "my-dep==#"), "HEAD", IMPORT, "true")).toEqual(
+        refusal(/deps.txt declares my-dep 1, but version 2.0 is installed.*--build/),
+      );
+    });
+
+    it.each(["old", "new"])("refuses a copy of the %s code whose origin is not recorded", async (word) => {
+      const { top } = installed(place, () => ({ "notes.py": `print('${word}')` }));
+      expect(await outputs(top, "HEAD", IMPORT, "true")).toEqual(refusal(/notes.py is a copy.*--build/));
+    });
+  });
+
+  it("accepts a build that installs the code and the versions of each side", async () => {
+    const top = bumped("project/.venv", "deps.txt", "my-dep==#.0");
+    const build = `s=$(echo .venv/lib/*/site-packages); cp src/notes.py $s; rm -r $s/my_dep-*; mkdir $s/my_dep-$(cut -d= -f3 deps.txt).dist-info`;
+    expect(await outputs(top, "HEAD", IMPORT, build)).toEqual(OWN);
+  });
+});
+
+describe("a package of the repository that npm installs", { timeout: 120_000 }, () => {
+  const npm = (cwd, ...words) => execFileSync("npm", [...words, "--offline", "--no-audit"], { cwd });
+  const LIB = { name: "lib", version: "1.0.0" };
+  const BUILT = {
+    ...LIB,
+    main: "built.js",
+    scripts: { build: "cp index.js built.js", prepare: "npm run build" },
+  };
+
+  function changed(manifest, lib, settings = "") {
+    const made = project();
+    made.history.commit("Begin", {
+      ".gitignore": "node_modules\nbuilt.js",
+      ".npmrc": `offline=true\n${settings}`,
+      "package.json": JSON.stringify(manifest),
+      "lib/package.json": JSON.stringify(lib),
+      "lib/index.js": "console.log('old')",
+    });
+    made.history.write({ "lib/index.js": "console.log('new')" });
+    return made;
+  }
+  function install({ top, history }, ...words) {
+    npm(top, "install", ...words);
+    history.git("add", "package.json");
+    history.commit("Lock", { "package-lock.json": fs.readFileSync(join(top, "package-lock.json"), "utf8") });
+  }
+
+  it.each([
+    ["as a copy", { dependencies: { lib: "file:lib" } }, LIB, "install-links=true"],
+    ["as a built copy with an alias", { dependencies: { alias: "./lib" } }, BUILT, "install-links=true"],
+    ["as a link that builds itself", { dependencies: { lib: "file:lib" } }, BUILT, ""],
+    ["as a member that builds itself", { workspaces: ["lib"] }, BUILT, ""],
+  ])("%s has the code of each side", async (_, manifest, lib, settings) => {
+    const made = changed(manifest, lib, settings);
+    install(made);
+    const [name = "lib"] = Object.keys(manifest.dependencies ?? {});
+    expect(await outputs(made.top, "HEAD", `node -r ${name} -e 0`)).toEqual(OWN);
+  });
+
+  it("is not taken from a copy that nothing declares", async () => {
+    const { top } = changed({}, LIB);
+    fs.cpSync(join(top, "lib"), join(top, "node_modules/lib"), { recursive: true });
+    expect(await outputs(top, "HEAD", "node -r lib -e 0")).toEqual(
+      OWN.map(() => expect.stringContaining("Cannot find module")),
+    );
+  });
+
+  it("is refused as an archive that no commit has", async () => {
+    const made = changed({}, LIB);
+    npm(made.home, "pack", join(made.top, "lib"));
+    made.history.write({
+      "package.json": `{ "dependencies": { "lib": "file:${made.home}/lib-1.0.0.tgz" } }`,
+    });
+    install(made);
+    expect(await outputs(made.top, "HEAD", "node -r lib -e 0")).toEqual(refusal(/lib-1.0.0.tgz.*its folder/));
+  });
 });
 
 describe("Git", () => {

@@ -2,12 +2,11 @@
 import fs from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
-import { isInside, statsOf, textOf } from "../../cluster/files.ts";
+import { isInside, slashed, statsOf, textOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import {
-  copiesFolders,
+  copiesIn,
   hasAbsolutePaths,
-  hasInjectedPackages,
   hasPlugAndPlay,
   INSTALLATION_FILES,
   installationIn,
@@ -16,7 +15,7 @@ import {
 } from "../project/package-manager.ts";
 import { Relocation } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
-import type { Scratch } from "./scratch.ts";
+import { type Scratch, Untestable } from "./scratch.ts";
 
 const MANIFEST = "package.json";
 const MODULES = "node_modules";
@@ -31,8 +30,8 @@ const DECLARING = [
 ];
 /** The scripts that an installation runs. */
 const HOOK = /^((pre|post)?(install|prepare)|prepublish|dependencies)$/;
-/** The usual hooks that change no package: Git's hooks, and the build, which each commit gets anyway. */
-const HARMLESS = /^(husky( install)?|npm run( -s| --silent)? build)$/;
+/** The usual hooks that change no package: Git's hooks, and a build that each commit gets anyway. */
+const HARMLESS = { always: /^husky( install)?$/, ifBuilt: /^npm run( -s| --silent)? build$/ };
 
 export class Packages {
   readonly #source: string;
@@ -43,6 +42,8 @@ export class Packages {
   readonly #above: readonly string[];
   /** All folders that have a manifest. */
   readonly #packages: readonly string[];
+  /** The folders that each commit builds anyway. */
+  readonly #built: readonly string[];
   /** The declaration whose packages the target has. */
   #installed: string | undefined;
 
@@ -56,12 +57,15 @@ export class Packages {
     const others = this.#packages.filter((folder) => fs.existsSync(join(source.top, folder, MODULES)));
     this.#above = [".", ...above];
     this.#folders = [...new Set([".", ...[...above, ...others].sort()])];
+    // A checkout of Faultline itself is always built at its top.
+    this.#built = [join(project), ...(manifestIn(source.top).name === "faultline" ? ["."] : [])];
     this.#source = source.top;
     this.#target = target;
   }
 
   /** `sibling` belongs to another checkout, which may have installed the same packages. Rejects with Untestable. */
   async provide(scratch: Pick<Scratch, "run" | "signal">, sibling?: Packages): Promise<void> {
+    this.#refuseOutsideArchives();
     const wanted = this.#declarationIn(this.#target);
     const isOwn = this.#dependsOnFiles(this.#target);
     if (wanted === this.#installed && !isOwn) return;
@@ -71,6 +75,7 @@ export class Packages {
     const isShared =
       !isOwn &&
       !this.#dependsOnFiles(this.#source) &&
+      !this.#hasOwnCopy(this.#source) &&
       !this.#folders.some((folder) => hasPlugAndPlay(join(this.#source, folder))) &&
       wanted === this.#declarationIn(this.#source) &&
       this.#folders.every((folder) => this.#isInWorkspace(folder) || isInstalled(join(this.#source, folder)));
@@ -87,13 +92,18 @@ export class Packages {
             hasAbsolutePaths,
             scratch.signal,
           );
-      } else if (needsPackages(cwd) && !this.#isInWorkspace(folder)) {
+      } else if (
+        (needsPackages(cwd) || this.#hasHook(this.#target, folder)) &&
+        !this.#isInWorkspace(folder)
+      ) {
         const line = installationIn(cwd);
         await scratch.run(`its packages cannot be installed by ${line}`, line, cwd);
       }
     }
     // Plug'n'Play leaves nothing that another commit could use.
-    this.#installed = isOwn || this.plugAndPlay !== undefined ? undefined : wanted;
+    const isReusable =
+      origin !== undefined || !(isOwn || this.plugAndPlay !== undefined || this.#hasOwnCopy(this.#target));
+    this.#installed = isReusable ? wanted : undefined;
   }
 
   /** The innermost folder around the project whose packages Yarn has installed with Plug'n'Play. */
@@ -101,24 +111,80 @@ export class Packages {
     return this.#above.map((folder) => join(this.#target, folder)).findLast(hasPlugAndPlay);
   }
 
-  /** Whether any file may change what is installed: through a script, as with patch-package, or as a package that is copied. */
+  /** Whether any file may change what is installed: through a script, as with patch-package, or as an archive. */
   #dependsOnFiles(top: string): boolean {
-    return this.#withMembers().some((name) => {
-      const folder = join(top, name);
-      const lock = lockIn(folder) ?? lockIn(top);
-      // npm links a folder, and every lock file has the hash of an archive.
-      const isCopied = (path: string): boolean =>
-        isInside(top, path) &&
-        fs.existsSync(resolve(this.#target, relative(top, path))) &&
-        (statsOf(path)?.isDirectory() ? copiesFolders(lock) : lock === undefined);
-      const versions = declaredIn(folder).flatMap(([, group]) => Object.values(Object(group)));
-      const paths = versions.flatMap((version) => /^file:(.+)/.exec(String(version))?.[1] ?? []);
-      return (
-        hasHook(folder) ||
-        hasInjectedPackages(folder) ||
-        paths.some((path) => isCopied(resolve(folder, path)))
+    return (
+      this.#withMembers().some((name) => this.#hasHook(top, name)) ||
+      this.#localsIn(top).some(({ folder, path }) => {
+        const name = relative(top, path);
+        if (!isInside(top, path) || !fs.existsSync(join(this.#target, name))) return false;
+        // Every lock file has the hash of an archive.
+        return statsOf(path)?.isDirectory() ? this.#hasHook(top, name) : !(lockIn(folder) ?? lockIn(top));
+      })
+    );
+  }
+
+  #hasHook(top: string, folder: string): boolean {
+    const harmless = [HARMLESS.always, ...(this.#built.includes(join(folder)) ? [HARMLESS.ifBuilt] : [])];
+    return Object.entries(Object(manifestIn(join(top, folder)).scripts)).some(
+      ([name, line]) => HOOK.test(name) && !harmless.some((pattern) => pattern.test(String(line))),
+    );
+  }
+
+  /**
+   * Whether a package of the repository is installed as a copy, which no other commit may get. Many settings and commands
+   * make copies in place of links, so only the installed files can tell.
+   */
+  #hasOwnCopy(top: string): boolean {
+    const names = this.#ownNames();
+    const folders = this.#localsIn(top)
+      .filter(({ path }) => isInside(top, path) && statsOf(path)?.isDirectory())
+      .map(({ name }) => `/${MODULES}/${name}`);
+    return this.#withMembers()
+      .flatMap((folder) => copiesIn(join(top, folder, MODULES)))
+      .some((copy) => names.has(manifestIn(copy).name) || folders.some((end) => slashed(copy).endsWith(end)));
+  }
+
+  /** A new installation would take such an archive again, whatever the commit has in the package's folder. */
+  #refuseOutsideArchives(): void {
+    const names = this.#ownNames();
+    const archive = this.#localsIn(this.#target).find(
+      ({ name, path }) =>
+        names.has(name) &&
+        statsOf(path)?.isFile() &&
+        !isInside(this.#target, path) &&
+        !this.#isCommitted(path),
+    );
+    if (archive !== undefined)
+      throw new Untestable(
+        `it installs its own package ${archive.name} from ${archive.path}, which every commit would run`,
+        "Make package.json name that package by its folder",
       );
-    });
+  }
+
+  #isCommitted(path: string): boolean {
+    return isInside(this.#source, path) && fs.existsSync(join(this.#target, relative(this.#source, path)));
+  }
+
+  #ownNames(): ReadonlySet<unknown> {
+    const manifests = [this.#source, this.#target].flatMap((top) =>
+      this.#packages.map((folder) => manifestIn(join(top, folder))),
+    );
+    return new Set(manifests.flatMap(({ name }) => name ?? []));
+  }
+
+  /** The packages that a `folder` declares by their paths. */
+  #localsIn(top: string): { readonly folder: string; readonly name: string; readonly path: string }[] {
+    return this.#withMembers()
+      .map((each) => join(top, each))
+      .flatMap((folder) =>
+        declaredIn(folder)
+          .flatMap(([, group]) => Object.entries(Object(group)))
+          .flatMap(([name, version]) => {
+            const path = /^(?:file:|(?=\.\.?\/))(.+)/.exec(String(version))?.[1];
+            return path === undefined ? [] : { folder, name, path: resolve(folder, path) };
+          }),
+      );
   }
 
   /** The folders, and the members of their workspaces. */
@@ -157,13 +223,8 @@ function declaredIn(folder: string): readonly (readonly [field: string, value: u
   return Object.entries(manifestIn(folder)).filter(([field]) => DECLARING.includes(field));
 }
 
-function hasHook(folder: string): boolean {
-  const scripts = Object.entries(Object(manifestIn(folder).scripts));
-  return scripts.some(([name, line]) => HOOK.test(name) && !HARMLESS.test(String(line)));
-}
-
 function needsPackages(folder: string): boolean {
-  return lockIn(folder) !== undefined || declaredIn(folder).length > 0 || hasHook(folder);
+  return lockIn(folder) !== undefined || declaredIn(folder).length > 0;
 }
 
 /** False if nothing is installed, or if the lock file has changed since. */

@@ -1,16 +1,17 @@
 /** Keeps Python from importing the working tree, or a copy of it, in place of a checkout. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { isInside, namesIn, plainTextOf, textOf } from "../../cluster/files.ts";
+import { isFile, isInside, namesIn, plainTextOf, textOf } from "../../cluster/files.ts";
 import { upwards } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { pathsIn, type Relocation } from "./relocation.ts";
-import type { Repository } from "./repository.ts";
+import { Repository } from "./repository.ts";
+import { packageName, type Requirement, requirementsIn } from "./requirements.ts";
 import { Untestable } from "./scratch.ts";
 
-/** The files that say which packages a project needs. */
+/** The usual files that say which packages a project needs. Any change of these counts, also for a package that is not installed. */
 const DECLARATIONS = [
   "requirements*.txt",
   "pyproject.toml",
@@ -22,6 +23,8 @@ const DECLARATIONS = [
 const DEPENDENCIES = /^dependencies\s*=\s*\[(?:"[^"]*"|'[^']*'|[^\]"'])*\]/gm;
 /** The folders in which an installation writes absolute paths: into scripts, and into the hooks of editable packages. */
 const HAS_PATHS = /^(bin|Scripts|(site|dist)-packages)$/;
+/** The versions 2 and 2.0 are the same. */
+const ZEROS = /(\.0)+$/;
 
 export function isVirtualEnvironment(folder: string): boolean {
   return existsSync(join(folder, "pyvenv.cfg"));
@@ -34,6 +37,8 @@ export class Python {
   readonly #isUsed: boolean;
   /** The copies of the user's virtual environments. */
   #copies: string[] = [];
+  /** The folders of all packages that the tests may import. */
+  #sites: readonly string[] = [];
 
   /** `folder` is for files that belong beside the checkout. */
   constructor(repository: Repository, relocation: Relocation, folder: string) {
@@ -81,13 +86,61 @@ export class Python {
       const text = textOf(file);
       return file.endsWith(".toml") ? text?.match(DEPENDENCIES)?.join() : text;
     };
-    const changed = [this.#repository, checkout]
-      .flatMap((each) => each.filesNamed(DECLARATIONS))
-      .find((name) => declared(join(checkout.top, name)) !== declared(join(this.#repository.top, name)));
+    const installed = versionsIn(this.#copies.flatMap(sitesOf));
+    const asked = (top: string, name: string): string =>
+      requirementsIn(join(top, name))
+        .flatMap((each) => (installed.has(each.name) ? each.text : []))
+        .sort()
+        .join("\n");
+    const changed =
+      [this.#repository, checkout]
+        .flatMap((each) => each.filesNamed(DECLARATIONS))
+        .find((name) => declared(join(checkout.top, name)) !== declared(join(this.#repository.top, name))) ??
+      differences(checkout, this.#repository).find(
+        (name) => asked(checkout.top, name) !== asked(this.#repository.top, name),
+      );
     if (changed !== undefined)
       throw new Untestable(
         `its ${changed} declares other packages than the working tree does, and it has only a copy of your virtual environment`,
         'Give the command that installs the packages with --build, as in --build "pip install -r requirements.txt"',
+      );
+  }
+
+  /**
+   * Throws Untestable if the installed packages have the code or a version of `other` in place of the checkout's. A build
+   * may have installed nothing, or into a folder that both share. `redirection` must come first.
+   */
+  requireOwnPackages(other: Repository): void {
+    if (this.#sites.length === 0) return;
+    const { target } = this.#relocation;
+    const changed = differences(new Repository(target), other);
+    const remedy = (line: string): string =>
+      `Use a virtual environment, and give the command that installs the packages with --build, as in --build "${line}"`;
+    for (const name of changed.filter((each) => each.endsWith(".py"))) {
+      const text = textOf(join(other.top, name));
+      const copy = name
+        .split("/")
+        .flatMap((_, i, parts) => this.#sites.map((site) => join(site, ...parts.slice(i))))
+        .find((file) => text?.trim() && isFile(join(target, name)) && textOf(file) === text);
+      if (copy !== undefined)
+        throw new Untestable(
+          `the installed ${basename(copy)} is a copy of another version of its ${name}`,
+          remedy("pip install ."),
+        );
+    }
+    const installed = versionsIn(this.#sites);
+    const isInstalled = ({ name, version }: Requirement): boolean =>
+      version !== undefined && installed.get(name)?.replace(ZEROS, "") === version.replace(ZEROS, "");
+    const [own = [], others = []] = [target, other.top].map((top) =>
+      changed.flatMap((file) => requirementsIn(join(top, file)).map((each) => ({ ...each, file }))),
+    );
+    const isMetBy = (all: readonly Requirement[], name: string): boolean =>
+      all.some((each) => each.name === name && isInstalled(each));
+    const missed = own.find(({ name, version }) => version && isMetBy(others, name) && !isMetBy(own, name));
+    if (missed !== undefined)
+      throw new Untestable(
+        `its ${missed.file} declares ${missed.name} ${missed.version}, but version ${installed.get(missed.name)} is installed`,
+        remedy("pip install -r requirements.txt"),
       );
   }
 
@@ -102,7 +155,8 @@ export class Python {
     const sites = [...paths, ...this.#copies.flatMap(sitesOf)].filter((path) =>
       HAS_PATHS.test(basename(path)),
     );
-    const entries = [...new Set(sites)].flatMap((site) => namesIn(site).map((name) => join(site, name)));
+    this.#sites = [...new Set(sites)];
+    const entries = this.#sites.flatMap((site) => namesIn(site).map((name) => join(site, name)));
     for (const entry of entries) this.#refuseCopy(entry);
     const moved = paths.flatMap((path) => [relocation.path(path) ?? []].flat().map((to) => [path, to]));
     const hooks = entries.filter((file) => {
@@ -143,6 +197,25 @@ export class Python {
       'Install the package with pip install --editable, or give the command that installs it with --build, as in --build "pip install ."',
     );
   }
+}
+
+/** The files of either repository that the other lacks, or has with another content. */
+function differences(one: Repository, other: Repository): string[] {
+  const bytesIn = ({ top }: Repository, name: string): Buffer =>
+    unlessThrown(() => readFileSync(join(top, name))) ?? Buffer.alloc(0);
+  return [...new Set([one, other].flatMap((each) => each.filesNamed(["*"])))].filter(
+    (name) => !bytesIn(one, name).equals(bytesIn(other, name)),
+  );
+}
+
+/** The version of each installed package. An earlier site hides the later ones. */
+function versionsIn(sites: readonly string[]): ReadonlyMap<string, string> {
+  const found = sites
+    .flatMap((site) => namesIn(site))
+    .map((name) => /^(.+?)-(\d[^-]*)(-.*)?\.(dist|egg)-info$/.exec(name) ?? []);
+  return new Map(
+    found.reverse().flatMap(([, name, version]) => (name && version ? [[packageName(name), version]] : [])),
+  );
 }
 
 function sitesOf(environment: string): string[] {

@@ -130,6 +130,7 @@ export class WorkingCopy {
     const sources = () => (this.#differences as Changes).sources(this.#recipe.ownFiles);
     this.#outside.requireOwn(sources, other ? other.#outside : undefined);
     this.#refuseOutsidePrograms();
+    this.#python.requireOwnPackages(other ? new Repository(other.top) : this.#repository);
   }
 
   /** The programs and images outside the repository that both checkouts run in the same version. */

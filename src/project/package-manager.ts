@@ -1,5 +1,5 @@
 /** What Faultline knows about npm, pnpm and Yarn: which one a project uses, and how it installs, builds and starts. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { namesIn, statsOf, textOf } from "../../cluster/files.ts";
@@ -133,16 +133,6 @@ function availableIn(folder: string): ManagerName {
   return onPath(name) === undefined ? "npm" : name;
 }
 
-/** Whether the package manager may install a folder of the repository as a copy, where npm makes a link. */
-export function copiesFolders(lock: Lock | undefined): boolean {
-  return lock?.endsWith(".json") === false;
-}
-
-/** Whether pnpm installs a member of the workspace as a copy, as it does with an injected dependency. */
-export function hasInjectedPackages(folder: string): boolean {
-  return /\btype: directory\b/.test(textOf(join(folder, "pnpm-lock.yaml")) ?? "");
-}
-
 export function hasPlugAndPlay(folder: string): boolean {
   return existsSync(join(folder, PNP.hook));
 }
@@ -164,6 +154,19 @@ export function loaderIn(folder: string): string {
   const hook = join(folder, PNP.hook);
   // Yarn recognizes its own flag only if the flag has no needless quotes.
   return `--require ${/\s/.test(hook) ? JSON.stringify(hook) : hook}${forModules}`;
+}
+
+/** The folders of the packages whose files lie in this node_modules, at any depth. Links are left out. */
+export function copiesIn(modules: string): string[] {
+  const entries = unlessThrown(() => readdirSync(modules, { withFileTypes: true })) ?? [];
+  return entries.flatMap((entry) => {
+    if (!entry.isDirectory()) return [];
+    const path = join(modules, entry.name);
+    // A scope, or the store of pnpm or Yarn.
+    if (/^[@.]/.test(entry.name)) return /^@|^\.(pnpm|store)$/.test(entry.name) ? copiesIn(path) : [];
+    const inStore = modules.endsWith(".store") ? [join(path, "package")] : [];
+    return [path, ...inStore, ...copiesIn(join(path, MODULES))];
+  });
 }
 
 /** Where a folder may have an installed package whose files lie on the disk. */

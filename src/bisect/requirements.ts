@@ -1,0 +1,51 @@
+/** Finds where a file asks for a version of a Python package. Any file may do so, so its name does not count. */
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { digestOf } from "../../cluster/digest.ts";
+import { isFile, plainTextOf } from "../../cluster/files.ts";
+
+export interface Requirement {
+  /** As {@link packageName} spells it. */
+  readonly name: string;
+  readonly text: string;
+  /** The version, if only one is allowed. */
+  readonly version: string | undefined;
+}
+
+const NAME = String.raw`(?<![\w.-])(?<name>[A-Za-z][\w.-]*)(?:\[[\w, -]*\])?`;
+const BOUNDS = String.raw`(?:===?\s*(?<version>\d[\w.+!]*)(?![\w.+!*])|(?:[=~!<>]=|[<>])\s*\d)[^"'\n#]*`;
+const PATTERNS = [
+  // A comparison in a program has spaces, and begins neither a line nor a string.
+  String.raw`(?:^[ \t-]*|["'])${NAME}[ (]*(?:${BOUNDS}|@ *\w[\w+]*:\S+)`,
+  `${NAME}${BOUNDS}`,
+  String.raw`^${NAME}\r?$`,
+  `^.*#egg=${NAME}`,
+  // Poetry and Pipenv, lock files, and Conda.
+  String.raw`^${NAME} = (?:"[\^~<>=*]*[\d*].*|\{.*\b(?:version|git|url) =.*)`,
+  String.raw`^name = "${NAME}"\s+version = "(?<version>.+)"`,
+  String.raw`^ *- ${NAME}=\d.*`,
+].map((pattern) => new RegExp(pattern, "gm"));
+const DOCUMENT = /\.(md|rst|adoc)$/;
+const ARCHIVE = /^(.+?)-\d.*\.(whl|tar\.gz|zip)$/;
+
+/** Python does not distinguish cases, or dots, dashes and underscores, in the name of a package. */
+export function packageName(written: string): string {
+  return written.toLowerCase().replace(/[-_.]+/g, "-");
+}
+
+/** The archive of a package counts as a requirement of that package. */
+export function requirementsIn(file: string): Requirement[] {
+  const archived = ARCHIVE.exec(basename(file))?.[1];
+  if (archived !== undefined && isFile(file))
+    return [
+      { name: packageName(archived), text: digestOf(readFileSync(file)), version: undefined },
+    ];
+  const text = (!DOCUMENT.test(file) && plainTextOf(file)) || "";
+  return PATTERNS.flatMap((pattern) =>
+    [...text.matchAll(pattern)].map(({ 0: found, groups }) => ({
+      name: packageName(groups?.name ?? ""),
+      text: found.trim(),
+      version: groups?.version,
+    })),
+  );
+}
