@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { headOf, namesIn, textOf } from "../../cluster/files.ts";
-import { OWN_MARKS } from "../store/work-tree.ts";
+import { OWN_MARKS } from "../store/git/work-tree.ts";
 import { Repository } from "./repository.ts";
 import { type Scratch, Untestable } from "./scratch.ts";
 import { submodulesFor } from "./submodules.ts";

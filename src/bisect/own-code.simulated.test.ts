@@ -316,13 +316,17 @@ describe("a package of the repository that npm installs", { timeout: 120_000 }, 
     expect(await outputs(made.top, "HEAD", `node -r ${name} -e 0`)).toEqual(OWN);
   });
 
-  it("is not taken from a copy that nothing declares", async () => {
-    const { top } = changed({}, LIB);
-    fs.cpSync(join(top, "lib"), join(top, "node_modules/lib"), { recursive: true });
-    expect(await outputs(top, "HEAD", "node -r lib -e 0")).toEqual(
-      OWN.map(() => expect.stringContaining("Cannot find module")),
-    );
-  });
+  it.each(["lib", ".pnpm/file+lib/node_modules/lib", ".store/lib-file-1/package"])(
+    "is not taken from a copy in %s that nothing declares",
+    async (place) => {
+      const { top } = changed({}, LIB);
+      fs.cpSync(join(top, "lib"), join(top, "node_modules", place), { recursive: true });
+      if (place !== "lib") link(place, join(top, "node_modules/lib"));
+      expect(await outputs(top, "HEAD", "node -r lib -e 0")).toEqual(
+        OWN.map(() => expect.stringContaining("Cannot find module")),
+      );
+    },
+  );
 
   it("is refused as an archive that no commit has", async () => {
     const made = changed({}, LIB);

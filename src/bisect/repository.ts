@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
-import { git, WorkTree } from "../store/work-tree.ts";
+import { git, WorkTree } from "../store/git/work-tree.ts";
 
 export interface Submodule {
   readonly path: string;

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { program } from "../../cluster/installation.ts";
-import { environment } from "../store/work-tree.ts";
+import { environment } from "../store/git/work-tree.ts";
 import { killGroup } from "./process-group.ts";
 
 /** The reason why a commit cannot be tested. */

@@ -15,7 +15,7 @@ import {
   packageManager,
 } from "../project/package-manager.ts";
 import { quote } from "../run/repeat-line.ts";
-import { git } from "../store/work-tree.ts";
+import { git } from "../store/git/work-tree.ts";
 import { nodeVersion } from "./node-version.ts";
 
 export const WORKFLOW = ".github/workflows/faultline.yml";

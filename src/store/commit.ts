@@ -6,7 +6,7 @@ import { z } from "zod";
 import { slashed } from "../../cluster/files.ts";
 import type { Project } from "../project/config.ts";
 import type { Fingerprint } from "./fingerprint.ts";
-import { WorkTree } from "./work-tree.ts";
+import { WorkTree } from "./git/work-tree.ts";
 
 export const Hash = z.string().regex(/^[0-9a-f]{40,64}$/);
 

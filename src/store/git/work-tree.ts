@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, lstatSync } from "node:fs";
 import { join } from "node:path";
-import { isInside, statsOf, targetOf } from "../../cluster/files.ts";
+import { isInside, statsOf, targetOf } from "../../../cluster/files.ts";
 
 /** The variables with which a hook or an alias points Git at one repository. */
 const LOCATING = /^GIT_(DIR|COMMON_DIR|WORK_TREE|INDEX_FILE|OBJECT_DIRECTORY|PREFIX)$/;
