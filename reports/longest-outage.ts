@@ -1,25 +1,30 @@
 /** The longest outage of a run in words, which the terminal and the report share. */
 
 import type { OutageSummary } from "../core/result/outage.ts";
+import { seconds } from "../core/runtime/runtime.ts";
 import { isPrecise } from "../core/timeline/outages.ts";
 import { lasting } from "./html/format.ts";
 
 /** "3.3 s, beginning at 5.4 s (1.5 s of it without a majority)" */
 export function describeOutage(outage: OutageSummary | null): string {
   if (outage === null) return "none seen during the load";
-  const { from, length, least, most, unavoidable } = outage;
-  const start = `${(from / 1e9).toFixed(1)} s`;
+  const { from, length, least, most, unavoidable, rival } = outage;
+  const start = seconds(from, 1);
   const when = most === undefined ? `from ${start} to the end of the load` : `beginning at ${start}`;
   const range =
     most !== undefined && isRough(outage)
       ? ` (${least > 0 ? lasting(least) : "0 s"} to ${lasting(most)})`
       : "";
-  return `${lengthOfOutage(outage)}${range}, ${when}${describeUnavoidable(length, unavoidable)}`;
+  const other = rival
+    ? `; the outage from ${seconds(rival.from, 1)} may have lasted ${lasting(rival.most)}`
+    : "";
+  return `${lengthOfOutage(outage)}${range}, ${when}${describeUnavoidable(length, unavoidable)}${other}`;
 }
 
 /** "3.3 s", "roughly 3.3 s" or "at least 3.3 s" */
 export function lengthOfOutage(outage: OutageSummary): string {
-  return `${outage.most === undefined ? "at least " : isRough(outage) ? "roughly " : ""}${lasting(outage.length)}`;
+  const isLowerBound = outage.most === undefined || outage.rival !== undefined;
+  return `${isLowerBound ? "at least " : isRough(outage) ? "roughly " : ""}${lasting(outage.length)}`;
 }
 
 function isRough({ length, least, most = Infinity }: OutageSummary): boolean {

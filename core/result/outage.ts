@@ -15,6 +15,8 @@ export const OutageSummary = z
     f: z.string().exactOptional(),
     /** The error that the clients got most often. */
     error: z.string().exactOptional(),
+    /** The beginning and the upper bound of another outage, if that one may have been longer. */
+    rival: z.object({ from: z.number(), most: z.number() }).readonly().exactOptional(),
   })
   .readonly();
 export type OutageSummary = z.infer<typeof OutageSummary>;

@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { seededRandom } from "../runtime/random.ts";
+import { longestOutageIn } from "./summary.ts";
 import {
   closedLoop,
   historyOf,
@@ -133,4 +134,27 @@ it("bounds each outage, and names a kind that was not served, if all clients wai
     { seed: 1, numRuns: 150 },
   );
   expect(proven).toBeGreaterThan(100);
+});
+
+it("names no outage as the longest while another may be clearly longer, wherever the load ends", () => {
+  let rivals = 0;
+  fc.assert(
+    fc.property(closeOutages, seconds(0.5, 4.5), fc.nat(), (drawn, cut, seed) => {
+      const random = seededRandom(seed);
+      const last = drawn.at(-1);
+      const end = last.from + cut;
+      const all = [...drawn.slice(0, -1), { ...last, way: "drops", until: Infinity }];
+      const answer = (request: Request) => respond(all, request);
+      const next = () => ({ f: random.pick(["read", "write"]), think: 0.2 * random.next() });
+      const history = historyOf(closedLoop(end, ["n1", "n1", "n1"], next, answer), answer, [
+        [end, "heal-all"],
+      ]);
+      const { most = Infinity, length, rival } = longestOutageIn(history) ?? { length: 0 };
+      rivals += Number(rival !== undefined);
+      const admitted = Math.max(most, length + Math.max(1e9, length / 4), rival?.most ?? 0) / 1e9;
+      expect(admitted).toBeGreaterThan(cut - 0.3);
+    }),
+    { seed: 1, numRuns: 300 },
+  );
+  expect(rivals).toBeGreaterThan(0);
 });

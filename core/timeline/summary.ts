@@ -9,7 +9,8 @@ import { commonestErrorOf } from "./tracks.ts";
 export function longestOutageIn(history: History): OutageSummary | null {
   const timeline = timelineOf(history);
   const outage = timeline.longestOutage;
-  return outage === undefined ? null : summaryOfOutage(timeline, outage);
+  const rival = timeline.rivalOutage;
+  return outage === undefined ? null : { ...summaryOfOutage(timeline, outage), ...(rival && { rival }) };
 }
 
 export function summaryOfOutage(timeline: Timeline, outage: Outage): OutageSummary {

@@ -64,6 +64,26 @@ export class Timeline {
     return longest(this.outages);
   }
 
+  /**
+   * Another outage that may have been clearly longer than the longest one seen, with its upper bound within the load.
+   * Clients that all wait for lost requests send no others, and so see only the beginning of an outage.
+   */
+  get rivalOutage(): { readonly from: Nanos; readonly most: Nanos } | undefined {
+    const seen = this.longestOutage;
+    if (seen === undefined) return undefined;
+    const bounds = this.outages
+      .filter((outage) => outage !== seen)
+      .map(({ from, most }) => ({
+        from,
+        most: Math.min(most, (periodAt(this.load, from)?.until ?? from) - from),
+      }));
+    const rival = bounds.toSorted((a, b) => b.most - a.most)[0];
+    const { length } = seen;
+    return rival && !isPrecise({ length, least: length, most: rival.most, isOpen: false })
+      ? rival
+      : undefined;
+  }
+
   /** The parts of an outage in which the faults left no majority. A system that came back without one did not need one. */
   unavoidableParts({ from, until, outer }: Outage): Period[] {
     this.#withoutMajority ??= periodsWithoutMajority(this.#history, this.faults);

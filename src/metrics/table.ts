@@ -153,6 +153,7 @@ const TABLE = {
       const known = timeline.longestOutage;
       if (known === undefined && faults.length > 0 && meanOutage(measured) === undefined) return undefined;
       const mayBeLonger =
+        timeline.rivalOutage !== undefined ||
         timeline.possibleOutages.some(
           ({ isUnresolved, length }) => isUnresolved && length > (known?.length ?? 0),
         ) ||

@@ -54,7 +54,7 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
     ...Object.fromEntries(samples.map(([metric, { value }]) => [metric, value])),
     ...(hasOutage && {
       "unavoidable-outage": longest ? timeline.unavoidable(longest) / SECOND : 0,
-      "rough-outages": Number(longest?.isOpen === true),
+      "rough-outages": Number(longest?.isOpen === true || timeline.rivalOutage !== undefined),
     }),
     ...(failovers.length > 0 && { failovers: failovers.length }),
   };
