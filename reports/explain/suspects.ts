@@ -221,8 +221,12 @@ function faultStep(
     : "";
   const label = faultLabel(span, scene.nodes);
   const kind = span.until < window.from ? "Earlier fault" : "Fault";
+  const earlier = faultsUpTo(incident).filter(({ from }) => from < span.from).length;
   const notes = [
     ...(isNeeded(incident, span.fault) ? ["needed, by experiment"] : []),
+    ...(kind !== "Fault" && !window.isBounded && earlier > 0
+      ? [`${counted(earlier, "other fault")} before it`]
+      : []),
     ...(others > 0 ? [`${counted(others, "other fault")} near it`] : []),
   ];
   const rest = notes.length === 0 ? "" : ` (${notes.join("; ")})`;

@@ -204,7 +204,13 @@ async function clusterOfScript(
     if (obstacle) return obstacle;
     const count = nodes.length === 0 ? "no server" : "only one server";
     return new UsageError(
-      [`in the simulator, ${name} started ${count} with a TCP port${ending}.`, ...output].join("\n"),
+      [
+        `in the simulator, ${name} started ${count} with a TCP port${ending}.`,
+        ...output,
+        ...(nodes.length === 0
+          ? []
+          : ["If you mean to test a single server, run faultline init process instead."]),
+      ].join("\n"),
     );
   }
   const doubts =
