@@ -72,6 +72,8 @@ export interface FaultOptions {
   readonly target?: string;
   /** True if the backend reports the system calls of nodes, so a fault can wait for one. */
   readonly hasSystemCalls?: boolean;
+  /** True if the plan has the fault `power`, so that another fault may cut the power too. */
+  readonly allowsPowerLoss?: boolean;
 }
 
 export type { FaultEffect };

@@ -242,3 +242,13 @@ systemTest("checkers know that a fault compacts by what it does, not by its name
   // To a checker, a compaction that nobody announced is one that the store made up.
   expect((await verdictOf("compact-in-secret", [])).validity).toBe("invalid");
 });
+
+it.each([
+  [["restart"], false],
+  [["restart", "power"], true],
+])("with the faults %j, a random restart cuts the power: %s", async (faults, cuts) => {
+  const plan = resolvePlan({ faults, faultInterval: 1, nodes: 3, duration: 20, rate: 5, seed: 1 });
+  const { history } = await run(assemble(plan), { record: () => {}, messages: false });
+  const restarts = history.nemesis.filter(({ f, type }) => f === "start-restart" && type === "ok");
+  expect(restarts.some(({ value }) => value.power)).toBe(cuts);
+});

@@ -103,6 +103,7 @@ export class Load {
       load: { from, until: from + duration, round, hasOvertime: overtimeForFaults(plan) > 0 },
       random: runtime.random.fork(round === 0 ? fault.name : `${fault.name} ${round}`),
       hasSystemCalls: cluster.can.systemCalls !== undefined,
+      allowsPowerLoss: faults.some(({ name }) => name === "power"),
       ...(plan.target === undefined ? {} : { target: plan.target }),
     });
   }

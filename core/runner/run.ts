@@ -15,6 +15,7 @@ import type { Stage } from "../place.ts";
 import { catchingAssertions, SetupAssertion, strayVerdict } from "../result/assertions/stray.ts";
 import { withCut } from "../result/cut-short.ts";
 import { remarksIn } from "../scope.ts";
+import { restartsByPowerLoss } from "../script/play.ts";
 import { UsageError } from "../usage-error.ts";
 import { BootAgain } from "./boot-again.ts";
 import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
@@ -71,6 +72,7 @@ async function played<Api>(test: Test<Api>, sink: Sink): Promise<Run> {
 function needsOf<Api>({ plan, faults, ending }: Test<Api>): Set<Ability> {
   const needs = new Set([...faults, ending].flatMap((each) => each?.needs ?? []));
   if (plan.regions !== undefined) needs.add("packets");
+  if (restartsByPowerLoss(plan)) needs.add("power");
   if (plan.exploredCase !== undefined || (plan.services && plan.failOn?.length)) needs.add("traffic");
   if (plan.scriptSteps?.some(({ value = null }) => "afterSystemCall" in fields(value))) needs.add("traffic");
   return needs;

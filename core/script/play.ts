@@ -41,23 +41,31 @@ export function withSteps(plan: PlanInput, steps: readonly Step[]): PlanInput {
   return { ...plan, [isByRoles(plan.script) ? "script" : "scriptSteps"]: steps };
 }
 
-/** A name for each start of a fault in a script or a schedule, if the plan has one. The plan need not be valid. */
-function startedFaults(plan: Scripts): string[] | undefined {
+/** Each start of a fault in a script or a schedule, if the plan has one. The plan need not be valid. */
+function startedFaults(plan: Scripts): { readonly fault: string; readonly value: unknown }[] | undefined {
   const play = playOf(plan);
   if (play.kind === "case") return undefined;
   const entries = play.kind === "load" ? play.schedule : play.kind === "steps" ? play.steps : play.calls;
   if (!Array.isArray(entries)) return undefined;
-  return entries.map(Object).flatMap(({ fault, f, thread }): string[] => {
-    if (play.kind !== "calls") return typeof fault === "string" ? [fault] : [];
+  return entries.map(Object).flatMap(({ fault, f, thread, value }) => {
+    if (play.kind !== "calls") return typeof fault === "string" ? [{ fault, value }] : [];
     const call = faultCall(String(f));
-    return thread === undefined && call.verb === "start" ? [call.fault] : [];
+    return thread === undefined && call.verb === "start" ? [{ fault: call.fault, value }] : [];
   });
 }
 
 /** The kinds of faults that a script or a schedule starts, if the plan has one. */
 export function playedFaults(plan: Scripts): string[] | undefined {
-  const names = startedFaults(plan);
+  const names = startedFaults(plan)?.map(({ fault }) => fault);
   return names && [...new Set(names)];
+}
+
+/** Whether a script or a schedule has a `restart` that cuts the power, and so needs what the fault `power` needs. */
+export function restartsByPowerLoss(plan: Scripts): boolean {
+  return (
+    startedFaults(plan)?.some(({ fault, value }) => fault === "restart" && Object(value).power === true) ??
+    false
+  );
 }
 
 /** Counts the faults and client operations that a plan spells out, which is the size of a script for a reader. */

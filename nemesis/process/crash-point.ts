@@ -18,9 +18,9 @@ export function restartAtCall(
   value: Fields,
   runtime: Runtime,
 ): Damage {
-  const { power, activity } = cluster.can;
+  const { activity } = cluster.can;
   const processes = abilityOf(cluster, "processes");
-  const losesPower = value.power === true && power !== undefined;
+  const power = value.power === true ? abilityOf(cluster, "power") : undefined;
   const { name: wanted, target: file } = fields(value.afterSystemCall ?? null);
   // A file may be named without its folder, which differs between nodes.
   const isWanted = (call: SystemCall): boolean =>
@@ -34,7 +34,7 @@ export function restartAtCall(
     endOutage = resolve;
   });
   const restart = async (node: NodeId): Promise<void> => {
-    await (losesPower ? power.off(node) : processes.kill(node));
+    await (power ? power.off(node) : processes.kill(node));
     const timer = runtime.timer(Math.round(Number(value.downMs ?? 0) * MILLISECOND), endOutage);
     await healed;
     timer.cancel();
@@ -50,7 +50,7 @@ export function restartAtCall(
     if (isWanted(call) && nthOf(value).includes(++matches)) hit = { call, restarted: restart(node) };
   });
   return {
-    evidence: { awaits: value.afterSystemCall ?? null, power: losesPower },
+    evidence: { awaits: value.afterSystemCall ?? null, power: power !== undefined },
     hits: () => Number(hit !== undefined),
     async heal() {
       unsubscribe?.();

@@ -198,11 +198,11 @@ export const restart: Fault = spanFault({
     target: drawTarget(random, options, ["one", "minority", "leaders", "followers"]),
     downMs: random.between(1, 40),
     everyMs: random.between(50, 2_000),
-    power: random.chance(0.5),
+    power: random.chance(0.5) && options.allowsPowerLoss === true,
   }),
   async begin(cluster, value, random, runtime) {
     const ability = abilityOf(cluster, "processes");
-    const { power } = cluster.can;
+    const power = value.power === true ? abilityOf(cluster, "power") : undefined;
     const target = String(value.target);
     if (value.afterSystemCall !== undefined)
       return restartAtCall(cluster, await resolveTarget(target, cluster, random), value, runtime);
@@ -214,7 +214,7 @@ export const restart: Fault = spanFault({
         const victims = await resolveTarget(target, cluster, random.fork(count));
         for (const node of victims) {
           if (ability.state(node) !== "running") continue;
-          await (value.power === true && power !== undefined ? power.off(node) : ability.kill(node));
+          await (power ? power.off(node) : ability.kill(node));
           victimsHit.push(node);
         }
         await wait(runtime, down);
@@ -227,7 +227,7 @@ export const restart: Fault = spanFault({
         target,
         downMs: Number(value.downMs),
         everyMs: Number(value.everyMs),
-        power: value.power === true && power !== undefined,
+        power: power !== undefined,
       },
       hits: () => victimsHit.length,
       async heal() {

@@ -15,6 +15,7 @@ import {
   statedFaultCalls,
   suggestion,
 } from "../../core/plan.ts";
+import { restartsByPowerLoss } from "../../core/script/play.ts";
 import { CONDITIONS } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { serviceForms } from "../../nemesis/dependency/store.ts";
@@ -41,6 +42,9 @@ export function requireFaults(chosen: readonly FaultRow[], plan: Plan, table: Fa
       throw new UsageError(`fault ${name} is named twice`);
     if (refusal !== undefined) throw new UsageError(refusal);
   }
+  const lackOfPower = restartsByPowerLoss(plan) ? lookUp("fault", "power", table.rows).refusal : undefined;
+  if (lackOfPower !== undefined)
+    throw new UsageError(`a restart with power: true is a power loss, and ${lackOfPower}`);
   requireTarget(plan, nodes, services);
   requireSteps({ ...plan, faults: chosen.map(({ name }) => name) }, table, (target) =>
     requireTarget({ ...plan, target }, nodes, services),

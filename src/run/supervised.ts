@@ -2,6 +2,7 @@
  * Chooses the services that the simulator runs as Linux programs although it has a faster way. The choice is written
  * into the plan, so it stays when the shrinker removes its reason.
  */
+
 import { providedAbilities } from "../../cluster/services/admin/provided.ts";
 import { servicesOf } from "../../cluster/services/services.ts";
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
@@ -9,6 +10,7 @@ import { LOCKSTEP_LACKS } from "../../cluster/simulator/lockstep/check.ts";
 import { hasOnlyNodePrograms } from "../../cluster/simulator/programs/launch.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { PlanInput } from "../../core/plan.ts";
+import { restartsByPowerLoss } from "../../core/script/play.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
 
@@ -24,6 +26,7 @@ export function withSupervised(
   )
     return input;
   const needs = faults.flatMap((fault) => (input.faults?.includes(fault.name) ? fault.needs : []));
+  if (restartsByPowerLoss(input)) needs.push("power");
   const needsDisk = needs.some((ability) => ability in LOCKSTEP_LACKS);
   if (system.services === undefined) {
     const hasVersions = (input.upgrade ?? input.nodeVersions) !== undefined;
