@@ -40,7 +40,7 @@ export function withAlias<Control extends LinkControl | DiskControl>(
  * declare const cluster: Cluster<unknown>;
  * const handle = await linksOf(cluster).inject([["n1", "n2"]], { cut: true });
  */
-export function linksOf({ can: { links } }: Cluster<unknown>): LinkControl {
+export function linksOf({ can: { links } }: Pick<Cluster<unknown>, "can">): LinkControl {
   if (links === undefined) throw new Error("this backend cannot inject network faults");
   return {
     onlyClients: links.onlyClients ?? false,

@@ -119,3 +119,9 @@ export type Settings = { readonly [name: string]: unknown };
 export function settingsOf(plan: PlanInput, group: string): Settings {
   return ((plan as { readonly [field: string]: unknown })[group] ?? {}) as Settings;
 }
+
+/** False if the system declares which faults it survives, and a power loss is not among them. */
+export function survivesPowerLoss({ swarm }: Pick<SearchableSystem, "swarm">): boolean {
+  if (swarm?.allFaultsExcept !== undefined) return !swarm.allFaultsExcept.includes("power");
+  return swarm?.faults?.includes("power") ?? true;
+}

@@ -11,7 +11,7 @@ import { total } from "../spans.ts";
 
 /** Injects a fault at the node where the event happened, waits for `hold`, and heals it. Resolves to the number of hits. */
 export type FaultAction = (
-  cluster: Cluster<unknown>,
+  cluster: Pick<Cluster<unknown>, "nodes" | "can">,
   node: NodeId,
   hold: number,
   random: Random,
@@ -78,4 +78,9 @@ export const defragment: FaultAction = async ({ can }, node) =>
 export function withLinks(action: FaultAction, otherwise: FaultAction): FaultAction {
   return (cluster, ...rest) =>
     (cluster.can.links !== undefined && cluster.nodes.length > 1 ? action : otherwise)(cluster, ...rest);
+}
+
+/** `action` as on a backend that cannot cut the power. */
+export function withPowerOn(action: FaultAction): FaultAction {
+  return ({ nodes, can: { power: _, ...can } }, ...rest) => action({ nodes, can }, ...rest);
 }

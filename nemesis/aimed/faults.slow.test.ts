@@ -59,3 +59,36 @@ it("io-hunt hits the microseconds after a rare fsync, which timed kills miss", a
   expect(await invalid("kill", true, draws(25))).toBe(0);
   expect(await invalid("io-hunt", false, draws(25))).toBe(0);
 });
+
+it.each([
+  [{}, true],
+  [{ faults: ["power", "ack-hunt"] }, true],
+  [{ faults: ["kill", "ack-hunt"] }, false],
+  [{ allFaultsExcept: ["power"] }, false],
+])("with the swarm %j, whether a triggered kill may cut the power is %s", async (swarm, cutsPower) => {
+  const unsynced = defineSystem({
+    name: "unsynced",
+    swarm,
+    defaults: { workload: "set", nodes: 1, concurrency: 1, duration: 6, rate: 10, faultInterval: 1 },
+    node(runtime) {
+      const file = runtime.disk.open("log");
+      const text = Buffer.from(runtime.disk.read("log")).toString();
+      const elements = [...text.matchAll(/<(\d+)>/g)].map(([, element]) => Number(element));
+      serve(runtime, {
+        add(element) {
+          file.append(Buffer.from(`<${element}>`));
+          elements.push(element);
+        },
+        read: () => elements,
+      });
+    },
+    clients: log.clients,
+  });
+  const own = projectOf({ systems: [unsynced] }, "test");
+  const validities = [];
+  for (let seed = 0; seed < 4; seed++)
+    validities.push(
+      (await runInMemory({ system: "unsynced", faults: ["ack-hunt"], seed }, own)).result.validity,
+    );
+  expect(validities.includes("invalid")).toBe(cutsPower);
+});

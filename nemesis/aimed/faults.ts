@@ -4,11 +4,21 @@
  * simulated seconds of random faults, and occurred within half a CPU-second when new leaders were isolated.
  */
 import { CALL_ACKNOWLEDGED, CALL_BEGUN, type Fault } from "../../core/fault.ts";
-import { compact, crash, defragment, freeze, isolate, mute, starve, withLinks } from "./actions.ts";
+import {
+  compact,
+  crash,
+  defragment,
+  freeze,
+  isolate,
+  mute,
+  starve,
+  withLinks,
+  withPowerOn,
+} from "./actions.ts";
 import { atActivity, atEvents, atOperations } from "./aims.ts";
-import { aimedFault } from "./span.ts";
+import { type AimedFault, aimedFault } from "./span.ts";
 
-export const aimedFaults: readonly Fault[] = [
+const AIMED: readonly AimedFault[] = [
   atEvents({
     name: "leader-hunt",
     summary: "isolates or kills nodes right after they become leader",
@@ -158,4 +168,14 @@ export const aimedFaults: readonly Fault[] = [
     colour: "#5d2a0a",
     actions: [crash, crash, freeze, withLinks(isolate, crash)],
   }),
-].map(aimedFault);
+];
+
+export const aimedFaults: readonly Fault[] = AIMED.map(aimedFault);
+
+/** The form of a triggered fault whose kills never cut the power. Any other fault is returned as it is. */
+export function withoutPowerLoss(fault: Fault): Fault {
+  const aimed = AIMED[aimedFaults.findIndex(({ open }) => open === fault.open)];
+  return aimed
+    ? { ...fault, open: aimedFault({ ...aimed, actions: aimed.actions.map(withPowerOn) }).open }
+    : fault;
+}
