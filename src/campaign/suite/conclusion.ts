@@ -4,6 +4,7 @@ import { mergeScopes, type Omission } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
 import type { FindingRecord } from "../../findings/records.ts";
 import { isOnlyInStore, readBugs } from "../../findings/set/bug-set.ts";
+import { unreadHistory } from "../../findings/set/removed.ts";
 import { saveCommand } from "../../findings/set/save.ts";
 import { systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
@@ -97,7 +98,7 @@ export async function concludeSuite(
     ...(isWhole && unsavedIn(own, session)),
     ...(overrides && { overrides }),
     ...(methods && { methods }),
-    scope: mergeScopes([{ notCompared }, own.scope]),
+    scope: mergeScopes([{ notCompared, notTried: isWhole ? unreadHistory() : [] }, own.scope]),
   };
   for (const message of unmatchedNames(suite, summary, session.project))
     session.notify({ kind: "warning", message });

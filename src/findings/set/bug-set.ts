@@ -9,8 +9,8 @@ import { withQuote } from "../pattern.ts";
 import { type FindingRecord, FindingRecords, reproducersIn } from "../records.ts";
 import type { StoredPlan } from "../reproducer.ts";
 import { sorted } from "../traits.ts";
-import { retiredIds, revertedBugs } from "./retired.ts";
-import { readSaved, recordOfSaved, type SavedBug } from "./saved.ts";
+import { removedBugs } from "./removed.ts";
+import { readSaved, recordOfSaved, SAVED, type SavedBug } from "./saved.ts";
 
 export interface KnownBug {
   readonly record: FindingRecord;
@@ -42,9 +42,7 @@ export function readBugs(store: string, accepted = readAccepted(), retires = tru
   const [records, present] = [new FindingRecords(store), readSaved()];
   const ids = bestEffort("the earlier findings", () => records.ids()) ?? [];
   const allStored = ids.flatMap((id) => bestEffort(`the record of ${id}`, () => records.read(id)) ?? []);
-  const unsaved = allStored.filter(({ id }) => present.every((each) => each.id !== id));
-  const retired = retires ? retiredIds(unsaved) : new Set<string>();
-  const allSaved = [...present, ...revertedBugs().filter(({ id }) => !retired.has(id))];
+  const allSaved = [...present, ...removedBugs(present)];
   const all = sorted([...allStored, ...allSaved, ...accepted].map(({ id }) => id));
   const bugs = all.flatMap((id): KnownBug[] => {
     const own = <Entry extends { id: string }>(entries: readonly Entry[]) =>
@@ -52,7 +50,7 @@ export function readBugs(store: string, accepted = readAccepted(), retires = tru
     const [stored, saved, entry] = [own(allStored), own(allSaved), own(accepted)];
     const hasLapsed = entry && stored?.lapsed === hashLabel(0, JSON.stringify([entry.reason, entry.date]));
     const [acceptance, lapsed] = hasLapsed ? [undefined, entry] : [entry];
-    if (retired.has(id) && !saved && !acceptance) return [];
+    if (retires && saved?.retired && !acceptance) return [];
     const kept = saved ? recordOfSaved(saved, stored) : stored;
     const read = acceptance ? recordOfAccepted(acceptance, kept) : (kept as FindingRecord);
     const patterns = read.patterns.map((each) => withQuote(each, (acceptance ?? read).headline));
@@ -61,7 +59,7 @@ export function readBugs(store: string, accepted = readAccepted(), retires = tru
     const source = saved?.file ?? (stored ? records.fileOf(id) : ACCEPTED);
     return [{ record: { ...read, patterns }, source, further, stored, saved, acceptance, lapsed }];
   });
-  return { bugs, taken: new Set([...ids, ...all, ...retired]) };
+  return { bugs, taken: new Set([...ids, ...all]) };
 }
 
 /** `name` is an id as a user may type it. Throws UsageError. */
@@ -72,7 +70,9 @@ export function requireBug(name: string, store: string): KnownBug {
   const bug = bugs.find(({ record }) => record.id === id);
   if (bug !== undefined) return bug;
   if (taken.has(id))
-    throw new UsageError(`${id} is retired, since its saved file was deleted; restore that file`);
+    throw new UsageError(
+      `${id} is retired; to test it again, remove the line "retired: true" from its file in ${SAVED}`,
+    );
   const known = bugs.map(({ record }) => record.id);
   const fromCi = `If a CI job found ${id}, first download its artifact "store" into store/`;
   throw new UsageError(
@@ -84,7 +84,7 @@ export function requireBug(name: string, store: string): KnownBug {
 
 /** Whether a script of the bug is in no file of the working tree. */
 export function isOnlyInStore({ record, further, saved, acceptance }: KnownBug): boolean {
-  if (saved !== undefined) return saved.isReverted ?? without(further, saved.further).length > 0;
+  if (saved !== undefined) return saved.isRemoved ?? without(further, saved.further).length > 0;
   return acceptance === undefined && record.plans.length > 0;
 }
 

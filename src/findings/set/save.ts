@@ -3,7 +3,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { variablesOf } from "../../store/masks.ts";
 import { withoutGroups } from "../found-by.ts";
-import { FindingRecords, reproducersIn } from "../records.ts";
+import { reproducersIn } from "../records.ts";
 import { isOnlyInStore, type KnownBug, readBugs, requireBug } from "./bug-set.ts";
 import { type SavedBug, savedFileOf, writeSaved } from "./saved.ts";
 
@@ -13,7 +13,6 @@ export function saveBugs(names: readonly string[], store: string): readonly Save
   const bugs = names.length > 0 ? [...named.values()] : readBugs(store).bugs.filter(isOnlyInStore);
   const files = bugs.map(fileFor);
   for (const file of files) writeSaved(file);
-  for (const { stored } of bugs) if (stored) new FindingRecords(store).write({ ...stored, isSaved: true });
   return files;
 }
 

@@ -26,6 +26,8 @@ export const SAVED = "faultline.bugs";
 const SavedBug = z.strictObject({
   version: z.literal(1, "is not 1; upgrade Faultline").default(1),
   id: FindingId,
+  /** The user writes this line, which is the only way to end the tests of a saved bug. */
+  retired: z.boolean().optional(),
   headline: z.string().default(""),
   system: z.string(),
   definedIn: z.string().optional(),
@@ -50,10 +52,10 @@ const SavedBug = z.strictObject({
 export type SavedBug = z.infer<typeof SavedBug> & {
   readonly file: string;
   /** Set if only Git's history has the file. */
-  readonly isReverted?: true;
+  readonly isRemoved?: true;
 };
 
-const HEADER = ` A bug that every night tests, written by "faultline save". To retire the bug, delete this file.`;
+const HEADER = ` A bug that every night tests, written by "faultline save". To retire the bug, add the line "retired: true".`;
 /** The fields whose entries get a line each. */
 const LISTS = ["patterns", "scripts", "plan", "further", "script", "scriptSteps", "faultSchedule"];
 
@@ -108,7 +110,14 @@ export function writeSaved({ file, patterns, further, ...bug }: SavedBug): void 
 
 /** The file decides what the bug is, and how it is tested. The store adds when and how often the bug was seen. */
 export function recordOfSaved(saved: SavedBug, own: FindingRecord | undefined): FindingRecord {
-  const { file: _file, isReverted: _isReverted, further: _further, scripts, ...fields } = saved;
+  const {
+    file: _file,
+    isRemoved: _isRemoved,
+    retired: _retired,
+    further: _further,
+    scripts,
+    ...fields
+  } = saved;
   const unseen = { isProven: false, given: 0, first: "", last: "", campaigns: 0, trials: 0, misses: 0 };
   const isSame = JSON.stringify(own?.reproducers?.[0]?.plan) === JSON.stringify(scripts[0]?.plan);
   return {

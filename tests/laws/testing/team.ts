@@ -2,7 +2,7 @@
  * A team that works on a project. Each method does one thing to the real repository or store, and notes the result in a
  * model: the files of each commit, and the scripts of the bugs that commands have found.
  */
-import { readdirSync, rmSync } from "node:fs";
+import { appendFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { hunt, sweep } from "../../../src/campaign/from-code.ts";
 import type { TrackedFinding } from "../../../src/findings/finding.ts";
@@ -40,10 +40,12 @@ export interface Tree {
   readonly tests: Readonly<Record<Bug, Test>>;
   readonly saved: readonly Script[];
   readonly accepted: readonly Script[];
-  /** The saved scripts whose files a revert has removed. */
-  readonly reverted: readonly Script[];
-  /** The ids of the saved files that this line of commits has deleted. */
+  /** The saved scripts whose files are only in the history. */
+  readonly removed: readonly Script[];
+  /** The ids of the saved files that say `retired`, or that last said so. */
   readonly retired: readonly string[];
+  /** The ids of the files in the folder of saved bugs. */
+  readonly files: readonly string[];
 }
 
 export class Team {
@@ -56,7 +58,7 @@ export class Team {
 
   constructor(project: NightlyProject, code: Code, tests: Tree["tests"]) {
     this.#project = project;
-    this.tree = { code, tests, saved: [], accepted: [], reverted: [], retired: [] };
+    this.tree = { code, tests, saved: [], accepted: [], removed: [], retired: [], files: [] };
     this.change({});
     this.commit();
   }
@@ -69,11 +71,11 @@ export class Team {
     return [...this.#branches.keys()].filter((name) => name !== this.#branch);
   }
 
-  /** The scripts in the store and in the history of reverts that the working tree has not retired. */
+  /** The scripts in the store and in the history of the commit that the working tree has not retired. */
   get unretired(): readonly Script[] {
     const { retired, saved } = this.tree;
     const isRetired = (id = ""): boolean => retired.includes(id) && !idsOf(saved).includes(id);
-    return [...this.stored, ...this.tree.reverted].filter(
+    return [...this.stored, ...this.tree.removed].filter(
       ({ id = "", despite }) => !isRetired(id) || despite.includes(id),
     );
   }
@@ -116,21 +118,25 @@ export class Team {
     this.tree = this.commits.at(-1) as Tree;
   }
 
-  /** A saved file that a revert removes is not retired, since the reverted commit may also have had the fix. */
-  revert(): void {
+  /** A saved file that a revert removes is not retired, whatever the `message` says. */
+  revert(message: string): void {
     this.checkOut();
     this.#project.git("revert", "--no-commit", "HEAD");
-    const [before, { saved, reverted, retired }] = [this.commits.at(-2) as Tree, this.tree];
-    const removed = saved.filter((each) => !before.saved.includes(each));
+    const [before, { saved, removed, retired }] = [this.commits.at(-2) as Tree, this.tree];
     // A file that stays loses what the reverted commit has added to it.
-    const gone = removed.filter(({ id = "" }) => !idsOf(before.saved).includes(id));
-    this.change({ ...before, reverted: [...reverted, ...gone], retired });
-    this.commit(`Revert "${this.#project.git("log", "-1", "--format=%s")}"`);
+    const isMissing = (id = ""): boolean => !before.files.includes(id);
+    this.change({
+      ...before,
+      removed: [...removed, ...saved].filter(({ id }) => isMissing(id)),
+      retired: [...before.retired.filter((id) => !isMissing(id)), ...retired.filter(isMissing)],
+    });
+    this.commit(message);
   }
 
   async save(bug: Bug): Promise<void> {
     await this.#project.command(`save ${idsOf(this.named(bug)).join(" ")}`, 0);
-    this.change({ saved: [...this.tree.saved, ...this.named(bug)] });
+    const { saved, files } = this.tree;
+    this.change({ saved: [...saved, ...this.named(bug)], files: [...files, ...idsOf(this.named(bug))] });
     this.commit();
   }
 
@@ -140,10 +146,17 @@ export class Team {
     this.commit();
   }
 
+  /** Deletes the files of the saved bugs, as a careless merge or a cleanup does. */
+  deleteFiles(): void {
+    const { saved, removed } = this.tree;
+    rmSync("faultline.bugs", { recursive: true });
+    this.change({ saved: [], files: [], removed: [...removed, ...saved] });
+  }
+
   retire(bug: Bug): void {
     const { saved, retired } = this.tree;
     const ids = idsOf(saved.filter((each) => each.bug === bug));
-    for (const id of ids) rmSync(`faultline.bugs/${id}.yaml`);
+    for (const id of ids) appendFileSync(`faultline.bugs/${id}.yaml`, "retired: true\n");
     this.change({ saved: saved.filter((each) => each.bug !== bug), retired: [...retired, ...ids] });
     // What a killed night has found may have one of those ids.
     this.stored = this.stored.map((each) => (each.id ? each : doubted(each)));

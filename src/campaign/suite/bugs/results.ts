@@ -48,8 +48,12 @@ export function stepFor(
 ): string {
   const { backend } = bug.record;
   const isShort = !isDeterministic({ place: backend }) && /^(too few runs|the budget)/.test(why ?? "");
+  const restore = bug.saved?.isRemoved ? `run ${saveCommand([id], session.store)}, and ` : "";
+  const retire = bug.saved
+    ? `${restore}retire it with the line "retired: true" in ${quote(bug.source)}`
+    : `retire it with: rm ${quote(bug.source)}`;
   if (!isShort)
-    return `If the bug is fixed, retire it with: rm ${quote(bug.source)}. Otherwise restore what its script needs, or run ${acceptCommand(id, session.store)}`;
+    return `If the bug is fixed, ${retire}. Otherwise restore what its script needs, or run ${acceptCommand(id, session.store)}`;
   const runs = counted(evidence?.needed ?? 0, "run");
   if (isMerge && !evidence?.counted)
     return `Only the shards run real scripts, so give them the folder store/findings, or run ${saveCommand([id], session.store)}`;

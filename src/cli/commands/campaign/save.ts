@@ -9,7 +9,7 @@ import { printable } from "../../output/terminal.ts";
 
 const EXAMPLES = `
 Every night runs the script of every known bug. A script lives in the store until you save it into
-the folder ${SAVED}; commit that folder. To retire a bug, delete its file.
+the folder ${SAVED}; commit that folder. To retire a bug, add "retired: true" to its file.
 
 Examples:
   npx faultline save            save every bug that only the store has
