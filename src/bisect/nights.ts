@@ -1,4 +1,4 @@
-/** The nights that have seen a finding: between which commits it appeared, and their pages, which show its bisection. */
+/** The nights that have seen a finding: their commits, and their pages, which show its bisection. */
 import { rewriteNight } from "../campaign/suite/night.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import type { SuiteSummary } from "../campaign/suite/summary.ts";
@@ -27,7 +27,7 @@ function nightsOf({ id, first }: FindingRecord, store: string): readonly Night[]
     );
 }
 
-/** The commits between which the finding has appeared, if a night has recorded them. */
+/** The commits with which the search begins, if a night has recorded them. */
 export function appearanceOf(record: FindingRecord, store: string): TrackedFinding["appeared"] {
   return nightsOf(record, store).find(({ finding }) => finding.appeared)?.finding.appeared;
 }

@@ -161,9 +161,9 @@ const OnOneBackend = z.object({
   /** In a suite: the cells that showed it, or in which its stored plan was run. */
   cells: z.array(z.string()).readonly().exactOptional(),
   /**
-   * In a suite, the commits between which the finding appeared. `at` is the commit at which the suite first showed the
-   * finding, or showed it again after it was gone. `after` is the commit of the last earlier run of the suite that
-   * tested one of the finding's `cells` without showing the finding.
+   * In a suite, the commits with which `bisect` begins. `at` is the commit at which the suite first showed the finding, or
+   * showed it again after it was gone. `after` is the commit of the last earlier run of the suite that tested one of the
+   * finding's `cells`. That run may have missed the finding, so `after` may have the bug too.
    */
   appeared: z.object({ after: Commit.exactOptional(), at: Commit }).readonly().exactOptional(),
   /** What `faultline bisect` has found out since it appeared. */

@@ -8,6 +8,7 @@ import { z } from "zod";
 import { Cause } from "../../core/result/cause.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Bisection } from "../store/bisection.ts";
+import { Commit } from "../store/commit.ts";
 import { makeDirectory } from "../store/run-directory.ts";
 import { parseStored, problemOf, readJson, regularText, writeStored } from "../store/stored-json.ts";
 import { FoundBy } from "./found-by.ts";
@@ -83,6 +84,8 @@ const FindingRecord = z.object({
   gone: z.string().optional(),
   /** If it has come back since, that time is here instead. */
   wasGone: z.string().optional(),
+  /** A campaign in which its script has passed, in a Git repository. The finding can be back only after that commit. */
+  passed: z.object({ started: z.string(), commit: Commit }).optional(),
   /** Only releases before 0.9 wrote this: a hash of the acceptance that they stopped applying when it was gone. */
   lapsed: z.number().optional(),
 });

@@ -53,7 +53,7 @@ function repository() {
   return { home, git, call, commit, night };
 }
 
-it("names the commits between which a finding has come back, in every output", async () => {
+it("names the commit at which a finding has come back, in every output", async () => {
   const { home, commit, night } = repository();
   const first = commit(reads("serializable"));
   const found = await night();
@@ -67,10 +67,11 @@ it("names the commits between which a finding has come back, in every output", a
   const broken = commit(reads("serializable"));
   const back = await night();
   expect(back).toMatchObject({ result: [1, "regressed"], tracked: [{ id }] });
-  for (const output of back.outputs) expect(output).toContain(`between commits ${fixed} and ${broken}`);
+  for (const output of back.outputs) expect(output).toContain(`seen at commit ${broken}`);
 
   commit(reads("serializable"));
   const { appeared } = back.tracked[0];
+  expect(appeared?.after?.hash.slice(0, 7)).toBe(fixed);
   expect(await night()).toMatchObject({ result: [1, "regressed"], tracked: [{ id, appeared }] });
 
   // What a CI cache keeps is enough for every link of serve.
@@ -79,7 +80,7 @@ it("names the commits between which a finding has come back, in every output", a
   const [line] = await once(started(["serve", "--port", "0"], home).stdout!, "data");
   const origin = /^http:\/\/[^/]+/.exec(String(line))![0];
   const front = await (await fetch(`${origin}/findings/`)).text();
-  expect(front).toMatch(new RegExp(`>regressed<.*${id}.*between commits ${fixed} and ${broken}`, "s"));
+  expect(front).toMatch(new RegExp(`>regressed<.*${id}.*seen at commit ${broken}`, "s"));
   const page = await (await fetch(`${origin}/${found.directory.replace("store/", "")}/`)).text();
   const links = [...(front + page).matchAll(/href="(\/[^"]*)"/g)].map(([, link]) => link);
   expect(new Set(links.filter((link) => link.endsWith("report.html"))).size).toBe(3);
@@ -99,7 +100,7 @@ it("blames no commit for an experiment with --set", async () => {
   );
   commit(reads("serializable"));
   const { result, tracked } = await night();
-  expect([result, commitsOf(tracked[0])]).toEqual([[0, "accepted"], `first seen at commit ${first}`]);
+  expect([result, commitsOf(tracked[0])]).toEqual([[0, "accepted"], `seen at commit ${first}`]);
 });
 
 it("neither resumes nor merges the trials of two commits, and records a change between them", async () => {

@@ -94,15 +94,10 @@ export function whyUndecided(findings: readonly TrackedFinding[]): string | unde
   return open.length === 0 ? undefined : `${listed(open)} may still be there`;
 }
 
-/** With which commit it came, or between which it appeared; "" if that is not known. */
+/** Only a bisection tells with which commit it came, since an earlier night may have missed it. "" if no commit is known. */
 export function commitsOf({ appeared, bisection }: Pick<TrackedFinding, "appeared" | "bisection">): string {
   if (bisection !== undefined) return bisectionInWords(bisection);
-  if (appeared === undefined) return "";
-  const [at, after] = [commitName(appeared.at), appeared.after && commitName(appeared.after)];
-  if (after === undefined) return `first seen at commit ${at}`;
-  return after === at
-    ? `appeared at commit ${at}, where an earlier night did not show it`
-    : `appeared between commits ${after} and ${at}`;
+  return appeared === undefined ? "" : `seen at commit ${commitName(appeared.at)}`;
 }
 
 function bisectionInWords({ commit: { hash, subject, files }, others, isOpen }: Bisection): string {

@@ -1,10 +1,11 @@
 /**
  * The law: the verdict of a night depends on its commit, its seeds and the committed files. Other nights can only add a
- * script that really fails. This file tests the law for bugs, and `slowdowns.simulated.test.ts` tests it for limits.
+ * script that really fails, and what a night says of earlier nights is true of its own line of commits. This file tests the law for bugs, and `slowdowns.simulated.test.ts` tests it for limits.
  */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
+import { labelOf, remarksOn } from "../../src/findings/words.ts";
 import { cases } from "./testing/cases.ts";
 import { type Dice, forStories } from "./testing/drawing.ts";
 import {
@@ -69,6 +70,7 @@ async function work(team: Team, project: NightlyProject, dice: Dice, bug: Bug, d
   };
   const branch = dice.oneOf(team.otherBranches);
   const lost = dice.oneOf(["store", "store/findings", "store/suites"] as const);
+  const message = dice.oneOf(['Revert "Make a change"', "Back out the change"]);
   const system = `toy-${day}`;
   const steps: [weight: number | false, action: () => unknown][] = [
     [level < 2 && (level === 0 ? 8 : 1), setLevel("break", 2)],
@@ -85,7 +87,14 @@ async function work(team: Team, project: NightlyProject, dice: Dice, bug: Bug, d
     [isFound && 1, edit("rename the system", () => team.change({ code: { ...code, system } }))],
     [branch !== undefined && 6, step(`check out ${branch}`, () => team.checkOut(branch))],
     [team.tree !== team.commits.at(-1) && 6, step("discard the changes", () => team.checkOut())],
-    [team.commits.length > 1 && 5, step("revert the last commit", () => team.revert())],
+    [
+      team.commits.length > 1 && 5,
+      step(`revert the last commit as "${message}"`, () => team.revert(message)),
+    ],
+    [
+      isSaved && team.tree === team.commits.at(-1) && 3,
+      edit("delete the saved files", () => team.deleteFiles()),
+    ],
     [level === 2 && (isFound ? 1 : 4), step(`sweep for ${bug}`, () => team.search("sweep", bug))],
     [level > 0 && (isFound ? 1 : 4), step(`hunt for ${bug}`, () => team.search("hunt", bug))],
     [level === 1 && isNamed && 12, step(`repro ${bug}`, () => team.search("repro", bug))],
@@ -96,6 +105,17 @@ async function work(team: Team, project: NightlyProject, dice: Dice, bug: Bug, d
     [day > 1 && 1, step("damage the finished nights", () => team.damageFinishedNights())],
   ];
   await dice.oneOf(steps.flatMap(([weight, action]) => Array(Number(weight)).fill(action)))();
+}
+
+/** A bug is back only where a fix has been, and a night whose seeds have missed a bug proves no commit good. */
+function expectTrueHistory({ tracked = [] }: SuiteOutcome, { commits, tree }: Team): void {
+  const mayHavePassed = (bug: Bug): boolean =>
+    tree !== commits.at(-1) || commits.some(({ code }) => code.bugs[bug] < 2);
+  for (const finding of tracked) {
+    expect(remarksOn(finding).join("; ")).not.toMatch(/appeared|between commits/);
+    const bug = BUGS.find((each) => finding.signature.startsWith(each));
+    if (bug && !mayHavePassed(bug)) expect(labelOf(finding)).not.toBe("regressed");
+  }
 }
 
 async function night(team: Team, project: NightlyProject, dice: Dice, day: number): Promise<void> {
@@ -137,6 +157,7 @@ async function night(team: Team, project: NightlyProject, dice: Dice, day: numbe
     : await project.night(course, { first, settings });
   if (!course.endsWith("no store for the merge")) team.learn(outcome?.tracked ?? [], found);
   if (outcome === undefined) return;
+  expectTrueHistory(outcome, team);
   // An interrupted night never passes, and need not have run any script.
   const possible: Verdict[] =
     course === "interrupted" ? ["unknown", ...allowed.filter((each) => each !== "valid")] : allowed;
@@ -176,6 +197,81 @@ it.each(BATCHES)(
         }
       }),
     ),
+);
+
+/** Each removes the file of a saved bug, which the last commit has brought together with the fix. */
+const REMOVALS: Record<string, (project: NightlyProject) => void> = {
+  "a reworded revert"(project) {
+    project.git("revert", "--no-commit", "HEAD");
+    project.commit("Back out the change");
+  },
+  "a revert that is not committed": (project) => project.git("revert", "--no-commit", "HEAD"),
+  "a merge that drops the fix"(project) {
+    const fix = project.git("rev-parse", "HEAD");
+    project.git("checkout", "-q", "-b", "other", "HEAD~1");
+    project.commit();
+    project.git("merge", "-q", "--no-edit", "--strategy=ours", fix);
+  },
+  "a rewritten history"(project) {
+    project.git("reset", "-q", "--hard", "HEAD~1");
+    project.git("reflog", "expire", "--expire=now", "--all");
+  },
+};
+
+it.each(Object.entries(REMOVALS))("%s retires no bug", (name, remove) =>
+  NightlyProject.open(async (project) => {
+    project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true });
+    project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0 }] });
+    project.commit();
+    const [{ id }] = (await project.night("whole", { first: UNLUCKY })).tracked;
+    await project.command("save", 0);
+    project.writeCode({});
+    project.commit();
+    remove(project);
+    if (name !== "a rewritten history") rmSync("store", { recursive: true });
+    expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
+    await project.command("save", 0);
+    appendFileSync(`faultline.bugs/${id}.yaml`, "retired: true\n");
+    expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
+    project.commit();
+    rmSync("faultline.bugs", { recursive: true });
+    expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
+  }),
+);
+
+it("a shallow clone says that it cannot see the files that earlier commits have removed", () =>
+  NightlyProject.open(async (project) => {
+    project.writeSuite({ matrices: [{ name: "m" }] });
+    project.commit();
+    writeFileSync(".git/shallow", `${project.commit()}\n`);
+    expect(expectVerdict(await project.night("whole", {}), "valid")).toContain("shallow");
+  }));
+
+it.each(["on another branch", "not committed", "merged and reverted"])(
+  "the history of a bug says only what nights have seen on its own commits, with a fix that is %s",
+  (fix) =>
+    NightlyProject.open(async (project) => {
+      const wordsOf = async (first: number): Promise<string> =>
+        (await project.night("whole", { first })).tracked
+          .flatMap((each) => [labelOf(each), ...remarksOn(each)])
+          .join("; ");
+      project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true });
+      project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0 }] });
+      const missed = project.commit();
+      expect(await wordsOf(LUCKY)).toBe("");
+      project.commit("Change nothing");
+      expect(await wordsOf(UNLUCKY)).not.toContain(missed.slice(0, 7));
+      project.git("checkout", "-q", "-b", "fix");
+      project.writeCode({});
+      if (fix !== "not committed") project.commit();
+      expect(await wordsOf(LUCKY)).toMatch(/^passing/);
+      if (fix === "merged and reverted") {
+        project.git("revert", "--no-edit", "HEAD");
+        expect(await wordsOf(LUCKY)).toMatch(/^regressed/);
+      }
+      project.git("checkout", "-q", "-f", "main");
+      expect(await wordsOf(LUCKY)).toMatch(/^ongoing(?!.*is back)/);
+    }),
 );
 
 it.each<Course>(["sharded", "interrupted", "resumed", "killed", "resumed and killed"])(

@@ -137,8 +137,8 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
     [span(toneOfFinding(finding), `${id} ${labelOf(finding)}`), ": ", span("strong", brief(headline))],
     ...indented(changes),
   ]);
-  // The range of commits leads to the cause, so it counts as much as what the finding needs.
-  const commits = finding.appeared?.after === undefined ? undefined : commitsOf(finding);
+  // The commit that has brought the finding leads to the cause, so it counts as much as what the finding needs.
+  const commits = finding.bisection && commitsOf(finding);
   const offered = commands.filter((each) => isVerbose || (isFirst && each === next));
   const body: Block[] = [
     // It gives way to the steps of an account, and to what the finding needs.

@@ -10,6 +10,7 @@ import { hashOf } from "../settings.ts";
 import { largest, type Severity } from "../severity.ts";
 import { trialsOf } from "../sightings.ts";
 import type { Kept } from "./kept.ts";
+import { hasPassedElsewhere, passToKeep } from "./passed.ts";
 import type { Scope } from "./scope.ts";
 
 /** `severity` is that of this campaign's failures. */
@@ -17,20 +18,22 @@ export function nextRecord(
   { cases, patterns, reduction, record, passes, failing, retest, presence }: Bug,
   { id, headline, plans, experiments, needless, reproducers }: Pick<FindingRecord, "id" | "headline"> & Kept,
   severity: Severity,
-  { system, place: backend, started, commit, command, suiteOf, lengthOf }: Scope,
+  scope: Scope,
   project: Project,
 ): FindingRecord {
+  const { system, place: backend, started, commit, command, suiteOf, lengthOf } = scope;
   const { closes = false, suite = undefined } = typeof retest === "object" ? retest : {};
   if (record !== undefined && cases.length === 0 && failing === undefined) {
     const checked = presence?.runs ? started : record.checked;
     if (!passes) return { ...record, checked, misses: record.misses + 1 };
     const hasPassed = closes && presence?.counted !== 0;
-    return { ...record, checked, gone: record.gone ?? (hasPassed ? started : undefined) };
+    if (!hasPassed) return { ...record, checked };
+    return { ...record, checked, gone: record.gone ?? started, passed: passToKeep(record, scope, project) };
   }
   // A finding that comes back after it was gone counts its sightings anew.
-  const open = record?.gone === undefined ? record : undefined;
+  const open = record?.gone === undefined || hasPassedElsewhere(record, scope, project) ? record : undefined;
   // A campaign that is resumed may yet see what it had found gone.
-  const isBack = record?.gone !== undefined && record.gone < started && record.campaigns > 0;
+  const isBack = !open && record?.gone !== undefined && record.gone < started && record.campaigns > 0;
   const isCounted = open?.last === started;
   const [trial] = trialsOf(cases);
   const foundBy = cases[0] && {
@@ -66,6 +69,7 @@ export function nextRecord(
     trials: (open?.trials ?? 0) + (isCounted ? 0 : trialsOf(cases).length),
     misses: 0,
     lapsed: record?.lapsed,
+    passed: record?.passed?.started === started ? undefined : record?.passed,
     wasGone: isBack ? record.gone : open?.wasGone,
   };
 }

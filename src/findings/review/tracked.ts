@@ -10,6 +10,7 @@ import type { Pattern } from "../pattern.ts";
 import { evidenceOf } from "../presence.ts";
 import type { FindingRecord } from "../records.ts";
 import { defaultSettings } from "../settings.ts";
+import { hasPassedElsewhere } from "./passed.ts";
 import type { Scope } from "./scope.ts";
 
 /** The view of a bug that campaigns return and print. */
@@ -20,11 +21,13 @@ export function trackedOf(
   { store, project }: Session,
 ): TrackedFinding {
   const { started, system, place, given } = scope;
-  const { id, headline, patterns, first, last, campaigns, trials, wasGone } = record;
+  const { id, headline, patterns, first, last, campaigns, trials, passed } = record;
   const [pattern] = patterns as [Pattern];
   const { known, acceptance, cases, failing, retest, presence } = bug;
   const isUnseen = cases.length === 0 && failing === undefined;
   const [why, isGone] = isUnseen ? [bug.why, bug.passes] : [];
+  const isBack = !isUnseen && !hasPassedElsewhere(record, scope, project);
+  const wasGone = isBack ? (passed?.started ?? record.wasGone) : undefined;
   const counts = acceptance === undefined && typeof retest === "object" && retest.counts;
   const fails = (acceptance === undefined && cases.length > 0) || (counts && failing !== undefined);
   const isUndecided = counts && why !== undefined && presence !== undefined && isDeterministic(scope);
@@ -50,8 +53,9 @@ export function trackedOf(
     ...(acceptance?.headline && acceptance.headline !== headline && { acceptedAs: acceptance.headline }),
     ...(raisedLimit && { raisedLimit }),
     ...(changedOptions && { changedOptions }),
-    ...(wasGone !== undefined &&
-      !isGone && { regressed: { gone: wasGone, ...(known?.lapsed && { accepted: known.lapsed.reason }) } }),
+    ...(wasGone !== undefined && {
+      regressed: { gone: wasGone, ...(known?.lapsed && { accepted: known.lapsed.reason }) },
+    }),
     ...(why !== undefined && { why }),
     ...(isUnseen && presence && { evidence: evidenceOf(presence) }),
     ...(isUndecided && { isUndecided }),

@@ -1,9 +1,10 @@
-/** Between which commits a finding has appeared. That is a label from the earlier nights, and decides nothing. */
+/** Where `bisect` begins to look for the commit of a finding. A night may have missed the finding, so this proves no commit good. */
 
 import { dirname, resolve } from "node:path";
+import { isOfOtherBranch } from "../../../findings/ancestry.ts";
 import type { TrackedFinding } from "../../../findings/finding.ts";
 import { CampaignFiles } from "../../../store/campaign-files.ts";
-import { gitBeside } from "../../../store/commit.ts";
+import type { Commit } from "../../../store/commit.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "../output.ts";
 import type { SuiteSummary } from "../summary.ts";
@@ -23,15 +24,17 @@ export function withCommits(
     .flatMap((each): SuiteSummary | [] => each.outcome(SUITES) ?? each.outcome(INTERRUPTED_NIGHTS) ?? [])
     .filter((night) => night.started < started)
     .sort((a, b) => Number(a.started < b.started) - Number(a.started > b.started));
-  const git = gitBeside(".");
-  // A commit that Git does not know here, as in a shallow clone, may be an ancestor too.
-  const isOfThisBranch = ({ commit: its }: SuiteSummary): boolean =>
-    !its || !commit || !git("rev-list", "-1", its.hash, `^${commit.hash}`, "--");
+  const elsewhere = new Map<string | undefined, boolean>();
+  const isElsewhere = (its: Commit | undefined): boolean => {
+    if (!elsewhere.has(its?.hash)) elsewhere.set(its?.hash, isOfOtherBranch(its, commit));
+    return elsewhere.get(its?.hash) === true;
+  };
   return findings.map((finding) => {
     const { id, state, seen, cells } = finding;
-    const mentions = earlier.flatMap(({ tracked = [] }) =>
-      tracked.filter((each) => each.id === id && each.seen.first === seen.first),
-    );
+    const mentions = earlier
+      .flatMap(({ tracked = [] }) => tracked)
+      .filter((each) => each.id === id && each.seen.first === seen.first)
+      .filter((each) => !isElsewhere(each.appeared?.at));
     // A night that was interrupted, had other flags or another branch, or ran none of the finding's tests says nothing.
     const after = earlier.find(
       (night) =>
@@ -39,7 +42,7 @@ export function withCommits(
         night.started < seen.first &&
         `${night.overrides ?? overrides}` === `${overrides}` &&
         night.cells.some((cell) => cells?.includes(cell.id) && cell.valid + cell.invalid > 0) &&
-        isOfThisBranch(night),
+        !isElsewhere(night.commit),
     )?.commit;
     const isFirst = mentions.length === 0 && (state === "new" || (finding.fails && seen.first !== started));
     const appeared = isFirst

@@ -78,6 +78,6 @@ function scheduleOf(plan: PlanInput): Settings {
   return names ? { "scheduled faults": names } : {};
 }
 
-function differences({ settings: one }: Outline, { settings: other }: Outline): readonly string[] {
+export function differences({ settings: one }: Outline, { settings: other }: Outline): readonly string[] {
   return Object.keys({ ...one, ...other }).filter((path) => one[path] !== other[path]);
 }

@@ -1,7 +1,9 @@
 /** Checks each limit of a night on each test that can measure it. */
+
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { groupBy } from "../../../../core/history/group.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
+import { isOfOtherBranch } from "../../../findings/ancestry.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import { otherVariables } from "../../../run/outside/variables.ts";
@@ -114,7 +116,7 @@ export async function checkLimits(
   const alike = earlier.filter(
     ({ outcome }) => outcome?.trend && String(outcome.overrides ?? []) === String(overrides ?? []),
   );
-  const [last] = alike;
+  const last = alike.find(({ outcome }) => !isOfOtherBranch(outcome?.commit, night.commit));
   const { path = "" } = last?.directory ?? {};
   const summary = last?.outcome;
   const reported = tests.flatMap(({ cell }) => {
