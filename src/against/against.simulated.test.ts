@@ -86,7 +86,7 @@ it(
 );
 
 it(
-  "gives each side its own suite, follows a renamed test, and runs the tests of one side on both",
+  "runs both versions of an edited test and the tests of one side on both sides, and follows a renamed test",
   PATIENT,
   async () => {
     const test = (name: string, base: object) => ({ name, base, seeds: 12 });
@@ -97,13 +97,15 @@ it(
     history.commit("Change", {
       "app/suite.yaml": suiteOf(far, test("new name", { rate: 21 }), test("added", { rate: 23 })),
     });
-    const { code, err, sections, trials, declarations } = await against("HEAD~1 --trials 12", cwd);
-    expect(code, err).toBe(1);
-    expect(sections[0].differences).toContainEqual(
-      expect.objectContaining({ name: "median latency, ms: far", standing: "worse" }),
-    );
+    const { code, err, remarks, trials, declarations } = await against("HEAD~1 --trials 12", cwd);
+    expect(code, err).toBe(0);
+    expect(remarks).toEqual([
+      expect.stringContaining('changed network.latencyMs in the test "far"'),
+      expect.stringContaining('no longer has the test "removed"'),
+    ]);
     const tests = declarations.flatMap(({ kind, name }) => (kind === "test" ? name : []));
-    expect([tests, trials]).toEqual([["far", "new name", "added", "removed"], { a: 48, b: 48 }]);
+    expect(tests).toEqual(["far", "new name", "added", "far (before the edit)", "removed"]);
+    expect(trials).toEqual({ a: 60, b: 60 });
   },
 );
 
@@ -143,8 +145,10 @@ it("runs the script of a saved bug that the suite's own runs cannot show", PATIE
   ).verdicts.filter(({ validity }) => validity === "invalid");
   const patterns = [{ signature: `${checker}: ${anomalies[0].name}` }];
   history.commit("Save a bug", { "app/faultline.bugs/F-000001.yaml": JSON.stringify({ ...bug, patterns }) });
-  history.git("rm", "-q", "app/faultline.bugs/F-000001.yaml");
-  history.commit("Retire the bug, and bring it back", { "app/source.mjs": wrong });
+  history.commit("Retire the bug, and bring it back", {
+    "app/faultline.bugs/F-000001.yaml": JSON.stringify({ ...bug, patterns, retired: true }),
+    "app/source.mjs": wrong,
+  });
   const back = await against("HEAD~1 --trials 12", cwd);
   expect(back, back.err).toMatchObject({ code: 1, tracked: [{ id: bug.id }] });
   history.git("checkout", "HEAD~1", "--", "app/faultline.bugs");

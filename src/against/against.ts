@@ -29,7 +29,7 @@ import { CheckoutRunner } from "./runner.ts";
 import { runRound } from "./side.ts";
 import { commitsOf, prepareSides, type Subject } from "./sides.ts";
 import type { Round } from "./tally.ts";
-import { matchTests, relocated, type SideName, type Test } from "./tests.ts";
+import { isNewInB, matchTests, relocated, remarksOn, type SideName, type Test } from "./tests.ts";
 
 export interface Request extends Subject {
   /** In seconds, without the builds. */
@@ -91,9 +91,9 @@ async function compareSides(
   const tops = { a: sides.a.copy.top, b: sides.b.copy.top };
   // A test that only the commit has must not reach a cluster that the working tree's suite has not named.
   const [tests, removed] = [[] as Test[], [] as string[]];
-  for (const test of matchTests(sides.a.suite, sides.b.suite, completing(request)))
+  for (const test of matchTests(sides.a.suite, sides.b.suite, completing(request), Object.values(tops)))
     if (test.cell.plan.place === "attached") removed.push(test.cell.id);
-    else tests.push(test.onlyIn ? relocated(test, tops, repository.top) : test);
+    else tests.push(test.onlyIn || isNewInB(test) ? relocated(test, tops, repository.top) : test);
   const runner = new CheckoutRunner(sides, directory, request);
   const rounds = new Rounds(
     tests,
@@ -142,7 +142,7 @@ async function compareSides(
       runRound(await runner.turnTo("b", batches), order, record),
     ).catch((error: unknown) => signal.aborted || warn(`the failures were not shrunk: ${reasonOf(error)}`));
   });
-  const { sections, scope, assessments } = rounds.compare(accepted);
+  const { sections, scope, assessments, remarks } = rounds.compare(accepted);
   // A bug whose known script fails would be found a second time.
   const isNew = ({ signature }: TrackedFinding): boolean =>
     scripts.tracked.every((each) => each.signature !== signature);
@@ -185,11 +185,8 @@ async function compareSides(
       ...(state === "unknown" && !doubt && unreached === 0
         ? new Set(uncheckedIn(declarations).map(({ step }) => step))
         : []),
-      ...tests.flatMap(({ cell, onlyIn }) =>
-        onlyIn === "a"
-          ? `The working tree no longer has the test "${cell.id}", so both sides have run the commit's version.`
-          : [],
-      ),
+      ...tests.flatMap(remarksOn),
+      ...remarks,
       ...(doubt && compared.worse ? [`The result is incomplete: ${doubt}.`] : []),
       ...(shared.length > 0
         ? [

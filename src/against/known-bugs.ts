@@ -30,7 +30,7 @@ const WORDS = { held: "passes", broken: "fails", "not checked": "not checked" } 
 /** The bugs that are saved in this `folder` of the commit, and that the working tree has retired. */
 export function retiredSince(folder: string, bugs: readonly KnownBug[]): readonly Script[] {
   return unlessThrown(() => readSaved(join(folder, SAVED)), [])
-    .filter(({ id }) => bugs.every(({ record }) => record.id !== id))
+    .filter(({ id, retired }) => !retired && bugs.every(({ record }) => record.id !== id))
     .map((saved) => ({ record: recordOfSaved(saved, undefined), further: saved.further }));
 }
 
@@ -103,7 +103,7 @@ function declarationOf(own: Declaration, before: Declaration | undefined): Decla
 /** What nights have seen of a bug says nothing about either side. */
 function copyInto(records: FindingRecords, bugs: readonly Script[]): void {
   for (const { record, further } of bugs) {
-    records.write({ ...record, isSaved: undefined, gone: undefined, campaigns: 0 });
+    records.write({ ...record, isSaved: undefined, gone: undefined, passed: undefined, campaigns: 0 });
     records.addLater(record.id, further);
   }
 }

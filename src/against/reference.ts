@@ -22,7 +22,7 @@ import {
 import { limitsOn } from "../campaign/suite/limits/declared.ts";
 import type { NightName } from "../campaign/suite/limits/trend.ts";
 import { canonicalJson } from "../campaign/suite/readings.ts";
-import { isSimulated, type Matrix, parseSuite, plansOf, type Suite } from "../campaign/suite/suite.ts";
+import { isSimulated, parseSuite, plansOf, type Suite } from "../campaign/suite/suite.ts";
 import { suiteWith } from "../flags/overrides.ts";
 import { METHODS } from "../metrics/methods.ts";
 import { systemOf } from "../registry.ts";
@@ -147,7 +147,7 @@ class ReferenceCheckout implements Checkout {
     const tests = oldestVersions(this.#subject, [
       () => earlier,
       ...later.map((commit) => () => unlessThrown(() => versionAt(commit))),
-    ]).map(onTonightsMachines);
+    ]);
     const systems = tests.map(({ cell }) => systemOf(cell.plan, project));
     const { folder, flags, ownFiles } = layoutOf(this.#subject, systems, undefined);
     const [lacking] = ownFiles.filter(
@@ -264,7 +264,7 @@ function unavailable(error: unknown, revision: string): unknown {
 
 /**
  * Tonight's tests with limits. Side A of each is from the first of the suite's `versions` that has the test, so that an edit
- * of a test which is younger than the reference is noticed too. Throws UsageError.
+ * of an option in a test which is younger than the reference is noticed too. Throws UsageError.
  */
 function oldestVersions({ suite, project }: Subject, versions: readonly (() => Suite | undefined)[]): Test[] {
   const matched = (version: Suite): Test[] =>
@@ -314,18 +314,4 @@ function suiteAt(
   // An invalid test is an error of this version, and not of the tests that are matched with it.
   plansOf(version);
   return version;
-}
-
-/** The figures of two backends cannot be compared, and the hosts that the commit names may serve another purpose by now. */
-function onTonightsMachines(test: Test): Test {
-  const machinesOf = ({ base, vary }: Matrix): string =>
-    canonicalJson(
-      [base, vary]
-        .flatMap(Object.entries)
-        .filter(([path]) => /^(place|ssh)\b/.test(path))
-        .map(([path, value]) => [path, [value].flat()])
-        .filter(([, value]) => String(value) !== "simulated")
-        .sort(),
-    );
-  return machinesOf(test.a) === machinesOf(test.b) ? test : { ...test, a: test.b };
 }

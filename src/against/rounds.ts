@@ -11,7 +11,7 @@ import type { Need, Rules } from "../compare/assessment.ts";
 import { shows } from "../compare/bugs.ts";
 import { compareSuites, FINDINGS, type SuitesCompared } from "../compare/suites.ts";
 import { type Round, tally } from "./tally.ts";
-import type { Batch, SideName, Test } from "./tests.ts";
+import { type Batch, isNewInB, type SideName, type Test } from "./tests.ts";
 
 export interface Runner {
   /** Runs the batches on one side, for at most so many seconds. Passes on what has run, even if it then rejects. */
@@ -64,8 +64,8 @@ export class Rounds {
 
   /** The final comparison is that with the signatures of the `accepted` findings. */
   compare(accepted?: readonly string[]): SuitesCompared {
-    // A new test may need something that the commit lacks, and then says nothing about the commit.
-    const shared = this.#tests.filter((test) => test.onlyIn !== "b" || this.#canGoOn(test, this.done.a));
+    // A new or edited test may need something that the commit lacks, and then says nothing about the commit.
+    const shared = this.#tests.filter((test) => !isNewInB(test) || this.#canGoOn(test, this.done.a));
     const ids = new Set(shared.map(({ cell }) => cell.id));
     const before = this.done.a.map((round) => ({
       ...round,

@@ -58,10 +58,15 @@ function cellOf(id: string, trials: readonly Trial[], reported: readonly Compare
   if (count("broken") > 0) states.add("broken");
   if (count("invalid") > 0 && !states.has("known")) states.add("invalid");
   if (isMostlyUnknown(count("unknown"), trials.length)) states.delete("valid");
+  const tested = reported[0]?.tested;
+  const inAnyRound = (field: "faults" | "checkers"): string[] => [
+    ...new Set(reported.flatMap((each) => each.tested?.[field] ?? [])),
+  ];
   const order = ["broken", "impossible", "invalid", "known", "valid", "unknown", "vacuous"] as const;
   const state = order.find((each) => states.has(each)) ?? "not run";
   return {
     ...reported[0],
+    ...(tested && { tested: { ...tested, faults: inAnyRound("faults"), checkers: inAnyRound("checkers") } }),
     id,
     state,
     valid: count("valid"),

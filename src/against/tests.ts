@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { unlessThrown } from "../../core/attempt.ts";
 import { isObject } from "../../core/history/json.ts";
-import { combinations, type PlanInput } from "../../core/plan.ts";
-import { parsePlan } from "../../systems/plan.ts";
+import { combinations, PlanFields, type PlanInput } from "../../core/plan.ts";
+import { listed } from "../../reports/html/format.ts";
 import { counterparts, outlinesOf } from "../campaign/suite/limits/matching.ts";
-import { isMeasured } from "../campaign/suite/readings.ts";
+import { canonicalJson } from "../campaign/suite/readings.ts";
 import {
   type Cell,
   cellsOf,
@@ -29,6 +29,32 @@ export interface Test {
   readonly b: Matrix;
   /** Set if only the suite of this side has the test. The other side runs the same version. */
   readonly onlyIn?: SideName;
+  /** Set if both suites have the test. */
+  readonly edits?: Edits;
+}
+
+/** The settings in which two versions of a test differ: the `options` of the system, and the `conditions` that it meets. */
+interface Edits {
+  readonly options: readonly string[];
+  readonly conditions: readonly string[];
+}
+
+/** Whether the commit's suite has no test with these conditions. */
+export function isNewInB({ onlyIn, edits }: Test): boolean {
+  return onlyIn === "b" || Boolean(edits?.conditions.length);
+}
+
+/** What the reader must know about a test that the working tree has edited or removed. */
+export function remarksOn({ cell: { id }, onlyIn, edits }: Test): string[] {
+  const { conditions = [], options = [] } = edits ?? {};
+  return [
+    onlyIn === "a" &&
+      !id.endsWith(OLD) &&
+      `The working tree no longer has the test "${id}", so both sides have run the commit's version.`,
+    conditions.length > 0 &&
+      `The working tree has changed ${listed(conditions)} in the test "${id}", so both sides have run both versions of the test.`,
+    options.length > 0 && `In the test "${id}", each side has run with its own ${listed(options)}.`,
+  ].flatMap((remark) => remark || []);
 }
 
 /** Trials of one test that both sides run. */
@@ -38,49 +64,91 @@ export interface Batch extends Pick<Matrix, "first" | "seeds"> {
   readonly plan?: Settings | undefined;
 }
 
-/** These settings say how long the clients watch, and not what the system does. */
-const PATIENCE = ["duration", "timeout"] as const;
+const OLD = " (before the edit)";
+/** These fields of a plan choose the code under test. So does every group of options, except those of the `SURROUNDINGS`. */
+const CODE = ["system", "bug", "services", "modules", "addons", "linuxPrograms", "nodeVersions"];
+const SURROUNDINGS = ["network", "disk", "processor", "ssh", "kubernetes", "attached"];
 
-/** The tests of B, and then those that only A has. Throws UsageError. */
-export function matchTests(a: Suite, b: Suite, complete: Complete): Test[] {
+/**
+ * The tests of B, and then those that only A has. Both sides run a test under the same conditions, and each keeps only its
+ * own options of the system. Paths that differ only in the `folders` of the sides are equal. Throws UsageError.
+ */
+export function matchTests(a: Suite, b: Suite, complete: Complete, folders: readonly string[] = []): Test[] {
   const matches = counterparts(outlinesOf(b), outlinesOf(a));
   const earlier = new Map(singleTests(a).map((single) => [single.cell.id, single]));
   const whole = (plan: PlanInput): PlanInput => unlessThrown(() => complete(plan)) ?? plan;
   const cells = cellsOf(b, () => {}, complete);
-  const tests = singleTests(b).map(({ matrix, cell: written }, i): Test => {
+  const tests = singleTests(b).map(({ matrix }, i): Test => {
     const cell = cells[i] as Cell;
     const test = { cell, given: byPath([complete(cell.plan)]), b: matrix };
-    const old = earlier.get(matches.get(cell.id)?.id ?? "");
+    const old = earlier.get(matches.get(cell.id)?.id ?? "")?.matrix;
     if (old === undefined) return { ...test, a: matrix, onlyIn: "b" };
-    if (!isMeasured(cell)) return { ...test, a: old.matrix };
-    // A longer run, or a longer wait for a response, would see more of the same system, and so seem slower.
-    const before = unlessThrown(() => parsePlan(whole(old.cell.plan)));
-    const raised = PATIENCE.filter((field) => Number(written.plan[field]) > Number(before?.[field]));
-    const chosen = combinations(old.matrix.vary)[0]?.settings ?? {};
-    const base = byPath([
-      old.matrix.base,
-      chosen,
-      ...raised.map((field) => ({ [field]: written.plan[field] })),
-    ]);
-    return { ...test, a: { ...old.matrix, base: base as Matrix["base"], vary: {} } };
+    const edits = editsOf(old, matrix, folders);
+    return { ...test, edits, a: edits.conditions.length > 0 ? withOptionsOf(old, matrix) : old };
   });
-  // If a test may have been replaced rather than edited, its old version runs as well.
-  const kept = new Set([...matches.values()].flatMap(({ id, isGuess }) => (isGuess ? [] : id)));
+  // The old version of an edited test runs as well, and so does that of a test that may have been replaced.
+  const heirs = new Map(
+    tests.flatMap((test) => {
+      const match = matches.get(test.cell.id);
+      return match && !match.isGuess ? [[match.id, test] as const] : [];
+    }),
+  );
   const removed = [...earlier.values()]
-    .filter(({ cell }) => !kept.has(cell.id))
+    .filter(({ cell }) => heirs.get(cell.id)?.edits?.conditions.length !== 0)
     .map(({ matrix, cell }): Test => {
-      const id = tests.some((test) => test.cell.id === cell.id) ? `${cell.id} (removed)` : cell.id;
+      const heir = heirs.get(cell.id);
+      const isTaken = tests.some((test) => test.cell.id === cell.id);
+      const id = `${cell.id}${heir ? OLD : isTaken ? " (removed)" : ""}`;
       const plan =
         cell.hunt || cell.explore ? { ...cell.plan, place: whole(cell.plan).place } : whole(cell.plan);
       return {
         cell: { ...cell, id, plan },
-        given: byPath([whole(cell.plan)]),
+        given: { ...byPath([whole(cell.plan)]), ...optionsIn(heir?.given ?? {}) },
         a: matrix,
-        b: matrix,
+        b: heir ? { ...withOptionsOf(heir.b, matrix), known: heir.b.known } : matrix,
         onlyIn: "a",
       };
     });
   return [...tests, ...removed];
+}
+
+function isOption(path: string): boolean {
+  const [field = ""] = path.split(".");
+  return CODE.includes(field) || !(field in PlanFields.shape || SURROUNDINGS.includes(field));
+}
+
+function optionsIn(settings: Settings): Settings {
+  return Object.fromEntries(Object.entries(settings).filter(([path]) => isOption(path)));
+}
+
+function settingsIn({ base, vary }: Matrix): Settings {
+  return byPath([base, combinations(vary)[0]?.settings ?? {}]);
+}
+
+function editsOf(before: Matrix, after: Matrix, folders: readonly string[]): Edits {
+  const textOf = (value: unknown): string =>
+    folders.reduce((text, folder) => text.replaceAll(`${folder}/`, "/"), canonicalJson(value ?? null));
+  const differing = (x: Settings, y: Settings): string[] =>
+    Object.keys({ ...x, ...y }).filter((path) => textOf(x[path]) !== textOf(y[path]));
+  const kindOf = ({ hunt, explore, scenarios }: Matrix): Settings => ({
+    hunt: hunt === true,
+    explore: explore === true,
+    scenarios: Object.values(scenarios ?? {}),
+  });
+  const paths = differing(settingsIn(before), settingsIn(after));
+  return {
+    conditions: [...paths.filter((path) => !isOption(path)), ...differing(kindOf(before), kindOf(after))],
+    options: paths.filter(isOption),
+  };
+}
+
+/** The `test`, for the system as the matrix `own` sets it up. */
+function withOptionsOf(own: Matrix, test: Matrix): Matrix {
+  const base = Object.fromEntries([
+    ...Object.entries(settingsIn(test)).filter(([path]) => !isOption(path)),
+    ...Object.entries(optionsIn(settingsIn(own))),
+  ]);
+  return { ...test, base: base as Matrix["base"], vary: {} };
 }
 
 /** The test for sides whose files lie in these folders. Its settings may name the files of either side, or of the `original`. */

@@ -14,7 +14,8 @@ export type ComparedTrial = Pick<
 
 export interface ComparedCell
   extends Pick<CellSummary, "id" | "state" | "valid" | "invalid" | "unknown" | "impossible"> {
-  readonly tested?: Pick<Tested, "kind" | "place" | "timeout">;
+  readonly tested?: Pick<Tested, "kind" | "place" | "timeout"> &
+    Partial<Pick<Tested, "workload" | "faults" | "checkers">>;
 }
 
 /** One side: a stored night, or all that `suite --against` has run on one commit. */

@@ -203,6 +203,28 @@ describe("two suites", () => {
     );
   });
 
+  it("name a bug that has become rarer beside what is worse, and what was checked", async () => {
+    const { sections } = compare(suite(30), suite(0));
+    const slower = {
+      title: "Clients",
+      differences: [{ name: "time", a: 1, b: 2, standing: "worse" as const }],
+    };
+    const scope = scopeOfBoth("cell", ["one"], ["one"]);
+    const page = await pageOfComparison(comparison("suites", "a", "b", [...sections, slower], scope));
+    expect(page.headline).toMatch(/^B is worse: time rises.*\. But the anomaly "set: lost" is rarer\.$/);
+    expect(renderPage(page, String)).toContain("Checked</h3><dl");
+  });
+
+  it("name a fault that only one side has had", () => {
+    const side = (...faults: string[]) => {
+      const tested = { kind: "plan" as const, place: "simulated", faults };
+      return { summary: { ...suite(0), cells: [{ ...cell("one", "valid", 12, 0), tested }] }, trials: [] };
+    };
+    expect(compareSuites(side("clock", "partition"), side("clock"), { looksOnce: true }).remarks).toEqual([
+      'In the test "one", only the runs of A have had the fault partition.',
+    ]);
+  });
+
   it("ask for the rate where it can happen", () => {
     expect(headlineOf(compare(suite(0), suite(9)))).toBe('B is worse: the anomaly "set: lost" is new.');
     expect(named(compare(suite(0), suite(1)), "set: lost")?.doubt).toContain("too rare");

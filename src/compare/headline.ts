@@ -24,7 +24,12 @@ export function headlineOf(compared: Comparison, { a, b } = LETTERS): string {
     return doubtsIn(compared)[0] ?? `${capital(a)} and ${b} have nothing in common that could be compared.`;
   const all = rowsIn(compared);
   const having = (wanted: Standing): Titled[] => all.filter(({ standing }) => standing === wanted);
-  if (worse) return `${capital(b)} is worse: ${inWords(having("worse"), kind)}`;
+  if (worse) {
+    // A fix may cost time, and the reader has to weigh both.
+    const rarer = having("better").find(({ title }) => title === FINDINGS || title === ANOMALIES);
+    const gain = rarer ? ` But ${clauseOf(rarer)}.` : "";
+    return `${capital(b)} is worse: ${inWords(having("worse"), kind)}${gain}`;
+  }
   const slower = having("other").filter(({ seeds }) => seeds);
   if (slower.length > 0)
     return `${capital(b)} is slower, but within the suite's maxSlowdown: ${inWords(slower, kind)}`;
@@ -51,7 +56,7 @@ function clauseOf(row: Titled): string {
     const bug = findings?.length === 1 ? `the finding ${namesOfFindings(findings)}` : `the anomaly "${name}"`;
     return `${bug} is ${isNew ? "new" : isWorse ? "more frequent" : "rarer"}`;
   }
-  if (title === SCRIPTS) return `the known bug ${name} is back`;
+  if (title === SCRIPTS) return `the script of the known bug ${name} now fails`;
   if (title === ANOMALIES) return `the anomaly "${name}" is ${isWorse ? "new" : "gone"}`;
   if (title === STATES) return `the test "${name}" is ${b === "unknown" ? "more often inconclusive" : b}`;
   if (title === VERDICTS) return `the verdict of ${name === WHOLE_RUN ? "the run" : name} is ${b}`;

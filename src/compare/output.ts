@@ -102,7 +102,7 @@ export async function pageOfComparison(
       .flatMap((row) => plotOf(row, comparison, sides))
       .slice(0, MOST_PLOTS),
     details: sectionsOf(summary, "markdown"),
-    scope: { ...comparison.scope, checked: [] },
+    scope: comparison.scope,
     csv: { name: "comparison.csv", rows: csvRows(rows, sides) },
   });
   return { ...summary, ...page };

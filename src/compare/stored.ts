@@ -5,8 +5,9 @@ import { basename, dirname, join } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Scope } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { listed } from "../../reports/html/format.ts";
 import { SuiteDirectory } from "../campaign/suite/directory.ts";
-import { counterparts, outlinesOf } from "../campaign/suite/limits/matching.ts";
+import { counterparts, differences, outlinesOf } from "../campaign/suite/limits/matching.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import { measurementsIn, READINGS } from "../campaign/suite/readings.ts";
 import { TUNINGS } from "../campaign/tune/output.ts";
@@ -62,7 +63,11 @@ function kindOf(path: string): Comparison["kind"] {
 
 function compareNights(a: string, b: string): Comparison {
   const nights = { A: nightAt(a), B: nightAt(b) };
-  const { sections, scope } = compareSuites(withNamesOf(nights.B, nights.A), nights.B, {
+  const {
+    sections,
+    scope,
+    remarks: unlike,
+  } = compareSuites(withNamesOf(nights.B, nights.A), nights.B, {
     maxSlowdown: nights.B.suite.maxSlowdown,
     looksOnce: true,
   });
@@ -71,6 +76,7 @@ function compareNights(a: string, b: string): Comparison {
     ([side, { summary, recorded }]) =>
       `The trials.jsonl of ${side} has only ${recorded} of ${summary.done} runs, so not all figures of the other runs were compared.`,
   );
+  remarks.push(...editsBetween(nights.A, nights.B), ...unlike);
   if (unreachedIn(sections) > 0) remarks.push("To compare every test, run the suite with a larger --budget.");
   const [before, after] = [nights.A.summary.findings, nights.B.summary.findings];
   const old = new Set(before.flatMap(({ tracked = [] }) => tracked.map(({ id }) => id)));
@@ -98,6 +104,17 @@ function nightAt(path: string) {
 }
 
 type Night = ReturnType<typeof nightAt>;
+
+/** Stored nights cannot run again, so their tests may differ in anything. */
+function editsBetween(a: Night, b: Night): string[] {
+  const [before = [], after = []] = [a, b].map(({ suite }) => unlessThrown(() => outlinesOf(suite)));
+  const matches = counterparts(after, before);
+  return after.flatMap((test) => {
+    const old = before.find(({ id }) => id === matches.get(test.id)?.id);
+    const paths = old ? differences(old, test) : [];
+    return paths.length === 0 ? [] : `A and B differ in ${listed(paths)} of the test "${test.id}".`;
+  });
+}
 
 /** A, whose tests have the names that B has given them. */
 function withNamesOf(b: Night, { suite, summary, trials }: Night): ComparedSuite {

@@ -2,6 +2,7 @@
 
 import type { Scope } from "../../core/scope.ts";
 import { pValue } from "../../core/statistics.ts";
+import { listed } from "../../reports/html/format.ts";
 import { RARE } from "../campaign/suite/limits/decision.ts";
 import type { CellState } from "../campaign/suite/summary.ts";
 import { hasFigures } from "../campaign/suite/trial.ts";
@@ -52,6 +53,7 @@ export interface SuitesCompared {
   readonly assessments: readonly Assessment[];
   /** Whether many simulated trials have run, and each has gone alike on both sides. */
   readonly isUntouched: boolean;
+  readonly remarks: readonly string[];
 }
 
 export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules): SuitesCompared {
@@ -89,7 +91,28 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
     assessments: all,
     needs: all.flatMap(({ needs = [] }) => needs),
     isUntouched: isUntouched(a, b),
+    remarks: b.summary.cells.flatMap((cell) => unlikeIn(cell, a, sides)),
   };
+}
+
+/** The defaults of a system are code, so even equal suites may give the sides different tests. A search draws its own. */
+function unlikeIn(cell: ComparedCell, { summary }: ComparedSuite, sides: Sides): string[] {
+  const was = summary.cells.find(({ id }) => id === cell.id);
+  const hasRun = (each: ComparedCell): boolean =>
+    each.tested?.kind === "plan" && each.valid + each.invalid > 0;
+  if (was === undefined || !hasRun(was) || !hasRun(cell)) return [];
+  const partsOf = ({ tested }: ComparedCell): string[] => [
+    ...(tested?.workload ? [`the workload ${tested.workload}`] : []),
+    ...(tested?.faults ?? []).map((name) => `the fault ${name}`),
+    ...(tested?.checkers ?? []).map((name) => `the checker ${name}`),
+  ];
+  const onlyIn = (side: string, own: ComparedCell, other: ComparedCell): string[] => {
+    const parts = partsOf(own).filter((part) => !partsOf(other).includes(part));
+    return parts.length === 0
+      ? []
+      : [`In the test "${cell.id}", only the runs of ${side} have had ${listed(parts)}.`];
+  };
+  return [...onlyIn(sides.a, was, cell), ...onlyIn(sides.b, cell, was)];
 }
 
 /** How many tests one side or both have not reached. */
@@ -105,7 +128,8 @@ export function withCellsAsTests(compared: Comparison): Comparison {
     title: SHOWN_TITLES[title] ?? title,
     differences: title === ALONE ? differences.map((each) => ({ ...each, name: "tests" })) : differences,
   }));
-  return { ...compared, sections };
+  const checked = compared.scope.checked.map((each) => ({ ...each, what: "test" }));
+  return { ...compared, sections, scope: { ...compared.scope, checked } };
 }
 
 function rowsOf(assessments: readonly Assessment[]): readonly Difference[] {
