@@ -16,6 +16,6 @@ export function descendsFrom(
 }
 
 /** A commit that Git does not know here, as in a shallow clone, may be an ancestor of `now`. */
-export function isOfOtherBranch(earlier: Commit | undefined, now: Commit | undefined): boolean {
+export function isOfOtherBranch(earlier: Pick<Commit, "hash"> | undefined, now: Commit | undefined): boolean {
   return Boolean(earlier && now && gitBeside(".")("rev-list", "-1", earlier.hash, `^${now.hash}`, "--"));
 }

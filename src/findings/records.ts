@@ -84,8 +84,11 @@ const FindingRecord = z.object({
   gone: z.string().optional(),
   /** If it has come back since, that time is here instead. */
   wasGone: z.string().optional(),
-  /** A campaign in which its script has passed, in a Git repository. The finding can be back only after that commit. */
-  passed: z.object({ started: z.string(), commit: Commit }).optional(),
+  /**
+   * A campaign in which its script has passed, in a Git repository. The finding can be back only after that `commit`, which
+   * is missing unless it has come from a commit with the bug.
+   */
+  passed: z.object({ started: z.string(), commit: Commit.optional() }).optional(),
   /** Only releases before 0.9 wrote this: a hash of the acceptance that they stopped applying when it was gone. */
   lapsed: z.number().optional(),
 });

@@ -1,6 +1,7 @@
 /**
  * The law: the verdict of a night depends on its commit, its seeds and the committed files. Other nights can only add a
- * script that really fails, and what a night says of earlier nights is true of its own line of commits. This file tests the law for bugs, and `slowdowns.simulated.test.ts` tests it for limits.
+ * script that really fails, and what a night says of earlier nights is true of its own line of commits. This file tests the
+ * law for bugs, and `slowdowns.simulated.test.ts` tests it for limits.
  */
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
@@ -272,6 +273,26 @@ it.each(["on another branch", "not committed", "merged and reverted"])(
       project.git("checkout", "-q", "-f", "main");
       expect(await wordsOf(LUCKY)).toMatch(/^ongoing(?!.*is back)/);
     }),
+);
+
+it.each(["left alone", "merged"])("a branch that is older than a bug has not fixed it, if it is %s", (fate) =>
+  NightlyProject.open(async (project) => {
+    const labelsOf = async (first: number): Promise<string[]> =>
+      (await project.night("whole", { first })).tracked.map((each) => labelOf(each));
+    project.writeCode({});
+    project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0 }] });
+    project.commit();
+    project.git("branch", "older");
+    project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true });
+    project.commit();
+    expect(await labelsOf(UNLUCKY)).toEqual(["new"]);
+    project.git("checkout", "-q", "older");
+    if (fate === "merged") project.commit("Change nothing");
+    expect(await labelsOf(LUCKY)).toEqual(["passing"]);
+    project.git("checkout", "-q", "main");
+    project.git("merge", "-q", "--no-edit", "older");
+    expect(await labelsOf(LUCKY)).toEqual(["ongoing"]);
+  }),
 );
 
 it.each<Course>(["sharded", "interrupted", "resumed", "killed", "resumed and killed"])(

@@ -40,6 +40,7 @@ function fileFor({ record, further, saved }: KnownBug): SavedBug {
     file: saved?.file ?? savedFileOf(id),
     version: 1,
     id,
+    retired: saved?.retired,
     headline,
     system,
     definedIn,

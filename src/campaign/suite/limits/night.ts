@@ -1,5 +1,4 @@
 /** Checks each limit of a night on each test that can measure it. */
-
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { groupBy } from "../../../../core/history/group.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
