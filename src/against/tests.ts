@@ -37,6 +37,8 @@ export interface Test {
 interface Edits {
   readonly options: readonly string[];
   readonly conditions: readonly string[];
+  /** Set if the test may have replaced the other version, which then counts as a removed test. */
+  readonly isGuess?: boolean | undefined;
 }
 
 /** Whether the commit's suite has no test with these conditions. */
@@ -46,12 +48,13 @@ export function isNewInB({ onlyIn, edits }: Test): boolean {
 
 /** What the reader must know about a test that the working tree has edited or removed. */
 export function remarksOn({ cell: { id }, onlyIn, edits }: Test): string[] {
-  const { conditions = [], options = [] } = edits ?? {};
+  const { conditions = [], options = [], isGuess } = edits ?? {};
   return [
     onlyIn === "a" &&
       !id.endsWith(OLD) &&
       `The working tree no longer has the test "${id}", so both sides have run the commit's version.`,
     conditions.length > 0 &&
+      !isGuess &&
       `The working tree has changed ${listed(conditions)} in the test "${id}", so both sides have run both versions of the test.`,
     options.length > 0 && `In the test "${id}", each side has run with its own ${listed(options)}.`,
   ].flatMap((remark) => remark || []);
@@ -81,9 +84,10 @@ export function matchTests(a: Suite, b: Suite, complete: Complete, folders: read
   const tests = singleTests(b).map(({ matrix }, i): Test => {
     const cell = cells[i] as Cell;
     const test = { cell, given: byPath([complete(cell.plan)]), b: matrix };
-    const old = earlier.get(matches.get(cell.id)?.id ?? "")?.matrix;
+    const match = matches.get(cell.id);
+    const old = earlier.get(match?.id ?? "")?.matrix;
     if (old === undefined) return { ...test, a: matrix, onlyIn: "b" };
-    const edits = editsOf(old, matrix, folders);
+    const edits = { ...editsOf(old, matrix, folders), isGuess: match?.isGuess };
     return { ...test, edits, a: edits.conditions.length > 0 ? withOptionsOf(old, matrix) : old };
   });
   // The old version of an edited test runs as well, and so does that of a test that may have been replaced.
