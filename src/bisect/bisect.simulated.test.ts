@@ -77,7 +77,7 @@ it("names the second of three commits between two nights, which adds a planted b
     expect(pageOf(top, each)).toContain(
       `${hash.slice(0, 7)}, &quot;Read from &lt;b&gt;followers&lt;/b&gt; $&amp;`,
     );
-    expect(pageOf(top, each)).not.toContain("seen at commit");
+    expect(pageOf(top, each)).not.toMatch(/seen at commit/i);
     const summary = JSON.parse(readFileSync(join(top, each.directory, "summary.json"), "utf8"));
     expect(summary.tracked[0].bisection.commit).toEqual(commit);
   }
