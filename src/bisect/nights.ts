@@ -7,7 +7,7 @@ import { type FindingRecord, FindingRecords } from "../findings/records.ts";
 import type { Bisection } from "../store/bisection.ts";
 import { CampaignFiles, namesBelow } from "../store/campaign-files.ts";
 
-export interface Night {
+interface Night {
   readonly directory: CampaignFiles;
   readonly summary: SuiteSummary;
   readonly finding: TrackedFinding;
