@@ -10,6 +10,7 @@ import type { Duration, Outage } from "../../core/timeline/outages.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { LIMITS } from "../../nemesis/limits.ts";
 import { type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
+import { hiddenOutages, limitedBy } from "./blind-spots.ts";
 import { AFTERMATH } from "./measurements.ts";
 import type { Sample } from "./metric.ts";
 import { type Request, requestsOf } from "./requests.ts";
@@ -51,6 +52,7 @@ export class Measured {
   readonly operations: readonly Operation[];
   readonly options: Options;
   #requests: readonly Request[] | undefined;
+  #blindSpotOfOutages: string | undefined;
 
   constructor(run: MeasuredRun, options: Options = {}) {
     this.options = options;
@@ -68,6 +70,12 @@ export class Measured {
 
   get timeline(): Timeline {
     return timelineOf(this.run.history);
+  }
+
+  /** Why the timeline may lack outages; empty if there is no such reason. */
+  get blindSpotOfOutages(): string {
+    this.#blindSpotOfOutages ??= hiddenOutages(this) ?? "";
+    return this.#blindSpotOfOutages;
   }
 
   /** When the clients stopped sending. The load ends later, since its last requests may hang until their timeout. */
@@ -158,7 +166,8 @@ export class Measured {
       const requests = metric?.ofRequests ? this.requests.filter(({ f }) => f === (kind ?? f)) : [];
       const sample =
         kind !== undefined && requests.length === 0 ? undefined : metric?.measure(this, requests);
-      if (sample !== undefined) samples[name] = sample;
+      const known = limitedBy(metric?.awaits && this.blindSpotOfOutages, sample);
+      if (known !== undefined) samples[name] = known;
     }
     return samples;
   }

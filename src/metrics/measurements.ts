@@ -85,7 +85,8 @@ function isUnobserved(measured: Measured, fault: FaultSpan): boolean {
 /** Whether the requests leave open if the fault has caused an outage at all. */
 export function isOutageUnknown(measured: Measured, fault: FaultSpan): boolean {
   const { length, isUnresolved } = measured.outageOf(fault);
-  return (length === 0 && isUnresolved === true) || isUnobserved(measured, fault);
+  const mayBeHidden = isUnresolved === true || measured.blindSpotOfOutages !== "";
+  return (length === 0 && mayBeHidden) || isUnobserved(measured, fault);
 }
 
 /** The mean of the outages that faults have caused. An outage that spans several faults counts once. */

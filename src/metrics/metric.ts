@@ -14,6 +14,8 @@ export const Sample = z
     isRough: z.boolean().exactOptional(),
     /** Set if the true value may be far higher: a latency at a timeout, an outage that did not end, or a throughput that is no capacity. */
     isLowerBound: z.boolean().exactOptional(),
+    /** For a lower bound, what kept the run from seeing the true value, and the remedy. */
+    blindSpot: z.string().exactOptional(),
     /** Set for a throughput if requests queued until they timed out, so that the system may have done far more work. */
     isCongested: z.boolean().exactOptional(),
   })

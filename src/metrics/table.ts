@@ -8,6 +8,7 @@ import { overstayIn } from "../../checkers/coordination/expiry.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { type Interval, median, sumOf } from "../../core/statistics.ts";
 import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
+import { hiddenElections, limitedBy } from "./blind-spots.ts";
 import {
   AFTERMATH,
   isOutageUnknown,
@@ -66,7 +67,8 @@ const TABLE = {
     needs: `a system that reports its leaders, and ${CALM}; measure leader-changes, which also counts during faults`,
     method: 1,
     obstacle: withoutCalm("use leader-changes, which also counts during faults"),
-    measure: (measured) => rateWithoutFaults(measured, measured.leaderChanges),
+    measure: (measured) =>
+      limitedBy(hiddenElections(measured), rateWithoutFaults(measured, measured.leaderChanges)),
   },
   "leader-changes": {
     unit: "/run",
@@ -74,7 +76,8 @@ const TABLE = {
     better: "less",
     needs: "a system that reports its leaders; measure outage instead",
     method: 1,
-    measure: ({ leaderChanges }) => leaderChanges && { value: leaderChanges.length },
+    measure: ({ leaderChanges, run }) =>
+      limitedBy(hiddenElections({ run }), leaderChanges && { value: leaderChanges.length }),
   },
   "false-detections": {
     unit: "/h",

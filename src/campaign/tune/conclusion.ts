@@ -202,7 +202,9 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
     all.every(({ samples }) => samples[metric] === undefined),
   );
   const ofOutages = study.metrics.filter((metric) => findMetric(metric)?.awaits === "outage");
-  const rough = all.filter(({ samples }) => ofOutages.some((metric) => samples[metric]?.isRough));
+  const rough = all.filter(({ samples }) =>
+    ofOutages.some((metric) => samples[metric]?.isRough && !samples[metric].blindSpot),
+  );
   return mergeScopes([
     {
       notCompared: [

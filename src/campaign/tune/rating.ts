@@ -363,8 +363,13 @@ function obstacleTo(
     return own.readings.some(({ capacity }) => capacity)
       ? "the load could not be raised until they fell behind"
       : "both kept up with the fixed rate, so the study measured only the offered load";
-  if (!isThroughput(goal) && (isBestBound || (isOwnBound && verdict === "equivalent")))
-    return `so many requests failed or timed out that the ${goal} could not be measured`;
+  if (!isThroughput(goal) && (isBestBound || (isOwnBound && verdict === "equivalent"))) {
+    const bounded = isBestBound ? best : own;
+    const blindSpot = blindSpotOf(goal, bounded);
+    return blindSpot
+      ? `with ${bounded.setting}, ${blindSpot}`
+      : `so many requests failed or timed out that the ${goal} could not be measured`;
+  }
   if (verdict !== "equivalent" || isDeterministic(own.plan)) return undefined;
   const unproven = differingPaths(study, [own.setting, best.setting]).filter(
     (path) =>
@@ -383,6 +388,10 @@ function obstacleTo(
   return unproven.length === 0 || hasEffect
     ? undefined
     : `their ${goal} is within ${study.margin}%, but on real nodes Faultline cannot tell whether any run exercised ${unproven.join(" or ")}`;
+}
+
+function blindSpotOf(metric: string, { readings }: Measurement): string | undefined {
+  return readings.map(({ samples }) => samples[metric]?.blindSpot).find(Boolean);
 }
 
 /** Its first run that broke a guarantee. */
@@ -435,7 +444,12 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
     if (candidate.lowerBounds?.includes(metric) && most > bound === (better === "more"))
       doubt ??= {
         standing: "doubtful",
-        reason: `${named(metric, candidate)}, which may not keep the limit of ${limitText(metric, limit)}`,
+        reason: [
+          `${named(metric, candidate)}, which may not keep the limit of ${limitText(metric, limit)}`,
+          blindSpotOf(metric, candidate) ?? [],
+        ]
+          .flat()
+          .join(", since "),
       };
     // No further run brings a mean back to 0.
     else if (least > bound || (bound === 0 && most > 0))

@@ -47,6 +47,11 @@ export function answerByGoal(decision: GoalDecision, context: Context): Answer {
       details,
     };
   }
+  if (all.length > 1 && all.every((each) => each === best || (isSound(each) && !(goal in each.figures))))
+    return {
+      headline: `Undecided: only ${mentionOf(study, best)} has data for the ${subjectOf(goal)}, so nothing was compared`,
+      caveats,
+    };
   const costs = ranked(goal, all)
     .filter(({ standing }) => standing === "worse")
     .flatMap((each) => otherMetrics(each, best));
