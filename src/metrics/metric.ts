@@ -66,6 +66,8 @@ export interface Metric {
   readonly lagPercentile?: number;
   /** For a percentile of the latency, the share of the requests that are faster. */
   readonly percentile?: number;
+  /** Whether it is a share, a rate or a percentile of the whole load, so that healthy time hides an incident in it. */
+  readonly isDiluted?: boolean;
   /** What the load of a study has to go on for, so that a client sees its end. */
   readonly awaits?: "outage" | "recovery";
   /** Set if every run of a suite or a study measures the metric, and every comparison checks it. Less must be better. */

@@ -182,6 +182,7 @@ const TABLE = {
     summary: "the share of requests that did not succeed in any attempt",
     better: "less",
     needs: NEEDS_REQUESTS,
+    isDiluted: true,
     method: 1,
     most: 100,
     ofRequests: true,
@@ -204,6 +205,7 @@ const TABLE = {
     summary: "successful operations; without a fixed rate, the most that the system serves within the limits",
     better: "more",
     needs: NEEDS_REQUESTS,
+    isDiluted: true,
     method: 2,
     ofRequests: true,
     measure: throughput,
@@ -213,6 +215,7 @@ const TABLE = {
     summary: "median time from when a request was due to be sent until its response",
     better: "less",
     needs: NEEDS_REQUESTS,
+    isDiluted: true,
     method: 2,
     // Of the two requests in the middle, the first method took the slower one.
     closeMethods: [1],
@@ -233,6 +236,7 @@ const TABLE = {
     summary: "99th percentile of the time from when a request was due to be sent until its response",
     better: "less",
     needs: NEEDS_REQUESTS,
+    isDiluted: true,
     method: 2,
     ofRequests: true,
     percentile: 0.99,
@@ -252,6 +256,7 @@ const TABLE = {
     summary: "median time from an acknowledged write to its watch event",
     better: "less",
     needs: NEEDS_WATCH,
+    isDiluted: true,
     method: 2,
     lagPercentile: 0.5,
     measure: (measured) => watchLag(measured, "p50"),
@@ -261,6 +266,7 @@ const TABLE = {
     summary: "p99 time from an acknowledged write to its watch event",
     better: "less",
     needs: NEEDS_WATCH,
+    isDiluted: true,
     method: 2,
     lagPercentile: 0.99,
     measure: (measured) => watchLag(measured, "p99"),
@@ -270,6 +276,7 @@ const TABLE = {
     summary: "missing, duplicated, wrong or reordered watch events, per million",
     better: "less",
     needs: NEEDS_WATCH,
+    isDiluted: true,
     method: 1,
     measure(measured) {
       const { events, anomalies = {} } = measured.evidence("watch") ?? {};
@@ -284,6 +291,7 @@ const TABLE = {
     summary: "watches that the store ended because it had compacted the revisions that they needed",
     better: "less",
     needs: "clients that watch; use the workload watch or mirror",
+    isDiluted: true,
     method: 1,
     obstacle: ({ operations }) =>
       operations?.some((f) => f === "watch" || f === "look") === false
@@ -296,6 +304,7 @@ const TABLE = {
     summary: "leases that expired while their owner was still renewing them",
     better: "less",
     needs: "clients that renew leases; use the workload lease, or longer runs",
+    isDiluted: true,
     method: 2,
     obstacle: withoutOperation("keepalive"),
     measure: ({ operations, from, sentUntil }) =>
@@ -336,6 +345,7 @@ const TABLE = {
     summary: "counter increments applied more than once",
     better: "less",
     needs: "increments and a read of a counter; use the workload counter",
+    isDiluted: true,
     method: 1,
     obstacle: withoutOperation("add"),
     measure({ run: { history } }) {

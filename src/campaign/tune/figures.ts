@@ -84,7 +84,15 @@ function maximumOf(metric: string, readings: readonly Reading[]): Estimate | und
 function percentileOf(metric: string, readings: readonly Reading[]): Estimate | undefined {
   const { percentile } = metricOf(metric);
   const pool = percentile && poolOf(readings, kindOf(metric));
-  if (!pool) return undefined;
+  return pool ? pooledPercentile(pool, percentile, readings) : undefined;
+}
+
+/** A percentile among the requests without a response is at least the timeout. */
+export function pooledPercentile(
+  pool: PooledLatencies,
+  percentile: number,
+  readings: readonly Reading[],
+): Estimate {
   const known = pool.interval(percentile);
   const { value, low, high } = known;
   if (Number.isFinite(value)) return [known, false];

@@ -5,11 +5,12 @@ import type { Listing } from "../output/files.ts";
 import { verdictTest } from "../output/junit.ts";
 import { type Summary, span, type TestCase } from "../output/summary.ts";
 import { MORE_TIME } from "../scope.ts";
+import { asksForLimits } from "./answer/conditions.ts";
 import { Conclusion, upgraded } from "./conclusion.ts";
 import { isAlone } from "./impossible.ts";
 import { detailsOf } from "./page/details.ts";
 import { overviewOf, repeatWord, wasInterrupted } from "./page/overview.ts";
-import { asksForLimits, isOpen, isUnchecked, type Rated, violationIn } from "./rating.ts";
+import { isOpen, isUnchecked, type Rated, violationIn } from "./rating.ts";
 import type { Study } from "./study.ts";
 import { isLateViolation } from "./unfinished.ts";
 

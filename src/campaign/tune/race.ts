@@ -8,10 +8,10 @@ import { SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { fewestSeeds } from "../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
+import { asksForLimits } from "./answer/conditions.ts";
 import { baselineOf, changesOf } from "./baseline.ts";
 import { ineffectiveSettings } from "./effect.ts";
 import {
-  asksForLimits,
   decisive,
   isClose,
   isOpen,

@@ -23,6 +23,7 @@ import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
 import { curvesOfAll, figuresOf, withLeaderChanges } from "./figures.ts";
+import { incidentPool, withIncident } from "./incident.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { PooledLatencies } from "./load/latencies.ts";
 import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
@@ -108,7 +109,7 @@ export function rate(
 ): Rated[] {
   const all = measured.map((each) => ({
     ...each,
-    ...figuresOf(study.metrics, each.readings, needsInterval),
+    ...withIncident(study, figuresOf(study.metrics, each.readings, needsInterval), each.readings),
   }));
   const { goal } = study;
   const axes = decisive(study);
@@ -116,7 +117,7 @@ export function rate(
   const standings = goal === undefined || isVacuous ? undefined : standingsBy(goal, study, all);
   const best = all.find((_, i) => standings?.[i]?.standing === "best");
   return all.map((each, i) => {
-    const { network, setting, plan, readings, figures, lowerBounds = [] } = each;
+    const { network, setting, plan, readings, figures, lowerBounds = [], duringFaults } = each;
     const byLimits = flaw(study, each) ?? (isVacuous ? MEASURED : withinLimits(study, each, all));
     const { keepsLimits } = byLimits;
     const rating = standings?.[i] ?? byLimits;
@@ -139,6 +140,7 @@ export function rate(
       ...(readings[0]?.server && { server: readings[0].server }),
       figures,
       ...(lowerBounds.length > 0 && { lowerBounds }),
+      ...(duringFaults && { duringFaults }),
       ...rating,
       ...(keepsLimits !== undefined && { keepsLimits }),
       ...(groups.length > 0 && { groups: Object.fromEntries(groups) }),
@@ -238,7 +240,7 @@ export function compareBy(
 ): Comparison {
   const metric = metricOf(goal);
   const comparison = compareFigures(metric, own, best, criteriaOf(study, goal, count));
-  const lack = comparison.seedsNeeded && lackOfRequests(goal, best);
+  const lack = comparison.seedsNeeded && lackOfRequests(study, goal, best);
   if (lack) {
     const seeds = Math.ceil((best.readings.length * lack.needed) / lack.made);
     return { ...comparison, seedsNeeded: Math.max(comparison.seedsNeeded ?? 0, seeds) };
@@ -472,9 +474,10 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
     return { standing: "undecided", reason: `${reason}, but ${FREE_BYTES}`, obstacle: FREE_BYTES };
   const [open] = unprovenLimits(study, own);
   if (open === undefined) return { standing: "measured", reason, keepsLimits: true };
-  const lack = lackOfRequests(open, own);
+  const lack = lackOfRequests(study, open, own);
+  const duration = own.duringFaults?.includes(open) ? "duration of the faults" : "duration";
   const doubt = lack
-    ? `${lack.made} requests are too few for that percentile, which takes ${lack.needed}; raise the rate, the duration or the seeds`
+    ? `${lack.made} requests are too few for that percentile, which takes ${lack.needed}; raise the rate, the ${duration} or the seeds`
     : own.figures[open]?.value === 0
       ? "the runs cannot rule out rare events"
       : "not significantly";
@@ -482,11 +485,18 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
 }
 
 /** For a percentile, the requests that a configuration has made and those that an upper bound takes, if it has too few. */
-function lackOfRequests(metric: string, { readings }: Figured): { made: number; needed: number } | undefined {
+function lackOfRequests(
+  study: Study,
+  metric: string,
+  { readings, duringFaults }: Figured,
+): { made: number; needed: number } | undefined {
   const { percentile } = metricOf(metric);
   if (percentile === undefined || readings.some(({ latencies }) => !latencies)) return undefined;
   const runs = readings.map(({ latencies = {} }) => latencies);
-  const [made, needed] = [new PooledLatencies(runs, kindOf(metric)).requests, fewestRequests(percentile)];
+  const pool = duringFaults?.includes(metric)
+    ? incidentPool(study, metric, readings)
+    : new PooledLatencies(runs, kindOf(metric));
+  const [made, needed] = [pool.requests, fewestRequests(percentile)];
   return made < needed ? { made, needed } : undefined;
 }
 
@@ -512,11 +522,6 @@ export function isUnseen(study: Study, own: Rated): boolean {
 /** The goal and the limited metrics. */
 export function decisive({ goal, limits }: Study): readonly string[] {
   return [...new Set([...(goal === undefined ? [] : [goal]), ...Object.keys(limits)])];
-}
-
-/** Whether the question is which configurations keep the limits, and not only which of them is best. */
-export function asksForLimits({ goal, limits }: Study): boolean {
-  return goal === undefined ? Object.keys(limits).length > 0 : goal in limits;
 }
 
 /** Whether the runs leave open that it should be chosen instead of the best. */

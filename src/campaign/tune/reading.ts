@@ -5,7 +5,7 @@ import { Sample } from "../../metrics/metric.ts";
 import { TrialResultFields } from "../trial.ts";
 import { Ceiling, StepLoad } from "./load/capacity.ts";
 import { ErrorCount } from "./load/errors.ts";
-import { Latencies } from "./load/latencies.ts";
+import { IncidentLatencies, Latencies } from "./load/latencies.ts";
 import { Curves, LoadFigures } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { InjectionOutage } from "./outages.ts";
@@ -45,6 +45,8 @@ export const Reading = z
     /** Both are missing in the runs of earlier releases. */
     latencies: Latencies.exactOptional(),
     errors: z.array(ErrorCount).readonly().exactOptional(),
+    /** The latencies of the requests that were due during scheduled faults. Missing before release 0.9. */
+    incident: IncidentLatencies.exactOptional(),
     /** The lags of the run's watch events. Missing before release 0.9, and if the study does not ask for them. */
     watchLags: Latencies.exactOptional(),
     curves: Curves.exactOptional(),

@@ -20,6 +20,7 @@ import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { scopeOfTrial } from "../scope.ts";
 import { fingerprintOf, joinFingerprints } from "./effect.ts";
 import { withLeaderChanges } from "./figures.ts";
+import { incidentLatenciesOf } from "./incident.ts";
 import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
 import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
@@ -156,6 +157,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   const always = withLeaderChanges(COMPARED.map(({ name }) => name));
   const samples = measured.samples([...withKinds(wanted, measured.kinds), ...always, "watches-compacted"]);
   const headline = stored && headlineOf(stored, context.project);
+  const loadFigures = loadFiguresOf(measured, plan);
   const reading: Reading = {
     seed,
     ...(isExample && {
@@ -171,8 +173,9 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     ...omissionsOf(run, plan),
     ...(assertions && { assertions }),
     faults: run.result.faults.map(faultCountOf),
-    load: loadFiguresOf(measured, plan),
+    load: loadFigures,
     latencies: latenciesByKind(measured.requests),
+    ...(loadFigures.underFaults !== undefined && { incident: incidentLatenciesOf(measured) }),
     ...(wanted.some((name) => metricOf(name).lagPercentile) && { watchLags: watchLagsOf(measured) }),
     errors: errorsOf(measured.unserved()),
     curves: curvesOf(measured, plan),

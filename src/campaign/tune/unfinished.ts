@@ -29,6 +29,7 @@ export function withoutFigures({
   curves: __,
   fingerprint: ___,
   latencies: _latencies,
+  incident: _incident,
   watchLags: _watchLags,
   errors: _errors,
   outages: _outages,

@@ -17,6 +17,8 @@ export const Figures = z
     figures: z.record(z.string(), Interval).readonly(),
     /** The metrics whose true value is at least their figure, and may be far more. */
     lowerBounds: z.array(z.string()).readonly().exactOptional(),
+    /** The limited metrics whose figure covers only the time of the scheduled faults, since it was worse then. */
+    duringFaults: z.array(z.string()).readonly().exactOptional(),
   })
   .readonly();
 export type Figures = z.infer<typeof Figures>;
@@ -99,8 +101,9 @@ type Sampled = Figures & { readonly readings?: readonly Pick<Reading, "samples">
 /** "1.3 s", "9 in 7 runs", "at least 500/s", or "over the timeout". */
 export function measure(metric: string, known: Sampled): string {
   const value = known.figures[metric]?.value;
-  if (known.lowerBounds?.includes(metric)) return lowerBound(metric, value);
-  return countOf(metric, known) ?? inUnit(metric, value);
+  const when = known.duringFaults?.includes(metric) ? " during the faults" : "";
+  if (known.lowerBounds?.includes(metric)) return `${lowerBound(metric, value)}${when}`;
+  return countOf(metric, known) ?? `${inUnit(metric, value)}${when}`;
 }
 
 /** For a metric that counts events: their number, and what that number is out of. A rate alone hides how few they were. */

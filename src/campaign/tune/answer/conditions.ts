@@ -35,3 +35,13 @@ export function variedFields(study: Study): string[] {
     all.some((fields) => !isDeepStrictEqual(fields.get(path), all[0]?.get(path))),
   );
 }
+
+/** Whether the question is which configurations keep the limits, and not only which of them is best. */
+export function asksForLimits({ goal, limits }: Study): boolean {
+  return goal === undefined ? Object.keys(limits).length > 0 : goal in limits;
+}
+
+/** Whether the question is which configurations keep the limits. The mildest of several conditions would win any goal. */
+export function isAboutLimits(study: Study): boolean {
+  return asksForLimits(study) || (Object.keys(study.limits).length > 0 && variesConditions(study));
+}

@@ -1,18 +1,8 @@
 /** Decides what a study answers in one network. `answer.ts` puts that decision into words. */
 import { baselineOf, changesOf, isSound, suspectAmong } from "../baseline.ts";
-import {
-  asksForLimits,
-  hasLost,
-  isClose,
-  isOpen,
-  isTwin,
-  isUnseen,
-  type Rated,
-  ranked,
-  unprovenLimits,
-} from "../rating.ts";
+import { hasLost, isClose, isOpen, isTwin, isUnseen, type Rated, ranked, unprovenLimits } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { variesConditions } from "./conditions.ts";
+import { isAboutLimits } from "./conditions.ts";
 import { type Threshold, thresholdsOf } from "./thresholds.ts";
 
 /** `chosen` are the configurations that can be recommended, with the best one first. */
@@ -66,11 +56,6 @@ export function headlineMetrics(study: Study, all: readonly Rated[]): readonly s
   const changes = all.flatMap((each) => changesOf(study, each, all));
   const named = changes.find(({ verdict }) => verdict === "worse") ?? suspectAmong(study, changes, baseline);
   return named ? [named.metric] : study.metrics;
-}
-
-/** Whether the question is which configurations keep the limits. The mildest of several conditions would win any goal. */
-export function isAboutLimits(study: Study): boolean {
-  return asksForLimits(study) || (Object.keys(study.limits).length > 0 && variesConditions(study));
 }
 
 function decideByLimits(study: Study, all: readonly Rated[]): LimitDecision {

@@ -6,8 +6,7 @@ import { namesOf } from "../labels.ts";
 import { isUnseen, type Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
 import { subjectOf } from "../words.ts";
-import { variesConditions } from "./conditions.ts";
-import { isAboutLimits } from "./decision.ts";
+import { isAboutLimits, variesConditions } from "./conditions.ts";
 import { type Answer, unequalFailures } from "./phrases.ts";
 import { unseenInWords, zeroLimitClause } from "./unseen.ts";
 

@@ -13,6 +13,10 @@ import { type Bucket, boundsOfPercentile } from "../../../metrics/statistics/per
 export const Latencies = z.record(z.string(), z.array(z.tuple([z.number().nullable(), z.number()])));
 export type Latencies = z.infer<typeof Latencies>;
 
+/** Of the requests that were due during scheduled faults. */
+export const IncidentLatencies = z.object({ all: Latencies, outsideOutages: Latencies }).readonly();
+export type IncidentLatencies = z.infer<typeof IncidentLatencies>;
+
 export function latenciesByKind(requests: readonly Request[]): Latencies {
   const bucketOf = ({ outcome, latency }: Request): number | null =>
     outcome === "lost" || outcome === "unsent" ? null : Number((latency / MILLISECOND).toPrecision(3));

@@ -19,7 +19,7 @@ function remarksIf(areClientsBusy: boolean): string {
   const arrivals = [queues.arrivals];
   const requests = requestsOf(operations, { arrivals, timeout: SECOND, isReal: true, firstFault: Infinity });
   const load = meanLoad([loadFiguresOf({ requests, run: { arrivals } }, plan)]);
-  return remarksOn({ metrics: ["latency"] }, [{ setting: "a", load }], []).join(" ");
+  return remarksOn({ metrics: ["latency"], limits: {} }, [{ setting: "a", load }], []).join(" ");
 }
 
 it("blames the tester for a delay while a client was free", () => {

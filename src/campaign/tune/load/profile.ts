@@ -6,7 +6,8 @@ import type { Plan } from "../../../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
 import { playOf } from "../../../../core/script/play.ts";
 import { atRank } from "../../../../core/statistics/rank.ts";
-import { meanOf, median } from "../../../../core/statistics.ts";
+import { meanOf, median, sumOf } from "../../../../core/statistics.ts";
+import { union } from "../../../../core/timeline/periods.ts";
 import type { Measured } from "../../../metrics/measured.ts";
 import { byLatency, shareOf } from "../../../metrics/requests.ts";
 
@@ -33,6 +34,8 @@ export const LoadFigures = z.object({
   lateMs: z.number().optional(),
   /** The share of the offered load for which the workload had no request. */
   heldBack: share,
+  /** If the faults are scheduled, the share of the load's time in which any was in force. Missing before release 0.9. */
+  underFaults: share.optional(),
 });
 export type LoadFigures = z.infer<typeof LoadFigures>;
 
@@ -54,7 +57,8 @@ const INTERVALS = { before: 10, after: 80 };
 const LONGEST_TIMELINE_SECONDS = 60;
 const REQUESTS_PER_INTERVAL = 3;
 
-export function loadFiguresOf({ requests, run }: Measured, plan: Plan): LoadFigures {
+export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
+  const { requests, run } = measured;
   const heldBack = (run.arrivals ?? []).reduce((sum, each) => sum + each.heldBack, 0);
   const count = Math.max(1, requests.length);
   const delays = requests.flatMap(({ isLate, waited }) => (isLate ? waited / MILLISECOND : []));
@@ -70,7 +74,13 @@ export function loadFiguresOf({ requests, run }: Measured, plan: Plan): LoadFigu
     waited: requests.filter(({ waited, isLate }) => waited > 0 && !isLate).length / count,
     ...(delays.length > 0 && { late: delays.length / count, lateMs: meanOf(delays) }),
     heldBack: heldBack / (heldBack + count),
+    ...(hasSchedule(plan) && { underFaults: shareUnderFaults(measured) }),
   };
+}
+
+function shareUnderFaults({ faults, from, sentUntil }: Measured): number {
+  const periods = union(faults.map((each) => ({ from: each.from, until: Math.min(each.until, sentUntil) })));
+  return sumOf(periods.map((each) => each.until - each.from)) / Math.max(1, sentUntil - from);
 }
 
 export function curvesOf(measured: Measured, plan: Plan): Curves {
