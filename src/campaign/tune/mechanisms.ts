@@ -116,15 +116,17 @@ export function exercisesIn(measured: Measured, plan: Plan, system: SystemDefini
   const { trace } = measured.run;
   const simulated = (isDeterministic(plan) && system.simulation?.events) || [];
   const isBlind = plan.place === "attached" || trace[0]?.kind === TRACE_DROPPED;
+  // A log that has shown no event at all, not even the first election, may be set to a level that hides them.
+  const isLogging = trace.some(({ kind }) => kind === "logged");
   const visible = new Set([
-    ...Object.keys(system.logs?.events ?? {}),
+    ...Object.keys((isLogging && system.logs?.events) || {}),
     ...simulated.flatMap(({ name, frequent }) => (frequent ? [] : name)),
   ]);
   // The first election belongs to the boot, but a snapshot of the initial data still shortens a restart.
+  // If the load never began, the setting may be what has kept the boot from ending.
+  const until = measured.run.result.phases.load === undefined ? Infinity : measured.until;
   const seen = (isPeriodic: boolean): Set<string> =>
-    new Set(
-      trace.filter(({ time }) => time < measured.until && (isPeriodic || time >= measured.from)).map(nameOf),
-    );
+    new Set(trace.filter(({ time }) => time < until && (isPeriodic || time >= measured.from)).map(nameOf));
   const [underLoad, sinceBoot] = declared.length > 0 ? [seen(false), seen(true)] : [];
   return declared.flatMap(({ option, value, mechanism }) => {
     const { events, shows, isPeriodic } = MECHANISMS[mechanism];

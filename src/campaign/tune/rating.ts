@@ -156,7 +156,7 @@ export function rate(
       pareto: axes.length > 0 && front[i] === true && rating.standing !== "bad" && !isVacuous && !incomplete,
       ...(load && { load, curves: curvesOfAll(readings) }),
       readings: readings.map((reading) => {
-        const { seed, samples, validity, summary, stored, capacity, outages } = reading;
+        const { seed, samples, validity, summary, stored, capacity, outages, isLate } = reading;
         const report = stored && isShown(reading) && { report: stored.report };
         return {
           ...report,
@@ -166,6 +166,7 @@ export function rate(
           summary,
           ...(capacity && { capacity }),
           ...(outages && { outages }),
+          ...(isLate && { isLate }),
         };
       }),
     };

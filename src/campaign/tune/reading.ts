@@ -38,6 +38,8 @@ export const Reading = z
     /** In a conclusion, the path of its report, if it was stored. */
     report: z.string().exactOptional(),
     samples: z.record(z.string(), Sample).readonly(),
+    /** Set if the budget or an interruption has kept its figures from being compared. */
+    isLate: z.boolean().exactOptional(),
     /** The outage of each injected fault. Missing before release 0.9, and in a run without faults. */
     outages: z.array(InjectionOutage).readonly().exactOptional(),
     /** Missing in the runs of earlier releases, which counted latency from sending and left failed requests out. */

@@ -19,8 +19,8 @@ export function violationSentence(setting: string, { seed, headline, summary, st
 }
 
 /** Whether the run broke a guarantee in the part of a study that was cut short. */
-export function isLateViolation({ validity, samples }: Reading): boolean {
-  return validity === "invalid" && Object.keys(samples).length === 0;
+export function isLateViolation({ validity, isLate }: Reading): boolean {
+  return validity === "invalid" && isLate === true;
 }
 
 /** A run whose verdict counts, but whose figures cannot be compared with those of other configurations. */
@@ -35,5 +35,5 @@ export function withoutFigures({
   outages: _outages,
   ...reading
 }: Reading): Reading {
-  return { ...reading, samples: {} };
+  return { ...reading, samples: {}, isLate: true };
 }
