@@ -47,7 +47,7 @@ export function whyBeyondSimulator(study: Study, rated: readonly Rated[]): strin
     const values = simulated.map(({ figures }) => figures[metric]?.value ?? Infinity);
     const least = Math.min(...values);
     const limit = metric === study.goal ? undefined : study.limits[metric];
-    if (limit === undefined && least < SHORTEST_SURE_LATENCY_MS)
+    if (limit === undefined && least < SHORTEST_SURE_LATENCY_MS && !isFarAhead(metric, simulated))
       return `${cause}. At a ${metric} of ${figure(least)} ms, computing can take longer than the network and the disk.`;
     if (
       limit !== undefined &&
@@ -61,6 +61,16 @@ export function whyBeyondSimulator(study: Study, rated: readonly Rated[]): strin
   return short === undefined
     ? undefined
     : `${cause}. Real nodes need time to start and to catch up, so a recovery of ${figure(short)} s may take several times as long.`;
+}
+
+/** Whether the fastest configuration of each network leads by more than computing could make up for. */
+function isFarAhead(metric: string, simulated: readonly Rated[]): boolean {
+  return [...groupBy(simulated, ({ network }) => network).values()].every((all) => {
+    const [first = 0, second = first] = all
+      .flatMap(({ figures }) => figures[metric]?.value ?? [])
+      .sort((a, b) => a - b);
+    return Math.max(first, second - first) >= SHORTEST_SURE_LATENCY_MS;
+  });
 }
 
 /** The shortest recovery that real nodes may exceed by enough to change the answer. */

@@ -1,5 +1,7 @@
 /** The answer to a question such as "How slow may the disk be?", in words. */
+import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { capital, listed } from "../../../../reports/html/format.ts";
+import { AFTERMATH } from "../../../metrics/measurements.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { scheduledField } from "../../../settings/scheduled-faults.ts";
 import { SPELLINGS } from "../../../settings/spellings.ts";
@@ -11,7 +13,7 @@ import { fieldsOf, isCondition, variesConditions } from "./conditions.ts";
 import type { LimitDecision } from "./decision.ts";
 import { type Answer, type Context, contrast } from "./phrases.ts";
 import { type Threshold, thresholdsOf, valueIn } from "./thresholds.ts";
-import { unseenInWords } from "./unseen.ts";
+import { countsOnlyCalm, unseenInWords } from "./unseen.ts";
 
 const LONGER_SEARCH =
   "To rule out rarer events, ask for more runs with --trials, and for their time with --budget.";
@@ -46,11 +48,18 @@ export function answerByLimits(decision: LimitDecision, { study, all }: Context)
       ...(thresholds.length > 0
         ? few(thresholds, " thresholds are in the full answer.")
         : few(breaches, " configurations break a limit.")),
-      ...(decision.kind === "unseen" ? [LONGER_SEARCH] : []),
+      ...(decision.kind === "unseen" ? [nextStep(study, decision.unseen)] : []),
     ],
     caveats,
     details: [...thresholds, ...details],
   };
+}
+
+function nextStep({ limits }: Study, unseen: readonly Rated[]): string {
+  const hasElections = unseen.some(({ figures }) => figures["leader-changes"]?.value);
+  return "false-elections" in limits && countsOnlyCalm("false-elections", unseen) && hasElections
+    ? `Leaders did change, but an election during a fault or within ${AFTERMATH / SECOND} s after it never counts as false. To count those too, limit leader-changes.`
+    : LONGER_SEARCH;
 }
 
 function headlineOf(study: Study, decision: LimitDecision, count: number): string {
@@ -117,8 +126,8 @@ function conditionInWords(study: Study, path: string, { setting }: Rated): strin
     ? `${valueText(fieldsOf(study, setting).get(scheduled.nameAt))}.${scheduled.field}`
     : path;
   const words = whole
-    .replace(/-slow(?=\.)|Ms$/g, "")
-    .replace(/\.at$/, ".time")
+    .replace(/.*\.at$/, "fault.start")
+    .replace(/-slow(?=\.(?!duration))|Ms$/g, "")
     .replace(/\.|(?=[A-Z])/g, " ")
     .toLowerCase();
   return `${/^[aeiou]/.test(words) ? "an" : "a"} ${words}`;

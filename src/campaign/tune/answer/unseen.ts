@@ -23,6 +23,11 @@ export function zeroLimitClause(study: Study, some: readonly Rated[]): string {
   return isOpen ? `; ${unseenInWords(strict, some)}` : "";
 }
 
+/** Whether the metric has left out the time of these configurations' faults. */
+export function countsOnlyCalm(metric: string, some: readonly Rated[]): boolean {
+  return metric.startsWith("false-") && some.some(({ faults }) => faults?.length);
+}
+
 function evidenceOf(metric: string, some: readonly Rated[]): string {
   const { unit } = metricOf(metric);
   const start = `no ${eventsOf(metric).replace(/^(longest|mean) /, "")} in`;
@@ -31,7 +36,8 @@ function evidenceOf(metric: string, some: readonly Rated[]): string {
   const most = figure(Math.max(...some.map(({ figures }) => figures[metric]?.high ?? Infinity)));
   if (exposure > 0 && unit === "/h") {
     const time = exposure < 1 ? `${figure(3_600 * exposure)} s` : `${figure(exposure)} h`;
-    return `${start} ${time}, which only rules out more than ${most} an hour`;
+    const calm = countsOnlyCalm(metric, some) ? " without faults" : "";
+    return `${start} ${time}${calm}, which only rules out more than ${most} an hour`;
   }
   if (exposure > 0 && unit === "/M")
     return `${start} ${amount(Math.round(1e6 * exposure))} events, which only rules out more than ${most} per million`;
