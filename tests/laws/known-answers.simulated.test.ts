@@ -10,6 +10,7 @@ import { afterAll, expect, it } from "vitest";
 import { operationsPanel } from "../../reports/pages/figures.ts";
 import { tune } from "../../src/campaign/from-code.ts";
 import { changesOf } from "../../src/campaign/tune/baseline.ts";
+import { summaryOfTuning } from "../../src/campaign/tune/output.ts";
 import type { Rated } from "../../src/campaign/tune/rating.ts";
 import { remarksOn } from "../../src/campaign/tune/remarks.ts";
 import type { StudyInput } from "../../src/campaign/tune/study.ts";
@@ -201,6 +202,74 @@ function studyOfStores(programs: readonly Program[], kills: readonly number[], f
     { config: { systems }, store, jobs: 1, onEvent() {} },
   );
 }
+
+it.each(["leader-changes", "false-elections", "failover"])(
+  "a store that hides its elections neither wins nor loses by %s",
+  (goal) =>
+    forStories(cases({ quick: 1, long: 3 }), `hidden ${goal}`, async (dice) => {
+      const program = { latencyMs: 5, failoversMs: [400], electionEveryMs: dice.oneOf([300, 700]) };
+      for (const silence of ["probed", "total"] as const) {
+        const fields = { metrics: [goal], goal, seeds: 7 };
+        const conclusion = await studyOfStores([program, { ...program, silence }], [1], fields);
+        expect(summaryOfTuning(conclusion).headline, silence).toMatch(/^Undecided/);
+      }
+    }),
+);
+
+it.each([
+  ["latency", 150],
+  ["latency-p99", 900],
+  ["outage", 0.6],
+])("an incident that breaks a limit on %s never keeps it, whenever it begins and ends", (metric, limit) =>
+  forStories(cases({ quick: 1, long: 4 }), `incidents and ${metric}`, async (dice) => {
+    // The healthy time hides the slow requests from the percentile.
+    const duration = metric === "latency-p99" ? 120 : dice.oneOf([10, 20]);
+    const schedules = [{ at: 0 }, { at: dice.oneOf([0, 2]), duration: 3 }];
+    const flushes = [10, dice.oneOf([1_000, 1_200])];
+    for (const times of schedules)
+      for (const flushEveryMs of flushes) {
+        const plan = { faultSchedule: [{ fault: "kill", target: "follower", ...times }] };
+        const experiment = { program: { latencyMs: 5, flushEveryMs }, plan } as Experiment;
+        const load = { duration: "duration" in times ? duration : 10, rate: 20, timeout: 3 };
+        const fields = { metrics: [metric], limits: { [metric]: limit }, seeds: 7 };
+        const [{ keepsLimits, reason, story }] = await study(experiment, [load], fields);
+        // Without healthy requests, nothing shows how long an outage was.
+        const isOpen = metric === "outage" && flushEveryMs > 10 && keepsLimits === undefined;
+        if (isOpen && times.at === 0) expect(reason).toContain("start the first fault later");
+        else expect(keepsLimits, `${reason}: ${story}`).toBe(flushEveryMs === 10);
+      }
+  }),
+);
+
+it("an outage that its own limit allows breaks no limit on the latency, or on a share of the whole run", async () => {
+  const plan = { faultSchedule: [{ at: 2, fault: "kill", target: "leader", duration: 2 }] };
+  const experiment = { program: { latencyMs: 5, failoversMs: [1_500] }, plan } as Experiment;
+  for (const allowance of [{ outage: 3 }, { unserved: 30 }, {}]) {
+    const limits = { latency: 50, ...allowance };
+    const fields = { metrics: Object.keys(limits), limits, seeds: 7 };
+    const [{ keepsLimits, reason }] = await study(
+      experiment,
+      [{ duration: 10, rate: 20, timeout: 3 }],
+      fields,
+    );
+    expect(keepsLimits, reason).toBe(fields.metrics.length > 1);
+    expect(reason.includes("during the faults"), reason).toBe(!keepsLimits);
+  }
+});
+
+it("a setting with which the cluster never starts just loses", () =>
+  forStories(cases({ quick: 1, long: 3 }), "clusters that never start", async (dice) => {
+    const base = { nodes: 3, rate: 5, duration: 3, faults: [], "raftkv.tickMs": 50 };
+    const vary = { "raftkv.electionTicks": [dice.oneOf([3, 5]), 20] };
+    const metrics = [dice.oneOf(["latency", "latency-p99"])];
+    const conclusion = await tune(
+      { name: "known", question: "?", networks: ["300ms"], base, vary, metrics, seeds: 2 },
+      { store, jobs: 1, onEvent() {} },
+    );
+    expect(conclusion.rated.map(({ standing }) => standing)).toEqual(["bad", "measured"]);
+    expect([conclusion.vacuous, summaryOfTuning(conclusion).exitCode]).toEqual([undefined, 0]);
+    expect(conclusion.answer).not.toContain("not tested");
+  }));
 
 it("the longest outage decides as a goal, also if the means of the runs have the opposite order", () =>
   forStories(cases({ quick: 1, long: 3 }), "maxima", async (dice) => {

@@ -14,6 +14,10 @@ export interface Program {
   readonly failoversMs?: readonly number[];
   /** What becomes of a request during a failover. */
   readonly withoutLeader?: "refuses" | "holds" | "drops";
+  /** While a node is down, responses leave only at these intervals, as if each waited for a slow disk. */
+  readonly flushEveryMs?: number;
+  /** If set, no node reports an election. At most, a probe finds the first leader. */
+  readonly silence?: "probed" | "total";
   /** How long a restarted node holds its requests. */
   readonly restartMs?: number;
   /** The times between two needless elections, and between two needless suspicions. Neither disturbs a client. */

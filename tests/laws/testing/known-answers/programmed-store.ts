@@ -162,8 +162,16 @@ class Cluster {
 
   #elect(node: NodeId): void {
     this.#leader = node;
-    this.#runtimes.get(node)?.trace("become-leader", { term: ++this.#term });
+    const [{ silence }, term] = [this.#program, ++this.#term];
+    if (silence === undefined || (silence === "probed" && term === 1))
+      this.#runtimes.get(node)?.trace(silence ? "seen-leading" : "become-leader", { term });
     for (const serve of this.#held.splice(0)) serve();
+  }
+
+  get #untilFlush(): Nanos {
+    const period = (this.#program.flushEveryMs ?? 0) * MILLISECOND;
+    const isWhole = this.#simulation.nodes.every((node) => this.#simulation.state(node) === "running");
+    return isWhole || period === 0 ? 0 : period - (this.#now % period);
   }
 
   #serve(
@@ -190,7 +198,7 @@ class Cluster {
       const delay = start - this.#now + (latencyMs + (isNth(count, stallEvery) ? stallMs : 0)) * MILLISECOND;
       const isRejected = isNth(count, rejectEvery);
       respond(
-        delay,
+        delay + this.#untilFlush,
         isRejected ? { kind: "error", id, error: ErrKeyNotFound } : this.#data.respond(id, request),
       );
     }
