@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
-import { parseHistory } from "../../core/history/notation.ts";
+import { parseHistory, printHistory } from "../../core/history/notation.ts";
 import { isolationChecker, talliesIn } from "./checker.ts";
 import { PHENOMENA, type Phenomenon } from "./phenomena.ts";
 import { parseStatement } from "./schedules.ts";
@@ -140,4 +140,18 @@ describe("the isolation checker", () => {
     const { anomalies } = check("dirty read", "w1[x] r2[x]=9 a1 c2", [...PHENOMENA]);
     expect(anomalies).toMatchObject([{ name: "garbage read" }]);
   });
+});
+
+it.each<[string, string, Phenomenon[], string[]]>([
+  ["w1[x] c1", "[11,1]", [], []],
+  ["w1[x] c1?", "[11,1]", [], []],
+  ["w1[x] c1", "[19,666]", [...PHENOMENA], ["garbage read"]],
+  ["w1[x] c1!", "[11,1]", [], ["dirty read"]],
+  ["w1[x] a1", "[11,1]", ["dirty read"], ["dirty read"]],
+  ["w1[x] a1?", "[11,1]", ["dirty read"], []],
+])("after %s, a last scan with the row %s, if %j are allowed, shows %j", (schedule, row, allow, names) => {
+  const scan = `9 invoke begin\n9 ok begin\n9 invoke scan [0,20]\n9 ok scan [${row}]\n9 invoke commit\n9 ok commit`;
+  const history = parseHistory<StatementSignature>(`${printHistory(historyOf(schedule, "a"))}\n${scan}`);
+  const { anomalies } = isolationChecker({ phenomena: [], allow }).check(history, new Budget(0));
+  expect(anomalies.map(({ name }) => name)).toEqual(names);
 });

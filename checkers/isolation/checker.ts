@@ -1,10 +1,17 @@
 /** Which phenomena a database allows and which it prevents, from interactive transactions. Those of one key are checked together. */
 import type { Checker, Verdict } from "../../core/checker.ts";
+import { listIn } from "../../core/history/group.ts";
 import { Findings } from "../findings.ts";
 import { detectors, garbageRead, type Occurrence, PHENOMENA, type Phenomenon } from "./phenomena.ts";
 import { type Prevention, preventionOf } from "./prevention.ts";
 import { probe, probeOf } from "./schedules.ts";
-import { type StatementSignature, type Transaction, transactionsOf } from "./statements.ts";
+import {
+  firstOf,
+  type Statement,
+  type StatementSignature,
+  type Transaction,
+  transactionsOf,
+} from "./statements.ts";
 
 /** How many probes ended in each way. With none at all, the phenomenon was not exercised. */
 export type Tally = { readonly allowed: boolean } & { [outcome in "occurred" | Prevention]: number };
@@ -59,9 +66,43 @@ export function isolationChecker({ phenomena, allow }: IsolationOptions): Checke
         const prevention = preventionOf(probe(probed.phenomenon, probed.number).flat(), transactions);
         if (prevention !== undefined) tallyOf(probed.phenomenon)[prevention]++;
       }
+      for (const [reader, writers] of lastReads(history.client)) {
+        const garbage = garbageRead(reader, writers);
+        const dirty = detectors["dirty read"].detect(reader, writers);
+        if (garbage !== undefined) report("garbage read", "read-uncommitted", garbage);
+        else if (dirty === undefined) continue;
+        else if (!allow.includes("dirty read"))
+          report("dirty read", detectors["dirty read"].guarantee, dirty);
+        // Only a database without locks on its writes may fail to undo them.
+        else if (!allow.includes("dirty write") && followsRollback(reader, dirty))
+          report("dirty read", "read-uncommitted", dirty);
+      }
       return verdictOf(findings, tallies);
     },
   };
+}
+
+/**
+ * The committed transactions of no probe, such as the last scans, with one of their reads at a time. Each comes with the
+ * writers of that row, the aborted ones last.
+ */
+function* lastReads(statements: readonly Statement[]): Generator<[Transaction, readonly Transaction[]]> {
+  const all = transactionsOf(statements);
+  const isAborted = ({ outcome }: Transaction): number => Number(outcome === "aborted");
+  const writers = new Map<number, Transaction[]>();
+  for (const writer of all.toSorted((a, b) => isAborted(a) - isAborted(b)))
+    for (const { key } of writer.writes) listIn(writers, key).push(writer);
+  for (const reader of all)
+    if (reader.outcome === "committed" && firstOf(reader).key === undefined)
+      for (const read of reader.reads) yield [{ ...reader, reads: [read] }, writers.get(read.key) ?? []];
+}
+
+/** A level that allows dirty reads shows the writes of open transactions, but none after an acknowledged rollback. */
+function followsRollback(reader: Transaction, { statements }: Occurrence): boolean {
+  return statements.some(
+    ({ f, type, completeIndex }) =>
+      f === "rollback" && type === "ok" && completeIndex < firstOf(reader).invokeIndex,
+  );
 }
 
 function first(detect: typeof garbageRead, transactions: readonly Transaction[]): Occurrence | undefined {
