@@ -159,7 +159,7 @@ export interface WatchOptions {
 export interface BankClient extends Omit<BaseClient, "setup">, RequestIdClient {
   /** Creates the accounts that do not exist, each with `balance`. */
   setup(accounts: readonly string[], balance: number): unknown;
-  /** Moves `amount` atomically. It returns false, and changes nothing, if `from` has less than that. */
+  /** Moves `amount` atomically. It returns false, and changes nothing, if and only if `from` has less than that. */
   transfer(from: string, to: string, amount: number, id?: RequestId): unknown;
   /** Reads the balances of all accounts from one snapshot. */
   read(accounts: readonly string[]): Result<{ readonly [account: string]: number }>;

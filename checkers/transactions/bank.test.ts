@@ -179,3 +179,30 @@ describe("a balance that no acknowledged transfer explains", () => {
     expect([...new Set(check(text).anomalies.map(({ name }) => name))]).toEqual(names);
   });
 });
+
+describe("a store without revisions", () => {
+  const moves = (from: string, amount: number, end = "ok") => {
+    const value = JSON.stringify({ from, to: from === "a" ? "b" : "a", amount });
+    const error = end === "fail" ? "not enough money" : "timeout";
+    return `0 invoke transfer ${value}\n0 ${end} transfer ${end === "ok" ? "null" : `${value} ! ${error}`}\n`;
+  };
+  const sees = (a: number) => `1 invoke read\n1 ok read {"a":${a},"b":${20 - a}}\n`;
+  const thereAndBack = moves("a", 10) + moves("b", 10);
+
+  it.each([
+    ["a stale read", "valid", moves("a", 3) + moves("a", 1) + sees(9)],
+    ["a balance that no subset explains", "invalid", moves("a", 3) + moves("a", 1) + sees(8)],
+    ["a read of a later transfer", "invalid", sees(7) + moves("a", 3)],
+    ["a refusal that no balance explains", "invalid", moves("a", 3) + moves("a", 7, "fail") + sees(7)],
+    ["a refusal that a stale balance explains", "valid", thereAndBack + moves("a", 1, "fail") + sees(10)],
+    ["such refusals to the end", "unknown", thereAndBack + moves("a", 1, "fail").repeat(10) + sees(10)],
+    [
+      "the refusals of an empty account",
+      "valid",
+      moves("a", 10) + moves("a", 1, "fail").repeat(10) + sees(0),
+    ],
+  ])("with %s is %s", (_, validity, text) => {
+    const checker = bankChecker({ accounts: ["a", "b"], total: 20, balance: 10, isGuarded: true });
+    expect(checker.check(parseHistory<BankSignature>(text), new Budget(0)).validity).toBe(validity);
+  });
+});

@@ -12,9 +12,11 @@ import { causesIn } from "../../core/history/causes.ts";
 import { listIn } from "../../core/history/group.ts";
 import type { History, Operation, OperationOf } from "../../core/history/history.ts";
 import { isObject } from "../../core/history/json.ts";
+import type { Omission } from "../../core/scope.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
+import { PossibleBalances } from "../possible-balances.ts";
 import { visitPrecedents } from "../precedence.ts";
 import { isSumOfSome } from "../subset-sums.ts";
 import { type Baseline, type Torn, tornTransfer } from "./torn-transfer.ts";
@@ -54,7 +56,7 @@ export interface BankCheckerOptions {
   readonly total: number;
   /** The balance of each account at the start, if it is known. It helps to name a transfer that was torn. */
   readonly balance?: number;
-  /** True if the store itself must refuse an overdraft. The verdict then says whether any transfer has tested that. */
+  /** True if the store itself must refuse an overdraft. Its refusals and balances are then compared with the transfers. */
   readonly isGuarded?: boolean;
 }
 
@@ -94,9 +96,10 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
       checkSnapshots(transfers, snapshots, findings);
       checkRealTime(transfers, snapshots, findings);
       if (findings.none) checkChanges(history, transfers, snapshots, options, findings);
+      const plain = findings.none ? checkPlain(history, reads, options, findings) : {};
       const doubt =
-        transferred.length === 0 ? "no transfer succeeded, so no total could go wrong" : undefined;
-      return findings.verdict("bank", reads.length, "reads", {
+        transferred.length === 0 ? "no transfer succeeded, so no total could go wrong" : plain.doubt;
+      const verdict = findings.verdict("bank", reads.length, "reads", {
         doubt,
         reads: reads as readonly Operation[],
         ...(options.isGuarded && { excused: [overdraftsTried(history, options.total)] }),
@@ -106,8 +109,73 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
           ...(farthest > 0 ? { farthestTotal: farthest } : {}),
         },
       });
+      const { notCompared } = plain;
+      return notCompared && verdict.validity === "valid" ? { ...verdict, notCompared } : verdict;
     },
   };
+}
+
+/** A store that ends the load with this many doubtful refusals, and no transfer between them, has stopped transferring. */
+const STOPPED = 10;
+const ANY_SUBSET: Omission = {
+  what: "which of the earlier transfers a read shows during the load",
+  why: "reads may be stale",
+};
+
+/** Compares the reads and the refusals of a store without revisions with what its accounts can have held. */
+function checkPlain(
+  history: History<BankSignature>,
+  reads: readonly AnyRead[],
+  { accounts, balance: opening, total, isGuarded }: BankCheckerOptions,
+  findings: Findings,
+): { readonly doubt?: string; readonly notCompared?: readonly Omission[] } {
+  if (!isGuarded || opening === undefined) return {};
+  const transfers = history.byFunction("transfer");
+  const possible = new PossibleBalances(transfers, opening, total);
+  for (const read of reads) {
+    const balances = balancesIn(read.output);
+    const key = accounts.find((name) => !possible.allows(name, read, balances[name] ?? 0));
+    if (key === undefined) continue;
+    const value = balances[key] ?? 0;
+    findings.add(
+      "unexplained balance",
+      "bank: only transfers change a balance",
+      [read.completeIndex],
+      () =>
+        `${key} held ${opening} at the start, but ${who(read)} found ${value} there. No subset of the transfers that had begun by then explains the difference.`,
+      { key, value },
+    );
+  }
+  const doubtful = transfers.filter(
+    (each) => isRefusal(each) && each.input.amount <= possible.leastIfFresh(each.input.from, each),
+  );
+  for (const refusal of doubtful) {
+    const { from, amount } = refusal.input;
+    const least = possible.least(from, refusal);
+    if (amount <= least)
+      findings.add(
+        "unexplained balance",
+        "bank: only transfers change a balance",
+        [refusal.completeIndex],
+        () =>
+          `${who(refusal)} was refused a transfer of ${amount} from ${from} for lack of money, although ${from} had never held less than ${least}. If the store had another reason, throw a DefiniteError instead of returning false.`,
+        { key: from, amount, least },
+      );
+  }
+  if (doubtful.length === 0) return { notCompared: [ANY_SUBSET] };
+  const lastSuccess = transfers.findLast(({ type }) => type === "ok")?.invokeIndex ?? -1;
+  const { length: since } = doubtful.filter(({ invokeIndex }) => invokeIndex > lastSuccess);
+  const refusals: Omission = {
+    what: "refusals for lack of money",
+    why: "a stale balance may explain them",
+    detail: `${doubtful.length} contradict the acknowledged transfers`,
+  };
+  const doubt = `after its last transfer, the store refused ${since} transfers for lack of money although their accounts held enough; it has stopped transferring, or its balances are stale`;
+  return { notCompared: [refusals, ANY_SUBSET], ...(since >= STOPPED && { doubt }) };
+}
+
+function isRefusal({ type, error }: OperationOf<BankSignature, "transfer">): boolean {
+  return type === "fail" && error === NOT_ENOUGH_MONEY;
 }
 
 /** A transfer has tested the store if the store refused it, or if it asked for more than the total while no fault was in force. */
@@ -116,7 +184,7 @@ function overdraftsTried(history: History<BankSignature>, total: number): Excuse
   const transfers = history.byFunction("transfer");
   const { length: checked } = transfers.filter(
     (transfer) =>
-      (transfer.type === "fail" && transfer.error === NOT_ENOUGH_MONEY) ||
+      isRefusal(transfer) ||
       (transfer.input.amount > total &&
         causes({ from: transfer.invokeTime, until: transfer.completeTime }).length === 0),
   );

@@ -157,6 +157,8 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "unexplained balance": [
     "Unexplained balance",
     "account {key} holds {value} instead of {expected}, and no transfer explains that",
+    "account {key} holds {value}, which no subset of the earlier transfers explains",
+    "a transfer of {amount} was refused for lack of money, but account {key} never held less than {least}",
   ],
   "impossible balances": [
     "Duplicate or lost transfer",
