@@ -152,7 +152,10 @@ describe("append", () => {
 
   it("says so if a script does not read back", async () => {
     const run = await play("everything", { script: [APPEND, ...KILL] });
-    expect([run.result.validity, omitted(run)]).toEqual(["valid", ["the final state"]]);
+    expect([run.result.validity, omitted(run)]).toEqual([
+      "valid",
+      ["atomicity across keys", "the isolation of concurrent transactions", "the final state"],
+    ]);
   });
 
   it.each([

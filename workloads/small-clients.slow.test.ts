@@ -269,12 +269,12 @@ describe("bank", () => {
 
   it("says whether an overdraft was tried", async () => {
     const omitted = ({ result }: Run) => result.scope?.notCompared.map(({ what }) => what);
-    expect(omitted(await play("bank"))).toEqual([]);
+    expect(omitted(await play("bank"))).toEqual([expect.stringContaining("which of the earlier transfers")]);
     const script = [
       { at: 1, thread: 0, f: "transfer", value: { from: "a0", to: "a1", amount: 1 } },
       { at: 2, f: "conclude" },
     ];
-    expect(omitted(await play("bank", { script }))).toEqual(["bank: no overdraft"]);
+    expect(omitted(await play("bank", { script }))).toContain("bank: no overdraft");
   });
 });
 

@@ -5,6 +5,7 @@
 
 import { z } from "zod";
 import { freedWithin, type HoldsSignature, lockChecker, TAKEN } from "../../checkers/coordination/lock.ts";
+import { requiring, rival } from "../../checkers/preconditions.ts";
 import { DefiniteError, type Handlers } from "../../core/client.ts";
 import { concat, concurrencyLimit, once, synchronize } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
@@ -76,7 +77,12 @@ export const genericLock: WorkloadFactory<SystemConnection<LockClient>> = {
       final: deferred(() => (lock.uncertain && lock.leaseMs === null ? concat() : tries(lock.leaseMs))),
       probes: () =>
         lock.uncertain && (lock.leaseMs ?? Infinity) > PROBED_LEASE_MS ? [] : [{ f: "try", isRead: false }],
-      checkers: [lockChecker({ clockDrift })],
+      checkers: [
+        requiring(
+          lockChecker({ clockDrift }),
+          rival("the exclusion of a rival", "acquire", "release", "try"),
+        ),
+      ],
       setup(client) {
         const { leaseMs } = client;
         if (leaseMs !== undefined && !(Number.isFinite(leaseMs) && leaseMs > 0))

@@ -2,9 +2,11 @@
 
 import { z } from "zod";
 import { transferDurability } from "../../checkers/durability/transfers.ts";
+import { overlap, requiring } from "../../checkers/preconditions.ts";
 import { type BankSignature, bankChecker, NOT_ENOUGH_MONEY } from "../../checkers/transactions/bank.ts";
 import { DefiniteError } from "../../core/client.ts";
 import { lift } from "../../core/generator/combinators.ts";
+import type { Operation } from "../../core/history/history.ts";
 import type { Call } from "../../core/history/op.ts";
 import { int, share } from "../../core/plan/bounds.ts";
 import type { WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
@@ -30,6 +32,18 @@ const Options = z.strictObject({
 const OVERDRAFTS = 0.05;
 
 const READ: Call<BankSignature> = { f: "read", value: null };
+
+const isTransfer = ({ f }: Operation): boolean => f === "transfer";
+const PRECONDITIONS = [
+  overlap("the isolation of concurrent transfers", "no two transfers overlapped", isTransfer),
+  overlap(
+    "whether a read can see half of a transfer",
+    "no read overlapped a transfer",
+    ({ f, type }) => f === "read" && type === "ok",
+    isTransfer,
+    "raise --concurrency, --rate or workloadOptions.reads",
+  ),
+];
 
 export const genericBank: WorkloadFactory<SystemConnection<BankClient>> = {
   name: "bank",
@@ -140,7 +154,7 @@ function loadOf(
       return { f: "transfer", value: { from: accountName(from), to: accountName(to), amount } };
     }),
     final: finalReads(READ),
-    checkers: [bankChecker({ accounts, total, balance, isGuarded })],
+    checkers: [requiring(bankChecker({ accounts, total, balance, isGuarded }), ...PRECONDITIONS)],
   };
 }
 

@@ -3,11 +3,13 @@
 import type { Patience } from "../../checkers/convergence/replicas.ts";
 import { type Durability, durability, freshnessUnder } from "../../checkers/durability/checker.ts";
 import { transactionLedger } from "../../checkers/durability/ledger.ts";
+import { overlap, type Precondition, requiring } from "../../checkers/preconditions.ts";
 import { listAppendChecker, rwRegisterChecker } from "../../checkers/transactions/checker.ts";
 import { strongest } from "../../checkers/transactions/models.ts";
 import type { MicroOp, TransactionSignature } from "../../checkers/transactions/transaction.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
+import type { Operation } from "../../core/history/history.ts";
 import type { Call, Json } from "../../core/history/op.ts";
 import { int, share } from "../../core/plan/bounds.ts";
 import { compose } from "../../core/result/compose.ts";
@@ -35,6 +37,31 @@ export type Shape = { readonly [K in keyof typeof transactionOptions]: number } 
   readonly ranges?: number;
 };
 
+const stepsOf = ({ input }: Operation): readonly MicroOp[] => input as readonly MicroOp[];
+const isRead = ([f]: MicroOp): boolean => f === "r" || f === "range";
+const writes = (each: Operation): boolean => each.f === "txn" && !stepsOf(each).every(isRead);
+const isCommitted = ({ f, type }: Operation): boolean => f === "txn" && type === "ok";
+
+const PRECONDITIONS: readonly Precondition[] = [
+  {
+    what: "atomicity across keys",
+    why: "no transaction that writes used several keys",
+    remedy: "raise workloadOptions.maxOps and workloadOptions.keys",
+    isMet: ({ client }) =>
+      client.some(
+        (each) =>
+          isCommitted(each) && writes(each) && new Set(stepsOf(each).map(([, key]) => `${key}`)).size > 1,
+      ),
+  },
+  overlap(
+    "the isolation of concurrent transactions",
+    "no transaction that reads overlapped one that writes",
+    (each) => isCommitted(each) && stepsOf(each).some(isRead),
+    writes,
+    "raise --concurrency, --rate or workloadOptions.reads",
+  ),
+];
+
 interface TransactionLoad {
   readonly generator: OpGenerator<TransactionSignature>;
   /** One checker for each consistency model that no other includes. */
@@ -51,7 +78,9 @@ export function transactionLoad(
   patience?: Patience,
 ): TransactionLoad {
   const checker = write === "append" ? listAppendChecker : rwRegisterChecker;
-  const models = strongest(new Set(consistency)).map((model) => checker({ model }));
+  const models = strongest(new Set(consistency)).map((model) =>
+    requiring(checker({ model }), ...PRECONDITIONS),
+  );
   const freshness = freshnessUnder(consistency, compose("models", models));
   const durable = durability(transactionLedger(write), freshness, patience);
   return { generator: transactions(write, shape), models, durable, mayLag: freshness !== "fresh" };

@@ -4,8 +4,10 @@
  *
  * A leader renews its lease at irregular times and now and then sleeps longer than it lives.
  */
+
 import { z } from "zod";
 import { type ElectionSignature, electionChecker } from "../../../checkers/coordination/election.ts";
+import { requiring, rival } from "../../../checkers/preconditions.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import type { Call, Nanos } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
@@ -71,7 +73,12 @@ export const election: WorkloadFactory<KvApi> = {
         ),
       ),
       final: finalReads(OBSERVE),
-      checkers: [electionChecker({ clockSlack, expirySlack })],
+      checkers: [
+        requiring(
+          electionChecker({ clockSlack, expirySlack }),
+          rival("the exclusion of a rival", "campaign", "resign"),
+        ),
+      ],
       open: (api, _process, runtime) =>
         new ElectionClient(api, runtime, { patience: patience(parsed.patienceMs, timeout), clientsMove }),
     });

@@ -4,12 +4,14 @@
  * A holder renews its lease at irregular times and sometimes sleeps longer than it lives, as a paused client
  * would; what may go wrong then, and what may not, is for the checker to tell.
  */
+
 import { z } from "zod";
 import {
   type LockSignature,
   mutualExclusionChecker,
 } from "../../../checkers/coordination/mutual-exclusion.ts";
 import { GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
+import { requiring, rival } from "../../../checkers/preconditions.ts";
 import type { Client } from "../../../core/client.ts";
 import { concurrencyLimit, once, phases, repeat, untilOk } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
@@ -111,7 +113,12 @@ export const lock: WorkloadFactory<KvApi> = {
         eachThread(once(RELEASE)),
         finalReads(READ),
       ),
-      checkers: [mutualExclusionChecker({ clockSlack, expirySlack })],
+      checkers: [
+        requiring(
+          mutualExclusionChecker({ clockSlack, expirySlack }),
+          rival("the exclusion of a rival", "acquire", "release"),
+        ),
+      ],
       open: (api, _process, runtime) =>
         new LockClient(api, runtime, {
           ...parsed,

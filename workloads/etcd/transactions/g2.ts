@@ -1,6 +1,7 @@
 /** Two clients insert a row for each key, each only if the key has no row yet: one must lose. */
 
 import { z } from "zod";
+import { overlap, requiring } from "../../../checkers/preconditions.ts";
 import { type G2Signature, g2 as g2Checker } from "../../../checkers/transactions/g2.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { whole } from "../../functions.ts";
@@ -39,7 +40,16 @@ export const g2: WorkloadFactory<KvApi> = {
           memory: next + 1,
         }),
       }),
-      checkers: [g2Checker],
+      checkers: [
+        requiring(
+          g2Checker,
+          overlap(
+            "write skew between concurrent inserts",
+            "no two inserts overlapped",
+            ({ f }) => f === "insert",
+          ),
+        ),
+      ],
       open: (api) => ({
         invoke: {
           insert: (ids, { key }) =>

@@ -1,6 +1,7 @@
 /** Writes keys once each, and reads small groups of them at once: all must see the writes in one order. */
 
 import { z } from "zod";
+import { overlap, requiring } from "../../../checkers/preconditions.ts";
 import {
   type LongForkSignature,
   longFork as longForkChecker,
@@ -46,7 +47,12 @@ export const longFork: WorkloadFactory<KvApi> = {
         },
       }),
       generator: stateful<LongForkSignature, Memory>({ next: 0, pending: [] }, traffic(group, reads)),
-      checkers: [longForkChecker],
+      checkers: [
+        requiring(
+          longForkChecker,
+          overlap("forks between concurrent writes", "no two writes overlapped", ({ f }) => f === "write"),
+        ),
+      ],
       open: (api) => ({
         invoke: {
           async write(value) {
