@@ -14,6 +14,8 @@ export type Delivered = {
   readonly effects: readonly string[];
   /** An id that several items of one batch have, which may be copies or parts of a message. */
   readonly unclear?: string;
+  /** The ids among `effects` that calls name only beside the id of their own subject. */
+  readonly mentioned?: readonly string[];
   /** Of an outbox: the ids of the committed rows, read after the effects. */
   readonly rows?: readonly string[];
 };
@@ -69,6 +71,18 @@ export function problemsOf<A extends Attempt>(
   });
 }
 
+/** An id whose effect would be lost if its mentions in other calls did not count. */
+export function unproven(
+  operations: readonly Attempt[],
+  delivered: Delivered,
+  guarantee: Guarantee,
+): string | undefined {
+  const mentioned = new Set(delivered.mentioned);
+  if (mentioned.size === 0) return undefined;
+  const effects = delivered.effects.filter((id) => !mentioned.has(id));
+  return problemsOf(operations, { ...delivered, effects }, guarantee).find(({ id }) => mentioned.has(id))?.id;
+}
+
 /** What is missing counts only once the system has made no progress for `within`. */
 export function deliveryChecker(name: string, guarantee: Guarantee, within: Nanos): Checker {
   return {
@@ -106,7 +120,7 @@ export function deliveryChecker(name: string, guarantee: Guarantee, within: Nano
           },
         );
       }
-      const doubt = problems.length > 0 ? tooEarly(last, within) : doubtOf(delivered, guarantee);
+      const doubt = problems.length > 0 ? tooEarly(last, within) : doubtOf(writes, delivered, guarantee);
       return findings.verdict(name, checked, "writes", {
         doubt,
         evidence: { effects: delivered.effects.length },
@@ -115,9 +129,13 @@ export function deliveryChecker(name: string, guarantee: Guarantee, within: Nano
   };
 }
 
-function doubtOf({ effects, unclear }: Delivered, guarantee: Guarantee): string | undefined {
+function doubtOf(writes: readonly Attempt[], delivered: Delivered, guarantee: Guarantee): string | undefined {
+  const { effects, unclear } = delivered;
   if (effects.length === 0)
     return "no effect names a write, so nothing was tested; send the id in the path or the body of the call";
+  const mentioned = unproven(writes, delivered, guarantee);
+  if (mentioned !== undefined)
+    return `only calls about other ids mention ${mentioned}, so it may have had no effect; send the ids of a call in one field, and leave other ids out`;
   if (unclear === undefined || guarantee === "at-least-once") return undefined;
   return `several items of one batch have ${unclear}; set workloadOptions.batchItems to messages if each item is a message, or to parts`;
 }

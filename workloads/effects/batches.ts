@@ -60,7 +60,7 @@ function hasValue(item: Json, id: string): boolean {
 }
 
 /** Splits a text of records, such as JSON lines, CSV or a form. Prose stays whole. */
-function recordsOf(body: Json): Json {
+export function recordsOf(body: Json): Json {
   if (typeof body !== "string") return body;
   const lines = body.trim().split(/\r?\n/);
   try {
@@ -71,6 +71,6 @@ function recordsOf(body: Json): Json {
   }
 }
 
-function fieldsOf(query: string): Json {
+export function fieldsOf(query: string): Json {
   return [...new URLSearchParams(query)].map(([name, value]) => ({ [name]: value }));
 }

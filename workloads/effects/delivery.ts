@@ -6,10 +6,12 @@ import {
   GUARANTEES,
   type Guarantee,
   problemsOf,
+  unproven,
 } from "../../checkers/effects/delivery.ts";
-import { FINAL, FINAL_TIMEOUT } from "../../checkers/properties/settling.ts";
-import type { Json, Outcome } from "../../core/history/op.ts";
+import { FINAL, FINAL_TIMEOUT, seconds } from "../../checkers/properties/settling.ts";
+import type { Json, Nanos, Outcome } from "../../core/history/op.ts";
 import { inert } from "../../core/plan/inert.ts";
+import type { Omission } from "../../core/scope.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { type Expected, returned } from "../client-errors.ts";
 import { completed } from "../client-workload.ts";
@@ -23,6 +25,7 @@ import { polling } from "../defined/polling.ts";
 import { PLAIN_READ } from "../functions.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
 import { BATCH_ITEMS, deliveredIds } from "./batches.ts";
+import { onlyMentioned } from "./mentions.ts";
 import { effectsUrl } from "./record.ts";
 import { selectedEffects, selectionOptions } from "./selection.ts";
 
@@ -60,6 +63,14 @@ export const outbox = deliveryWorkload<OutboxClient>({
   write: (client, id) => client.write(id),
   rows: async (client) => [...returned("read", await client.read(), strings)],
 });
+
+function lateDuplicates(stable: Nanos): Omission {
+  return {
+    what: `duplicates that come more than ${seconds(stable)} after the last effect`,
+    why: "the run stops waiting then",
+    remedy: "Raise workloadOptions.stableMs.",
+  };
+}
 
 function deliveryWorkload<Client extends BaseClient>(
   delivery: Delivery<Client>,
@@ -109,8 +120,10 @@ function deliveryWorkload<Client extends BaseClient>(
           .map((effect) => deliveredIds(effect, ids, options.batchItems ?? "messages"))
           .flatMap((all) => all.filter((id, i) => all.indexOf(id) < i))
           .find((id) => effects.indexOf(id) === effects.lastIndexOf(id));
+        const mentioned = onlyMentioned(recorded, ids);
         return {
           effects,
+          ...(mentioned.length > 0 && { mentioned }),
           ...(unclear && { unclear }),
           ...(delivery.rows && { rows: await delivery.rows(client) }),
         };
@@ -137,10 +150,13 @@ function deliveryWorkload<Client extends BaseClient>(
           nodes: delivery.rows === undefined ? 1 : run.nodes.length,
           within,
           stable,
-          holds: (state) => problems(state).length === 0,
+          holds: (state) =>
+            problems(state).length === 0 &&
+            unproven(log.attempts, state as Delivered, guarantee) === undefined,
           isHopeless: (state) => problems(state).some(({ isPermanent }) => isPermanent),
         }),
         checkers: [deliveryChecker(name, guarantee, within)],
+        omissions: () => (guarantee === "at-least-once" ? {} : { notCompared: [lateDuplicates(stable)] }),
         async setup(connection) {
           log.clear();
           effectsUrl(connection.context.services, options.effects || undefined);
