@@ -55,3 +55,19 @@ it("accepts exactly the histories of one element that have a linearization", () 
     expect(validity !== "invalid", `round ${round}`).toBe(hasOrder(history.client, false));
   }
 });
+
+it.each([
+  ["[1]", ["1 of 1 acknowledged deletes had no effect in the end"]],
+  ["[]", []],
+])(
+  "names a delete on another node that an eventual set has ignored, with the last read %s",
+  (last, details) => {
+    const text = `0@n1 invoke add 1\n0@n1 ok add\n${read("[1]")}1@n2 invoke delete 1\n1@n2 ok delete\n${read(last)}`;
+    const verdict = setChecker({ linearizable: false }).check(
+      parseHistory<SetSignature>(text),
+      new Budget(0),
+    );
+    expect(verdict.validity).toBe("valid");
+    expect(verdict.notCompared?.map(({ detail }) => detail) ?? []).toEqual(details);
+  },
+);

@@ -2,6 +2,7 @@
 import { groupBy } from "../../core/history/group.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Signature } from "../../core/history/op.ts";
+import type { Omission } from "../../core/scope.ts";
 import { type Findings, who } from "../findings.ts";
 import { type Bit, type BitWrite, linearizableBit, regularBit } from "./bit.ts";
 
@@ -54,6 +55,25 @@ export function checkDeleted<S extends Signature>(
       return false;
     });
   }
+}
+
+/** Under `eventual`, the last reads may keep an element that one node has added and another has deleted. */
+export function ignoredDeletes<S extends Signature>(history: History<S>, last: readonly Read[]): Omission[] {
+  const deletes = effective(history, "delete").filter(({ type }) => type === "ok");
+  if (deletes.length === 0) return [];
+  const kept = new Set(last.flatMap(({ output }) => output));
+  const added = new Map(effective(history, "add").map((add) => [add.input, add.invokeIndex]));
+  const { length } = deletes.filter(
+    ({ input, invokeIndex }) => kept.has(input as number) && (added.get(input) ?? Infinity) < invokeIndex,
+  );
+  if (length === 0) return [];
+  return [
+    {
+      what: "deletes on another node than that of their add",
+      why: "consistency is eventual",
+      detail: `${length} of ${deletes.length} acknowledged deletes had no effect in the end`,
+    },
+  ];
 }
 
 function report(

@@ -217,7 +217,7 @@ class LogCheck {
         "log: nothing from nowhere",
         [act.completeIndex],
         () => `${who(act)} polled ${text} from ${key}, which no client had tried to send by then.`,
-        { key, value: text },
+        { key, value: text, ...(sender && { isWrittenLater: true }) },
       );
     else if (sender.type === "fail")
       this.#findings.add(

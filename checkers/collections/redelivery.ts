@@ -144,7 +144,7 @@ function checkDeliveries(
         "queue: nothing from nowhere",
         [by.completeIndex],
         () => `${who(by)} dequeued ${value}, which no client had enqueued.`,
-        { value },
+        { value, ...(enqueue && { isWrittenLater: true }) },
       );
     else if (enqueue.type === "fail")
       findings.add(

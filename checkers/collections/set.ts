@@ -24,7 +24,7 @@ import { Delays } from "../delays.ts";
 import { Findings, lastRight, who } from "../findings.ts";
 import { causalReverse } from "../ordering/causal-reverse.ts";
 import { narrowed, type Outcome, unsearched, withinSteps } from "../ordering/single-order.ts";
-import { checkDeleted, firstDeletes } from "./deletes.ts";
+import { checkDeleted, firstDeletes, ignoredDeletes } from "./deletes.ts";
 import { doubtOfEarly, lastReads } from "./last-reads.ts";
 import { orderOfSet } from "./set-order.ts";
 
@@ -237,6 +237,8 @@ export function setChecker({
       });
       if (order === "exhausted")
         return { ...verdict, notCompared: [unsearched("whether every read is a snapshot")] };
+      const ignored = isFresh || !findings.none ? [] : ignoredDeletes(history, [...last, ...early]);
+      if (ignored.length > 0) return { ...verdict, notCompared: ignored };
       if (!isRegular || reads.every(({ output }) => new Set(output).size === output.length)) return verdict;
       const notCompared = [{ what: "elements that a scan returned twice", why: "consistency is regular" }];
       return { ...verdict, notCompared };
@@ -311,7 +313,7 @@ function checkOrigin({ add, firstRead, value }: Element, findings: Findings): vo
       "set: nothing from nowhere",
       [firstRead.completeIndex],
       () => `${who(firstRead)} read element ${value}, which no client had tried to add by then.`,
-      { value },
+      { value, ...(add && { isWrittenLater: true }) },
     );
   else if (add.type === "fail")
     findings.add(

@@ -21,6 +21,8 @@ interface Recorded {
 export interface Cycle extends Pick<Recorded, "steps"> {
   /** "Write skew (G2-item)", if it has a common name. */
   readonly title: string | undefined;
+  /** True for a G-single whose anti-dependency is not among the edges, since it is what orders two of the writes. */
+  readonly hidesRead: boolean;
   /** In the order of the cycle. An edge leads from each to the next. */
   readonly operations: readonly Labelled[];
   readonly edges: readonly (Edge & { readonly from: Labelled; readonly to: Labelled })[];
@@ -70,12 +72,13 @@ export function cycleOf(
     kind: type,
     label: key === undefined ? type : clipped(`${type} ${literal(key)}`, 24),
   }));
-  return { title: alias && `${capital(alias)} (${anomaly.name})`, steps, operations, edges };
+  const hidesRead = anomaly.name.startsWith("G-single") && !steps.some(({ type }) => type === "rw");
+  return { title: alias && `${capital(alias)} (${anomaly.name})`, hidesRead, steps, operations, edges };
 }
 
 /** One row for each edge. */
 export function contradictionOfCycle(
-  { title, steps, operations, edges }: Cycle,
+  { title, hidesRead, steps, operations, edges }: Cycle,
   said: Statement,
 ): Contradiction {
   const isBrief = wordCount(steps.map(({ text }) => text).join(" ")) <= CYCLE_WORDS;
@@ -90,7 +93,7 @@ export function contradictionOfCycle(
   const on = filled(keys.length === 1 ? "[ on key {keys}]" : "[ on keys {keys}]", { keys });
   const who =
     steps.length <= 3 ? listed(operations.map(({ name = "" }) => name)) : `${steps.length} transactions`;
-  const clause = `${who} form a dependency cycle${types}${on}`;
+  const clause = `${who} form a dependency cycle${types}${on}${hidesRead ? ", or else a read missed one of their writes (rw)" : ""}`;
   return {
     rows,
     edges,

@@ -148,6 +148,11 @@ function entryOf(
       ],
       standard: "replica divergence",
     };
+  if (facts?.isWrittenLater === true)
+    return {
+      wording: ["Future read", "{value} was observed[ in {key}] before its write was invoked"],
+      standard: classOf(name),
+    };
   if (facts?.keptBy !== undefined)
     return {
       wording: ["Replica divergence", "in the end, {keptBy} has element {element} and {lackedBy} does not"],
