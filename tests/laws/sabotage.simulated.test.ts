@@ -9,13 +9,15 @@
  */
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
+import type { PlanInput } from "../../core/plan.ts";
 import { builtins, clientOf } from "../../src/registry.ts";
+import { runInMemory } from "../../src/run/stored-run.ts";
 import { cases } from "./testing/cases.ts";
 import { emptyPassesOf } from "./testing/sabotage/scripts.ts";
-import { nameOf } from "./testing/sabotage/subject.ts";
+import { nameOf, type Subject } from "./testing/sabotage/subject.ts";
 import { SUBJECTS } from "./testing/sabotage/subjects.ts";
 import { tablesOf } from "./testing/sabotage/table.ts";
-import { type Trial, trialsOf } from "./testing/sabotage/trials.ts";
+import { planOf, type Trial, trialsOf } from "./testing/sabotage/trials.ts";
 
 const { SABOTAGE_TABLE, SABOTAGE_SEED = 1, SABOTAGE_RUNS = cases({ quick: 2, long: 6 }) } = process.env;
 const CORRUPTIONS_PER_RUN = cases({ quick: 40, long: 100 });
@@ -52,6 +54,28 @@ for (const [name, subject] of variants)
     it(`passes no script of ${name} that could not have failed`, async () => {
       expect(await emptyPassesOf(subject, Number(SABOTAGE_SEED))).toEqual([]);
     });
+
+/** No corruption of a result can show these limits, so the verdict on the untouched history must name them. */
+it.each<[variant: string, settings: PlanInput, omitted: RegExp]>([
+  ["lock/lock", { concurrency: 1 }, /^unknown.* rival/],
+  ["lock/etcd", { concurrency: 1 }, /^unknown.* rival/],
+  ["election/etcd", { concurrency: 1, duration: 4 }, /^unknown.* rival/],
+  ["g2/etcd", { concurrency: 1 }, /concurrent inserts/],
+  ["long-fork/etcd", { concurrency: 1, duration: 4 }, /concurrent writes/],
+  ["bank/bank", { concurrency: 1 }, /concurrent transfers/],
+  ["bank/bank", { workloadOptions: { reads: 0 } }, /half of a transfer/],
+  ["append/list-append", { concurrency: 1 }, /concurrent transactions/],
+  ["append/list-append", { workloadOptions: { reads: 0 } }, /concurrent transactions/],
+  ["wr/rw-register", { workloadOptions: { maxOps: 1 } }, /atomicity/],
+  ["wr/rw-register", { workloadOptions: { keys: 1, writesPerKey: 1_000 } }, /atomicity/],
+  ["jobs/jobs", {}, /duplicates that come/],
+])("says what %s cannot show with %j", async (variant, settings, omitted) => {
+  const subject = variants.get(variant) as Subject;
+  const input = { ...planOf(subject, 1), duration: 2, ...settings };
+  const { result } = await runInMemory(input, subject.registry?.() ?? builtins);
+  const omissions = result.scope?.notCompared.map(({ what }) => what);
+  expect(`${result.validity}: ${result.summary} ${omissions}`).toMatch(omitted);
+});
 
 afterAll(() => {
   if (SABOTAGE_TABLE) writeFileSync(SABOTAGE_TABLE, tablesOf(trialsBySubject));

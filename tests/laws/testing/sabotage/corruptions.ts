@@ -51,6 +51,16 @@ export const CORRUPTIONS: { readonly [name: string]: Corruption } = {
   }),
 };
 
+/** The corruptions of a workload that has an error which says something about the store's state. */
+export function withRefusals(error: string): typeof CORRUPTIONS {
+  const refused = ({ input }: Operation): object => ({ type: "fail", value: input, error });
+  return {
+    ...CORRUPTIONS,
+    "give a false reason": ofOneOperation("fail", refused),
+    "refuse a request of unknown outcome": ofOneOperation("info", refused),
+  };
+}
+
 function oneOf<T>(random: Random, items: readonly T[]): T | undefined {
   return items.length === 0 ? undefined : random.pick(items);
 }

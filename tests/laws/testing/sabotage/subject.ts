@@ -41,6 +41,8 @@ export interface Subject {
   readonly isSmall?: (history: History) => boolean;
   /** Whether only the long form of the law tests these options. */
   readonly isRare?: boolean;
+  /** An error that says something about the store's state. Corruptions then also give this error where it is false. */
+  readonly refusal?: string;
   readonly oracle: Oracle;
 }
 

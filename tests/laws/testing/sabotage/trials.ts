@@ -15,7 +15,7 @@ import { checkersOfPlan } from "../../../../src/run/assemble.ts";
 import { resolve } from "../../../../src/run/resolve.ts";
 import { runInMemory } from "../../../../src/run/stored-run.ts";
 import { parsePlan } from "../../../../systems/plan.ts";
-import { CORRUPTIONS } from "./corruptions.ts";
+import { CORRUPTIONS, withRefusals } from "./corruptions.ts";
 import { partsOf, same } from "./parts.ts";
 import type { Oracle, Subject } from "./subject.ts";
 
@@ -60,7 +60,7 @@ export async function passingRun(
  */
 export async function trialsOf(subject: Subject, seed: number, count: number): Promise<Trial[]> {
   const { plan, history: original } = await passingRun(subject, seed);
-  const { oracle } = subject;
+  const { oracle, refusal } = subject;
   const checkers = checkersOfPlan(plan).workload;
   const random = seededRandom(seed).fork("sabotage");
   const trial = (corruption: string, history: History): Trial => {
@@ -93,7 +93,7 @@ export async function trialsOf(subject: Subject, seed: number, count: number): P
   const seen = new Set([JSON.stringify(original.events)]);
   let target = { history: original, parts: partsOf(original), random };
   for (let attempt = 0; attempt < 4 * count && trials.length < count; attempt++) {
-    const [name, corrupt] = random.pick(Object.entries(CORRUPTIONS));
+    const [name, corrupt] = random.pick(Object.entries(refusal ? withRefusals(refusal) : CORRUPTIONS));
     const events = corrupt(target);
     const text = JSON.stringify(events);
     if (seen.has(text)) continue;

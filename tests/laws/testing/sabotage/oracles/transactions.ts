@@ -6,7 +6,7 @@ import type { Json } from "../../../../../core/history/op.ts";
 import { distantStore, serializableStore, storeWithIds } from "../distant-store.ts";
 import { same } from "../parts.ts";
 import type { Oracle, Subject } from "../subject.ts";
-import { isOk, lastReads, requestsOf } from "./operations.ts";
+import { isOk, lastReads, mayPrecede, requestsOf } from "./operations.ts";
 
 /** The manual's table of the models that have a necessary and a sufficient condition. */
 const BOUNDS: { readonly [model: string]: readonly [necessary: string, sufficient: string] } = {
@@ -128,6 +128,7 @@ function isInRevisionOrder({ client }: History): boolean {
 const isolation: Oracle = {
   isLegal: (history) =>
     scansAgree(history) &&
+    scansShowCommits(history) &&
     history.keys().every((key) => satisfies(interactiveIn(history.forKey(key).client), "serializable")),
   mustPass: (history) =>
     !readsFromFuture(history) &&
@@ -171,6 +172,14 @@ function scansAgree(history: History): boolean {
   return rows.every((row) => new Set(scans.map((scan) => scan.get(row))).size < 2);
 }
 
+/** Whether each row that the last transactions found is the write of a transaction that may have committed. */
+function scansShowCommits({ client }: History): boolean {
+  const written = interactiveIn(client).flatMap(({ ops }) => ops.filter(([f]) => f === "w"));
+  return interactiveIn(client.filter(({ key }) => key === undefined))
+    .flatMap(({ ops }) => ops)
+    .every(([, row, value]) => value === null || written.some((write) => same(write, ["w", row, value])));
+}
+
 /** A scan reads every row of its range, also those that do not exist. */
 function interactiveIn(statements: readonly Operation[]): Txn[] {
   return statements
@@ -210,7 +219,34 @@ function bankStep(balances: Balances, operation: Operation): Balances | undefine
       : undefined;
 }
 
-/** Reads may lag, but each has the total. The last read of each node follows from the transfers. */
+const NO_MONEY = "not enough money";
+
+/** The balances of an account after every subset of the transfers that may have preceded the operation. */
+function balancesBefore(operation: Operation, account: string, transfers: readonly Operation[]): number[] {
+  let all = [Number(OPENING[account])];
+  for (const transfer of transfers.filter((each) => mayPrecede(each, operation))) {
+    const change = Number(moved(OPENING, transfer)[account]) - Number(OPENING[account]);
+    if (isOk(transfer) || Math.abs(change) <= 300)
+      all = [...new Set([...all, ...all.map((x) => x + change)])];
+  }
+  return all;
+}
+
+/** Whether some of the earlier transfers explain each balance that was read, and each refusal for lack of money. */
+function hasPossibleBalances(history: History): boolean {
+  const requests = requestsOf(history);
+  const transfers = requests.filter(({ f }) => f === "transfer");
+  return requests.every((each) => {
+    const { from, amount } = Object(each.input);
+    if (each.type === "fail" && each.f === "transfer" && each.error === NO_MONEY)
+      return balancesBefore(each, from, transfers).some((balance) => balance < amount);
+    return Object.entries(each.f === "read" ? (each.output ?? {}) : {}).every(([account, balance]) =>
+      balancesBefore(each, account, transfers).includes(Number(balance)),
+    );
+  });
+}
+
+/** Reads may lag, but each has the total and possible balances. The last read of each node follows from the transfers. */
 const bank: Oracle = {
   isLegal(history) {
     const transfers = requestsOf(history).filter(({ f }) => f === "transfer");
@@ -220,6 +256,7 @@ const bank: Oracle = {
       .map(({ output }) => Object.values(output as Balances));
     return (
       totals.every((all) => all.every((each) => each >= 0) && all.reduce((a, b) => a + b) === 300) &&
+      hasPossibleBalances(history) &&
       lastReads(history).every((read) => someOrder({ client: [...transfers, read] }, OPENING, bankStep))
     );
   },
@@ -355,12 +392,20 @@ export const transactional: readonly Subject[] = [
     registry: serializableStore,
     oracle: isolation,
   },
-  { workload: "bank", client: "bank", options: { accounts: 3 }, registry: distantStore, oracle: bank },
+  {
+    workload: "bank",
+    client: "bank",
+    options: { accounts: 3 },
+    registry: distantStore,
+    refusal: NO_MONEY,
+    oracle: bank,
+  },
   {
     workload: "bank",
     client: "bank",
     options: { accounts: 3, repeats: 0.5 },
     registry: storeWithIds,
+    refusal: NO_MONEY,
     oracle: bank,
   },
   {
