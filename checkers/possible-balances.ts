@@ -50,6 +50,8 @@ export class PossibleBalances {
   readonly #debits: ReadonlyMap<string, Changes>;
   readonly #credits: ReadonlyMap<string, Changes>;
   readonly #acknowledged: ReadonlyMap<string, Changes>;
+  /** By account, the balance that was last found possible, and from when. Most reads repeat it. */
+  readonly #known = new Map<string, { readonly balance: number; readonly end: number }>();
 
   constructor(transfers: readonly Transfer[], opening: number, total: number) {
     // A transfer of more than the total cannot have taken effect without an overdraft.
@@ -74,11 +76,16 @@ export class PossibleBalances {
   }
 
   allows(account: string, { completeIndex: end }: Span, balance: number): boolean {
+    const known = this.#known.get(account);
+    if (known?.balance === balance && known.end <= end) return true;
     const [debits, credits] = [this.#debits.get(account) ?? NONE, this.#credits.get(account) ?? NONE];
     const change = balance - this.#opening;
-    return debits.count(end) + credits.count(end) > MOST_EXACT
-      ? debits.sum(end) <= change && change <= credits.sum(end)
-      : isSumOfSome([...debits.amounts(end), ...credits.amounts(end)], change);
+    const isPossible =
+      debits.count(end) + credits.count(end) > MOST_EXACT
+        ? debits.sum(end) <= change && change <= credits.sum(end)
+        : isSumOfSome([...debits.amounts(end), ...credits.amounts(end)], change);
+    if (isPossible) this.#known.set(account, { balance, end });
+    return isPossible;
   }
 }
 

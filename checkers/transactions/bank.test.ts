@@ -205,4 +205,9 @@ describe("a store without revisions", () => {
     const checker = bankChecker({ accounts: ["a", "b"], total: 20, balance: 10, isGuarded: true });
     expect(checker.check(parseHistory<BankSignature>(text), new Budget(0)).validity).toBe(validity);
   });
+
+  it("says that only totals were compared if the opening balances are unknown", () => {
+    const { notCompared } = check(moves("a", 3) + sees(8));
+    expect(notCompared).toMatchObject([{ what: "whether the transfers explain each balance" }]);
+  });
 });

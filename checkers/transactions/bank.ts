@@ -96,7 +96,8 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
       checkSnapshots(transfers, snapshots, findings);
       checkRealTime(transfers, snapshots, findings);
       if (findings.none) checkChanges(history, transfers, snapshots, options, findings);
-      const plain = findings.none ? checkPlain(history, reads, options, findings) : {};
+      const plain =
+        findings.none && snapshots.length === 0 ? checkPlain(history, reads, options, findings) : {};
       const doubt =
         transferred.length === 0 ? "no transfer succeeded, so no total could go wrong" : plain.doubt;
       const verdict = findings.verdict("bank", reads.length, "reads", {
@@ -121,6 +122,10 @@ const ANY_SUBSET: Omission = {
   what: "which of the earlier transfers a read shows during the load",
   why: "reads may be stale",
 };
+const ONLY_TOTALS: Omission = {
+  what: "whether the transfers explain each balance",
+  why: "the reads have no revisions",
+};
 
 /** Compares the reads and the refusals of a store without revisions with what its accounts can have held. */
 function checkPlain(
@@ -129,7 +134,7 @@ function checkPlain(
   { accounts, balance: opening, total, isGuarded }: BankCheckerOptions,
   findings: Findings,
 ): { readonly doubt?: string; readonly notCompared?: readonly Omission[] } {
-  if (!isGuarded || opening === undefined) return {};
+  if (!isGuarded || opening === undefined) return { notCompared: [ONLY_TOTALS] };
   const transfers = history.byFunction("transfer");
   const possible = new PossibleBalances(transfers, opening, total);
   for (const read of reads) {
