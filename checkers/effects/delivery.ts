@@ -14,7 +14,7 @@ export type Delivered = {
   readonly effects: readonly string[];
   /** An id that several items of one batch have, which may be copies or parts of a message. */
   readonly unclear?: string;
-  /** The ids among `effects` that calls name only beside the id of their own subject. */
+  /** Those of `effects` that a call names only beside the id of its own subject. They may be no effects. */
   readonly mentioned?: readonly string[];
   /** Of an outbox: the ids of the committed rows, read after the effects. */
   readonly rows?: readonly string[];
@@ -31,10 +31,46 @@ export interface Problem<A extends Attempt> {
   readonly explanation: string;
 }
 
-/** `operations` are the writes, each with its id as input. Those with equal ids are attempts of one. */
+/**
+ * The problems that exist whether or not a mention is an effect. `operations` are the writes, each with its id as input.
+ * Those with equal ids are attempts of one.
+ */
 export function problemsOf<A extends Attempt>(
   operations: readonly A[],
-  { effects, rows }: Delivered,
+  delivered: Delivered,
+  guarantee: Guarantee,
+): Problem<A>[] {
+  const [counted, ignored] = readingsOf(operations, delivered, guarantee);
+  const names = new Map(ignored.map(({ id, name }) => [id, name]));
+  return counted.filter(({ id, name }) => names.get(id) === name);
+}
+
+/** An id whose problem depends on whether its mentions in other calls are effects. */
+export function unproven(
+  operations: readonly Attempt[],
+  delivered: Delivered,
+  guarantee: Guarantee,
+): string | undefined {
+  if (delivered.mentioned === undefined) return undefined;
+  const certain = new Set(problemsOf(operations, delivered, guarantee).map(({ id }) => id));
+  return readingsOf(operations, delivered, guarantee)
+    .flat()
+    .find(({ id }) => !certain.has(id))?.id;
+}
+
+function readingsOf<A extends Attempt>(
+  operations: readonly A[],
+  delivered: Delivered,
+  guarantee: Guarantee,
+): [counted: Problem<A>[], ignored: Problem<A>[]] {
+  const counted = problemsIn(operations, { ...delivered, mentioned: [] }, guarantee);
+  return [counted, delivered.mentioned ? problemsIn(operations, delivered, guarantee) : counted];
+}
+
+/** What is `mentioned` does not count. */
+function problemsIn<A extends Attempt>(
+  operations: readonly A[],
+  { effects, mentioned = [], rows }: Delivered,
   guarantee: Guarantee,
 ): Problem<A>[] {
   const functions = [...new Set(operations.map(({ f }) => f))];
@@ -43,6 +79,7 @@ export function problemsOf<A extends Attempt>(
   );
   const counts = new Map<string, number>();
   for (const id of effects) counts.set(id, (counts.get(id) ?? 0) + 1);
+  for (const id of mentioned) counts.set(id, Math.max(0, (counts.get(id) ?? 0) - 1));
   const committed = rows && new Set(rows);
   return [...new Set([...byId.keys(), ...counts.keys()])].flatMap((id) => {
     const [attempts, count] = [byId.get(id) ?? [], counts.get(id) ?? 0];
@@ -69,18 +106,6 @@ export function problemsOf<A extends Attempt>(
       );
     return [];
   });
-}
-
-/** An id whose effect would be lost if its mentions in other calls did not count. */
-export function unproven(
-  operations: readonly Attempt[],
-  delivered: Delivered,
-  guarantee: Guarantee,
-): string | undefined {
-  const mentioned = new Set(delivered.mentioned);
-  if (mentioned.size === 0) return undefined;
-  const effects = delivered.effects.filter((id) => !mentioned.has(id));
-  return problemsOf(operations, { ...delivered, effects }, guarantee).find(({ id }) => mentioned.has(id))?.id;
 }
 
 /** What is missing counts only once the system has made no progress for `within`. */
@@ -135,7 +160,7 @@ function doubtOf(writes: readonly Attempt[], delivered: Delivered, guarantee: Gu
     return "no effect names a write, so nothing was tested; send the id in the path or the body of the call";
   const mentioned = unproven(writes, delivered, guarantee);
   if (mentioned !== undefined)
-    return `only calls about other ids mention ${mentioned}, so it may have had no effect; send the ids of a call in one field, and leave other ids out`;
+    return `a call about another id mentions ${mentioned}, which may or may not be an effect; send the ids of a call in one field, and leave other ids out`;
   if (unclear === undefined || guarantee === "at-least-once") return undefined;
   return `several items of one batch have ${unclear}; set workloadOptions.batchItems to messages if each item is a message, or to parts`;
 }

@@ -8,7 +8,7 @@ it.each<[string[], Json[]]>([
     ["job-2"],
     [{ id: "job-1" }, { id: "job-3", previous: "job-2" }].map((each) => ({ text: JSON.stringify(each) })),
   ],
-  [[], [{ id: "job-1" }, { id: "job-2", previous: "job-1" }]],
+  [["job-1"], [{ id: "job-1" }, { id: "job-2", previous: "job-1" }]],
   [[], [{ id: "job-1" }, { jobs: [{ id: "job-2" }, { id: "job-3" }] }]],
   [[], [{ "job-1": true, "job-2": true }, "Entry.1.Body=job-3&Entry.2.Body=job-4"]],
   [[], [{ last: "job-2", jobs: ["job-1", "job-2"] }]],

@@ -8,14 +8,14 @@ import type { Effect } from "./record.ts";
 type Fields = ReadonlyMap<string, readonly string[]>;
 
 /**
- * The ids that no call names in a field for its own subject. That is a field which holds all ids of some call. If there is
- * no such call, it is the field with the most ids.
+ * For each call, the ids that it names in no field for its own subject. That is a field which holds all ids of some call.
+ * If there is no such call, it is the field with the most ids.
  */
 export function onlyMentioned(effects: readonly Pick<Effect, "path" | "body">[], ids: RegExp): string[] {
+  const calls = effects.map((effect) => fieldsIn(effect, ids));
   const byField = new Map<string, Set<string>>();
   const subjects = new Set<string>();
-  for (const effect of effects) {
-    const fields = fieldsIn(effect, ids);
+  for (const fields of calls) {
     const { size } = new Set([...fields.values()].flat());
     for (const [field, own] of fields) {
       const known = byField.get(field) ?? new Set<string>();
@@ -24,10 +24,12 @@ export function onlyMentioned(effects: readonly Pick<Effect, "path" | "body">[],
       if (new Set(own).size === size) subjects.add(field);
     }
   }
-  const all = [...byField].sort(([, a], [, b]) => b.size - a.size);
-  const main = subjects.size > 0 ? all.filter(([field]) => subjects.has(field)) : all.slice(0, 1);
-  const named = new Set(all.flatMap(([, own]) => [...own]));
-  return [...named].filter((id) => !main.some(([, own]) => own.has(id)));
+  const [largest] = [...byField].sort(([, a], [, b]) => b.size - a.size);
+  if (subjects.size === 0 && largest) subjects.add(largest[0]);
+  return calls.flatMap((fields) => {
+    const own = new Set([...fields].flatMap(([field, named]) => (subjects.has(field) ? named : [])));
+    return [...new Set([...fields.values()].flat())].filter((id) => !own.has(id));
+  });
 }
 
 function fieldsIn({ path, body }: Pick<Effect, "path" | "body">, ids: RegExp): Fields {
