@@ -2,7 +2,7 @@
  * What a history must contain before a violation can show. Settings such as one client or one key rule some violations
  * out, and a pass then must not claim their absence.
  */
-import type { Checker, Verdict } from "../core/checker.ts";
+import type { Checker, Excused, Verdict } from "../core/checker.ts";
 import type { History, Operation } from "../core/history/history.ts";
 import { IDLE, type Process, type Signature } from "../core/history/op.ts";
 import { withBound } from "./tried-bound.ts";
@@ -16,6 +16,8 @@ export interface Precondition {
   readonly remedy: string;
   /** True if the workload exists for `what`, so that a load without it is unknown. A script chooses what it tests. */
   readonly isEssential?: boolean;
+  /** True if `what` is the guarantee under which a summary lists the checker. A summary then leaves it out. */
+  readonly isListed?: boolean;
   isMet(history: History): boolean;
 }
 
@@ -36,12 +38,33 @@ export function requiring<S extends Signature>(
 
 function within(precondition: Precondition, verdict: Verdict, history: History): Verdict {
   if (verdict.validity !== "valid") return verdict;
-  const { what, why, remedy, isEssential } = precondition;
+  const { what, why, remedy, isEssential, isListed } = precondition;
   const isMet = precondition.isMet(history);
   if (!isMet && isEssential && endOfScript(history) < 0)
-    return { ...verdict, validity: "unknown", reason: `${why}, so ${what} was not tested; ${remedy}` };
+    return {
+      ...verdict,
+      validity: "unknown",
+      reason: `${why}, so the run could not break "${what}"; ${remedy}`,
+    };
   const sentence = `${remedy.charAt(0).toUpperCase()}${remedy.slice(1)}.`;
-  return withBound(verdict, isMet, { what, why, remedy: sentence });
+  if (!isListed) return withBound(verdict, isMet, { what, why, remedy: sentence });
+  const causes = isMet ? {} : { [why]: 1 };
+  return counting(verdict, {
+    guarantee: what,
+    unit: "runs",
+    checked: Number(isMet),
+    causes,
+    remedy: sentence,
+  });
+}
+
+/** The checker's own count for the guarantee says more, and stays unless it claims what the run could not show. */
+function counting(verdict: Verdict, count: Excused): Verdict {
+  const isOwn = ({ guarantee }: Excused): boolean => guarantee === count.guarantee;
+  const kept = (verdict.excused ?? []).filter(
+    (each) => !isOwn(each) || count.checked > 0 || each.checked === 0,
+  );
+  return { ...verdict, excused: kept.some(isOwn) ? kept : [...kept, count] };
 }
 
 function endOfScript({ nemesis }: History): number {
@@ -70,8 +93,8 @@ export function overlap(
 }
 
 /**
- * A client must ask for a lock or a leadership, with the function `take`, while another client has it. The holder has it
- * until it calls `take` or one of `giveUp`.
+ * A client must ask for a lock or a leadership, with the function `take`, while another client has it or is about
+ * to get it. The holder has it until it calls `take` or one of `giveUp`.
  */
 export function rival(what: string, take: string, ...giveUp: readonly string[]): Precondition {
   const isMet = (history: History): boolean => {
@@ -79,8 +102,8 @@ export function rival(what: string, take: string, ...giveUp: readonly string[]):
     const grants = new Map<Process, Operation>();
     /** The end of the latest request of each client. */
     const requests = new Map<Process, number>();
-    const isContested = ({ process, completeIndex }: Operation): boolean =>
-      [...requests].some(([other, until]) => other !== process && until > completeIndex);
+    const isContested = ({ process, invokeIndex }: Operation): boolean =>
+      [...requests].some(([other, until]) => other !== process && until > invokeIndex);
     for (const each of history.client) {
       if (each.f !== take && !giveUp.includes(each.f)) continue;
       const grant = grants.get(each.process);
@@ -94,5 +117,12 @@ export function rival(what: string, take: string, ...giveUp: readonly string[]):
     return [...grants.values()].some(isContested);
   };
   const why = `no client called ${take} between another client's ${take} and ${giveUp[0]}`;
-  return { what, why, remedy: "raise --concurrency or --duration", isEssential: true, isMet };
+  return {
+    what,
+    why,
+    remedy: "raise --concurrency or --duration, or add such a call if the plan has a script",
+    isEssential: true,
+    isListed: true,
+    isMet,
+  };
 }

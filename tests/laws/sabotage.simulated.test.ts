@@ -10,6 +10,7 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, it } from "vitest";
 import type { PlanInput } from "../../core/plan.ts";
+import { guaranteesOf } from "../../reports/scope/guarantees.ts";
 import { builtins, clientOf } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { cases } from "./testing/cases.ts";
@@ -57,9 +58,9 @@ for (const [name, subject] of variants)
 
 /** No corruption of a result can show these limits, so the verdict on the untouched history must name them. */
 it.each<[variant: string, settings: PlanInput, omitted: RegExp]>([
-  ["lock/lock", { concurrency: 1 }, /^unknown.* rival/],
-  ["lock/etcd", { concurrency: 1 }, /^unknown.* rival/],
-  ["election/etcd", { concurrency: 1, duration: 4 }, /^unknown.* rival/],
+  ["lock/lock", { concurrency: 1 }, /^unknown.* not break "mutual/],
+  ["lock/etcd", { concurrency: 1 }, /^unknown.* not break "mutual/],
+  ["election/etcd", { concurrency: 1, duration: 4 }, /^unknown.* not break "one leader/],
   ["g2/etcd", { concurrency: 1 }, /concurrent inserts/],
   ["long-fork/etcd", { concurrency: 1, duration: 4 }, /concurrent writes/],
   ["bank/bank", { concurrency: 1 }, /concurrent transfers/],
@@ -75,6 +76,44 @@ it.each<[variant: string, settings: PlanInput, omitted: RegExp]>([
   const { result } = await runInMemory(input, subject.registry?.() ?? builtins);
   const omissions = result.scope?.notCompared.map(({ what }) => what);
   expect(`${result.validity}: ${result.summary} ${omissions}`).toMatch(omitted);
+});
+
+const END = { at: 4, f: "conclude" };
+const PUT = { f: "put", value: { key: "k0", value: 1 } };
+const campaign = (thread: number) => ({
+  at: thread,
+  thread,
+  f: "campaign",
+  value: { ttl: 5, value: thread + 1 },
+});
+const turn = (thread: number) => ["acquire", "release"].map((f, i) => ({ at: 2 * thread + i, thread, f }));
+
+it.each<[variant: string, guarantee: string, without: object[], withIt: object[]]>([
+  [
+    "lock/lock",
+    "mutual exclusion",
+    [...turn(0), ...turn(1), END],
+    [...turn(0), { at: 0.5, thread: 1, f: "try" }, END],
+  ],
+  ["election/etcd", "one leader at a time", [campaign(0), END], [campaign(0), campaign(1), END]],
+  [
+    "queue/etcd",
+    "queue order",
+    [{ f: "enqueue", value: 1 }],
+    [1, 2].map((value) => ({ f: "enqueue", value })),
+  ],
+  ["mirror/etcd", "delivery of watch events", [PUT], [{ f: "look" }, PUT]],
+])("lets %s list %s only after a script that could break it", async (variant, guarantee, ...scripts) => {
+  const subject = variants.get(variant) as Subject;
+  const { workload, client, options } = subject;
+  const listed: boolean[] = [];
+  for (const script of scripts) {
+    const input = { workload, client, workloadOptions: options, seed: 1, script } as PlanInput;
+    const { result } = await runInMemory(input, subject.registry?.() ?? builtins);
+    expect(result.validity, result.summary).toBe("valid");
+    listed.push(guaranteesOf(result.scope).includes(guarantee));
+  }
+  expect(listed).toEqual([false, true]);
 });
 
 afterAll(() => {

@@ -78,10 +78,7 @@ export const genericLock: WorkloadFactory<SystemConnection<LockClient>> = {
       probes: () =>
         lock.uncertain && (lock.leaseMs ?? Infinity) > PROBED_LEASE_MS ? [] : [{ f: "try", isRead: false }],
       checkers: [
-        requiring(
-          lockChecker({ clockDrift }),
-          rival("the exclusion of a rival", "acquire", "release", "try"),
-        ),
+        requiring(lockChecker({ clockDrift }), rival("mutual exclusion", "acquire", "release", "try")),
       ],
       setup(client) {
         const { leaseMs } = client;

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { withEmptyDequeues } from "../../checkers/collections/empty-dequeues.ts";
 import { queue as fifoChecker } from "../../checkers/collections/queue.ts";
 import { type QueueSignature, totalQueue, unorderedQueue } from "../../checkers/collections/total-queue.ts";
+import { type Precondition, requiring } from "../../checkers/preconditions.ts";
 import { isDefinite } from "../../core/client.ts";
 import { concurrencyLimit, phases } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
@@ -22,6 +23,14 @@ import { stateful } from "../stateful.ts";
 export const queueOptions = {
   enqueues: share.default(0.5).describe("share of the operations that enqueue"),
 };
+const TWO_ELEMENTS: Precondition = {
+  what: "queue order",
+  why: "fewer than two elements were enqueued",
+  remedy: "enqueue a second element",
+  isListed: true,
+  isMet: (history) => history.byFunction("enqueue").filter(({ type }) => type !== "fail").length > 1,
+};
+
 const Options = z.strictObject({
   ...queueOptions,
   fifo: z.boolean().default(true).describe("check the order, besides losses and duplicates"),
@@ -73,7 +82,7 @@ export function queueWorkload(
       { f: "dequeue", isRead: false },
     ],
     checkers: fifo
-      ? [totalQueue, withEmptyDequeues(fifoChecker, true)]
+      ? [totalQueue, requiring(withEmptyDequeues(fifoChecker, true), TWO_ELEMENTS)]
       : [withEmptyDequeues(unorderedQueue, false)],
     setup(client) {
       browses = client.browse !== undefined;

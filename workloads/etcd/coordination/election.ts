@@ -76,7 +76,7 @@ export const election: WorkloadFactory<KvApi> = {
       checkers: [
         requiring(
           electionChecker({ clockSlack, expirySlack }),
-          rival("the exclusion of a rival", "campaign", "resign"),
+          rival("one leader at a time", "campaign", "resign"),
         ),
       ],
       open: (api, _process, runtime) =>

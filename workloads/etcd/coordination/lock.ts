@@ -116,7 +116,7 @@ export const lock: WorkloadFactory<KvApi> = {
       checkers: [
         requiring(
           mutualExclusionChecker({ clockSlack, expirySlack }),
-          rival("the exclusion of a rival", "acquire", "release"),
+          rival("mutual exclusion", "acquire", "release"),
         ),
       ],
       open: (api, _process, runtime) =>

@@ -5,6 +5,7 @@
 
 import { z } from "zod";
 import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
+import { type Precondition, requiring } from "../../../checkers/preconditions.ts";
 import { copyChecker, type MirrorSignature, openCopies } from "../../../checkers/watch/copies.ts";
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Client } from "../../../core/client.ts";
@@ -54,6 +55,23 @@ type Options = z.infer<typeof Options>;
 
 const LOOK: Call<MirrorSignature> = { f: "look", value: null };
 
+/** A client's first look lists the keys, so only a later change reaches its copy through the watch. */
+const CHANGE_TO_DELIVER: Precondition = {
+  what: "delivery of watch events",
+  why: "no key changed after a client had listed the keys",
+  remedy: "let a client call look before a put",
+  isListed: true,
+  isMet({ client }) {
+    const listed = client.find(({ f, type }) => f === "look" && type === "ok")?.invokeIndex ?? Infinity;
+    return client.some(
+      ({ f, type, output, completeIndex }) =>
+        completeIndex > listed &&
+        type === "ok" &&
+        (f === "put" || (f === "delete" && Object(output).deleted)),
+    );
+  },
+};
+
 export const mirror: WorkloadFactory<KvApi> = {
   name: "mirror",
   summary:
@@ -89,7 +107,7 @@ export const mirror: WorkloadFactory<KvApi> = {
       settlesWithin: LONGEST_SILENCE,
       checkers: [
         revisions((operation: Operation<MirrorSignature>) => evidenceOf(operation, pool)),
-        copyChecker,
+        requiring(copyChecker, CHANGE_TO_DELIVER),
       ],
       open: (api, process, runtime) => open(api, runtime, parsed, noter(runtime, process)),
     };
