@@ -58,6 +58,8 @@ interface Explained {
   /** What the first node that crashed had lost, as the end of a sentence. */
   readonly loss: string;
   readonly turn: string | undefined;
+  /** The text of the step, if the story has no other. */
+  readonly onlyStep: string | undefined;
   readonly senders: readonly string[];
   /** The writes and the disks that were lost. */
   readonly damage: readonly string[];
@@ -82,6 +84,7 @@ function explain(run: RunSummary & RunParts): Explained | undefined {
         headline: story.headline,
         account: accountOf(story),
         steps: story.form === "table" ? [] : blocksOf(stepLines(story), story),
+        onlyStep: story.steps.length === 1 ? story.steps[0]?.text : undefined,
         loss,
         notes: notesOn(story, quotes),
         damage: [
@@ -185,12 +188,14 @@ export function printResult(
   const livelocks = (result.livelocks ?? []).map((each) =>
     printable(`livelock: ${describeLivelock({ ...each, node: named(each.node, result) })}`),
   );
+  const quoted = headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)];
+  const steps = quoted.length > 0 && explain(run)?.onlyStep?.includes(whole) ? [] : explain(run)?.steps;
   const isRepeated = (result.validity !== "valid" || result.vacuous) && (!isShrunkNext || isVerbose());
   printFitted([
     { lines: [`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}`] },
     always(vacuous ? [VACUOUS] : []),
-    ...(isExplainedLater ? [] : (explanation ?? explain(run)?.steps ?? [])),
-    always(headline.includes(error || (crash?.reason ?? "")) ? [] : [printable(whole)]),
+    ...(isExplainedLater ? [] : (explanation ?? steps ?? [])),
+    always(quoted),
     always((explain(run)?.damage ?? []).map((line) => printable(line))),
     always(livelocks.slice(0, 1)),
     ...ranked(2, indented(livelocks.slice(1))),
