@@ -66,6 +66,7 @@ static void handle(int signal, int flags) { sigaction(signal, &(struct sigaction
 static void tick(int us) { setitimer(ITIMER_REAL, &(struct itimerval){{0, us}, {0, us}}, NULL); }
 static pthread_t start(void *(*body)(void *), void *argument) { pthread_t t; pthread_create(&t, NULL, body, argument); return t; }
 static void *rest(void *_) { for (;;) usleep(1000); }
+static void *report_and_rest(void *_) { return write(pair[1], "x", 1), rest(0); }
 static sigset_t *block(int signal) {
   static sigset_t set;
   return sigemptyset(&set), sigaddset(&set, signal), sigprocmask(SIG_BLOCK, &set, NULL), &set;
@@ -95,7 +96,9 @@ static void signals(void) {
   SHOW(read(fd, bytes, 128)), CHILD(kill(getppid(), SIGUSR1)), SHOW(events_of(fd, POLLIN, -1)), SHOW(read(fd, bytes, 256));
   pipe(pair), close(pair[0]), SHOW(status_of(CHILD(write(pair[1], "x", 1)), 0));
   SHOW(status_of(CHILD(*(volatile int *)0 = 0), 0)), SHOW(status_of(CHILD(abort()), 0)), SHOW(kill(-4000000, 0));
-  handle(SIGUSR2, 0), start(rest, 0), start(rest, 0);
+  // On Linux, a thread that is still starting unblocks its signals, and may then take one that was meant for the first thread.
+  handle(SIGUSR2, 0), pipe(pair);
+  for (int i = 0; i < 2; i++) start(report_and_rest, 0), read(pair[0], bytes, 1);
   for (int i = 0; i < 5; i++) kill(getpid(), SIGUSR2), SHOW(receiver == getpid());
 }
 
