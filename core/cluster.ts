@@ -137,6 +137,13 @@ export interface Processes {
    * @hidden
    */
   untilStarted?(node: NodeId): Promise<void>;
+  /**
+   * True if it takes long to halt a node. A fault then makes the calls for all its victims at once, since the last victim
+   * would otherwise have time to save what the first has lost.
+   *
+   * @hidden
+   */
+  readonly haltsTogether?: boolean;
   /** Pauses and resumes the process; its clocks keep running. */
   pause(node: NodeId): Promise<Json>;
   resume(node: NodeId): Promise<Json>;

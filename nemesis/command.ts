@@ -4,6 +4,7 @@ import type { Fault } from "../core/fault.ts";
 import type { NodeId } from "../core/history/op.ts";
 import { spanFault } from "./spans.ts";
 import { drawTarget, resolveTarget } from "./targets.ts";
+import { together } from "./together.ts";
 
 /** The command runs for each victim if it `namesNode`. Otherwise it runs once, and the history names no victim. */
 export function commandFault(name: string, namesNode: boolean, colour = "#566573"): Fault {
@@ -21,10 +22,10 @@ export function commandFault(name: string, namesNode: boolean, colour = "#566573
         for (const node of hit) await commands.heal(name, node);
       };
       try {
-        for (const node of nodes ?? [undefined]) {
+        await together(nodes ?? [undefined], async (node) => {
           await commands.inject(name, node);
           hit.push(node);
-        }
+        });
       } catch (error) {
         await heal();
         throw error;

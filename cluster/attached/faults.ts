@@ -55,8 +55,9 @@ export class CommandFaults implements Commands {
     if (shares > 0) return "in force already";
     this.#injected.set(fault.label, { name, node, peer, changedAt: Infinity });
     const heal = this.#labelled(healOf(name), node, peer);
+    const group = peer === undefined ? name : undefined;
     const ends = this.#observersOf(name).map((observer) => observer.noteCommand(name, node));
-    const [failure] = await this.#change(fault.label, { kind: "inject", fault, heal });
+    const [failure] = await this.#change(fault.label, { kind: "inject", fault, heal, group });
     for (const end of ends) end();
     if (failure === undefined) return { command: name };
     this.#inForce.delete(fault.label);
@@ -103,6 +104,7 @@ export class CommandFaults implements Commands {
     const starting = new Set<NodeId>();
     const isOn = (name: string, node: NodeId): boolean => this.#inForce.has(labelOf(name, node));
     const processes: Processes = {
+      haltsTogether: true,
       kill: (node) => this.inject("kill", node),
       stop: (node) => this.inject("stop", node),
       pause: (node) => this.inject("pause", node),

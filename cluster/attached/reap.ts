@@ -34,7 +34,13 @@ export type Order =
   | { readonly kind: "begin"; readonly charge: Charge }
   /** Clients may write from now on. */
   | { readonly kind: "use" }
-  | { readonly kind: "inject"; readonly fault: Labelled; readonly heal: Labelled | undefined }
+  /** Consecutive orders of one `group` run at the same time. Any other order waits for all orders before it. */
+  | {
+      readonly kind: "inject";
+      readonly fault: Labelled;
+      readonly heal: Labelled | undefined;
+      readonly group: string | undefined;
+    }
   | { readonly kind: "heal"; readonly label: string }
   | { readonly kind: "confirm"; readonly check: Labelled }
   /** These nodes may be no members now. */
@@ -55,6 +61,8 @@ const SHOWN_LINES = 5;
 export function serveAsReaper(tenancies: readonly Tenancy[]): void {
   let reaper: Reaper | undefined;
   let turn: Promise<unknown> = Promise.resolve();
+  /** The group of the last order, and when the orders of that group may start. */
+  let last: { readonly group: string | undefined; readonly start: Promise<unknown> } | undefined;
   const inTurn = (step: () => Promise<unknown>): void => {
     turn = turn.then(step);
   };
@@ -62,7 +70,10 @@ export function serveAsReaper(tenancies: readonly Tenancy[]): void {
   process.on("uncaughtException", () => {});
   process.on("message", (order: Order) => {
     if (order.kind === "begin") reaper = new Reaper(order.charge, tenancies);
-    inTurn(async () => process.send?.((await reaper?.obey(order)) ?? [], undefined, undefined, () => {}));
+    const group = order.kind === "inject" ? order.group : undefined;
+    if (group === undefined || group !== last?.group) last = { group, start: turn };
+    const reply = last.start.then(() => reaper?.obey(order));
+    inTurn(async () => process.send?.((await reply) ?? [], undefined, undefined, () => {}));
   });
   process.on("SIGTERM", () => {
     reaper?.abandon();

@@ -11,6 +11,7 @@ import { atSystemCall, drawAim, namedCall } from "../aimed/system-calls.ts";
 import { compactionEvidence } from "../consensus/admin.ts";
 import { type Damage, goOn, type SpanFault, spanFault } from "../spans.ts";
 import { drawTarget, namesNodes, resolveTarget, type Target } from "../targets.ts";
+import { together } from "../together.ts";
 import { restartAtCall } from "./crash-point.ts";
 
 /**
@@ -27,8 +28,11 @@ async function outage(
   const ability = abilityOf(cluster, "processes");
   const hit = victims.filter((node) => node in done || ability.state(node) === "running");
   const effects = { ...done };
+  const left = hit.filter((node) => !(node in done));
   try {
-    for (const node of hit) if (!(node in done)) effects[node] = await down(node);
+    if (ability.haltsTogether === true)
+      await together(left, async (node) => Object.assign(effects, { [node]: await down(node) }));
+    else for (const node of left) effects[node] = await down(node);
   } catch (error) {
     // A start that fails has no heal.
     if (error instanceof NotInjectedError) for (const node of Object.keys(effects)) await up(node);

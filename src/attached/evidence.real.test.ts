@@ -45,8 +45,14 @@ beforeAll(async () => {
 });
 afterAll(() => servers.end());
 
-/** Injects each fault into n1 at 1 s, and leaves the heals to Faultline. In an `idle` run, no request overlaps the faults. */
-async function run(faults: readonly string[], commands: Record<string, string>, isIdle = false, last = 2.2) {
+/** Injects each fault into `target` at 1 s, and leaves the heals to Faultline. In an `idle` run, no request overlaps the faults. */
+async function run(
+  faults: readonly string[],
+  commands: Record<string, string>,
+  isIdle = false,
+  last = 2.2,
+  target = "n1",
+) {
   const times = isIdle ? [0, 0.2] : [0, 0.2, 0.4, 1.2, 1.4, 1.6, 1.8, 2, last];
   const writes = times.flatMap((at, value) =>
     [0, 1].map((thread) => ({ at, thread, f: "write", key: "r0", value })),
@@ -54,7 +60,7 @@ async function run(faults: readonly string[], commands: Record<string, string>, 
   const starts = faults.map((fault) => ({
     at: 1,
     f: `start-${fault}`,
-    value: fault === "pause" && faults.length > 1 ? { target: "n2" } : { target: "n1" },
+    value: fault === "pause" && faults.length > 1 ? { target: "n2" } : { target },
   }));
   const script = [...writes, ...starts].sort((a, b) => a.at - b.at);
   const plan = { system: "toy", workload: "register", concurrency: 2, timeout: 2, faults, script };
@@ -101,6 +107,19 @@ it.each([
 ])("counts a %s by %j, although no request overlaps it", async (fault, commands) => {
   expect(await run([fault], commands, true)).toMatchObject({ status: 0, counted: [fault] });
 });
+
+it.each(["kill", "stop", "pause", "fill-disk"])(
+  "runs the command %s for all victims at once",
+  async (fault) => {
+    const untilBoth = `until [ -e ${fault}-a ] && [ -e ${fault}-b ]; do sleep 0.05; done`;
+    const commands = {
+      [fault]: `touch ${fault}-{{ name }}; timeout 20 sh -c '${untilBoth}' && touch ${fault}-met-{{ name }}`,
+      [healOf(fault)]: NOTHING,
+    };
+    await run([fault], commands, true, undefined, "all");
+    expect(servers.sh(`echo ${fault}-met-*`)).toBe(`${fault}-met-a ${fault}-met-b`);
+  },
+);
 
 it("calls a partition unconfirmed if nothing shows it", async () => {
   const { status, counted, result, page } = await run(["partition"], {

@@ -46,6 +46,8 @@ export class PodLifecycle implements Processes {
   readonly #paused = new Map<NodeId, Pod>();
   /** What is being done to each node. */
   readonly #changes = new Map<NodeId, Promise<unknown>>();
+  /** The pods that are being prepared for their deletion. No pod is deleted meanwhile. */
+  readonly #preparations = new Set<Promise<void>>();
 
   constructor(parts: LifecycleParts) {
     this.#parts = parts;
@@ -55,11 +57,22 @@ export class PodLifecycle implements Processes {
     return this.#down.size + this.#paused.size > 0;
   }
 
+  /**
+   * A deletion takes long, so the store is frozen first, and all victims of a fault stop at the same moment. A frozen
+   * store never sees the SIGTERM of its deletion, and its preStop hook has no time.
+   */
   kill(node: NodeId): Promise<Json> {
     return this.#takeDown(node, async (pod) => {
-      const pids = await (await this.#agentOf(pod)).channel.call("takeDown", pod, pod.running);
-      this.#parts.runtime.traceAt(node, "kill", {});
-      return { pod: pod.name, pids };
+      const { channel } = await this.#agentOf(pod);
+      try {
+        await this.#prepare(pod, channel.call("pause", pod, pod.running));
+        const pids = await channel.call("takeDown", pod, pod.running);
+        this.#parts.runtime.traceAt(node, "kill", {});
+        return { pod: pod.name, pids };
+      } catch (error) {
+        if (!this.#paused.has(node)) await channel.call("resume", pod.name).catch(() => {});
+        throw error;
+      }
     });
   }
 
@@ -67,6 +80,7 @@ export class PodLifecycle implements Processes {
   stop(node: NodeId): Promise<Json> {
     const { set, pods, agents, runtime, patienceMs } = this.#parts;
     return this.#takeDown(node, async (pod) => {
+      await this.#prepare(pod);
       if (agents === undefined) await kubectl(set, ["delete", `pod/${pod.name}`, "--wait=false"]);
       else await (await agents.of(pod)).channel.call("takeDown", pod, null);
       runtime.traceAt(node, "stop", {});
@@ -134,7 +148,6 @@ export class PodLifecycle implements Processes {
     return this.#inject(node, async (pod) => {
       const obstacle = this.#parts.obstacle();
       if (obstacle !== undefined) throw new Error(obstacle);
-      await this.#parts.beforeDeletion(pod.name);
       this.takenDown.add(pod.uid);
       this.#down.set(node, pod);
       try {
@@ -147,6 +160,14 @@ export class PodLifecycle implements Processes {
         throw error;
       }
     });
+  }
+
+  /** Resolves when this pod, and every other pod that is being taken down, is ready for its deletion. */
+  async #prepare(pod: Pod, frozen: Promise<unknown> = Promise.resolve()): Promise<void> {
+    const own = frozen.then(() => this.#parts.beforeDeletion(pod.name));
+    this.#preparations.add(own);
+    await own.finally(() => this.#preparations.delete(own));
+    await Promise.allSettled(this.#preparations);
   }
 
   #inject(node: NodeId, fault: (pod: Running) => Promise<Json>): Promise<Json> {

@@ -295,6 +295,7 @@ export class KubernetesSession {
       this.#isRecovering ? SPARED : own[verb](node);
     return {
       ...{ kill: unlessSpared("kill"), stop: unlessSpared("stop"), pause: unlessSpared("pause") },
+      haltsTogether: true,
       start: (node) => own.start(node),
       untilStarted: (node) => own.untilStarted(node),
       resume: (node) => own.resume(node),

@@ -90,16 +90,12 @@ class Agent implements AgentCalls {
     this.#uids.set(name, uid);
   }
 
-  /** The processes stand still while the pod is deleted, so they never see its SIGTERM, and its preStop hook has no time. */
   async takeDown(pod: PodId, container: string | null): Promise<Json> {
     const holds = this.#holds as Holds;
-    const wasPaused = this.#paused.has(pod.name);
     try {
       await holds.hold(pod);
-      if (container !== null) await this.pause(pod, container);
       await holds.delete(pod, container === null ? undefined : SIDECAR_SECONDS);
     } catch (error) {
-      if (!wasPaused) await this.resume(pod.name);
       await holds.release(pod.name).catch(() => {});
       throw error;
     }

@@ -36,7 +36,7 @@ export interface AgentCalls {
   open(namespace: string, finalizer: string, pods: readonly RunningPod[]): Promise<boolean>;
   /** The pod of this name has been replaced. */
   follow(pod: PodId): void;
-  /** Deletes the pod, and keeps its replacement away until `release`. With a container, it kills that at once. */
+  /** Deletes the pod, and keeps its replacement away until `release`. It kills the given container, which has to be paused. */
   takeDown(pod: PodId, container: string | null): Promise<Json>;
   release(name: string): Promise<void>;
   pause(pod: PodId, container: string): Promise<Json>;
