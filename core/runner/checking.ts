@@ -8,6 +8,7 @@ import type { Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
 import { type Plan, statedSteps } from "../plan.ts";
 import { assertionPoints, assertionVerdicts } from "../result/assertions/verdict.ts";
+import { EXITS, unexplainedExits } from "../result/clean-exit.ts";
 import { checkAll } from "../result/compose.ts";
 import { unrecovered, withCut, withoutSignalled } from "../result/cut-short.ts";
 import { faultStarts } from "../result/error-kinds.ts";
@@ -83,11 +84,14 @@ export function checkedRun(
   const { summaries } = assertions;
   if (stuck !== undefined) found.push(noProgress(stuck, events.length));
   const declared = withoutSecrets(test.reportDeclarations?.(found), booted);
+  const nodeEnds = withoutSignalled(observed.nodeEnds, run.cut, plan).map(withSignature);
   const verdicts = withLostHost(
-    withHindrance([...(declared?.verdicts ?? []), ...found], observed.hindrance),
+    withHindrance(
+      [...unexplainedExits(nodeEnds), ...(declared?.verdicts ?? []), ...found],
+      observed.hindrance,
+    ),
     observed.trace,
   );
-  const nodeEnds = withoutSignalled(observed.nodeEnds, run.cut, plan).map(withSignature);
   const hasFailed = overallVerdict(verdicts, [], nodeEnds).validity === "invalid";
   // Any injection may have had a part in a failure.
   const unseen = hasFailed ? new Set<number>() : unseenIn(test, history, observed.trace);
@@ -225,7 +229,7 @@ export async function concludedCase<Api>(
   if (result.validity === "invalid") return finished;
   const compared = test.compare === undefined ? [] : [await test.compare(course, sink)];
   const own = result.verdicts.filter(
-    ({ checker, validity }) => validity !== "unknown" || checker === DEFINITION,
+    ({ checker, validity }) => validity !== "unknown" || checker === DEFINITION || checker === EXITS,
   );
   const hasProperty = own.some(({ checker }) => test.workload.checkers.some(({ name }) => name === checker));
   // A property decides alone if all results were masked.

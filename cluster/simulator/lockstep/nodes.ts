@@ -2,6 +2,7 @@
 import { constants } from "node:os";
 import type { NodeId } from "../../../core/history/op.ts";
 import type { Watching } from "../../../core/place.ts";
+import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
 import type { NodeRuntime } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Simulation, SimulationHooks } from "../definition.ts";
@@ -115,7 +116,10 @@ export class LockstepNodes {
     runtime.timer(0, () => {
       if (status !== 0 && !log.expectsExit) throw new ProgramCrash(`ended by itself (${how})`, words, []);
       if (stopped.length > 0) this.#simulation.kill(runtime.node);
-      else runtime.exit(`ended by itself (${how}): ${words}`);
+      else
+        runtime.exit(
+          status === 0 ? reasonOfCleanExit(log.expectsExit) : `ended by itself (${how}): ${words}`,
+        );
     });
   }
 

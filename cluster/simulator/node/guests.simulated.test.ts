@@ -156,6 +156,21 @@ it("stops a node's children with it, and waits for them", async () => {
   expect(log).toMatch(/drained false\n.*drained true\n/);
 });
 
+it.each([
+  ["fatal: PANIC", "exited with code 0, although no fault had stopped it", ["unknown"]],
+  ["expectedExit: bye", "ended by itself (exit code 0)", []],
+])("names an exit with 0 unless it is expected, and quotes no error: %s", async (logs, reason, expected) => {
+  const { home, command } = counter('if (count === 5) process.exit(console.error("ERROR x\\nbye"));', {
+    "ids.yaml": YAML.replace("fatal: PANIC", logs),
+  });
+  await command("run", "--seed", "1", "--shrink-budget", "0");
+  const { nodeEnds, verdicts } = JSON.parse(readFileSync(join(home, "store/latest/result.json"), "utf8"));
+  expect(nodeEnds[0]).toMatchObject({ node: "n1", kind: "exit", reason });
+  expect(verdicts.flatMap(({ checker, validity }) => (checker === "exits" ? validity : []))).toEqual(
+    expected,
+  );
+});
+
 it("loads a replacement of a module, and checks the log", async () => {
   const { command } = counter('if (count > 5) require("child_process").execSync("ls");', {
     "quiet.cjs": 'exports.execSync = () => console.error("PANIC in the stub");',

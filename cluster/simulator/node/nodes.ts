@@ -3,6 +3,7 @@ import { dirname, normalize } from "node:path/posix";
 import { isLasting } from "../../../core/cluster/lasting-faults.ts";
 import type { DiskFault } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
 import { type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { StallWatcher } from "../../../core/runtime/stalls.ts";
 import type { UsageError } from "../../../core/usage-error.ts";
@@ -195,7 +196,8 @@ export class GuestNodes {
       return;
     }
     const words = end.crash?.message ?? lastWords(life);
-    if (end.code === 0 || life.excused) runtime.exit(`ended by itself (${describeEnd(end)}): ${words}`);
+    if (end.code === 0) runtime.exit(reasonOfCleanExit(life.excused));
+    else if (life.excused) runtime.exit(`ended by itself (${describeEnd(end)}): ${words}`);
     else
       host.crash(
         new ProgramCrash(`ended by itself (${describeEnd(end)})`, words, end.native ?? lastStack(life)),
