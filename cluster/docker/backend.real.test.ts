@@ -1,14 +1,18 @@
 /** Users' systems in containers, through the command line: the examples, images as people have them, compose files. */
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type Docker from "dockerode";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { MAIN, withoutProgress } from "../../src/cli/testing/main.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { commandLines } from "../../tests/docs/testing/pages.ts";
 import { onPath } from "../installation.ts";
+import { readProc, withDescendants } from "../proc.ts";
 import { lacksDocker } from "./abilities.ts";
 import { connect } from "./daemon/engine.ts";
 import { importImage, localImage, withLibraries } from "./images/local.ts";
@@ -34,6 +38,48 @@ function run(system: string, words: string[], before: string[] = []) {
 function write(name: string, text: string): string {
   fs.writeFileSync(join(home, name), text);
   return join(home, name);
+}
+
+/** Runs the starter with a clock fault and a kill, and lets `meddle` act on a container once the clock has jumped. */
+async function meddled(suffix: string, meddle: (container: Docker.Container) => Promise<unknown>) {
+  const cwd = fs.mkdtempSync(join(home, "meddled-"));
+  const plan = write(
+    "meddled.yaml",
+    `{ workload: set, nodes: 1, rate: 20, duration: 10s, faultSchedule: [
+      { at: 0.1s, fault: clock, duration: 9s, value: { target: n1, kind: jump-forward, byMs: 1000 } },
+      { at: 8s, fault: kill, target: n1, duration: 1s } ] }`,
+  );
+  const words = [
+    "run",
+    "--system",
+    example("starter-docker/system.ts"),
+    "--plan",
+    plan,
+    "--shrink-budget",
+    "0",
+  ];
+  const child = spawn(process.execPath, [...MAIN, ...words], { cwd, stdio: ["ignore", "pipe", "inherit"] });
+  onTestFinished(() => void child.kill());
+  const ended = Promise.all([once(child, "exit"), text(child.stdout)]);
+  const hasJumped = () =>
+    fs
+      .readdirSync(cwd, { recursive: true, encoding: "utf8" })
+      .some(
+        (path) => path.endsWith("history.jsonl") && fs.readFileSync(join(cwd, path)).includes("start-clock"),
+      );
+  await expect.poll(hasJumped, { interval: 200, timeout: 90_000 }).toBe(true);
+  const docker = await connect();
+  // Other tests may share the daemon, and only the reaper of this run is its child.
+  const marks = withDescendants([child.pid as number]).map(
+    (pid) => readProc(pid, "cmdline") + readProc(pid, "environ"),
+  );
+  const isOwn = (name: string) => marks.join().includes(/[\da-f]{12}/.exec(name)?.[0] ?? name);
+  const found = (await docker.listContainers()).find(
+    ({ Names: [name = ""] }) => name.endsWith(suffix) && isOwn(name),
+  );
+  await meddle(docker.getContainer(found?.Id as string));
+  const [[status], output] = await ended;
+  return { status, output };
 }
 
 /** The starter's system with other fields. */
@@ -71,6 +117,31 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     const program = `program: ({ directory }) => ({ command: ["node", "/app/server.mjs", ${data}, 8470] })`;
     const { status, output } = run(variant("outside", program), ["--faults", "power", "--duration", "3"]);
     expect([status, output.includes("outside its volumes")], output).toEqual([expected, expected === 2]);
+  });
+
+  it.each([".switch", ".anchor11", ".clocks"])(
+    "the loss of the helper %s is no verdict on a node",
+    async (suffix) => {
+      const { status, output } = await meddled(suffix, (container) => container.kill());
+      expect([status, output]).toEqual([
+        2,
+        expect.stringMatching(`UNKNOWN.*helper container \\S+\\${suffix} was lost`),
+      ]);
+    },
+  );
+
+  it("a node that exits with 0 without a fault is named", async () => {
+    const { status, output } = await meddled("-n1", (container) => container.stop());
+    expect([status, output]).toEqual([2, expect.stringMatching(/UNKNOWN.*n1 exited with code 0/)]);
+  });
+
+  it("a restart that the daemon refuses is no crash", async () => {
+    const { status, output } = await meddled("-n1", async (container) => {
+      // Its program is gone at the next start, although no fault has touched its disk.
+      const Cmd = ["node", "-e", "fs.unlinkSync(process.execPath)"];
+      await (await container.exec({ Cmd, User: "0" })).start({ Detach: true });
+    });
+    expect([status, output]).toEqual([2, expect.stringMatching(/UNKNOWN.*n1 could not be started, since/)]);
   });
 
   it("a build follows .dockerignore as docker build does", () => {

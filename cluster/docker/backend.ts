@@ -11,6 +11,7 @@ import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { mayRunNode } from "../real/clock/preloaded.ts";
 import { RunResources } from "../real/host/resources.ts";
+import { endAtLoss } from "../real/loss.ts";
 import { MACHINE } from "../real/machines.ts";
 import { requireReal } from "../real/require-real.ts";
 import { abilitiesOf } from "../services/admin/abilities.ts";
@@ -116,11 +117,15 @@ async function boot<Api>(
       },
     });
     machines.booted();
+    endAtLoss(stage, machines.lost, async (isLost) => {
+      if (isLost) await stage.cluster.stop();
+    });
     const [drive, close] = [stage.drive.bind(stage), stage.close.bind(stage)];
     stage.drive = (work, limit) => drive(work, limit).catch(explainLoss);
     stage.close = (failed) => close(failed).catch(explainLoss);
     return stage;
   } catch (error) {
+    if (machines.loss !== undefined) throw new UsageError(machines.loss, { cause: error });
     if (machines.failure === undefined && statusOf(error) === undefined) return explainLoss(error);
     throw machines.failure ?? refusal(daemon.engine, error);
   }

@@ -58,6 +58,11 @@ export class DockerMachines implements Machines {
   outage?: FirewallLinks;
   clocks?: ContainerClocks;
   disks: ServedDisks | undefined;
+  /** Resolves to a sentence when the first of Faultline's own containers is lost. */
+  readonly lost: Promise<string>;
+  /** That sentence, once there is one. */
+  loss: string | undefined;
+  #announce = (_loss: string): void => {};
   readonly #order: Order;
   readonly #containers = new Map<string, ServiceContainer>();
   readonly #members = new Map<NodeId, ContainerMember>();
@@ -72,6 +77,9 @@ export class DockerMachines implements Machines {
 
   constructor(order: Order) {
     this.#order = order;
+    this.lost = new Promise((resolve) => {
+      this.#announce = resolve;
+    });
   }
 
   /** The caller must call `close`, even if this rejects. */
@@ -95,6 +103,7 @@ export class DockerMachines implements Machines {
       const ports = [...new Set([...portsOf(servicesOf(system, plan)), ...layout.ports])];
       this.#lease = await leaseNetwork({ docker, mark: this.mark, image: helper.Id, services, ports });
       this.#network = this.#lease.network;
+      this.#network.onLoss((name) => this.#lose(name));
       return this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));
     });
     const wanted = (...abilities: Ability[]): boolean => abilities.some((ability) => needs.has(ability));
@@ -247,9 +256,15 @@ export class DockerMachines implements Machines {
       nodes: nodesOf(plan),
       isRunning: (node) => this.#members.get(node)?.state === "running",
     });
+    void this.clocks.lost.then((name) => this.#lose(name));
     const why = await this.clocks.open();
     if (why !== undefined && !commandsOfNodes(system, plan).some(mayRunNode))
       throw new UsageError(`backend docker cannot move the clocks of ${system.name}: ${why}`);
+  }
+
+  #lose(container: string): void {
+    this.loss ??= `Faultline's helper container ${container} was lost; let nothing stop or remove it, and run the test again`;
+    this.#announce(this.loss);
   }
 
   #get(name: string): ServiceContainer {

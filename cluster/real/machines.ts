@@ -116,8 +116,11 @@ export interface RealLinkHandle extends LinkHandle {
 export interface MemberOptions {
   /** The file that all its output is appended to. */
   readonly log: string;
-  /** The node ended without being stopped or killed. `how` is its exit code or signal. */
-  readonly ended: (how: number | string) => void;
+  /**
+   * The node ended without being stopped or killed. `how` is its exit code or signal. If its machine has refused to start
+   * it, `refusal` says so, and continues a sentence after the node's name.
+   */
+  readonly ended: (how: number | string, refusal?: string) => void;
 }
 
 /** One node, which can be started, killed, paused and resumed. Each action returns its evidence. */

@@ -108,7 +108,7 @@ class RealStage<Api> implements Stage<Api> {
   }
 
   /** A node may stop serving if it cannot write its data, and may crash if it cannot write its log. */
-  #hindrance(): string | undefined {
+  #fullDisk(): string | undefined {
     const hasCrash = this.#nodes.ends.some(({ kind }) => kind === "crash");
     const hasLocalData = this.#nodes.plan.place === "processes";
     const full = [hasLocalData ? tmpdir() : [], hasCrash ? this.#remains : []].flat().find(isDiskFull);
@@ -122,10 +122,10 @@ class RealStage<Api> implements Stage<Api> {
   }
 
   observedSoFar(): Pick<Observed, "trace" | "nodeEnds" | "hindrance"> {
-    const hindrance = this.#hindrance();
+    const fullDisk = this.#fullDisk();
     return {
-      nodeEnds: this.#nodes.ends.map((end) => (hindrance ? { ...end, kind: "exit" } : end)),
-      hindrance,
+      nodeEnds: this.#nodes.ends.map((end) => (fullDisk ? { ...end, kind: "exit" } : end)),
+      hindrance: fullDisk ?? this.#nodes.refusal,
       trace: this.runtime.events,
     };
   }
@@ -135,7 +135,7 @@ class RealStage<Api> implements Stage<Api> {
     const { search } = this.cluster;
     const states = this.#states === undefined ? [] : [this.#states];
     return {
-      verdicts: [...(soFar.hindrance ? [] : verdictsOf(this.#nodes)), ...states, ...search.verdicts()],
+      verdicts: [...(this.#fullDisk() ? [] : verdictsOf(this.#nodes)), ...states, ...search.verdicts()],
       omissions: { notTried: [...search.notTried(this.#nodes.plan), ...this.#alterations()] },
       ...soFar,
       messages: [],

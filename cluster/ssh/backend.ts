@@ -7,13 +7,13 @@ import type { Place, Stage } from "../../core/place.ts";
 import { withRegions } from "../../core/plan/regions.ts";
 import { nodesOf } from "../../core/plan/services.ts";
 import type { PlanInput } from "../../core/plan.ts";
-import { HOST_LOST } from "../../core/runner/lost-host.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { NO_CPU_LIMITS } from "../limits.ts";
 import { processBackend, sampleLaunches } from "../processes/backend.ts";
 import { RunResources } from "../real/host/resources.ts";
+import { endAtLoss } from "../real/loss.ts";
 import { MACHINE } from "../real/machines.ts";
 import { abilitiesOf } from "../services/admin/abilities.ts";
 import { eventsOf, undeclared } from "../services/admin/provided.ts";
@@ -92,38 +92,17 @@ function hostsLack(hosts: readonly Host[], ability: Ability): string | undefined
 
 /** A stage that ends at once when a host is lost, and says so. */
 function survivingLoss<Api>(stage: Stage<Api>, machines: RemoteMachines): Stage<Api> {
-  let isLost = false;
-  let isOver = false;
-  const loss = machines.lost.then((reason) => {
-    isLost = true;
-    if (!isOver) stage.runtime.trace(HOST_LOST, { reason });
-    return undefined;
-  });
-  return {
+  const remote: Stage<Api> = {
     cluster: stage.cluster,
     runtime: stage.runtime,
-    async drive(work, limit) {
-      try {
-        const stuck = await Promise.race([stage.drive(work, limit), loss]);
-        // Checking may keep this thread from its heartbeat for long, so no node is left to run meanwhile.
-        await stage.cluster.stop();
-        await machines.rest();
-        return stuck;
-      } catch (error) {
-        // A call to a lost host fails a little before the loss is announced.
-        await new Promise(setImmediate);
-        if (!isLost) throw error;
-        return undefined;
-      } finally {
-        isOver = true;
-      }
-    },
-    observed() {
-      const observed = stage.observed();
-      // A host that shuts down ends its nodes first, so no end can be blamed on a node.
-      return isLost ? { ...observed, nodeEnds: [] } : observed;
-    },
+    drive: (work, limit) => stage.drive(work, limit),
+    observed: () => stage.observed(),
     close: (failed) => stage.close(failed),
     remarks: () => machines.remarks(),
   };
+  return endAtLoss(remote, machines.lost, async () => {
+    // Checking may keep this thread from its heartbeat for long, so no node is left to run meanwhile.
+    await stage.cluster.stop();
+    await machines.rest();
+  });
 }

@@ -2,7 +2,7 @@
 import type { Verdict } from "../checker.ts";
 import type { ClusterEvent } from "../cluster.ts";
 
-/** The kind of the trace event for a lost host. Its `reason` is a sentence. */
+/** The kind of the trace event for a lost host, or a lost helper container of Faultline. Its `reason` is a sentence. */
 export const HOST_LOST = "host-lost";
 
 /** If a host was lost, puts a verdict about the loss first, and lets no verdict be invalid. */
@@ -17,7 +17,7 @@ export function withLostHost(
     { checker: "progress", validity: "unknown", reason, checked: 0, anomalies: [] },
     ...verdicts.map((verdict): Verdict => {
       if (verdict.validity !== "invalid") return verdict;
-      const seen = `${verdict.anomalies[0]?.name ?? verdict.reason}, in a run that lost a host; run it again`;
+      const seen = `${verdict.anomalies[0]?.name ?? verdict.reason}, in a run that lost a host or a helper container; run it again`;
       return { ...verdict, validity: "unknown", reason: seen, anomalies: [] };
     }),
   ];

@@ -8,6 +8,7 @@ import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { Channel } from "../../real/channel.ts";
 import type { NodeClocks } from "../../real/machines.ts";
 import { reasonOf, statusOf } from "../daemon/engine.ts";
+import { HelperWatch } from "../daemon/helper-watch.ts";
 import { labelsOf, nameOf } from "../daemon/labels.ts";
 import { runScript } from "../network/scripts.ts";
 import { ALL_CLOCKS, type ClockCalls } from "./protocol.ts";
@@ -17,6 +18,9 @@ const TRACING: Docker.HostConfig = {
   CapAdd: ["SYS_PTRACE"],
   SecurityOpt: ["apparmor=unconfined", "label=disable"],
 };
+
+/** Seconds of silence after which the helper counts as lost. Patching a process keeps it from its heartbeat. */
+const PATIENCE = 60;
 
 interface Order {
   readonly docker: Docker;
@@ -28,6 +32,9 @@ interface Order {
 }
 
 export class ContainerClocks implements NodeClocks {
+  readonly #watch = new HelperWatch();
+  /** Resolves to the name of the helper container if it is lost. */
+  readonly lost: Promise<string> = this.#watch.lost;
   readonly #order: Order;
   #streams: Duplex | undefined;
   #channel!: Channel<ClockCalls>;
@@ -47,14 +54,18 @@ export class ContainerClocks implements NodeClocks {
     const volumes = Object.fromEntries(nodes.map((node) => [node, this.volumeOf(node)]));
     for (const Name of Object.values(volumes)) await docker.createVolume({ Name, Labels: labelsOf(mark) });
     let whyBlind: string | null = null;
-    const container = await this.#start("clocks", TRACING).catch((error) => {
+    const { name, container } = await this.#start("clocks", TRACING).catch((error) => {
       if (statusOf(error) === undefined) throw error;
       whyBlind = `the daemon refuses a container with --pid host --cap-add SYS_PTRACE (${reasonOf(error)}): allow that`;
       return this.#start("node-clocks", {});
     });
     this.#streams = await runScript(docker, container, "cluster/docker/clock/main");
     this.#channel = new Channel(this.#streams, this.#streams);
-    this.#channel.patience = Number.POSITIVE_INFINITY;
+    this.#channel.patience = PATIENCE;
+    // The program shares the processes of the daemon's machine, so its streams may outlast its container.
+    this.#watch.container(name, container);
+    void this.#channel.lost.then(() => this.#watch.lose(name));
+    void this.lost.then(() => this.#channel.close(`the helper container ${name} was lost`));
     return (await this.#channel.call("open", volumes, whyBlind)) ?? undefined;
   }
 
@@ -89,6 +100,7 @@ export class ContainerClocks implements NodeClocks {
 
   /** The reaper removes the container and the volumes. */
   close(): void {
+    this.#watch.close();
     this.#channel?.close("the run is over");
     this.#streams?.destroy();
   }
@@ -105,11 +117,15 @@ export class ContainerClocks implements NodeClocks {
     return result;
   }
 
-  async #start(name: string, rights: Docker.HostConfig): Promise<Docker.Container> {
+  async #start(
+    role: string,
+    rights: Docker.HostConfig,
+  ): Promise<{ name: string; container: Docker.Container }> {
     const { docker, mark, image, nodes } = this.#order;
     const Binds = nodes.map((node) => `${this.volumeOf(node)}:${ALL_CLOCKS}/${node}`);
+    const name = `${nameOf(mark)}.${role}`;
     const container = await docker.createContainer({
-      name: `${nameOf(mark)}.${name}`,
+      name,
       Image: image,
       Labels: labelsOf(mark, "service"),
       Entrypoint: ["sleep"],
@@ -118,6 +134,6 @@ export class ContainerClocks implements NodeClocks {
       HostConfig: { ...rights, NetworkMode: "none", Binds },
     });
     await container.start();
-    return container;
+    return { name, container };
   }
 }

@@ -36,6 +36,8 @@ interface Life {
   expected: boolean;
   /** How a process beside the first has ended, which ended the container. */
   cause?: number;
+  /** Set if the daemon has refused to start such a process. */
+  refusal?: string;
   exit: Promise<void>;
 }
 
@@ -184,7 +186,7 @@ export class ContainerMember {
     const container = await this.#container.prepare(program, (step) => this.#runStep(step));
     if (container === undefined) return;
     const started = await this.#run(container);
-    if (started === undefined) return this.#options.ended(NOT_STARTED);
+    if (started === undefined) return;
     this.#incarnations++;
     const { Pid } = (await container.inspect()).State;
     // Zero if it is over already.
@@ -203,9 +205,10 @@ export class ContainerMember {
 
   async #runStep(step: Docker.Container): Promise<boolean> {
     const started = await this.#run(step);
+    if (started === undefined) return false;
     this.#step = step;
-    const code = (await started?.code) ?? NOT_STARTED;
-    await started?.silence;
+    const code = await started.code;
+    await started.silence;
     const killed = this.#step === undefined;
     this.#step = undefined;
     if (code !== 0 && !killed) this.#options.ended(code);
@@ -222,7 +225,7 @@ export class ContainerMember {
     );
   }
 
-  /** Undefined, with the reason in the log, if the daemon refuses a restart, which a disk fault can cause. */
+  /** If the daemon refuses a restart, which a disk fault can cause, this reports the end and returns undefined. */
   async #run(container: Docker.Container): Promise<Started | undefined> {
     try {
       const { code, silence } = await startAttached(this.#docker, container, this.#log());
@@ -230,9 +233,15 @@ export class ContainerMember {
       return { code: code.catch(() => KILLED), silence };
     } catch (error) {
       if (statusOf(error) === undefined || this.#incarnations === 0) throw error;
-      unlessDiskFull(() => fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`));
+      this.#options.ended(NOT_STARTED, this.#refused(error));
       return undefined;
     }
+  }
+
+  /** Logs the daemon's refusal, and returns it as the reason of the node's end. */
+  #refused(error: unknown): string {
+    unlessDiskFull(() => fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`));
+    return `could not be started, since ${this.#container.parts.daemon.engine} refused (${reasonOf(error)})`;
   }
 
   async #watch(life: Life, started: Started): Promise<void> {
@@ -241,7 +250,8 @@ export class ContainerMember {
     const code = own === KILLED ? (life.cause ?? own) : own;
     await started.silence;
     this.#life = undefined;
-    if (!life.expected) this.#options.ended(code === KILLED ? "SIGKILL" : code);
+    if (!life.expected)
+      this.#options.ended(code === KILLED ? "SIGKILL" : code, own === KILLED ? life.refusal : undefined);
   }
 
   /** Starts one more process of the node, whose end is the node's. */
@@ -256,8 +266,7 @@ export class ContainerMember {
       const { exit } = await launch(this.#docker, life.container, command, this.#log());
       exit.then(ended, () => ended(KILLED));
     } catch (error) {
-      if ((await life.container.inspect()).State.Running)
-        unlessDiskFull(() => fs.appendFileSync(this.#options.log, `${reasonOf(error)}\n`));
+      if ((await life.container.inspect()).State.Running) life.refusal = this.#refused(error);
       ended(NOT_STARTED);
     }
   }

@@ -16,7 +16,9 @@ import type { Switch } from "../../real/network/firewall-links.ts";
 import { DETOUR_TRIAL, type Junction, TunnelDetour } from "../../real/network/packet-tunnel.ts";
 import { Tunnel } from "../../real/network/tunnel/tunnel.ts";
 import { quoted } from "../../shell.ts";
+import { within } from "../../within.ts";
 import { reasonOf, startWithInput } from "../daemon/engine.ts";
+import { HelperWatch } from "../daemon/helper-watch.ts";
 import { labelsOf, nameOf } from "../daemon/labels.ts";
 import type { Daemon } from "../daemon/survey.ts";
 import { runScript } from "./scripts.ts";
@@ -27,6 +29,8 @@ const NETWORKS = 256;
 /** Addresses within one. The gateway is the daemon's machine. */
 const [GATEWAY, SWITCH, RELAY, GATE, FIRST_HOST] = [1, 2, 3, 4, 11];
 const BRIDGE = "switch";
+/** How long the switch may take to show that it lives. */
+const SWITCH_MS = 1_000;
 /** How Docker and Podman say that a subnet is taken. */
 const TAKEN = /overlap|already used|already in use/i;
 /** So that a connection that was cut for long is used again soon after: half a minute of TCP's back-off would go by. */
@@ -51,6 +55,7 @@ export interface Host {
 
 /** The switch or an anchor. */
 interface Helper {
+  readonly name: string;
   readonly container: Docker.Container;
   readonly shell: Shell;
 }
@@ -58,6 +63,9 @@ interface Helper {
 export class RunNetwork implements Switch {
   readonly firewall: Firewall;
   readonly detour: TunnelDetour = new TunnelDetour(() => this.#junction());
+  readonly #watch = new HelperWatch();
+  #lost: string | undefined;
+  #listener = (_container: string): void => {};
   readonly #docker: Docker;
   readonly #mark: string;
   readonly #image: string;
@@ -82,6 +90,21 @@ export class RunNetwork implements Switch {
     this.#image = image;
     this.#hosts = hosts;
     this.firewall = new Firewall(nameOf(mark));
+    void this.#watch.lost.then(async (name) => {
+      // The anchors end with the switch, which is then the one to name.
+      const blamed = this.#switch.shell.run("true").then(
+        () => name,
+        () => this.#switch.name,
+      );
+      this.#lost = (await within(SWITCH_MS, blamed)) ?? name;
+      this.#listener(this.#lost);
+    });
+  }
+
+  /** Calls `listener` with the name of the first container that is lost. It replaces the listener of an earlier run. */
+  onLoss(listener: (container: string) => void): void {
+    this.#listener = listener;
+    if (this.#lost !== undefined) listener(this.#lost);
   }
 
   /** `ports` are those that programs beside the tester may connect to. */
@@ -116,6 +139,7 @@ export class RunNetwork implements Switch {
 
   /** Clears the network after a run that has healed its faults. Returns whether the network is as `open` left it. */
   async renew(): Promise<boolean> {
+    if (this.#watch.hasLost) return false;
     await this.nft([`delete table ${this.firewall.table}`]);
     return (await this.#inAnchors("ss -K -t state connected > /dev/null", ...TRACES)) === this.#pristine;
   }
@@ -189,17 +213,20 @@ export class RunNetwork implements Switch {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#watch.close();
     this.#tunnel?.close();
     // The daemon may keep them open after their containers are gone, and they would keep this process alive.
     for (const streams of this.#scripts) streams.destroy();
   }
 
   async #script(
-    { container }: Helper,
+    { name, container }: Helper,
     path: StandaloneProgram,
     words: readonly string[] = [],
   ): Promise<Duplex> {
-    return this.#own(await runScript(this.#docker, container, path, words));
+    const streams = this.#own(await runScript(this.#docker, container, path, words));
+    this.#watch.program(name, streams);
+    return streams;
   }
 
   /** After a failed boot, a container may finish its start when the network is closed already. */
@@ -271,11 +298,12 @@ export class RunNetwork implements Switch {
     };
   }
 
-  async #helper(name: string, number: number, options: Docker.ContainerCreateOptions): Promise<Helper> {
+  async #helper(role: string, number: number, options: Docker.ContainerCreateOptions): Promise<Helper> {
     const network = nameOf(this.#mark);
+    const name = `${network}.${role}`;
     const container = await this.#docker.createContainer({
       ...options,
-      name: `${network}.${name}`,
+      name,
       Image: this.#image,
       Entrypoint: Shell.COMMAND.slice(0, 1),
       Cmd: Shell.COMMAND.slice(1),
@@ -284,7 +312,9 @@ export class RunNetwork implements Switch {
       HostConfig: { ...options.HostConfig, NetworkMode: network, CapAdd: ["NET_ADMIN"] },
       NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: this.#at(number) } } } },
     });
-    return { container, shell: new Shell(this.#own(await startWithInput(this.#docker, container))) };
+    const shell = new Shell(this.#own(await startWithInput(this.#docker, container)));
+    this.#watch.container(name, container);
+    return { name, container, shell };
   }
 
   /** The daemon does not give the same addresses twice. */

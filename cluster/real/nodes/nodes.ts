@@ -7,6 +7,7 @@ import { type Regions, regionsOf } from "../../../core/plan/regions.ts";
 import { nodesOf } from "../../../core/plan/services.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { readAssertions } from "../../../core/result/assertions/antithesis.ts";
+import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
 import type { NodeEnd } from "../../../core/result.ts";
 import { AssertionLog } from "../../../core/runtime/assertions.ts";
 import { wait } from "../../../core/runtime/wait.ts";
@@ -77,6 +78,8 @@ export class Nodes implements ManagedNodes {
   readonly ends: NodeEnd[] = [];
   /** Resolves with the first of them; `how` is its exit code or signal. */
   readonly firstEnd: Promise<{ readonly node: NodeId; readonly how: number | string }>;
+  /** The first start that a machine has refused without a fault to explain it, as a sentence. */
+  refusal: string | undefined;
   readonly assertions = new AssertionLog();
   /** The nodes on which one process has erased the assertions of another. */
   readonly erasedAssertions = new Set<NodeId>();
@@ -123,12 +126,17 @@ export class Nodes implements ManagedNodes {
       const patterns = service.definition.logs;
       const log = new NodeLog(join(logs, `${name}.log`), patterns);
       this.events.add(name, log, patterns?.events !== undefined || patterns?.role !== undefined);
-      const ended = (how: number | string): void => {
+      const ended = (how: number | string, refusal?: string): void => {
         // A process may end before its start has completed.
         this.get(name).traceStart?.();
-        const reason = `ended by itself (${how}): ${log.lastWords()}`;
+        // A faulty disk explains a refusal, and a supervisor does not.
+        if (refusal !== undefined && !log.end()) this.refusal ??= `${name} ${refusal}`;
         if (this.#supervise(name)) log.excuse();
-        const kind = log.end() || how === 0 ? "exit" : "crash";
+        const isExcused = log.end();
+        const reason =
+          refusal ??
+          (how === 0 ? reasonOfCleanExit(isExcused) : `ended by itself (${how}): ${log.lastWords()}`);
+        const kind = isExcused || how === 0 || refusal !== undefined ? "exit" : "crash";
         const signature = log.signature() ?? `ended by itself (${how})`;
         const { frames: stack, functions } = log.lastStack();
         this.ends.push({
