@@ -70,6 +70,18 @@ it("checks watches with the built-in client of a YAML system, while others write
   expect([status, etcdctl("get '' --prefix")], output).toEqual([0, "watch/000\ntheirs"]);
 });
 
+it.each(["watch-loss", "watch-skips-compacted"])(
+  "refuses the scenario %s, and names those that can run",
+  async (name) => {
+    const { status, output } = await start(`repro ${name} --endpoints 127.0.0.1:${await freePort()}`).ended;
+    const [why, others] = output.replace(/\s+/g, " ").split("These scenarios can run on it:");
+    expect([status, why]).toEqual([254, expect.stringContaining(`scenario ${name} cannot run`)]);
+    expect(why).not.toMatch(/choose among|leave|as they run/);
+    expect(others).toContain("watch-drops-unfitting");
+    expect(others).not.toMatch(/watch-loss|watch-skips-compacted|split-brain/);
+  },
+);
+
 describe("etcd, with TLS and a user who may use one prefix", () => {
   const GUIDE = "docs/guides/ssh.md";
   const ETCD = commandLines(GUIDE, /^sh attached$/)[0].replace("run ", "");

@@ -59,7 +59,7 @@ import { context, openProject, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { addDebuggingOptions } from "./replay.ts";
-import { forAttachedCluster } from "./repro-attached.ts";
+import { forAttachedCluster, refusalOfBuiltin } from "./repro-attached.ts";
 import { isFindingId, reproduceFinding } from "./repro-finding.ts";
 import { allowanceOf, OWN_TIMINGS, questionOfPlan, reproSession, whyNoHunt } from "./repro-gone.ts";
 import {
@@ -179,13 +179,15 @@ async function reproduce(name: string, command: Command): Promise<number> {
   if (isPath(name) || isFile(system) || (config ?? endpoints ?? attach) !== undefined)
     await openProject(command);
   const isFitted = placeOf(command.opts<ReproFlags>()) === ATTACHED && only !== "broken";
+  const warnings: string[] = [];
   const named = scenariosNamed(name).map((scenario) =>
-    isFitted ? forAttachedCluster(scenario, command.opts<ReproFlags>().system) : scenario,
+    isFitted ? forAttachedCluster(scenario, command.opts<ReproFlags>().system, warnings) : scenario,
   );
   const isFolder = named[0]?.name !== name;
   const having = named.filter((each) => only === undefined || formsOf(each).includes(only));
   // All are checked before the first one runs.
   const all = (having.length > 0 ? having : named).map((scenario) => prepared(scenario, command));
+  for (const warning of warnings) context().warn(warning);
   await confirmFaults(
     all.flatMap(({ plans }) => plans.map(({ plan }) => plan)),
     project(),
@@ -244,6 +246,8 @@ function prepared(scenario: Scenario, command: Command) {
     try {
       requireRunnable(plan, project());
     } catch (error) {
+      if (scenario.isDemonstration && chosen.place === ATTACHED)
+        throw refusalOfBuiltin(scenario, system) ?? error;
       const isOfFile = error instanceof UsageError && isPath(scenario.name);
       throw isOfFile ? new UsageError(`${scenario.name}: ${error.message}`) : error;
     }
