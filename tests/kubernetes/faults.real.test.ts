@@ -140,6 +140,19 @@ describe.skipIf(lacksKubernetes() !== undefined)("a StatefulSet under test", () 
     expect(run.result.nodeEnds).toEqual([]);
   });
 
+  it("has all victims of a kill frozen before any pod is deleted", async () => {
+    const pids = PODS.map((pod) => pidsOf(pod, { since: 0 }).at(-1));
+    const watch = "kubectl get --raw '/api/v1/namespaces/default/pods?watch=1'";
+    const look = `for pid in ${pids.join(" ")}; do grep -E '^(State|ShdPnd)' /proc/$pid/status | xargs; done`;
+    const [seen] = await Promise.all([
+      cluster.output(["sh", "-c", `${watch} | { grep -q '"deletionTimestamp"'; ${look}; }`]),
+      store.pass({ duration: 4, faultSchedule: [{ at: 2, fault: "kill", target: "all", duration: 1 }] }),
+    ]);
+    // A process that has got its SIGKILL runs once more, in order to exit.
+    const isHalted = /State: T|ShdPnd: \w*[13579bdf]\w\w$|^$/;
+    expect(seen.split("\n").filter((line) => !isHalted.test(line))).toEqual([]);
+  });
+
   it("loses exactly the links that each shape of partition names, until the heal", async () => {
     const run = await store.pass({
       duration: 27,
