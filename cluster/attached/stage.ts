@@ -19,6 +19,7 @@ import { AttachedCluster, retried } from "./cluster.ts";
 import { CLEANUP } from "./commands.ts";
 import type { AttachedSystem } from "./definition.ts";
 import { CommandFaults } from "./faults.ts";
+import { adviceOnLeftovers } from "./kubernetes/leftovers.ts";
 import { KubernetesSession } from "./kubernetes/session.ts";
 import { describeSet } from "./kubernetes/stateful-set.ts";
 import { type Layout, layoutOf } from "./layout.ts";
@@ -138,6 +139,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     setups,
     targets,
     whyUnreached: () => kubernetes?.whyUnreached(),
+    advice: adviceOnLeftovers(attached.kubernetes),
   });
   const onEach = (what: string, attempt: (node: NodeId) => Promise<void>): Promise<unknown> =>
     Promise.all(

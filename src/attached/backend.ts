@@ -107,7 +107,10 @@ export function attachedBackend(
       const used = [CLEANUP, ...names, ...names.map(healOf), ...names.map(confirmationOf)];
       return {
         ...rest,
-        kubernetes: kubernetes && { ...kubernetes, agent: hitsPods ? kubernetes.agent : undefined },
+        kubernetes:
+          kubernetes?.agent === undefined || hitsPods
+            ? kubernetes
+            : { ...kubernetes, agent: undefined, hasIdleAgent: true },
         commands: Object.fromEntries(Object.entries(commands).filter(([name]) => used.includes(name))),
       };
     },

@@ -178,6 +178,8 @@ describe.skipIf(lacksKubernetes() !== undefined)("a cluster that others share", 
     const { tester, reaper } = (await amidFaults()).pids();
     await signal("KILL", reaper, ...(await agents()), tester);
     await expect.poll(traces, PATIENCE).toMatchObject({ jobs: "", stopped: ["etcd-1"] });
+    const calm = await store.start({ duration: 2, faults: [] }).ended;
+    expect([calm.status, calm.output]).toEqual([254, expect.stringMatching(/--faults\s+pause\s+heals/)]);
     await store.pass({ duration: 6, faultSchedule: [{ at: 3, fault: "pause", target: "n1", duration: 1 }] });
     await expectAsBefore();
   });

@@ -43,6 +43,13 @@ export async function removeAbandoned(set: StatefulSet, agent: AgentSetting): Pr
   await release(set, FINALIZER);
 }
 
+/** Ends the error of a run that cannot begin. Only an agent heals what a killed agent has left. */
+export function adviceOnLeftovers(set: StatefulSet | undefined): string {
+  return set?.hasIdleAgent === true
+    ? ". If an earlier run was killed together with its agent, its faults are still in force; a run with --faults pause heals them first"
+    : "";
+}
+
 /** Whether a run with another mark has an agent for the StatefulSet. Rejects with UsageError. */
 export async function hasRival(set: StatefulSet, agent: AgentSetting, mark: string): Promise<boolean> {
   return (await jobsOf(set, agent)).some((job) => job.metadata.labels[RUN_LABEL] !== mark && isInUse(job));

@@ -19,7 +19,7 @@ import { PodClocks } from "./clocks.ts";
 import { Exits } from "./exits.ts";
 import { Fronts } from "./fronts.ts";
 import { Hindrances } from "./hindrances.ts";
-import { removeAbandoned } from "./leftovers.ts";
+import { adviceOnLeftovers, removeAbandoned } from "./leftovers.ts";
 import { PodLifecycle } from "./lifecycle.ts";
 import { PodLogs } from "./logs.ts";
 import { Partitions } from "./partitions.ts";
@@ -226,14 +226,16 @@ export class KubernetesSession {
             .map(({ node, reason }) => `pod ${this.#nameOf(node)} (${node}) ${reason}`),
         ),
         ...(this.#exits?.ofSidecars ?? []),
-        ...[...withOtherImage].map((name) => `the store of pod ${name} returned with another image`),
-      ].map((text) => warning("a run with only the planned faults", text)),
+      ].map((text) => warning("the store without unplanned restarts", text)),
+      ...[...withOtherImage].map((name) =>
+        warning("the store with one image", `the store of pod ${name} returned with another image`),
+      ),
       ...[...this.#lifecycle.late]
         .filter((name) => !down.includes(name))
         .map((name) =>
           warning(
             `a timely restart of pod ${name}`,
-            `pod ${name} stayed down long after its fault was healed, and the time without a majority leaves that out`,
+            `pod ${name} stayed down long after its fault was healed, so any time without a majority is only a lower bound`,
           ),
         ),
       ...(this.#partitions?.hasDroppedNothing ? [NOTHING_DROPPED] : []),
@@ -281,7 +283,7 @@ export class KubernetesSession {
     const pod = await this.#pods.until(name, isUp, START_MS);
     if (pod !== undefined) return pod;
     throw new UsageError(
-      `kubernetes: pod ${name} ${whyDown(this.#pods.get(name))}, but all pods have to run at the start; see kubectl describe pod ${name} --namespace ${this.#options.set.namespace}`,
+      `kubernetes: pod ${name} ${whyDown(this.#pods.get(name))}, but all pods have to run at the start; see kubectl describe pod ${name} --namespace ${this.#options.set.namespace}${adviceOnLeftovers(this.#options.set)}`,
     );
   }
 
