@@ -10,6 +10,7 @@ import { wait } from "../../core/runtime/wait.ts";
 import { type ClientContext, type ServiceContext, withTimeout } from "../../core/system.ts";
 import type { UsageError } from "../../core/usage-error.ts";
 import { LeaderSearch } from "../services/admin/leaders.ts";
+import { REVIVALS } from "../services/admin/recovery.ts";
 import { bounded } from "../services/admin/requests.ts";
 import {
   BOOT_MS,
@@ -61,6 +62,8 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
   #addresses: ServiceAddresses | undefined;
   #setup: Promise<void> | undefined;
   #readyAt: Nanos | undefined;
+  /** During a recovery, how often each node was started again after it had exited. */
+  #revivals: Map<NodeId, number> | undefined;
 
   constructor(machines: Machines, connect: (context: ClientContext) => Api) {
     this.#machines = machines;
@@ -72,6 +75,10 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     this.nodes = machines.nodes;
     this.services = machines.plan.services && machines.services;
     this.entry = entryOf(machines.services).nodes;
+    machines.onEvent(({ kind }) => {
+      if (kind === "phase-recovery") this.#revivals = new Map();
+      else if (kind === "phase-round") this.#revivals = undefined;
+    });
     const can = abilitiesOf(machines);
     this.operator = machines.hooks.operate?.(
       can,
@@ -243,8 +250,16 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
       const state = machines.state(node);
       if (state === "running") return machines.service(node).definition.ready?.(context);
       const exit = machines.hasExited(node) && machines.world.exits.findLast((each) => each.node === node);
+      if (exit) this.#revive(node);
       throw new Error(exit ? `it exited: ${exit.reason}` : `it is ${state}`);
     });
+  }
+
+  #revive(node: NodeId): void {
+    const count = this.#revivals?.get(node) ?? 0;
+    if (this.#revivals === undefined || count === REVIVALS || !this.#machines.hooks.isRevived?.(node)) return;
+    this.#revivals.set(node, count + 1);
+    this.#machines.start(node);
   }
 
   async #retry(what: string, node: NodeId, action: (context: ServiceContext) => unknown): Promise<void> {

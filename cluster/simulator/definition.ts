@@ -209,6 +209,12 @@ export interface SimulationHooks
    * @hidden
    */
   readonly stalls?: Abilities["stalls"];
+  /**
+   * For programs: whether the recovery starts the node again if it has exited, because no operator does so.
+   *
+   * @hidden
+   */
+  isRevived?(node: NodeId): boolean;
   /** For programs: returns their administration, given the simulator's abilities and the contexts of probes. */
   operate?(
     can: Abilities,

@@ -7,7 +7,7 @@ import type { Administration } from "./abilities.ts";
 import { type ManagedNodes, mayBeRemoved } from "./nodes.ts";
 
 /** How often a node that has ended by itself is started again. It may have given up for lack of the others. */
-const REVIVALS = 3;
+export const REVIVALS = 3;
 
 export class Caretaker {
   readonly #nodes: ManagedNodes;

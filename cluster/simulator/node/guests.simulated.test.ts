@@ -171,6 +171,18 @@ it.each([
   );
 });
 
+it("starts a node again in the recovery after an exit that is expected, as real backends do", async () => {
+  const leave =
+    'if (count === 15 && !fs.existsSync("left")) fs.writeFileSync("left", ""), process.exit(console.error("bye"));';
+  const { home, command } = counter(`const fs = require("fs"); ${leave}`, {
+    "ids.yaml": YAML.replace("fatal: PANIC", "expectedExit: bye"),
+  });
+  await command("run", "--seed", "1", "--shrink-budget", "0");
+  const { nodeEnds, verdicts } = JSON.parse(readFileSync(join(home, "store/latest/result.json"), "utf8"));
+  expect(nodeEnds).toMatchObject([{ node: "n1", kind: "exit" }]);
+  expect(verdicts.find(({ checker }) => checker === "liveness")).toMatchObject({ validity: "valid" });
+});
+
 it("loads a replacement of a module, and checks the log", async () => {
   const { command } = counter('if (count > 5) require("child_process").execSync("ls");', {
     "quiet.cjs": 'exports.execSync = () => console.error("PANIC in the stub");',

@@ -37,6 +37,7 @@ export function operatorHooks(nodes: SimulatedNodes): SimulationHooks {
   return {
     ...(system.quorum === "majority" && { startCore }),
     ...(system.services === undefined && { recoveryBound: 15 * nodes.failover + 30 * SECOND }),
+    isRevived: (node) => nodes.names.includes(node) && !isAdministered(node),
     verdicts: () => (states === undefined ? [] : [states]),
     operate({ recovery }, contextOf, seenLeaders) {
       const requests = new SimulatedRequests(nodes, contextOf);

@@ -114,6 +114,7 @@ export async function guestSystem(
         const isStore = simulation.plan.services === undefined && simulation.plan.nodes > 1;
         const transport = isStore ? directTransport(simulation.plan.scriptSteps !== undefined) : undefined;
         return {
+          isRevived: (node) => launches.has(node),
           ...(managed && isAdministered && operatorHooks(managed)),
           ...(hasEvents && { events: afterTheCall(logged, machines) }),
           platform: () => linux.platform(),
