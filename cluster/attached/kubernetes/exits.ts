@@ -130,10 +130,11 @@ export class Exits {
     if (probe !== undefined) return { kind: "exit", reason: `was restarted by the kubelet, ${probe}` };
     if (SIGNALLED.includes(exitCode))
       return { kind: "exit", reason: `was ended by a signal that no fault has sent (${exitCode})` };
+    if (exitCode === 0) return { kind: "exit", reason: "ended by itself (exit code 0)" };
     const { set, logs } = this.#witnesses;
     const words =
       container === set.container ? `: ${(await logs.lastWords(containerID)).slice(0, QUOTED)}` : "";
-    return { kind: exitCode === 0 ? "exit" : "crash", reason: `ended by itself (${exitCode})${words}` };
+    return { kind: "crash", reason: `ended by itself (${exitCode})${words}` };
   }
 
   async #failedProbe({ uid }: Pod, container: string, { startedAt = "" }: Exit): Promise<string | undefined> {
