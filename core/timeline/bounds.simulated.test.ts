@@ -146,9 +146,9 @@ it("names no outage as the longest while another may be clearly longer, wherever
       const all = [...drawn.slice(0, -1), { ...last, way: "drops", until: Infinity }];
       const answer = (request: Request) => respond(all, request);
       const next = () => ({ f: random.pick(["read", "write"]), think: 0.2 * random.next() });
-      const history = historyOf(closedLoop(end, ["n1", "n1", "n1"], next, answer), answer, [
-        [end, "heal-all"],
-      ]);
+      const requests = closedLoop(end, ["n1", "n1", "n1"], next, answer);
+      const history = historyOf(requests, answer, [[end, "heal-all"]]);
+      expect(longestOutageIn(historyOf(requests, answer, []))?.rival?.most).not.toBe(Infinity);
       const { most = Infinity, length, rival } = longestOutageIn(history) ?? { length: 0 };
       rivals += Number(rival !== undefined);
       const admitted = Math.max(most, length + Math.max(1e9, length / 4), rival?.most ?? 0) / 1e9;

@@ -71,12 +71,12 @@ export class Timeline {
   get rivalOutage(): { readonly from: Nanos; readonly most: Nanos } | undefined {
     const seen = this.longestOutage;
     if (seen === undefined) return undefined;
+    // The load of a run without a recovery has no end of its own.
+    const endOfLoad = (from: Nanos): Nanos =>
+      Math.min(periodAt(this.load, from)?.until ?? from, this.#history.end);
     const bounds = this.outages
       .filter((outage) => outage !== seen)
-      .map(({ from, most }) => ({
-        from,
-        most: Math.min(most, (periodAt(this.load, from)?.until ?? from) - from),
-      }));
+      .map(({ from, most }) => ({ from, most: Math.min(most, endOfLoad(from) - from) }));
     const rival = bounds.toSorted((a, b) => b.most - a.most)[0];
     const { length } = seen;
     return rival && !isPrecise({ length, least: length, most: rival.most, isOpen: false })
