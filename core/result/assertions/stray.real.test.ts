@@ -6,7 +6,7 @@ import { projectOf } from "../../../src/project/config.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
 import { defineSystem } from "../../../systems/define.ts";
 
-const server = createServer((socket) => socket.destroy());
+const server = createServer((socket) => socket.on("error", () => {}).resume());
 beforeAll(async () => void (await once(server.listen(0, "127.0.0.1"), "listening")));
 afterAll(() => void server.close());
 
