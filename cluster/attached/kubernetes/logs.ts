@@ -10,12 +10,15 @@ import type { StatefulSet } from "./stateful-set.ts";
 
 /** How long the rest of a log may take to arrive, and how long a broken stream is left alone. */
 const PAUSE_MS = 2_000;
+/** How long kubectl may take to deliver the first line of a new container. A silent program has none. */
+const FIRST_LINE_MS = 3_000;
 /** With such a line, Go begins a dump of all stacks, which may be far longer than the lines that are kept. */
 const DUMP = /^(?:panic|fatal error|SIG[A-Z]+): /;
 
 interface Stream {
   readonly command: LastingKubectl;
   readonly tail: Tail;
+  readonly begun: Promise<void>;
 }
 
 /** What may explain the exit of a container. */
@@ -68,6 +71,11 @@ export class PodLogs {
     return stream?.tail.dump ?? reasonOfExit(stream?.tail.lines ?? []);
   }
 
+  /** Resolves when the log of a container is being read, since the deletion of its pod takes the log away. */
+  async followed(container: string): Promise<void> {
+    await this.#streams.get(container)?.begun;
+  }
+
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all([...this.#streams.values()].map((stream) => stream?.command.close()));
@@ -84,13 +92,20 @@ export class PodLogs {
     if (this.#isClosed) return;
     const tail = this.#streams.get(container)?.tail ?? { lines: [] };
     const words = ["logs", name, `--container=${this.#set.container}`, ...flags];
+    let begin = (): void => {};
+    const begun = new Promise<void>((resolve) => {
+      begin = resolve;
+    });
+    if (flags.includes("--tail=0")) begin();
+    else setTimeout(begin, FIRST_LINE_MS).unref();
     const command = new LastingKubectl(this.#set, words, (text) => {
+      begin();
       const line = this.#redact(text);
       if (tail.lines.push(line) > SEARCHED_LINES) tail.lines.shift();
       if (DUMP.test(line)) tail.dump = line;
       this.#write(name, line);
     });
-    this.#streams.set(container, { command, tail });
+    this.#streams.set(container, { command, tail, begun });
     void command.ended.then(async (message) => {
       if (/forbidden/i.test(message)) return void this.failures.set(name, message);
       await sleep(PAUSE_MS, undefined, { ref: false });

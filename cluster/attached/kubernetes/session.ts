@@ -98,7 +98,10 @@ export class KubernetesSession {
       ...{ ...options, pods, agents },
       nameOf: (node) => this.#nameOf(node),
       obstacle: () => this.#revisions.obstacle,
-      beforeDeletion: async (name) => this.#partitions?.count(name).catch(() => {}),
+      beforeDeletion: async (name) => {
+        await this.#partitions?.count(name).catch(() => {});
+        await this.#logs?.followed(pods.get(name)?.running ?? "");
+      },
       admit: (pod, release) => this.#partitions?.admit(pod, release) ?? release(),
     });
     this.fronts = new Fronts(pods, async (pod) =>
