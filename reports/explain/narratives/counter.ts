@@ -7,6 +7,7 @@ import { eventStep, type Narrator, notesOf, operationStep } from "./narrative.ts
 
 /** How many of the last notes before the wrong read are considered. */
 const RECENT = 20;
+const NO_SUM = ", which is no sum of the adds";
 
 /** The adds in which a client noted something before the read completed. */
 function notedAdds(run: Recording, read: Operation): { note: ClientNote; add: Operation }[] {
@@ -21,20 +22,35 @@ function notedAdds(run: Recording, read: Operation): { note: ClientNote; add: Op
     });
 }
 
+/** The values that a read may return if each add is applied at most once. */
+function sumsFor(run: Recording, read: Operation): ReadonlySet<number> {
+  let [certain, sums] = [0, new Set([0])];
+  for (const { f, type, input, invokeIndex, completeIndex } of run.history.client) {
+    if (f !== "add" || type === "fail" || invokeIndex > read.completeIndex) continue;
+    if (type === "ok" && completeIndex < read.invokeIndex) certain += Number(input);
+    else sums = new Set([...sums].flatMap((sum) => [sum, sum + Number(input)]));
+  }
+  return new Set([...sums].map((sum) => certain + sum));
+}
+
 /** No client can know which attempts were applied, so this shows the last retry that accounts for the excess. */
 export const blindRetry: Narrator = ({ run, anomaly }, read) => {
-  const excess = Number(read.output) - Number(anomaly.facts?.most);
+  const [value, most] = [Number(read.output), anomaly.facts?.most];
+  const excess = value - Number(most);
   const retried = notedAdds(run, read).filter(({ note }) => note.did === "retry");
-  const found =
-    retried.findLast(({ add }) => add.input === excess) ??
-    retried.findLast(({ add }) => Number(add.input) > excess) ??
-    retried.at(-1);
+  // Beside adds that are still running, a duplicate may stay within the bounds.
+  const sums = most === undefined && retried.length > 0 ? sumsFor(run, read) : undefined;
+  const found = sums
+    ? retried.findLast(({ add }) => sums.has(value - Number(add.input)))
+    : (retried.findLast(({ add }) => add.input === excess) ??
+      retried.findLast(({ add }) => Number(add.input) > excess) ??
+      retried.at(-1));
   if (found === undefined) return undefined;
   const { note, add } = found;
   const time = Math.min(add.completeTime, read.completeTime - 1);
   return {
     title: "Duplicate write",
-    clause: `after a blind retry, the counter is ${read.output} instead of at most ${anomaly.facts?.most}`,
+    clause: `after a blind retry, the counter is ${value}${sums ? NO_SUM : ` instead of at most ${most}`}`,
     steps: [
       {
         ...eventStep(
@@ -52,10 +68,10 @@ export const blindRetry: Narrator = ({ run, anomaly }, read) => {
       operationStep(
         read,
         { call: "read", result: `${read.output}` },
-        `Client ${read.process} reads ${read.output}: ${excess} more than all adds together`,
+        `Client ${read.process} reads ${value}${sums ? NO_SUM : `: ${excess} more than all adds together`}`,
       ),
     ],
-    edges: [[add, read, `${excess} too high`]],
+    edges: [[add, read, sums ? "applied twice" : `${excess} too high`]],
     period: [add.invokeTime, note.time],
     isComplete: true,
   };

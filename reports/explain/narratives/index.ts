@@ -15,6 +15,7 @@ const NARRATORS = new Map<string, readonly Narrator[]>([
   ["availability: long outage", [outage]],
   ["availability: slow recovery", [slowRecovery]],
   ["config: mixed configuration", [mixedConfiguration]],
+  ["counter: impossible sum", [blindRetry]],
   ["counter: value above the bounds", [blindRetry]],
   ["counter: value below the bounds", [pausedHolder]],
   ["isolation", [interleaving]],

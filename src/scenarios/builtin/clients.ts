@@ -22,7 +22,7 @@ export const clientScenarios: readonly NamedScenario[] = [
     faultInterval: 3,
     duration: 30,
     seed: 1,
-    anomaly: "counter: value above the bounds",
+    anomaly: ["counter: value above the bounds", "counter: impossible sum"],
     broken: { way: "the client retries blindly", settings: { "workloadOptions.retry": "blind" } },
     right: {
       way: "retries carry an idempotency key",
