@@ -15,22 +15,44 @@ export interface Access {
   readonly operation: Operation;
 }
 
-/** The accesses of a history of one key, or undefined if the model is not one of linearizable registers. */
-export function accessesIn(model: string, { client, columns }: History): Access[] | undefined {
-  if (model === "multi-register") return client.flatMap(ofTransaction);
+/** The accesses of an operation in a history of one key, or undefined if the model is not one of linearizable registers. */
+export function accessorOf(
+  model: string,
+  history: History,
+): ((operation: Operation) => Access[]) | undefined {
+  if (model === "multi-register") return ofTransaction;
   if (model === "versioned-register") {
     const withoutVersion = (pair: Json | undefined): Json => (Array.isArray(pair) ? pair[1] : null);
-    return client.flatMap((each) =>
-      ofRegister(each, withoutVersion(each.input), withoutVersion(each.output)),
-    );
+    return (each) => ofRegister(each, withoutVersion(each.input), withoutVersion(each.output));
   }
-  const isText = model === "kv" && !columns.functions.includes("append");
+  const isText = model === "kv" && !history.columns.functions.includes("append");
   if (!isText && !["register", "cas-register", "kv-register"].includes(model)) return undefined;
-  const isPlain = client.some(({ input }) => [input].flat().some(hasRevision));
-  return client.flatMap((each) => {
+  let isPlain = false;
+  for (const { input } of history.operations()) isPlain ||= [input].flat().some(hasRevision);
+  return (each) => {
     const output = each.output ?? null;
     return ofRegister(each, each.input, isPlain ? output : unwrapped(output));
-  });
+  };
+}
+
+/** For each register, the accesses that `candidatesFor` looks at. All accesses of a long history may not fit into memory. */
+export function beginningsOf(all: Iterable<Access>, nilIsUnknown: boolean): Map<string, Access[]> {
+  const registers = new Map<string, { settled: number; answered: number; kept: Access[] }>();
+  for (const access of all) {
+    const { name = "", kind, operation } = access;
+    const own = registers.get(name) ?? { settled: Infinity, answered: 0, kept: [] };
+    registers.set(name, own);
+    if (operation.invokeIndex < Math.max(own.settled, own.answered)) own.kept.push(access);
+    if (operation.type !== "ok" || operation.invokeIndex > own.settled || !counts(access, nilIsUnknown))
+      continue;
+    own.answered = Math.max(own.answered, operation.completeIndex);
+    if (kind !== "excludes") own.settled = Math.min(own.settled, operation.completeIndex);
+  }
+  return new Map([...registers].map(([name, { kept }]) => [name, kept]));
+}
+
+function counts({ kind, value, operation: { type, f } }: Access, nilIsUnknown: boolean): boolean {
+  return type !== "fail" && !(kind === "finds" && value === null && nilIsUnknown && f !== "cas");
 }
 
 /**
@@ -38,10 +60,7 @@ export function accessesIn(model: string, { client, columns }: History): Access[
  * the initial value matters only to operations that began before the first read or write was acknowledged.
  */
 export function candidatesFor(all: readonly Access[], nilIsUnknown: boolean): Json[] {
-  const accesses = all.filter(
-    ({ kind, value, operation: { type, f } }) =>
-      type !== "fail" && !(kind === "finds" && value === null && nilIsUnknown && f !== "cas"),
-  );
+  const accesses = all.filter((each) => counts(each, nilIsUnknown));
   const settled = accesses.reduce(
     (first, { kind, operation }) =>
       operation.type === "ok" && kind !== "excludes" ? Math.min(first, operation.completeIndex) : first,
@@ -65,8 +84,10 @@ export function candidatesFor(all: readonly Access[], nilIsUnknown: boolean): Js
 }
 
 /** Whether a failed write of `value` had begun when that value was first found. A compare-and-set fails too often to count. */
-export function followsFailedWrite(accesses: readonly Access[], value: Json): boolean {
-  const same = accesses.filter((each) => textOf(each.value) === textOf(value));
+export function followsFailedWrite(accesses: Iterable<Access>, name: string, value: Json): boolean {
+  const same: Access[] = [];
+  for (const each of accesses)
+    if ((each.name ?? "") === name && textOf(each.value) === textOf(value)) same.push(each);
   const found = same.reduce(
     (first, { kind, operation }) =>
       kind === "finds" && operation.type === "ok" ? Math.min(first, operation.completeIndex) : first,

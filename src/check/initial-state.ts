@@ -12,7 +12,8 @@ import { checkAll } from "../../core/result/compose.ts";
 import type { ModelCase } from "./case.ts";
 import {
   type Access,
-  accessesIn,
+  accessorOf,
+  beginningsOf,
   candidatesFor,
   distinct,
   followsFailedWrite,
@@ -57,10 +58,10 @@ export function initialState(
         ?.validity ?? "unknown";
   // The keys with anomalies come first, so that the other keys cannot use up the budget before them.
   const witnesses = new Set(anomalies.flatMap(({ witness }) => witness));
-  const blamed = history.client.filter(
-    ({ invokeIndex, completeIndex }) => witnesses.has(invokeIndex) || witnesses.has(completeIndex),
-  );
-  const keys = [...new Set([...blamed, ...history.client].map(({ key }) => key))];
+  const [blamed, all] = [new Set<string | undefined>(), new Set<string | undefined>()];
+  for (const { key, invokeIndex, completeIndex } of history.operations())
+    (witnesses.has(invokeIndex) || witnesses.has(completeIndex) ? blamed : all).add(key);
+  const keys = [...new Set([...blamed, ...all])];
   const parts = keys.length < 2 ? [history] : keys.map((key) => partOf(history, key));
   const states: InitialState[] = [];
   for (const part of parts) {
@@ -119,9 +120,12 @@ function ofRegisters(
   nilIsUnknown: boolean,
   check: Check,
 ): InitialState | undefined {
-  const all = accessesIn(model, history);
-  if (all === undefined) return undefined;
-  const registers = groupBy(all, ({ name = "" }) => name);
+  const accessesOf = accessorOf(model, history);
+  if (accessesOf === undefined) return undefined;
+  const all = function* (): Generator<Access> {
+    for (const operation of history.operations()) yield* accessesOf(operation);
+  };
+  const registers = beginningsOf(all(), nilIsUnknown);
   const choices = [...registers].map(([name, own]) => [name, candidatesFor(own, nilIsUnknown)] as const);
   let [best, tried]: [InitialState | undefined, number] = [undefined, 0];
   for (const chosen of combinations(choices)) {
@@ -132,7 +136,7 @@ function ofRegisters(
     const validity = isLast ? "unknown" : check(history, init);
     if (validity === "invalid") continue;
     const isOfFailedWrite = values.some(
-      ([name, value]) => value !== 0 && followsFailedWrite(registers.get(name) as Access[], value),
+      ([name, value]) => value !== 0 && followsFailedWrite(all(), name, value),
     );
     if (validity === "valid" && !isOfFailedWrite) return { validity, init, values };
     if (best === undefined || validity === "valid") best = { validity, init, values, isOfFailedWrite };
