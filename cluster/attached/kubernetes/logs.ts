@@ -77,6 +77,7 @@ export class PodLogs {
   }
 
   async close(): Promise<void> {
+    await Promise.all([...this.#streams.keys()].map((container) => this.followed(container)));
     this.#isClosed = true;
     await Promise.all([...this.#streams.values()].map((stream) => stream?.command.close()));
   }
@@ -107,6 +108,7 @@ export class PodLogs {
     });
     this.#streams.set(container, { command, tail, begun });
     void command.ended.then(async (message) => {
+      begin();
       if (/forbidden/i.test(message)) return void this.failures.set(name, message);
       await sleep(PAUSE_MS, undefined, { ref: false });
       const pod = this.#pods.get(name);
