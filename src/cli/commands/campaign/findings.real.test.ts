@@ -26,7 +26,7 @@ it("says what a power loss took from a file that was not synced", async () => {
   // In this run, a single fault lies between the write and the read.
   const { steps, life } = await reportOf("starter-guest", "--duration", "5s");
   expect(steps).toMatch(
-    /write r0 .*Fault at [\d.]+ s: power loss on all nodes; copy.* lost .*page.* read r0 /,
+    /write r0=\d+ .*Fault at [\d.]+ s: power loss on all nodes; copy.* lost .*page.* read r0 /,
   );
-  expect(life).toMatch(/write r0 .*loses power.*copy.* lost .*page.*restarts.*read r0/s);
+  expect(life).toMatch(/write r0\b.*loses power.*copy.* lost .*page.*restarts.*read r0/s);
 });
