@@ -134,13 +134,14 @@ it("checks out all that an earlier commit needs, and keeps its results for longe
   expect(steps.at(-1).with["retention-days"]).toBeGreaterThan(7);
 });
 
-it.each([".gitattributes", "app/.gitattributes", "app/data/.gitattributes", "shared/.gitattributes"])(
-  "checks out the submodules of the whole repository, and the large files of %s",
-  (file) => {
-    const steps = stepsFor({ "app/package.json": {}, ".gitmodules": "", [file]: "*.bin filter=lfs" });
-    expect(steps[0].with).toEqual({ "fetch-depth": 0, submodules: "recursive", lfs: true });
-  },
-);
+// Git lists the files of attributes.
+systemTest("checks out the submodules and the large files of the whole repository", () => {
+  for (const folder of ["", "app/", "app/data/", "shared/"]) {
+    const attributes = { [`${folder}.gitattributes`]: "*.bin filter=lfs" };
+    const steps = stepsFor({ "app/package.json": {}, ".gitmodules": "", ...attributes });
+    expect(steps[0].with, folder).toEqual({ "fetch-depth": 0, submodules: "recursive", lfs: true });
+  }
+});
 
 it("compares a pull request with its target, builds both alike, and keeps away from the nights' cache", () => {
   const build = `make NAME="a: b" && echo 'done'`;

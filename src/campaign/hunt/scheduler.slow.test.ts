@@ -1,5 +1,6 @@
 /** The strategies that wait, against invented results: no plan is run. */
 import { expect, it } from "vitest";
+import { systemTest } from "../../../core/testing/thorough.ts";
 import { defineSystem } from "../../../systems/define.ts";
 import { etcd } from "../../../systems/etcd/service.ts";
 import { defineWorkload } from "../../../workloads/defined/define.ts";
@@ -140,7 +141,8 @@ it.each([
   expect(leftOutBy(system, {}, seen)).not.toContainEqual(expect.stringMatching(words));
 });
 
-it("names the timers that it has not outlasted, and those that it cannot see", () => {
+// A Linux program needs a C compiler.
+systemTest("names the timers that it has not outlasted, and those that it cannot see", () => {
   const worker = { ports: [80], program: () => ({ command: ["python3", "-c", "0"] }) };
   const system = { services: { db: sql, api, worker } };
   expect(
