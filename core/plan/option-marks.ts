@@ -34,8 +34,6 @@ export interface OptionMarks<Value, Options> {
  *
  * @example
  * ```ts
- * import { markOption, z } from "faultline";
- *
  * const loss = { guarantee: "durability", risk: "a power failure may lose acknowledged writes" };
  * const options = z.object({
  *   fsync: markOption({ givesUp: (isOn) => !isOn && loss }, z.boolean().default(true)),
