@@ -37,9 +37,7 @@ export function packageName(written: string): string {
 export function requirementsIn(file: string): Requirement[] {
   const archived = ARCHIVE.exec(basename(file))?.[1];
   if (archived !== undefined && isFile(file))
-    return [
-      { name: packageName(archived), text: digestOf(readFileSync(file)), version: undefined },
-    ];
+    return [{ name: packageName(archived), text: digestOf(readFileSync(file)), version: undefined }];
   const text = (!DOCUMENT.test(file) && plainTextOf(file)) || "";
   return PATTERNS.flatMap((pattern) =>
     [...text.matchAll(pattern)].map(({ 0: found, groups }) => ({
