@@ -110,7 +110,7 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
           ...(farthest > 0 ? { farthestTotal: farthest } : {}),
         },
       });
-      const { notCompared } = plain;
+      const notCompared = plain.notCompared ?? (options.balance === undefined ? [FIRST_BALANCES] : undefined);
       return notCompared && verdict.validity === "valid" ? { ...verdict, notCompared } : verdict;
     },
   };
@@ -121,6 +121,10 @@ const STOPPED = 10;
 const ANY_SUBSET: Omission = {
   what: "which of the earlier transfers a read shows during the load",
   why: "reads may be stale",
+};
+const FIRST_BALANCES: Omission = {
+  what: "the first balance that each account shows",
+  why: "only the total at the start is known",
 };
 const ONLY_TOTALS: Omission = {
   what: "whether the transfers explain each balance",
