@@ -101,6 +101,10 @@ export function takesNodesOut(effect: FaultEffect | undefined): boolean {
   return haltsNodes(effect) || effect === "cut";
 }
 
+export function isPowerLoss({ effect, needs }: Pick<Fault, "effect" | "needs">): boolean {
+  return effect === "down" && needs.includes("power");
+}
+
 /** A kind of fault. {@link spanFault} makes most of them. */
 export interface Fault {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** The load of each round of a run: the workload's operations at the plan's rate, and the schedules of its faults. */
-import type { Fault, FaultOptions } from "../fault.ts";
+import { type Fault, type FaultOptions, isPowerLoss } from "../fault.ts";
 import { any } from "../generator/combinators.ts";
 import type { Context, OpGenerator, Step } from "../generator/generator.ts";
 import { clients, nemesis } from "../generator/threads.ts";
@@ -103,7 +103,7 @@ export class Load {
       load: { from, until: from + duration, round, hasOvertime: overtimeForFaults(plan) > 0 },
       random: runtime.random.fork(round === 0 ? fault.name : `${fault.name} ${round}`),
       hasSystemCalls: cluster.can.systemCalls !== undefined,
-      allowsPowerLoss: faults.some(({ name }) => name === "power"),
+      allowsPowerLoss: faults.some(isPowerLoss),
       ...(plan.target === undefined ? {} : { target: plan.target }),
     });
   }

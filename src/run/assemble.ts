@@ -14,6 +14,7 @@ import { untilRollback } from "../../checkers/properties/rollbacks.ts";
 import { entryOf, type Service, servicesOf } from "../../cluster/services/services.ts";
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import type { Checker, Verdict } from "../../core/checker.ts";
+import { isPowerLoss } from "../../core/fault.ts";
 import type { NodeId, Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { isFaultlessRace } from "../../core/plan/case.ts";
@@ -132,7 +133,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   const table = resolved.faultTable();
   const rows = asked.map(({ name }) => lookUp("fault", name, table.rows));
   requireFaults(rows, plan, table);
-  const cutsPower = survivesPowerLoss(system) || plan.faults.includes("power");
+  const cutsPower = survivesPowerLoss(system) || asked.some(isPowerLoss);
   const faults = rows.map(({ form }) => (cutsPower ? form : withoutPowerLoss(form)));
   requireEvents(plan, system, place);
   requireFaultDurations(plan);
