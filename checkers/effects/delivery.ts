@@ -14,7 +14,7 @@ export type Delivered = {
   readonly effects: readonly string[];
   /** An id that several items of one batch have, which may be copies or parts of a message. */
   readonly unclear?: string;
-  /** Those of `effects` that a call names only beside the id of its own subject. They may be no effects. */
+  /** The ids in `effects` that a call only mentions, beside the id that the call is about. Such an id may be no effect. */
   readonly mentioned?: readonly string[];
   /** Of an outbox: the ids of the committed rows, read after the effects. */
   readonly rows?: readonly string[];
@@ -33,7 +33,7 @@ export interface Problem<A extends Attempt> {
 
 /**
  * The problems that exist whether or not a mention is an effect. `operations` are the writes, each with its id as input.
- * Those with equal ids are attempts of one.
+ * Operations with equal ids are attempts of one write.
  */
 export function problemsOf<A extends Attempt>(
   operations: readonly A[],
