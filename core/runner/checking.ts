@@ -24,6 +24,7 @@ import { longestOutageIn } from "../timeline/summary.ts";
 import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
 import { lateHeals } from "./faults/late-heals.ts";
+import { unskewedIn } from "./faults/unskewed.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
@@ -129,7 +130,7 @@ export function checkedRun(
     stages.omissions?.(history),
     workload.omissions?.(),
     observed.omissions,
-    { notTried: lateHeals(history.nemesis, plan) },
+    { notTried: [...lateHeals(history.nemesis, plan), ...unskewedIn(observed.trace)] },
   ]);
   const play = playOf(plan);
   const result: RunResult = {

@@ -3,7 +3,7 @@
 import { abilityOf } from "../../core/cluster/abilities.ts";
 import { type Clocks, UNMOVED } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
-import { fields } from "../../core/history/fault-spans.ts";
+import { fields, strings } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
@@ -92,12 +92,15 @@ function withReset(
       await before();
       const offsets: { [node: string]: number } = {};
       const unread: NodeId[] = [];
+      const programs = new Set<string>();
       for (const node of nodes) {
         offsets[node] = await clocks.offset(node);
-        if (fields(await clocks.reset(node)).isUnread) unread.push(node);
+        const { isUnread, missed } = fields(await clocks.reset(node));
+        if (isUnread) unread.push(node);
+        for (const program of strings(missed)) programs.add(program);
       }
       if (unread.length > 0 && nodes.every((node) => unread.includes(node) || offsets[node] === 0)) {
-        const obstacle = `${unread.join(", ")} ran without reading a clock through the vDSO, so no program saw the wrong time; leave clock out, or use --place simulated`;
+        const obstacle = `${[...programs].join(", ")} ran without reading a clock through the vDSO, so ${unread.join(", ")} kept the true time; leave clock out, or use --place simulated`;
         return { evidence: { offsets, obstacle }, hits: 0 };
       }
       // A node that was down at the start may have read its clock since.

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { UNMOVED } from "../../../core/cluster.ts";
+import { unskewedIn } from "../../../core/runner/faults/unskewed.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { clock as fault } from "../../../nemesis/clock/skew.ts";
 import { symbolsOf } from "../../elf.ts";
@@ -14,6 +15,7 @@ import { withDescendants } from "../../proc.ts";
 import { RealRuntime } from "../runtime.ts";
 import { ProcessClocks } from "./clocks.ts";
 import { PreloadedClock, withPreload } from "./preloaded.ts";
+import { tracedClocks } from "./traced.ts";
 import { lacksClocks } from "./trial.ts";
 import { vdsoOf, waitsByWallClock } from "./vdso.ts";
 
@@ -187,28 +189,44 @@ while True: print(flush=True); libc.sem_timedwait(lock, (c_long * 2)(int(time.ti
     clocks.close();
   });
 
+  const [RAW, VDSO] = [
+    "syscall(SYS_clock_gettime, CLOCK_REALTIME, &now)",
+    "clock_gettime(CLOCK_REALTIME, &now)",
+  ];
   it.each([
-    ["bypasses the vDSO", "syscall(SYS_clock_gettime, CLOCK_REALTIME, &now)", 100, 0],
-    ["uses the vDSO", "clock_gettime(CLOCK_REALTIME, &now)", 100, 1],
-    ["is idle", "clock_gettime(CLOCK_REALTIME, &now)", 0, 1],
-  ])("of a program that %s gives the fault its count", async (_, call, requests, hits) => {
+    ["bypasses the vDSO", { worker: RAW }, 100, 0, ["worker"]],
+    ["uses the vDSO", { worker: VDSO }, 100, 1, []],
+    ["is idle", { worker: VDSO }, 0, 1, []],
+    ["serves without the vDSO, beside one that uses it,", { server: RAW, worker: VDSO }, 100, 0, ["server"]],
+    ["serves with the vDSO, beside one that bypasses it,", { server: VDSO, worker: RAW }, 100, 1, ["worker"]],
+  ])("of a program that %s gives the fault its count", async (_, calls, requests, hits, missed) => {
     const directory = fs.mkdtempSync(join(tmpdir(), "faultline-clock-"));
-    const input = `${["sys/syscall", "time", "unistd"].map((name) => `#include <${name}.h>\n`).join("")}
-      int main() { struct timespec now; char c; while (read(0, &c, 1) > 0) { ${call}; usleep(100); write(1, &c, 1); } }`;
-    execFileSync("cc", ["-xc", "-", "-o", join(directory, "echo")], { input });
-    const echo = spawn(join(directory, "echo"));
-    const clocks = new ProcessClocks(runtime, () => [echo.pid]);
+    const headers = ["arpa/inet", "sys/syscall", "time", "unistd"].map((name) => `#include <${name}.h>\n`);
+    const listen = `struct sockaddr_in at = { AF_INET, 0, { htonl(INADDR_LOOPBACK) } };
+      int s = socket(AF_INET, SOCK_STREAM, 0); bind(s, (void *) &at, sizeof at); listen(s, 1);`;
+    const programs = Object.entries(calls).map(([name, call]) => {
+      const input = `${headers.join("")} int main() { ${name === "server" ? listen : ""}
+        struct timespec now; char c; while (read(0, &c, 1) > 0) { ${call}; usleep(100); write(1, &c, 1); } }`;
+      execFileSync("cc", ["-xc", "-", "-o", join(directory, name)], { input });
+      return spawn(join(directory, name));
+    });
+    const own = new ProcessClocks(runtime, () => programs.map(({ pid }) => pid));
     onTestFinished(() => {
-      clocks.close();
-      echo.kill("SIGKILL");
+      own.close();
+      for (const program of programs) program.kill("SIGKILL");
       fs.rmSync(directory, { recursive: true });
     });
-    const request = () => echo.stdin.write("?") && once(echo.stdout, "data");
+    const request = () =>
+      Promise.all(programs.map(({ stdin, stdout }) => stdin.write("?") && once(stdout, "data")));
     await request();
-    const injector = fault.open({ nodes: ["n1"], can: { clocks } }, new RealRuntime(1));
+    const real = new RealRuntime(1);
+    const injector = fault.open({ nodes: ["n1"], can: { clocks: tracedClocks(own, real) } }, real);
     await injector.invoke("start-clock", { kind: "jump-forward", target: "all", byMs: 60_000 });
     for (let i = 0; i < requests; i++) await request();
     expect(await injector.invoke("heal-clock", null)).toHaveProperty("bites", hits);
+    expect(unskewedIn(real.events).map(({ remark }) => remark)).toEqual(
+      missed.map((program) => expect.stringContaining(`did not reach ${program} on n1`)),
+    );
   });
 
   it("is given up when the process ends meanwhile", async () => {

@@ -8,17 +8,15 @@ import { basename } from "node:path";
 import { UNMOVED } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND, type Runtime, type Timer } from "../../../core/runtime/runtime.ts";
-import { activityOf } from "../../proc.ts";
 import { type InTurn, turns } from "../../turns.ts";
 import type { NodeClocks } from "../machines.ts";
 import type { PreloadedClock } from "./preloaded.ts";
+import { ClockReaders } from "./readers.ts";
 import { ProcessClock, vdsoOf, waitsByWallClock } from "./vdso.ts";
 
 /** The interval between the small jumps that make up a drift. */
 const STEP: Nanos = 20 * MILLISECOND;
 const SEARCH_EVERY: Nanos = 100 * MILLISECOND;
-/** A process whose `activityOf` has grown by less than this may have been too idle to read a clock. */
-const LEAST_ACTIVITY = 20;
 
 interface Skew {
   /** Ahead of true time at `since`, by the tester's clock, and how much more with each nanosecond after it. */
@@ -33,10 +31,7 @@ interface Skew {
   isConfirmed?: boolean;
   /** Whether any process has been patched. */
   wasPatched?: boolean;
-  /** Whether any process has been seen to call its patch. */
-  wasRead?: boolean;
-  /** Whether any process has been seen to work without calling its patch. */
-  hasWorked?: boolean;
+  readonly readers: ClockReaders;
   /** Why a process could not be patched. */
   failure?: string | undefined;
 }
@@ -58,8 +53,6 @@ export class ProcessClocks implements NodeClocks {
   readonly #turns = new Map<NodeId, InTurn>();
   readonly #means: Means;
   readonly #remarks = new Set<string>();
-  /** The `activityOf` each process when it was patched. */
-  readonly #activities = new WeakMap<ProcessClock, number>();
   #timer: Timer | undefined;
   #closed = false;
 
@@ -89,13 +82,16 @@ export class ProcessClocks implements NodeClocks {
     const was = skew.offset;
     const wrong = isWrong(skew);
     const isMistimed = [...skew.clocks.keys()].some(waitsByWallClock);
-    this.#noteUse(skew);
-    const isLoaded = this.#means.preloaded?.get(node)?.isLoaded;
-    const isUnread = skew.hasWorked && !skew.wasRead && !skew.isConfirmed && !isLoaded;
+    const isPreloaded = skew.isConfirmed === true || this.#means.preloaded?.get(node)?.isLoaded === true;
+    const { missed, isUnread } = skew.readers.reach(isPreloaded);
     skew.offset = 0;
     skew.growth = 0;
     if (wrong) await this.#change(node, skew);
-    return { was, ...(isMistimed && { isMistimed }), ...(isUnread && { isUnread }) };
+    return {
+      was,
+      ...(isMistimed && { isMistimed }),
+      ...(missed.length > 0 && { missed: [...missed], isUnread }),
+    };
   }
 
   /** As a Node program of the node reads it, or else as a process has it. A node that is down will start with it. */
@@ -126,10 +122,7 @@ export class ProcessClocks implements NodeClocks {
   close(): void {
     this.#closed = true;
     this.#timer?.cancel();
-    for (const { clocks } of this.#skews.values()) {
-      for (const clock of clocks.values()) clock.close();
-      clocks.clear();
-    }
+    for (const skew of this.#skews.values()) for (const pid of skew.clocks.keys()) release(skew, pid);
   }
 
   #skewOf(node: NodeId): Skew {
@@ -139,6 +132,7 @@ export class ProcessClocks implements NodeClocks {
       growth: 0,
       clocks: new Map(),
       search: 0,
+      readers: new ClockReaders(),
     };
     this.#skews.set(node, skew);
     this.#settle(skew);
@@ -200,36 +194,20 @@ export class ProcessClocks implements NodeClocks {
 
   /** Returns whether there were any. */
   async #attachNew(node: NodeId, skew: Skew): Promise<boolean> {
-    this.#noteUse(skew);
-    for (const [pid, clock] of skew.clocks)
-      if (clock.offset() === undefined) {
-        clock.close();
-        skew.clocks.delete(pid);
-      }
+    skew.readers.observe();
+    for (const [pid, clock] of skew.clocks) if (clock.offset() === undefined) release(skew, pid);
     const unknown = this.#pids(node).filter((pid) => !skew.clocks.has(pid) && hasClock(pid));
     for (const pid of unknown) {
       const clock = await attach(pid, skew.offset);
       if (this.#closed) clock?.close();
       else if (clock !== undefined) {
         skew.clocks.set(pid, clock);
-        this.#activities.set(clock, activityOf(pid));
+        skew.readers.add(pid, clock);
       }
       skew.wasPatched ||= clock !== undefined;
       this.#set(skew);
     }
     return unknown.length > 0;
-  }
-
-  /** A process takes this evidence with it when it ends, so every search collects it. */
-  #noteUse(skew: Skew): void {
-    for (const [pid, clock] of skew.clocks) {
-      if (skew.wasRead) return;
-      const hasWorked = activityOf(pid) - (this.#activities.get(clock) ?? 0) >= LEAST_ACTIVITY;
-      const wasRead = clock.wasRead();
-      if (clock.offset() === undefined) continue;
-      skew.wasRead = wasRead;
-      skew.hasWorked ||= hasWorked;
-    }
   }
 
   /** Brings the offset to the present. */
@@ -257,6 +235,12 @@ export class ProcessClocks implements NodeClocks {
 
 function isWrong({ offset, growth }: Skew): boolean {
   return offset !== 0 || growth !== 0;
+}
+
+function release({ clocks, readers }: Skew, pid: number): void {
+  clocks.get(pid)?.close();
+  clocks.delete(pid);
+  readers.remove(pid);
 }
 
 /** Undefined if the process ends meanwhile. It may also lose a thread or become another program, once or twice. */

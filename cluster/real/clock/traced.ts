@@ -3,6 +3,7 @@ import { type Clocks, UNMOVED } from "../../../core/cluster.ts";
 import { type Fields, fields } from "../../../core/history/fault-spans.ts";
 import { CLOCK_RESET, CLOCK_SET } from "../../../core/history/node-state.ts";
 import type { Json, NodeId } from "../../../core/history/op.ts";
+import { UNSKEWED } from "../../../core/runner/faults/unskewed.ts";
 import { MISTIMED_WAIT } from "../../../core/runner/starvation.ts";
 import type { RealRuntime } from "../runtime.ts";
 
@@ -25,6 +26,8 @@ export function tracedClocks(clocks: Clocks, runtime: Pick<RealRuntime, "clock" 
       const evidence = await clocks.reset(node);
       // The moved clock may have prolonged a wait.
       if (fields(evidence).isMistimed) runtime.traceAt(node, MISTIMED_WAIT, {});
+      const { missed } = fields(evidence);
+      if (missed !== undefined) runtime.traceAt(node, UNSKEWED, { programs: missed });
       return changed(node, evidence, CLOCK_RESET);
     },
     async offset(node) {
