@@ -55,9 +55,8 @@ export class CommandFaults implements Commands {
     if (shares > 0) return "in force already";
     this.#injected.set(fault.label, { name, node, peer, changedAt: Infinity });
     const heal = this.#labelled(healOf(name), node, peer);
-    const group = peer === undefined ? name : undefined;
     const ends = this.#observersOf(name).map((observer) => observer.noteCommand(name, node));
-    const [failure] = await this.#change(fault.label, { kind: "inject", fault, heal, group });
+    const [failure] = await this.#change(fault.label, { kind: "inject", fault, heal, group: name, node });
     for (const end of ends) end();
     if (failure === undefined) return { command: name };
     this.#inForce.delete(fault.label);
@@ -66,7 +65,7 @@ export class CommandFaults implements Commands {
   }
 
   heal(name: string, node?: NodeId, peer?: NodeId): Promise<Json> {
-    return this.#heal(labelOf(name, node, peer));
+    return this.#heal([labelOf(name, node, peer)]);
   }
 
   async observe(commands: readonly string[]): Promise<Observer> {
@@ -88,8 +87,10 @@ export class CommandFaults implements Commands {
   }
 
   async healAll(): Promise<void> {
-    for (const label of [...this.#inForce.keys()].reverse())
-      while (this.#inForce.has(label)) await this.#heal(label);
+    const labels = [...this.#inForce.keys()].reverse();
+    const isLink = (label: string): boolean => this.#injected.get(label)?.peer !== undefined;
+    for (const label of labels)
+      while (this.#inForce.has(label)) await this.#heal(isLink(label) ? labels.filter(isLink) : [label]);
   }
 
   /**
@@ -140,39 +141,55 @@ export class CommandFaults implements Commands {
     return { processes, links: withAlias(links), connections: true, commands: this, recovery };
   }
 
-  /** Runs the partition command for the node that must no longer receive from its peer. */
+  /** Runs the partition command for each node that must no longer receive from its peer, on all nodes at once. */
   async #cut(pairs: readonly (readonly [NodeId, NodeId])[]): ReturnType<LinkControl["inject"]> {
     const { partition } = this.#attached.commands;
-    const cut: (readonly [NodeId, NodeId])[] = [];
-    const heal = async (): Promise<void> => {
-      for (let last = cut.at(-1); last !== undefined; cut.pop(), last = cut.at(-1))
-        await this.heal("partition", last[1], last[0]);
-    };
+    const cut: string[] = [];
+    const all = partition !== undefined && scopeOf(partition) === "pair" ? pairs : [];
     try {
-      for (const [from, to] of partition !== undefined && scopeOf(partition) === "pair" ? pairs : []) {
-        await this.inject("partition", to, from);
-        cut.push([from, to]);
-      }
+      await allEnded(
+        all.map(async ([from, to]) => {
+          await this.inject("partition", to, from);
+          cut.unshift(labelOf("partition", to, from));
+        }),
+      );
     } catch (error) {
-      await heal();
+      await this.#heal(cut);
       throw error;
     }
     const links = cut.length;
-    return { heal: () => heal().then(() => ({ links })) };
+    const heal = async (): Promise<{ links: number }> => {
+      await this.#heal(cut);
+      return { links };
+    };
+    return { heal };
   }
 
-  async #heal(label: string): Promise<Json> {
+  /** Ends one injection of each of the faults, on all nodes at once. It takes those that it has ended out of `labels`. */
+  async #heal(labels: string[]): Promise<Json> {
+    const last = labels.filter((label) => this.#inForce.get(label) === 1);
+    for (const label of last) await this.#confirm(label);
+    await allEnded(
+      [...labels].map(async (label) => {
+        await this.#release(label);
+        labels.splice(labels.indexOf(label), 1);
+      }),
+    );
+    return last.length > 0 ? "healed" : null;
+  }
+
+  async #release(label: string): Promise<void> {
     const shares = this.#inForce.get(label) ?? 0;
     if (shares > 1) this.#inForce.set(label, shares - 1);
-    if (shares !== 1) return null;
-    await this.#confirm(label);
-    const [failure] = await this.#change(label, { kind: "heal", label });
+    if (shares !== 1) return;
+    const { name, node, peer } = this.#injected.get(label) as Injected;
+    const group = peer === undefined ? undefined : healOf(name);
+    const [failure] = await this.#change(label, { kind: "heal", label, group, node });
     if (failure !== undefined) {
       this.failures.add(failure);
       throw new Error(failure);
     }
     this.#inForce.delete(label);
-    return "healed";
   }
 
   async #change(label: string, order: Order): Promise<Reply> {
@@ -213,4 +230,10 @@ export class CommandFaults implements Commands {
 
 function labelOf(name: string, node?: NodeId, peer?: NodeId): string {
   return [name, node, peer && `from ${peer}`].filter(Boolean).join(" ");
+}
+
+/** Rejects with the first error, but only when no command is under way any more. */
+async function allEnded(commands: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(commands);
+  await Promise.all(commands);
 }

@@ -29,18 +29,23 @@ export interface Labelled {
   readonly command: Command;
 }
 
-export type Order =
+/**
+ * Consecutive orders of one `group` run at the same time, except that those for one `node` keep their order. Any other
+ * order waits for all orders before it.
+ */
+interface Grouped {
+  readonly group?: string | undefined;
+  readonly node?: string | undefined;
+}
+
+export type Order = Grouped & Task;
+
+type Task =
   /** The reply comes when no other run blocks this one. */
   | { readonly kind: "begin"; readonly charge: Charge }
   /** Clients may write from now on. */
   | { readonly kind: "use" }
-  /** Consecutive orders of one `group` run at the same time. Any other order waits for all orders before it. */
-  | {
-      readonly kind: "inject";
-      readonly fault: Labelled;
-      readonly heal: Labelled | undefined;
-      readonly group: string | undefined;
-    }
+  | { readonly kind: "inject"; readonly fault: Labelled; readonly heal: Labelled | undefined }
   | { readonly kind: "heal"; readonly label: string }
   | { readonly kind: "confirm"; readonly check: Labelled }
   /** These nodes may be no members now. */
@@ -63,6 +68,8 @@ export function serveAsReaper(tenancies: readonly Tenancy[]): void {
   let turn: Promise<unknown> = Promise.resolve();
   /** The group of the last order, and when the orders of that group may start. */
   let last: { readonly group: string | undefined; readonly start: Promise<unknown> } | undefined;
+  /** The last order of that group for each node. */
+  const ofNodes = new Map<string | undefined, Promise<unknown>>();
   const inTurn = (step: () => Promise<unknown>): void => {
     turn = turn.then(step);
   };
@@ -70,9 +77,13 @@ export function serveAsReaper(tenancies: readonly Tenancy[]): void {
   process.on("uncaughtException", () => {});
   process.on("message", (order: Order) => {
     if (order.kind === "begin") reaper = new Reaper(order.charge, tenancies);
-    const group = order.kind === "inject" ? order.group : undefined;
-    if (group === undefined || group !== last?.group) last = { group, start: turn };
-    const reply = last.start.then(() => reaper?.obey(order));
+    const { group, node } = order;
+    if (group === undefined || group !== last?.group) {
+      last = { group, start: turn };
+      ofNodes.clear();
+    }
+    const reply = (ofNodes.get(node) ?? last.start).then(() => reaper?.obey(order));
+    ofNodes.set(node, reply);
     inTurn(async () => process.send?.((await reply) ?? [], undefined, undefined, () => {}));
   });
   process.on("SIGTERM", () => {

@@ -56,12 +56,13 @@ export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan
     if (position === undefined) return;
     open.delete(key);
     const span = spans[position] as FaultSpan;
+    // Links work as soon as the heal is invoked, unless commands heal them. A node is back only when its start completes.
+    const endsAtOnce = span.cut.length > 0 && fields(span.did).isGradual !== true;
     const { bites } = fields(healed);
     const hits = typeof bites === "number" ? bites : undefined;
     spans[position] = {
       ...span,
-      // Links work as soon as the heal is invoked. A node that was down is back only when its start completes.
-      until: isInstant(span.fault, span.did) ? span.until : span.cut.length > 0 ? begunAt : until,
+      until: isInstant(span.fault, span.did) ? span.until : endsAtOnce ? begunAt : until,
       healed,
       hits,
       bites: hits,

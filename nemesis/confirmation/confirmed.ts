@@ -88,7 +88,9 @@ class Confirming implements Injector {
       const nodes = haltsNodes(effect) && named !== undefined ? strings(named) : undefined;
       observer?.begin(nodes, effect === "down" ? (nodes ?? this.#cluster.nodes) : []);
       this.#active = { observer, start, did: evidence, nodes, before };
-      return evidence;
+      // Commands cut and heal one link after another, so the links are certainly as recorded only between the two.
+      const isGradual = this.#subject.commands.includes("partition") && "cut" in fields(evidence);
+      return isGradual ? { ...fields(evidence), isGradual } : evidence;
     } catch (error) {
       observer?.close();
       throw error;

@@ -3,7 +3,10 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { healOf } from "../../cluster/attached/commands.ts";
+import { faultSpans } from "../../core/history/fault-spans.ts";
+import { NEMESIS } from "../../core/history/op.ts";
 import type { RunResult } from "../../core/result.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { freePort } from "../../systems/raftkv/live/testing/ports.ts";
 import { until } from "../../systems/raftkv/server/testing/processes.ts";
 import { background } from "../cli/testing/background-command.ts";
@@ -60,7 +63,10 @@ async function run(
   const starts = faults.map((fault) => ({
     at: 1,
     f: `start-${fault}`,
-    value: fault === "pause" && faults.length > 1 ? { target: "n2" } : { target },
+    value:
+      fault === "pause" && faults.length > 1
+        ? { target: "n2" }
+        : { target, ...(fault === "partition" && { shape: target }) },
   }));
   const script = [...writes, ...starts].sort((a, b) => a.at - b.at);
   const plan = { system: "toy", workload: "register", concurrency: 2, timeout: 2, faults, script };
@@ -120,6 +126,22 @@ it.each(["kill", "stop", "pause", "fill-disk"])(
     expect(servers.sh(`echo ${fault}-met-*`)).toBe(`${fault}-met-a ${fault}-met-b`);
   },
 );
+
+it("cuts and heals the links of a partition side by side, and records it until the last heal has ended", async () => {
+  const meeting = (step: string) =>
+    `touch ${step}-{{ name }}-{{ peer.name }}; timeout 20 sh -c 'until [ -e ${step}-a-b ] && [ -e ${step}-b-a ]; do sleep 0.05; done'`;
+  const commands = {
+    partition: meeting("link"),
+    heal: `${meeting("unlink")} && sleep 1`,
+    "confirm-partition": NOTHING,
+  };
+  const { counted, result } = await run(["partition"], commands);
+  expect([counted, result.remarks.filter((text) => text.startsWith("Warning"))]).toEqual([["partition"], []]);
+  const lines = fs.readFileSync(join(servers.home, "store/latest/history.jsonl"), "utf8").trim().split("\n");
+  const nemesis = lines.map((line) => JSON.parse(line)).filter(({ process }) => process === NEMESIS);
+  const [span] = faultSpans({ nemesis, end: Infinity });
+  expect(span.until - nemesis.find(({ f }) => f.startsWith("heal-")).time).toBeGreaterThan(SECOND);
+});
 
 it("calls a partition unconfirmed if nothing shows it", async () => {
   const { status, counted, result, page } = await run(["partition"], {
