@@ -13,13 +13,15 @@ import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { RealRuntime } from "../real/runtime.ts";
 import { Setups } from "../services/boot.ts";
+import { match } from "../services/log-patterns.ts";
+import type { LogPatterns } from "../services/program.ts";
+import { type Service, serviceAt } from "../services/services.ts";
 import { declaredTls } from "../services/tls/declaration.ts";
 import type { Attached } from "./attachment.ts";
 import { AttachedCluster, retried } from "./cluster.ts";
 import { CLEANUP } from "./commands.ts";
 import type { AttachedSystem } from "./definition.ts";
 import { CommandFaults } from "./faults.ts";
-import { adviceOnLeftovers } from "./kubernetes/leftovers.ts";
 import { KubernetesSession } from "./kubernetes/session.ts";
 import { describeSet } from "./kubernetes/stateful-set.ts";
 import { type Layout, layoutOf } from "./layout.ts";
@@ -58,6 +60,8 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
   const reaper = new ReaperHandle(mark);
   const nodes = [...layout.targets.keys()];
   const ready = (node: NodeId): Promise<void> => cluster.ready([node]);
+  const definitionOf = (node: NodeId): Service["definition"] & { readonly logs?: LogPatterns } =>
+    serviceAt(layout.services, node).definition;
   const kubernetes =
     attached.kubernetes &&
     new KubernetesSession({
@@ -72,6 +76,8 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
         ready,
       },
       redact: (text) => redactor.text(text),
+      announcesExit: (node, line) => match(definitionOf(node).logs?.expectedExit, line) !== undefined,
+      mayExit: (node) => definitionOf(node).restart === true || operator.absent.has(node),
     });
   const operator: Operator = new Operator(adminOf(system) ?? {}, {
     running: () => cluster.nodes.filter((node) => can.processes?.state(node) === "running"),
@@ -139,7 +145,6 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     setups,
     targets,
     whyUnreached: () => kubernetes?.whyUnreached(),
-    advice: adviceOnLeftovers(attached.kubernetes),
   });
   const onEach = (what: string, attempt: (node: NodeId) => Promise<void>): Promise<unknown> =>
     Promise.all(

@@ -24,15 +24,13 @@ interface Parts {
   readonly targets: ReadonlyMap<NodeId, Target>;
   /** The error for a step that fails, if the backend knows the cause. */
   whyUnreached(): string | undefined;
-  /** Ends the error of a step that fails without a known cause. */
-  readonly advice: string;
 }
 
 /** `what` begins the error of a step that fails. A step with a `node` needs only the endpoint of that node. */
 type Step = (what: string, attempt: () => Promise<void>, node?: NodeId) => Promise<void>;
 
 /** A step is retried, unless it shows a mistake of the definition. It rejects with UsageError or SetupAssertion. */
-export function startSteps({ runtime, redactor, setups, targets, whyUnreached, advice }: Parts): Step {
+export function startSteps({ runtime, redactor, setups, targets, whyUnreached }: Parts): Step {
   const mistakes = new Mistakes(true);
   return async (what, attempt, node) => {
     let mistake: string | undefined;
@@ -49,7 +47,7 @@ export function startSteps({ runtime, redactor, setups, targets, whyUnreached, a
       const reason = reasonOf(error);
       const needed = [...targets].flatMap(([each, target]) => ((node ?? each) === each ? target : []));
       const unreachable = whyUnreached() ?? (await firstUnreachable(needed, reason));
-      throw new UsageError(redactor.text(unreachable ?? `${what}: ${reason}${advice}`));
+      throw new UsageError(redactor.text(unreachable ?? `${what}: ${reason}`));
     }
     if (mistake !== undefined) throw new UsageError(redactor.text(`${what}: ${mistake}`));
   };

@@ -108,9 +108,7 @@ export function attachedBackend(
       return {
         ...rest,
         kubernetes:
-          kubernetes?.agent === undefined || hitsPods
-            ? kubernetes
-            : { ...kubernetes, agent: undefined, hasIdleAgent: true },
+          kubernetes?.agent === undefined || hitsPods ? kubernetes : { ...kubernetes, agent: undefined },
         commands: Object.fromEntries(Object.entries(commands).filter(([name]) => used.includes(name))),
       };
     },

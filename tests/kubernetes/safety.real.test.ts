@@ -13,7 +13,9 @@ const ALL_FAULTS = {
     { at: 1, fault: "kill", target: "n1" },
   ],
 };
-const NOTHING = { finalizers: "", jobs: "", rules: [], stopped: [] };
+const ANNOTATED =
+  "-o=jsonpath={.items[?(@.metadata.annotations.faultline\\.test/may-have-faults)].metadata.name}";
+const NOTHING = { finalizers: "", annotated: "", jobs: "", rules: [], stopped: [] };
 
 describe.skipIf(lacksKubernetes() !== undefined)("a cluster that others share", () => {
   let cluster: Kubernetes;
@@ -45,6 +47,7 @@ describe.skipIf(lacksKubernetes() !== undefined)("a cluster that others share", 
       if ((await cluster.run(["nsenter", "-t", pid, "-n", "nft", "list", "ruleset"])).stdout) rules.push(pod);
     return {
       finalizers: await cluster.kubectl("get", "pods", "-o=jsonpath={..finalizers}"),
+      annotated: await cluster.kubectl("get", "pods", ANNOTATED),
       jobs: await cluster.kubectl("get", "jobs,pods", "--namespace=faultline", "-o=name"),
       rules: rules.sort(),
       stopped: own.flatMap(([pod, { isStopped }]) => (isStopped ? pod : [])),
@@ -57,6 +60,7 @@ describe.skipIf(lacksKubernetes() !== undefined)("a cluster that others share", 
     await expect.poll(() => processes()["etcd-0"], PATIENCE).toBeUndefined();
     expect(await traces()).toEqual({
       finalizers: expect.stringContaining("faultline"),
+      annotated: "etcd-0 etcd-1 etcd-2",
       jobs: expect.stringContaining("job.batch/faultline-agent"),
       rules: ["etcd-1", "etcd-2"],
       stopped: ["etcd-1"],
@@ -181,6 +185,30 @@ describe.skipIf(lacksKubernetes() !== undefined)("a cluster that others share", 
     const calm = await store.start({ duration: 2, faults: [] }).ended;
     expect([calm.status, calm.output]).toEqual([254, expect.stringMatching(/--faults\s+pause\s+heals/)]);
     await store.pass({ duration: 6, faultSchedule: [{ at: 3, fault: "pause", target: "n1", duration: 1 }] });
+    await expectAsBefore();
+  });
+
+  it("is refused while a killed agent's skew is left in a pod's replacement, although every pod serves", async () => {
+    const span = { since: Date.now() };
+    const faultSchedule = [
+      { at: 1, ...skew("n3") },
+      { at: 2, fault: "kill", target: "n3", duration: 1 },
+    ];
+    const { pids } = store.start({ duration: 900, faultSchedule });
+    await expect.poll(() => store.states("etcd-2", span).join(), PATIENCE).toMatch(/absent,running$/);
+    const back = { since: Date.now() };
+    await expect.poll(() => store.seen("store", back, "etcd-2").at(-1)?.hoursAhead, PATIENCE).toBe(1);
+    await signal("KILL", pids().reaper, ...(await agents()), pids().tester);
+    await expect.poll(traces, PATIENCE).toMatchObject({ jobs: "" });
+    const refusal = [
+      254,
+      expect.stringMatching(/in\s+force\s+in\s+etcd-0,\s+etcd-1,\s+etcd-2.*--faults\s+pause/s),
+    ];
+    for (const command of [undefined, "doctor --system etcd", "preflight"]) {
+      const { status, output } = await store.start({ duration: 2, faults: [] }, { command, flags: [] }).ended;
+      expect([status, output]).toEqual(refusal);
+    }
+    await store.pass({ duration: 4, faultSchedule: [{ at: 2, fault: "pause", target: "n1", duration: 1 }] });
     await expectAsBefore();
   });
 });

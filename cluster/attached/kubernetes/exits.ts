@@ -1,5 +1,6 @@
 /** The ends of containers and pods that no fault has caused. */
 import type { NodeId } from "../../../core/history/op.ts";
+import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
 import type { NodeEnd } from "../../../core/result.ts";
 import type { RealRuntime } from "../../real/runtime.ts";
 import { listed } from "./kubectl.ts";
@@ -19,6 +20,15 @@ export interface Witnesses {
   isStarting(node: NodeId): boolean;
   /** Whether a fault is in force. */
   hasFault(): boolean;
+  /** Whether the node may exit now, whatever it has logged. */
+  mayExit(node: NodeId): boolean;
+}
+
+/** An event with which the kubelet says that it stops a container. */
+interface Killing {
+  readonly message: string;
+  readonly lastTimestamp: string;
+  readonly involvedObject: { readonly fieldPath?: string };
 }
 
 interface Seen {
@@ -126,34 +136,37 @@ export class Exits {
       return { kind: "crash", reason: "was killed at its memory limit (OOMKilled)" };
     if (OF_THE_RUNTIME.includes(reason ?? ""))
       return { kind: "exit", reason: `could not be run by its container runtime (${reason})` };
-    const probe = await this.#failedProbe(pod, container, exit);
-    if (probe !== undefined) return { kind: "exit", reason: `was restarted by the kubelet, ${probe}` };
+    const { set, logs, nodeOf, mayExit } = this.#witnesses;
+    const isStore = container === set.container;
+    const isAllowed = !isStore || mayExit(nodeOf(pod.name));
+    const killing = await this.#killing(pod, container, exit);
+    if (killing !== undefined) return { kind: "exit", reason: `was restarted by the kubelet, ${killing}` };
     if (SIGNALLED.includes(exitCode))
       return { kind: "exit", reason: `was ended by a signal that no fault has sent (${exitCode})` };
-    if (exitCode === 0) return { kind: "exit", reason: "ended by itself (exit code 0)" };
-    const { set, logs } = this.#witnesses;
-    const words =
-      container === set.container ? `: ${(await logs.lastWords(containerID)).slice(0, QUOTED)}` : "";
-    return { kind: "crash", reason: `ended by itself (${exitCode})${words}` };
+    const last = isStore ? await logs.lastWords(containerID) : undefined;
+    const isExcused = isAllowed || last?.isExpected === true;
+    if (exitCode === 0) return { kind: "exit", reason: reasonOfCleanExit(isExcused) };
+    const words = last === undefined ? "" : `: ${last.words.slice(0, QUOTED)}`;
+    return { kind: isExcused ? "exit" : "crash", reason: `ended by itself (${exitCode})${words}` };
   }
 
-  async #failedProbe({ uid }: Pod, container: string, { startedAt = "" }: Exit): Promise<string | undefined> {
+  /** Why the kubelet has stopped the container, if it has. */
+  async #killing({ uid }: Pod, container: string, exit: Exit): Promise<string | undefined> {
     const { set } = this.#witnesses;
     const selector = `--field-selector=involvedObject.uid=${uid},reason=Killing`;
-    try {
-      for (const { message, lastTimestamp } of await listed<{ message: string; lastTimestamp: string }>(
-        set,
-        "events",
-        selector,
-      )) {
-        const [, failed, probe] = /^Container (\S+) failed (\w+ probe)/.exec(message) ?? [];
-        if (failed === container && lastTimestamp >= startedAt) return `since it failed its ${probe}`;
-      }
-      return undefined;
-    } catch {
-      return set.probed.includes(container)
+    const events = await listed<Killing>(set, "events", selector).catch(() => undefined);
+    // An exit with code 0 blames no node, so it needs no benefit of the doubt.
+    if (events === undefined)
+      return exit.exitCode !== 0 && set.probed.includes(container)
         ? "perhaps since it failed its liveness probe; the events cannot be read"
         : undefined;
-    }
+    const { message } =
+      events.find(
+        ({ involvedObject, lastTimestamp }) =>
+          involvedObject.fieldPath?.endsWith(`{${container}}`) && lastTimestamp >= (exit.startedAt ?? ""),
+      ) ?? {};
+    if (message === undefined) return undefined;
+    const [, probe] = /^Container \S+ failed (\w+ probe)/.exec(message) ?? [];
+    return probe === undefined ? `which says "${message}"` : `since it failed its ${probe}`;
   }
 }

@@ -4,7 +4,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { withoutFinalizer } from "./agent/protocol.ts";
 import { FINALIZER, RUN_LABEL, remedyFor, SET_LABEL } from "./agent-job.ts";
 import { kubectl, listed } from "./kubectl.ts";
-import { podsOf } from "./pods.ts";
+import { type Pod, podsOf } from "./pods.ts";
 import { type AgentSetting, describeSet, type StatefulSet } from "./stateful-set.ts";
 
 interface Job {
@@ -43,11 +43,11 @@ export async function removeAbandoned(set: StatefulSet, agent: AgentSetting): Pr
   await release(set, FINALIZER);
 }
 
-/** Ends the error of a run that cannot begin. Only an agent heals what a killed agent has left. */
-export function adviceOnLeftovers(set: StatefulSet | undefined): string {
-  return set?.hasIdleAgent === true
-    ? ". If an earlier run was killed together with its agent, its faults are still in force; a run with --faults pause heals them first"
-    : "";
+/** Why the pods may be under faults of another run, with the remedy. Only an agent heals what a killed agent has left. */
+export function foreignFaults(pods: readonly (Pod | undefined)[]): string | undefined {
+  const names = pods.flatMap((pod) => (pod?.mayHaveFaults ? pod.name : []));
+  if (names.length === 0) return undefined;
+  return `faults of another run may be in force in ${names.join(", ")}; wait if that run is still going on, and if it was killed together with its agent, a run with kubernetes.agent and --faults pause heals them`;
 }
 
 /** Whether a run with another mark has an agent for the StatefulSet. Rejects with UsageError. */

@@ -25,6 +25,7 @@ interface Stream {
 interface Tail {
   readonly lines: string[];
   dump?: string;
+  hasAnnouncedExit?: boolean;
 }
 
 export class PodLogs {
@@ -34,6 +35,7 @@ export class PodLogs {
   readonly #pods: Pods;
   readonly #write: (pod: string, line: string) => void;
   readonly #redact: (text: string) => string;
+  readonly #announcesExit: (pod: string, line: string) => boolean;
   /** By the ID of the container. A container that had ended before the run has no stream. */
   readonly #streams = new Map<string, Stream | undefined>();
   #isClosed = false;
@@ -44,7 +46,9 @@ export class PodLogs {
     pods: Pods,
     fileOf: (pod: string) => string | undefined,
     redact: (text: string) => string,
+    announcesExit: (pod: string, line: string) => boolean,
   ) {
+    this.#announcesExit = announcesExit;
     this.#set = set;
     this.#pods = pods;
     this.#redact = redact;
@@ -64,11 +68,12 @@ export class PodLogs {
     pods.subscribe((pod) => this.#follow(pod));
   }
 
-  /** Why a container has ended, in the words of its program. */
-  async lastWords(container: string): Promise<string> {
+  /** Why a container has ended, in the words of its program, and whether it has logged its `expectedExit`. */
+  async lastWords(container: string): Promise<{ readonly words: string; readonly isExpected: boolean }> {
     const stream = this.#streams.get(container);
     await Promise.race([stream?.command.ended, sleep(PAUSE_MS, undefined, { ref: false })]);
-    return stream?.tail.dump ?? reasonOfExit(stream?.tail.lines ?? []);
+    const { lines = [], dump, hasAnnouncedExit = false } = stream?.tail ?? {};
+    return { words: dump ?? reasonOfExit(lines), isExpected: hasAnnouncedExit };
   }
 
   /** Resolves when the log of a container is being read, since the deletion of its pod takes the log away. */
@@ -104,6 +109,7 @@ export class PodLogs {
       const line = this.#redact(text);
       if (tail.lines.push(line) > SEARCHED_LINES) tail.lines.shift();
       if (DUMP.test(line)) tail.dump = line;
+      tail.hasAnnouncedExit ||= this.#announcesExit(name, text);
       this.#write(name, line);
     });
     this.#streams.set(container, { command, tail, begun });

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { IN_REACH } from "./agent/protocol.ts";
 import { LastingKubectl, listed, type Where } from "./kubectl.ts";
 import type { StatefulSet } from "./stateful-set.ts";
 
@@ -32,6 +33,8 @@ export interface Pod {
   readonly isReady: boolean;
   readonly isDeleted: boolean;
   readonly finalizers: readonly string[];
+  /** True from when an agent can inject faults into it until that agent, or a later one, has healed them. */
+  readonly mayHaveFaults: boolean;
 }
 
 export interface Exit {
@@ -60,6 +63,7 @@ export interface PodObject {
     readonly name: string;
     readonly uid: string;
     readonly labels?: { readonly [name: string]: string };
+    readonly annotations?: { readonly [name: string]: string };
     readonly deletionTimestamp?: string;
     readonly finalizers?: readonly string[];
     readonly ownerReferences?: readonly { readonly uid: string }[];
@@ -212,6 +216,7 @@ export function podOf({ metadata, spec, status }: PodObject, container: string, 
     isReady: status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true,
     isDeleted: isOver || metadata.deletionTimestamp !== undefined,
     finalizers: isGone ? [] : (metadata.finalizers ?? []),
+    mayHaveFaults: metadata.annotations?.[IN_REACH] !== undefined,
   };
 }
 

@@ -19,7 +19,7 @@ import { PodClocks } from "./clocks.ts";
 import { Exits } from "./exits.ts";
 import { Fronts } from "./fronts.ts";
 import { Hindrances } from "./hindrances.ts";
-import { adviceOnLeftovers, removeAbandoned } from "./leftovers.ts";
+import { foreignFaults, removeAbandoned } from "./leftovers.ts";
 import { PodLifecycle } from "./lifecycle.ts";
 import { PodLogs } from "./logs.ts";
 import { Partitions } from "./partitions.ts";
@@ -40,6 +40,10 @@ export interface SessionOptions {
   /** The directory for the logs, if the run keeps any. */
   readonly remains: string | undefined;
   redact(text: string): string;
+  /** Whether a line of the node's log matches its `expectedExit`. */
+  announcesExit(node: NodeId, line: string): boolean;
+  /** Whether the node may exit now, whatever it has logged. */
+  mayExit(node: NodeId): boolean;
   /** Resolves when the node serves. */
   ready(node: NodeId): Promise<void>;
 }
@@ -79,6 +83,8 @@ export class KubernetesSession {
   /** While the nodes have to recover, no fault may touch them. */
   #isRecovering = false;
   #hasBegunRecovery = false;
+  /** Whether another run has started an agent during this run, which has none. */
+  #hasRival = false;
 
   constructor(options: SessionOptions) {
     const { set, mark, patienceMs } = options;
@@ -117,6 +123,13 @@ export class KubernetesSession {
     const [pods, agents] = [this.#pods, this.#agents];
     if (set.agent !== undefined) await removeAbandoned(set, set.agent);
     await pods.watch(set);
+    if (agents === undefined) {
+      const foreign = foreignFaults(set.pods.map((name) => pods.get(name)));
+      if (foreign !== undefined) throw new UsageError(`kubernetes: ${foreign}`);
+      pods.subscribe((pod) => {
+        if (pod.mayHaveFaults) this.#hasRival = true;
+      });
+    }
     const running = await Promise.all(set.pods.map((name) => this.#awaitPod(name)));
     if (agents !== undefined) {
       const started = await asTask("starting the agent", () =>
@@ -135,6 +148,7 @@ export class KubernetesSession {
       pods,
       (name) => remains && join(remains, `${this.#nodeOf(name)}.log`),
       redact,
+      (name, line) => this.#options.announcesExit(this.#nodeOf(name), line),
     );
     this.#logs = logs;
     this.#exits = new Exits({
@@ -143,6 +157,7 @@ export class KubernetesSession {
       isTakenDown: (uid) => this.#lifecycle.takenDown.has(uid),
       isStarting: (node) => this.#lifecycle.starting.has(node),
       hasFault: () => this.#hasFault(),
+      mayExit: (node) => this.#options.mayExit(node),
     });
     await Promise.all([this.#hindrances.watch(this.#options.patienceMs), this.#revisions.watch()]);
   }
@@ -212,6 +227,7 @@ export class KubernetesSession {
     const [lapse] = [
       ...[this.#agents?.failure ?? []].flat(),
       ...(this.#pods.failure === undefined ? [] : [`the pods could not be watched (${this.#pods.failure})`]),
+      ...(this.#hasRival ? ["another run began to inject faults into the pods"] : []),
       ...[...updated].map(
         (name) => `the StatefulSet was updated, and pod ${name} returned with another revision`,
       ),
@@ -286,7 +302,7 @@ export class KubernetesSession {
     const pod = await this.#pods.until(name, isUp, START_MS);
     if (pod !== undefined) return pod;
     throw new UsageError(
-      `kubernetes: pod ${name} ${whyDown(this.#pods.get(name))}, but all pods have to run at the start; see kubectl describe pod ${name} --namespace ${this.#options.set.namespace}${adviceOnLeftovers(this.#options.set)}`,
+      `kubernetes: pod ${name} ${whyDown(this.#pods.get(name))}, but all pods have to run at the start; see kubectl describe pod ${name} --namespace ${this.#options.set.namespace}`,
     );
   }
 

@@ -22,8 +22,6 @@ export interface StatefulSet extends Where {
   /** Those of all containers. */
   readonly declaredPorts: readonly number[];
   readonly agent: AgentSetting | undefined;
-  /** True if the settings name an agent, but this run has no fault that needs it. */
-  readonly hasIdleAgent?: boolean;
   /** True if the pods use the network of their machine, so that a rule for a pod would hit the machine. */
   readonly hasHostNetwork: boolean;
   /** The names of the containers that have a liveness probe. */

@@ -1,6 +1,7 @@
 /** What a run lacks in the cluster that the setting `kubernetes` names. It injects no fault, and leaves nothing behind. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Attached } from "../../../cluster/attached/attachment.ts";
+import { foreignFaults } from "../../../cluster/attached/kubernetes/leftovers.ts";
 import { type Pod, podsOf, whyDown } from "../../../cluster/attached/kubernetes/pods.ts";
 import { PortForwards } from "../../../cluster/attached/kubernetes/port-forwards.ts";
 import {
@@ -57,9 +58,11 @@ export async function examineKubernetes(system: SystemDefinition, project: Proje
     "has" in own ? portOf(set, running) : {},
     agent && examineAgent(set, agent, running, user, attached.patienceMs),
   ]);
+  const foreign = foreignFaults(listed ?? []);
   const features: Points = {
     StatefulSet: { has: describeSet(set).replace(/^StatefulSet /, "") },
     pods: listed === undefined ? { unknown: "they cannot be listed" } : podsIn(set, listed),
+    ...(foreign !== undefined && { "pods without faults": { lacks: foreign } }),
     ...port,
     ...(set.risks.length > 0 && {
       "safe deletion of pods": { lacks: set.risks.join(" "), isOptional: true },

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Attached, attach } from "../../../cluster/attached/attachment.ts";
 import type { Attachment } from "../../../cluster/attached/definition.ts";
+import { foreignFaults } from "../../../cluster/attached/kubernetes/leftovers.ts";
 import { whyDown } from "../../../cluster/attached/kubernetes/pods.ts";
 import { reaching } from "../../../cluster/attached/kubernetes/reach.ts";
 import { findStatefulSet } from "../../../cluster/attached/kubernetes/stateful-set.ts";
@@ -71,6 +72,8 @@ export async function withAttachedOptions<Result>(
   const set = attached.kubernetes;
   if (set === undefined) return work(options);
   return reaching(set, (fronts, pods, failureOf) => {
+    const foreign = foreignFaults(set.pods.map((name) => pods.get(name)));
+    if (foreign !== undefined) throw new UsageError(`kubernetes: ${foreign}`);
     const forwarded = (name: string, front: Address): ForwardedPod => ({
       front,
       machine: pods.get(name)?.machine,

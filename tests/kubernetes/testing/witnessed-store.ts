@@ -56,6 +56,8 @@ interface RunOptions {
   /** Runs with the same name share their temporary directory. */
   readonly machine?: string;
   readonly flags?: readonly string[];
+  /** Another command than `run`. */
+  readonly command?: string;
 }
 
 /** The store's container comes second, and has a preStop hook that calls the collector. */
@@ -164,13 +166,20 @@ export class WitnessedStore {
   }
 
   /** Starts `faultline run`, in a process group of its own. */
-  start(plan: object, { attach, user = "tester", machine = "own", flags = ["--yes"] }: RunOptions = {}) {
+  start(plan: object, options: RunOptions = {}) {
+    const {
+      attach,
+      user = "tester",
+      machine = "own",
+      flags = ["--yes"],
+      command = "run --plan plan.yaml",
+    } = options;
     const [cwd, TMPDIR] = [fs.mkdtempSync(join(this.#folder, "run-")), join(this.#folder, machine)];
     const usual = { system: "etcd", workload: "set", rate: 10, concurrency: 3, seed: 1 };
     fs.mkdirSync(TMPDIR, { recursive: true });
     fs.writeFileSync(join(cwd, "plan.yaml"), stringify({ ...usual, ...plan }));
     fs.writeFileSync(join(cwd, "attach.yaml"), stringify({ kubernetes: SETTING, ...attach }));
-    const words = ["run", "--plan", "plan.yaml", "--attach", "attach.yaml", ...flags];
+    const words = [...command.split(" "), "--attach", "attach.yaml", ...flags];
     const child = this.#cluster.spawn(["setsid", process.execPath, program("src/cli/main"), ...words], {
       cwd,
       env: { TMPDIR, KUBECONFIG: join(this.#folder, user) },

@@ -1,16 +1,19 @@
 /**
  * Holds pods down. A deleted pod stays as long as it has a finalizer, and its StatefulSet makes no replacement meanwhile.
- * The agent calls the API itself, so that it can remove the finalizer when the tester is gone.
+ * It also annotates the pods that may have faults. The agent calls the API itself, so that it can undo both when the tester
+ * is gone.
  */
 import fs from "node:fs";
 import https from "node:https";
 import { text } from "node:stream/consumers";
 import { unlessThrown } from "../../../../core/attempt.ts";
-import { type PodId, withoutFinalizer } from "./protocol.ts";
+import { IN_REACH, type PodId, withoutFinalizer } from "./protocol.ts";
 
 const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TIMEOUT_MS = 5_000;
 const NOT_FOUND = 404;
+/** The replies to a patch that names the `uid` of a pod that no longer exists. */
+const GONE = [NOT_FOUND, 409, 422];
 
 export class Holds {
   /** The names of the pods that may have the finalizer. */
@@ -41,11 +44,24 @@ export class Holds {
 
   async release(name: string): Promise<void> {
     if (!this.held.has(name)) return;
-    await this.#request("PATCH", name, withoutFinalizer(this.#finalizer), NOT_FOUND);
+    await this.#request("PATCH", name, withoutFinalizer(this.#finalizer), [NOT_FOUND]);
     this.held.delete(name);
   }
 
-  #request(method: "PATCH" | "DELETE", pod: string, body: object, tolerated?: number): Promise<void> {
+  annotate({ name, uid }: PodId): Promise<void> {
+    return this.#request("PATCH", name, { metadata: { uid, annotations: { [IN_REACH]: "true" } } });
+  }
+
+  removeAnnotation({ name, uid }: PodId): Promise<void> {
+    return this.#request("PATCH", name, { metadata: { uid, annotations: { [IN_REACH]: null } } }, GONE);
+  }
+
+  #request(
+    method: "PATCH" | "DELETE",
+    pod: string,
+    body: object,
+    tolerated: readonly number[] = [],
+  ): Promise<void> {
     const json = JSON.stringify(body);
     return new Promise((resolve, reject) => {
       const request = https.request({
@@ -65,7 +81,7 @@ export class Holds {
       request.on("error", reject).on("response", async (response) => {
         const { statusCode = 0 } = response;
         const reply = await text(response).catch(() => "");
-        if (statusCode < 300 || statusCode === tolerated) resolve();
+        if (statusCode < 300 || tolerated.includes(statusCode)) resolve();
         else
           reject(new Error(unlessThrown(() => JSON.parse(reply).message) ?? `the API replied ${statusCode}`));
       });

@@ -67,7 +67,10 @@ class Agent implements AgentCalls {
   readonly #clocks = new ProcessClocks(new RealRuntime(0), (name) => this.#processesOf(name), {
     isRunning: (name) => this.#processesOf(name).length > 0,
   });
+  /** The latest pod of each name that may have the annotation, and the request that adds it. */
+  readonly #annotated = new Map<string, PodId & { readonly request: Promise<unknown> }>();
   #holds: Holds | undefined;
+  #isClosed = false;
 
   async open(namespace: string, finalizer: string, pods: readonly RunningPod[]): Promise<boolean> {
     const holds = new Holds(namespace, finalizer);
@@ -82,12 +85,20 @@ class Agent implements AgentCalls {
       for (const pid of hasClocks ? pids : []) ProcessClock.restore(pid);
       await this.#filters.clear(pod.uid);
       await holds.check(pod);
+      this.#annotated.set(pod.name, { ...pod, request: Promise.resolve() });
+      await holds.annotate(pod);
     }
     return hasClocks;
   }
 
   follow({ name, uid }: PodId): void {
     this.#uids.set(name, uid);
+    if (this.#isClosed || this.#annotated.get(name)?.uid === uid) return;
+    // The faults that pass on to a replacement cannot wait for the API.
+    const request = insist("", async () => {
+      if (!this.#isClosed && this.#uids.get(name) === uid) await this.#holds?.annotate({ name, uid });
+    });
+    this.#annotated.set(name, { name, uid, request });
   }
 
   async takeDown(pod: PodId, container: string | null): Promise<Json> {
@@ -129,6 +140,7 @@ class Agent implements AgentCalls {
   }
 
   async close(): Promise<readonly string[]> {
+    this.#isClosed = true;
     const heals = [
       ...[...this.#uids.keys()].map(
         (name) => [`the clock of ${name}`, () => this.#clocks.reset(name)] as const,
@@ -139,7 +151,13 @@ class Agent implements AgentCalls {
         (name) => [`the finalizer of ${name}`, () => this.release(name)] as const,
       ),
     ];
-    return (await Promise.all(heals.map(([what, heal]) => insist(what, heal)))).flat();
+    const left = (await Promise.all(heals.map(([what, heal]) => insist(what, heal)))).flat();
+    if (left.length > 0) return left;
+    const removals = [...this.#annotated.values()].map(async (pod) => {
+      await pod.request;
+      return insist(`the annotation of ${pod.name}`, async () => this.#holds?.removeAnnotation(pod));
+    });
+    return (await Promise.all(removals)).flat();
   }
 
   #processesOf(name: string): number[] {

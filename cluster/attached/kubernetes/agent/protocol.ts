@@ -1,6 +1,9 @@
 /** What the tester and the agent agree on. */
 import type { Json, Nanos } from "../../../../core/history/op.ts";
 
+/** The annotation of a pod in which an agent may have faults in force. It outlasts an agent that is killed. */
+export const IN_REACH = "faultline.test/may-have-faults";
+
 /** One life of a pod. The agent touches only processes whose cgroup has its `uid`. */
 export interface PodId {
   readonly name: string;
@@ -30,8 +33,8 @@ export type ClockMethod = "jump" | "drift" | "reset" | "offset";
 
 export interface AgentCalls {
   /**
-   * Checks that the agent can act on these pods, and heals what a killed agent has left in them. Returns whether it can
-   * move clocks.
+   * Checks that the agent can act on these pods, heals what a killed agent has left in them, and annotates them. Returns
+   * whether it can move clocks.
    */
   open(namespace: string, finalizer: string, pods: readonly RunningPod[]): Promise<boolean>;
   /** The pod of this name has been replaced. */
@@ -44,7 +47,7 @@ export interface AgentCalls {
   /** Replaces the pod's rules, or sets them as soon as it has a network. Returns the counts of the rules before. */
   filter(pod: PodId, rules: readonly Rule[]): Promise<Drops>;
   clock(method: ClockMethod, pod: PodId, value: Nanos): Promise<Json>;
-  /** Heals everything for good. Returns what it could not heal. */
+  /** Heals everything for good, and then removes its annotations. Returns what it could not heal. */
   close(): Promise<readonly string[]>;
 }
 
