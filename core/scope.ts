@@ -89,7 +89,7 @@ export function requiredIn({ notCompared = [], notTried = [] }: Omissions = {}):
 /** A required omission as the reason for a verdict, with its remedy and without a full stop. */
 export function reasonAgainstPass({ what, why, remark, detail, remedy }: Omission): string {
   const reason = remark ?? detail ?? `${what} was left out, since ${why}`;
-  return remedy === undefined ? reason : `${reason}. ${remedy.replace(/\.$/, "")}`;
+  return remedy === undefined ? reason : `${reason.replace(/\.$/, "")}. ${remedy.replace(/\.$/, "")}`;
 }
 
 /**

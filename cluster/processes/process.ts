@@ -6,7 +6,7 @@ import type { Json } from "../../core/history/op.ts";
 import { SDK_FILE, sdkEnvironment } from "../../core/result/assertions/antithesis.ts";
 import { countServerCpu } from "../cpu-time.ts";
 import { cpuSeconds, signal, statusOf } from "../proc.ts";
-import { AssertionFile } from "../real/assertion-file.ts";
+import { AssertionFile, SEAL } from "../real/assertion-file.ts";
 import { SANDBOXED } from "../real/clock/preload.ts";
 import { withPreload } from "../real/clock/preloaded.ts";
 import { directoryOf } from "../real/host/mark.ts";
@@ -166,7 +166,15 @@ export class ProcessMember implements Member {
     const launch = { ...given, env: { ...env, ...hookVariables(env, !SANDBOXED.test(words.join(" "))) } };
     this.#user ??= userOf(launch.user);
     fs.mkdirSync(output, { recursive: true, mode: 0o700 });
-    if (this.#user !== undefined) fs.chownSync(output, this.#user.uid, this.#user.gid);
+    const file = join(output, SDK_FILE);
+    // The file of the last life is still there if that life was ending when this start began.
+    if (fs.existsSync(file)) this.#assertions.afterStep().catch(() => {});
+    else {
+      fs.writeFileSync(file, SEAL, { flag: "wx" });
+      this.#assertions.sealed();
+    }
+    if (this.#user !== undefined)
+      for (const path of [output, file]) fs.lchownSync(path, this.#user.uid, this.#user.gid);
     if (launch.mayChangeProject)
       this.#options.remark(
         "Nodes whose program has `createDirectory: false` work in the project itself, so a write by a relative path changes the project's real files; --place docker prevents that.",
@@ -206,6 +214,7 @@ export class ProcessMember implements Member {
     if (!this.#unfinished) return;
     for (const [i, command] of [...launch.init.entries()].slice(isRestored ? launch.prepared : 0)) {
       const how = await this.#run(life, [command])[0]?.exit;
+      await this.#assertions.afterStep();
       if (how !== 0)
         throw new Error(`init ${command[0]}: ${typeof how === "number" ? `exit code ${how}` : how}`);
       if (i + 1 === launch.prepared) await keepPrepared(directory, given);

@@ -13,7 +13,6 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omission, remarksIn } from "../../core/scope.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { isDiskFull, tolerateFullDisk } from "../full-disk.ts";
-import { erasureOn } from "./assertion-file.ts";
 import { RealCluster } from "./cluster.ts";
 import { noteStarvation } from "./host/starvation.ts";
 import { usageOf } from "./host/usage.ts";
@@ -156,7 +155,7 @@ class RealStage<Api> implements Stage<Api> {
     return [
       ...this.#unreachedData,
       ...(machines.omissions?.() ?? []),
-      ...[...this.#nodes.erasedAssertions].map(erasureOn),
+      ...this.#nodes.unreadAssertions.values(),
       ...(wasRelayOverloaded ? [NARROWER_LINK] : []),
       ...[...roundedCpuLimits].map((text) => altered("the CPU limit as it was set", text)),
       ...(machines.remarks?.() ?? []).map((text) => altered("the project's files as they are", text)),

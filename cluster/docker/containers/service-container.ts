@@ -8,7 +8,7 @@ import type Docker from "dockerode";
 import { SDK_FILE, sdkEnvironment } from "../../../core/result/assertions/antithesis.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { noteSetting } from "../../../core/secrets/secrets.ts";
-import { AssertionFile } from "../../real/assertion-file.ts";
+import { AssertionFile, SEAL } from "../../real/assertion-file.ts";
 import { withPreload } from "../../real/clock/preloaded.ts";
 import type { Launch } from "../../services/launch.ts";
 import { CLOCK_MOUNT } from "../clock/protocol.ts";
@@ -46,6 +46,7 @@ export interface Parts {
 
 /** Where a program writes its assertions: outside the volumes, so that no disk fault reaches them. */
 const OUTPUT = "/.faultline-assertions";
+const FILE = `${OUTPUT}/${SDK_FILE}`;
 /** The least pause between two reads of them. */
 const FOLLOW_MS = 250;
 
@@ -60,7 +61,7 @@ export class ServiceContainer {
   #initialised = false;
   #owner: Owner = ROOT;
   readonly #assertions = new AssertionFile(
-    async () => (this.#made && (await readText(this.#made.container, `${OUTPUT}/${SDK_FILE}`))) ?? "",
+    async () => (this.#made && (await readText(this.#made.container, FILE))) ?? "",
   );
 
   constructor(parts: Parts) {
@@ -69,6 +70,11 @@ export class ServiceContainer {
 
   get parts(): Parts {
     return this.#parts;
+  }
+
+  /** The name of the container. */
+  get name(): string {
+    return `${nameOf(this.parts.mark)}-${this.parts.service.name}`;
   }
 
   /** The next container is another version of the service, on the same volumes. The present one must have ended. */
@@ -84,18 +90,16 @@ export class ServiceContainer {
     // A node that joins the cluster as a new member is started with other words.
     if (this.#made?.options !== JSON.stringify(options)) {
       await this.#discard();
-      const container = await this.#create({
-        ...options,
-        name: `${nameOf(this.parts.mark)}-${this.parts.service.name}`,
-      });
+      const container = await this.#create({ ...options, name: this.name });
       this.#made = { container, options: JSON.stringify(options) };
+      this.#assertions.sealed();
     }
     const { container } = this.#made;
     if (this.#initialised) return container;
     await put(container, filesOf(launch, this.parts.directory), this.#owner);
     for (const command of launch.init) {
       const step = await this.#create({ ...options, Entrypoint: command.slice(0, 1), Cmd: command.slice(1) });
-      if (await run(step).finally(() => step.remove({ force: true, v: true }))) continue;
+      if (await this.#runStep(step, run)) continue;
       await this.wipe();
       return undefined;
     }
@@ -161,6 +165,19 @@ export class ServiceContainer {
     return this.#assertions.take();
   }
 
+  /** A step has a container of its own, and so a file of assertions of its own. */
+  async #runStep(step: Docker.Container, run: RunStep): Promise<boolean> {
+    const file = new AssertionFile(async () => (await readText(step, FILE)) ?? "");
+    file.sealed();
+    try {
+      const hasSucceeded = await run(step);
+      await this.#assertions.afterStep(await file.take());
+      return hasSucceeded;
+    } finally {
+      await step.remove({ force: true, v: true });
+    }
+  }
+
   async #discard(): Promise<void> {
     await this.#assertions.close();
     if (this.#made !== undefined) await unlessMissing(removeContainer(this.#made.container));
@@ -188,6 +205,7 @@ export class ServiceContainer {
       [
         ...roots,
         { path: OUTPUT, mode: 0o777 },
+        { path: FILE, mode: 0o666, content: Buffer.from(SEAL) },
         ...(project?.outside() ?? copies.flatMap(([path, source]) => entriesOf(source, path))),
         ...((fresh && project?.inside()) || []),
         ...(service.files ?? []),

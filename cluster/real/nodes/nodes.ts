@@ -11,6 +11,7 @@ import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
 import type { NodeEnd } from "../../../core/result.ts";
 import { AssertionLog } from "../../../core/runtime/assertions.ts";
 import { wait } from "../../../core/runtime/wait.ts";
+import type { Omission } from "../../../core/scope.ts";
 import { optionsOf } from "../../../core/system.ts";
 import { withDescendants } from "../../proc.ts";
 import type { Trace } from "../../services/admin/events.ts";
@@ -26,7 +27,7 @@ import type { NodeContext, Peer, RealSystem } from "../../services/program.ts";
 import { type Service, serviceAt, servicesOf } from "../../services/services.ts";
 import { isRestarted, RESTART_DELAY } from "../../services/supervisor.ts";
 import { planOfNode } from "../../services/versions.ts";
-import { ERASURE } from "../assertion-file.ts";
+import { unreadIn } from "../assertion-file.ts";
 import { ProcessClocks } from "../clock/clocks.ts";
 import { lacksClocks } from "../clock/trial.ts";
 import type { Machines, Member, NodeClocks } from "../machines.ts";
@@ -81,8 +82,8 @@ export class Nodes implements ManagedNodes {
   /** The first start that a machine has refused without a fault to explain it, as a sentence. */
   refusal: string | undefined;
   readonly assertions = new AssertionLog();
-  /** The nodes on which one process has erased the assertions of another. */
-  readonly erasedAssertions = new Set<NodeId>();
+  /** The assertions that may have been erased before they were read, by `what`. */
+  readonly unreadAssertions = new Map<string, Omission>();
   /** Nodes that no fault may touch: those that have to recover. */
   readonly core = new Set<NodeId>();
   /** Whether the packet relay could not keep up with a limit of the bandwidth. */
@@ -224,7 +225,7 @@ export class Nodes implements ManagedNodes {
 
   async collectAssertions(node: NodeId): Promise<void> {
     const text = (await this.get(node).member.assertions?.()) ?? "";
-    if (text.includes(ERASURE)) this.erasedAssertions.add(node);
+    for (const omission of unreadIn(text, node)) this.unreadAssertions.set(omission.what, omission);
     readAssertions(this.assertions, node, undefined, text);
   }
 
