@@ -41,7 +41,11 @@ function write(name: string, text: string): string {
 }
 
 /** Runs the starter with a clock fault and a kill, and lets `meddle` act on a container once the clock has jumped. */
-async function meddled(suffix: string, meddle: (container: Docker.Container) => Promise<unknown>) {
+async function meddled(
+  suffix: string,
+  meddle: (container: Docker.Container) => Promise<unknown>,
+  system = example("starter-docker/system.ts"),
+) {
   const cwd = fs.mkdtempSync(join(home, "meddled-"));
   const plan = write(
     "meddled.yaml",
@@ -49,15 +53,7 @@ async function meddled(suffix: string, meddle: (container: Docker.Container) => 
       { at: 0.1s, fault: clock, duration: 9s, value: { target: n1, kind: jump-forward, byMs: 1000 } },
       { at: 8s, fault: kill, target: n1, duration: 1s } ] }`,
   );
-  const words = [
-    "run",
-    "--system",
-    example("starter-docker/system.ts"),
-    "--plan",
-    plan,
-    "--shrink-budget",
-    "0",
-  ];
+  const words = ["run", "--system", system, "--plan", plan, "--shrink-budget", "0"];
   const child = spawn(process.execPath, [...MAIN, ...words], { cwd, stdio: ["ignore", "pipe", "inherit"] });
   onTestFinished(() => void child.kill());
   const ended = Promise.all([once(child, "exit"), text(child.stdout)]);
@@ -129,6 +125,37 @@ describe.skipIf(missing !== undefined)("in containers", () => {
       ]);
     },
   );
+
+  it.each([".switch", ".clocks"])("the pause of the helper %s is no verdict on a node", async (suffix) => {
+    const { status, output } = await meddled(suffix, (container) => container.pause());
+    expect([status, output]).toEqual([
+      2,
+      expect.stringMatching(`UNKNOWN.*container \\S+\\${suffix} was lost or paused`),
+    ]);
+  });
+
+  it.each([
+    ["is paused", (helper) => helper.pause(), /container \S+-proxy was lost or paused/],
+    ["is stopped", (helper) => helper.stop(), /container \S+-proxy was lost or paused/],
+    [
+      "fails",
+      async (helper) =>
+        (await helper.exec({ Cmd: ["sh", "-c", "echo > /tmp/fail"] })).start({ Detach: true }),
+      /helper proxy ended \(exit code 3\)/,
+    ],
+  ])("a helper of a compose file that %s is named", async (_, meddle, reason) => {
+    const code =
+      "process.on('SIGTERM', () => process.exit()); setInterval(() => fs.existsSync('/tmp/fail') && process.exit(3), 100)";
+    const volumes = [`${example("starter-docker/server.mjs")}:/server.mjs`];
+    const services = {
+      db: { image: local?.name, command: "node /server.mjs /data 8470", volumes },
+      proxy: { image: local?.name, command: ["node", "-e", code] },
+    };
+    const file = write("proxied.yaml", JSON.stringify({ services }));
+    const fields = `image: undefined, program: undefined, compose: { file: "${file}", nodes: ["db"] }`;
+    const { status, output } = await meddled("-proxy", meddle, variant("proxied", fields));
+    expect([status, output]).toEqual([2, expect.stringMatching(reason)]);
+  });
 
   it("a node that exits with 0 without a fault is named", async () => {
     const { status, output } = await meddled("-n1", (container) => container.stop());

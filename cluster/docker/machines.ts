@@ -28,6 +28,7 @@ import { ServiceContainer } from "./containers/service-container.ts";
 import { Startup } from "./containers/startup.ts";
 import { type Mount, mountsOf, volumesOf } from "./containers/volumes.ts";
 import { connect } from "./daemon/engine.ts";
+import { HelperWatch } from "./daemon/helper-watch.ts";
 import { nameOf } from "./daemon/labels.ts";
 import { removeAbandoned, removeRun } from "./daemon/removal.ts";
 import type { Daemon } from "./daemon/survey.ts";
@@ -58,7 +59,7 @@ export class DockerMachines implements Machines {
   outage?: FirewallLinks;
   clocks?: ContainerClocks;
   disks: ServedDisks | undefined;
-  /** Resolves to a sentence when the first of Faultline's own containers is lost. */
+  /** Resolves to a sentence when the first container that is no node is lost. */
   readonly lost: Promise<string>;
   /** That sentence, once there is one. */
   loss: string | undefined;
@@ -66,7 +67,15 @@ export class DockerMachines implements Machines {
   readonly #order: Order;
   readonly #containers = new Map<string, ServiceContainer>();
   readonly #members = new Map<NodeId, ContainerMember>();
-  readonly #startup = new Startup(() => this.#endBoot?.());
+  readonly #startup = new Startup((what) => {
+    if (this.#booting) this.#endBoot?.();
+    else
+      this.#end(
+        `the helper ${what}; see its log, and give it a \`restart\` policy or leave it out of compose.helpers`,
+      );
+  });
+  /** Watches the helpers of a Compose file. */
+  readonly #watch = new HelperWatch();
   #images = new Map<Service, Inspected>();
   /** What the `versionCommand` of a service's image has printed. */
   #versions = new Map<Service, string>();
@@ -124,7 +133,11 @@ export class DockerMachines implements Machines {
         this.#container(docker, service, this.#images.get(service) as Inspected),
       );
     fs.mkdirSync(logs, { recursive: true });
-    for (const { name } of layout.helpers) this.#startup.addHelper(this.#get(name), logs);
+    void this.#watch.lost.then((name) => this.#lose(name, "the"));
+    for (const { name } of layout.helpers) {
+      this.#watch.guard(docker, this.#get(name).name);
+      this.#startup.addHelper(this.#get(name), logs);
+    }
   }
 
   /** Why the boot has failed, if a helper is the cause. */
@@ -132,7 +145,7 @@ export class DockerMachines implements Machines {
     return this.#startup.failure;
   }
 
-  /** From now on, the end of a helper does not end the run. */
+  /** From now on, the failure of a helper is a loss, and no mistake in the set-up. */
   booted(): void {
     this.#booting = false;
   }
@@ -234,6 +247,7 @@ export class DockerMachines implements Machines {
     const [lease, isHealed] = [this.#lease, this.links?.close() === true];
     this.#lease = undefined;
     this.clocks?.close();
+    this.#watch.close();
     for (const node of this.#members.keys()) this.#get(node).stopFollowingAssertions();
     await this.#startup.close();
     await (lease?.release(isHealed && !this.#booting, () => this.#remove()) ?? this.#remove());
@@ -262,8 +276,14 @@ export class DockerMachines implements Machines {
       throw new UsageError(`backend docker cannot move the clocks of ${system.name}: ${why}`);
   }
 
-  #lose(container: string): void {
-    this.loss ??= `Faultline's helper container ${container} was lost; let nothing stop or remove it, and run the test again`;
+  #lose(container: string, whose = "Faultline's"): void {
+    this.#end(
+      `${whose} helper container ${container} was lost or paused; let nothing stop, pause or remove it, and run the test again`,
+    );
+  }
+
+  #end(loss: string): void {
+    this.loss ??= loss;
     this.#announce(this.loss);
   }
 

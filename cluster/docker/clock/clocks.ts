@@ -63,7 +63,7 @@ export class ContainerClocks implements NodeClocks {
     this.#channel = new Channel(this.#streams, this.#streams);
     this.#channel.patience = PATIENCE;
     // The program shares the processes of the daemon's machine, so its streams may outlast its container.
-    this.#watch.container(name, container);
+    this.#watch.container(docker, name, container);
     void this.#channel.lost.then(() => this.#watch.lose(name));
     void this.lost.then(() => this.#channel.close(`the helper container ${name} was lost`));
     return (await this.#channel.call("open", volumes, whyBlind)) ?? undefined;

@@ -26,11 +26,11 @@ export class Startup {
   readonly waiting = new Map<string, string>();
   readonly #services = new Map<string, Tracked>();
   readonly #helpers: ContainerMember[] = [];
-  readonly #failed: () => void;
+  readonly #failed: (what: string) => void;
   #closed = false;
 
-  /** `failed` is called when there is a `failure`. */
-  constructor(failed: () => void) {
+  /** `failed` is called when there is a `failure`, with a clause that names the helper and says what it did. */
+  constructor(failed: (what: string) => void) {
     this.#failed = failed;
   }
 
@@ -44,16 +44,14 @@ export class Startup {
     const log = join(logs, `${name}.log`);
     const start = (): void => {
       this.start(name, () => member.start(NO_PROGRAM)).catch((error: Error) =>
-        this.#fail(`service ${name}: ${error.message}`),
+        this.#fail(`service ${name}: ${error.message}`, `${name} could not be started`),
       );
     };
     const ended = (how: number | string): void => {
+      const end = how === "SIGKILL" ? how : `exit code ${how}`;
       if (how === 0) this.#get(name).completed = true;
       else if (restarts) setTimeout(start, RESTART_MS).unref();
-      else
-        this.#fail(
-          `service ${name} ended at boot (${how === "SIGKILL" ? how : `exit code ${how}`})\n${tailOf(log)}`,
-        );
+      else this.#fail(`service ${name} ended at boot (${end})\n${tailOf(log)}`, `${name} ended (${end})`);
     };
     const member = new ContainerMember(container, { log, ended });
     this.#helpers.push(member);
@@ -109,10 +107,10 @@ export class Startup {
     return this.#services.get(name) as Tracked;
   }
 
-  #fail(message: string): void {
+  #fail(message: string, what: string): void {
     if (this.#closed || this.failure !== undefined) return;
     this.failure = new UsageError(message);
-    this.#failed();
+    this.#failed(what);
   }
 }
 

@@ -1,13 +1,19 @@
-/** Notices when one of Faultline's own containers ends, or a program of Faultline in it. */
+/** Notices when a container that no fault hits is ended or paused, or when a program of Faultline ends in it. */
+import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import type Docker from "dockerode";
+import { unlessThrown } from "../../../core/attempt.ts";
 import { statusOf } from "./engine.ts";
+
+/** The events of the daemon with which somebody else interrupts a container. */
+const MEDDLING = ["pause", "kill", "stop"];
 
 export class HelperWatch {
   /** Resolves to the name of the first container that is lost before `close`. */
   readonly lost: Promise<string>;
   hasLost = false;
   readonly #closed = new AbortController();
+  readonly #guarded = new Set<string>();
   #announce = (_name: string): void => {};
 
   constructor() {
@@ -16,8 +22,16 @@ export class HelperWatch {
     });
   }
 
-  /** The container must have been started. */
-  container(name: string, container: Docker.Container): void {
+  /** The container of this name may end by itself, and need not exist yet. It is lost if anybody stops or pauses it. */
+  guard(docker: Docker, name: string): void {
+    // If the daemon is gone, the run learns of that from its next request.
+    if (this.#guarded.size === 0) this.#followEvents(docker).catch(() => {});
+    this.#guarded.add(name);
+  }
+
+  /** The container must have been started, and is also lost if it ends by itself. */
+  container(docker: Docker, name: string, container: Docker.Container): void {
+    this.guard(docker, name);
     // A signal of its own, since Node warns of many listeners on one.
     container.wait({ abortSignal: AbortSignal.any([this.#closed.signal]) }).then(
       () => this.lose(name),
@@ -38,5 +52,22 @@ export class HelperWatch {
 
   close(): void {
     this.#closed.abort();
+  }
+
+  async #followEvents(docker: Docker): Promise<void> {
+    const abortSignal = AbortSignal.any([this.#closed.signal]);
+    const input = await docker.getEvents({ filters: { type: ["container"], event: MEDDLING }, abortSignal });
+    for await (const line of createInterface({ input: input.on("error", () => {}) })) {
+      const { Action, Actor } = unlessThrown(() => JSON.parse(line), {});
+      const name = Actor?.Attributes?.name;
+      if (!this.#guarded.has(name)) continue;
+      this.lose(name);
+      // A request to a paused container would wait forever, whereas one to an ended container fails.
+      if (Action === "pause")
+        await docker
+          .getContainer(Actor.ID)
+          .kill()
+          .catch(() => {});
+    }
   }
 }

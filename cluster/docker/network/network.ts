@@ -313,7 +313,7 @@ export class RunNetwork implements Switch {
       NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: this.#at(number) } } } },
     });
     const shell = new Shell(this.#own(await startWithInput(this.#docker, container)));
-    this.#watch.container(name, container);
+    this.#watch.container(this.#docker, name, container);
     return { name, container, shell };
   }
 
