@@ -4,7 +4,7 @@
  *
  *   npm run bench -- error-rates [EXPERIMENTS [DECIDER]]
  */
-import { DECIDERS, KINDS, QUESTIONS, shareOf } from "../src/against/testing/error-rates.ts";
+import { DECIDERS, KINDS, questionsFor, shareOf } from "../src/against/testing/error-rates.ts";
 
 const [times = "1000", only] = process.argv.slice(2);
 const line = (first: string, cells: readonly string[]): string =>
@@ -12,7 +12,7 @@ const line = (first: string, cells: readonly string[]): string =>
 
 for (const [name, decide] of Object.entries(DECIDERS).filter(([name]) => name === (only ?? name))) {
   console.log(line(name, Object.keys(KINDS)));
-  for (const [title, question] of Object.entries(QUESTIONS)) {
+  for (const [title, question] of questionsFor(name)) {
     const [least, most] = question.required;
     const cells: string[] = [];
     for (const kind of Object.values(KINDS)) {

@@ -252,7 +252,7 @@ function meanIn(metric: ComparedMetric, pairs: readonly Paired[], side: "a" | "b
   if (pairs.length === 0) return "";
   const values = pairs.map((pair) => pair[side]);
   if (!isGeometric(metric)) return possible(metric.name, interval(values));
-  const { value, low, high } = interval(values.map(logOf));
+  const { value, low, high } = interval(values.map(logOf), true);
   return { value: Math.exp(value), low: Math.exp(low), high: Math.exp(high) };
 }
 

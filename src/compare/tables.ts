@@ -5,6 +5,7 @@ import { capital } from "../../reports/html/format.ts";
 import type { Row, Table } from "../../reports/study/table.ts";
 import { numeric, type Span, span, type Text } from "../campaign/output/summary.ts";
 import { hasWidth } from "../metrics/statistics/paired.ts";
+import { provisoFor } from "../metrics/statistics/rare.ts";
 import { findMetric } from "../metrics/table.ts";
 import { fixed, headingOf, rounded } from "../metrics/words.ts";
 import {
@@ -128,7 +129,7 @@ function barOf(row: Titled): Row["bar"] {
     ratio: { low, high },
     confidence,
   } = row.change;
-  const label = `Change: ${percentOf(low)} to ${percentOf(high)} (${Math.floor(1_000 * confidence) / 10}% confidence interval)`;
+  const label = `Change: ${percentOf(low)} to ${percentOf(high)} (${Math.floor(1_000 * confidence) / 10}% confidence interval${provisoFor(row.seeds ?? 0)})`;
   return { value: shownRatio(row) - 1, low: low - 1, high: high - 1, label };
 }
 
@@ -139,7 +140,7 @@ export function intervalsOf(row: Titled, sides: Sides): string[] {
     if (lowerBoundOf(row, side))
       return `${columnOf(sides[side])}: requests timed out, so their true latency is unknown`;
     return typeof value === "object" && hasWidth(value)
-      ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${fixed(value.high, wordsOf(row).unit)} (95% confidence interval)`
+      ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${fixed(value.high, wordsOf(row).unit)} (95% confidence interval${provisoFor(row.seeds ?? 0)})`
       : [];
   });
   return [barOf(row)?.label ?? [], ofSides].flat();

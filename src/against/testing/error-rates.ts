@@ -44,6 +44,8 @@ interface Question {
   /** The answers on B that are counted, and the range in which their share has to be. */
   readonly counted: readonly Answer[];
   readonly required: readonly [least: number, most: number];
+  /** Set if a study may leave it undecided, since a study has to show that neither side is worse. */
+  readonly sparesStudies?: boolean;
 }
 
 /** A steady rival is the hardest, since it does not hide the skewed side's lucky seeds behind its own spread. */
@@ -60,12 +62,18 @@ export const QUESTIONS = {
     counted: ["not worse", "better"],
     required: [0, 0.05],
   },
-  // The interval by which a limit has held is not widened for added seeds.
   "just over it, not worse": {
     truth: (kind, random) => [steady(random), (1.001 + LIMIT / 100) * kind(random)],
     limit: LIMIT,
     counted: ["not worse", "better"],
-    required: [0, 0.2],
+    required: [0, 0.05],
+  },
+  "equal means, not worse": {
+    truth: (kind, random) => [kind(random), kind(random)],
+    limit: 4 * LIMIT,
+    counted: ["not worse", "better"],
+    required: [0.95, 1],
+    sparesStudies: true,
   },
   "30% slower, found": {
     truth(kind, random) {
@@ -118,6 +126,12 @@ export const DECIDERS = {
     return compared.worse ? "worse" : isUnknown(compared) ? "undecided" : "not worse";
   },
 } satisfies { readonly [name: string]: Decider };
+
+export function questionsFor(decider: string): [title: string, question: Question][] {
+  return Object.entries<Question>(QUESTIONS).filter(
+    ([, { sparesStudies }]) => !(sparesStudies && decider.startsWith("study")),
+  );
+}
 
 /** The share of `times` independent experiments that give a counted answer. */
 export async function shareOf(

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
 import { oneIn } from "../../../core/testing/thorough.ts";
 import { interval, paretoFront, rateOfNothing } from "./paired.ts";
+import { SEEDS_FOR_RARE_EVENTS } from "./rare.ts";
 
 const normal = (random: Random): number =>
   Math.sqrt(random.exponential(2)) * Math.cos(2 * Math.PI * random.next());
@@ -50,10 +51,26 @@ describe("an interval", () => {
     }
   });
 
+  // Of 1,000 studies of a method that covers in 96.5%, fewer than 94.5% are covered once in a thousand times.
+  it.each([
+    ["log-normal", 6, (random: Random) => Math.exp(normal(random) - 0.5)],
+    [
+      "rarely slow",
+      SEEDS_FOR_RARE_EVENTS,
+      (random: Random) => (0.9 + 0.2 * random.next()) * (random.chance(0.1) ? 4 : 2 / 3),
+    ],
+  ])("keeps its level with %s values, of which there are %i", (_, size, draw) => {
+    const covered = share(size > 6 ? 300 : 1_000, (random) => {
+      const { low, high } = interval(sample(size, () => draw(random)));
+      return low <= 1 && 1 <= high;
+    });
+    expect(covered).toBeGreaterThan(0.945);
+  });
+
   it("gets narrower with the root of the number of values", () => {
     const random = seededRandom(1);
     const width = (size: number): number => {
-      const { low, high } = interval(sample(size, () => normal(random)));
+      const { low, high } = interval(sample(size, () => 5 + normal(random)));
       return high - low;
     };
     expect(width(1_600) / width(100)).toBeCloseTo(1 / 4, 1);

@@ -9,10 +9,12 @@ const RESAMPLES = 1_999;
 /**
  * The mean of independent values, with its interval by the studentized bootstrap, which suits skewed distributions such
  * as those of waiting times (Efron & Tibshirani, An Introduction to the Bootstrap, 12.5). A few values have too few
- * resamples and show too little of their skew, so the interval also holds Student's, and is wider by 2 / n. The same values
- * give the same interval. It is unbounded if a few values are all equal, and has no width if many are.
+ * resamples and show too little of their skew, so the interval also holds Student's, and is wider by 2 / n. Values that
+ * spread widely for their mean have a long tail, so the upper end then reaches up to twice as far, unless they
+ * `areLogarithms`. The same values give the same interval. It is unbounded if a few values are all equal, and has no width
+ * if many are.
  */
-export function interval(values: readonly number[]): Interval {
+export function interval(values: readonly number[], areLogarithms = false): Interval {
   const n = values.length;
   const { mean, deviation } = moments(values);
   const [first = mean] = values;
@@ -30,7 +32,9 @@ export function interval(values: readonly number[]): Interval {
   const critical = criticalValue(n, LEVEL, true);
   const student = Math.sqrt(((n - 1) * critical) / (n - critical) / n);
   const reach = (bootstrap: number): number => (1 + 2 / n) * deviation * Math.max(bootstrap, student);
-  return { value: mean, low: mean - reach(error(1 - LEVEL / 2)), high: mean + reach(-error(LEVEL / 2)) };
+  const above = reach(-error(LEVEL / 2));
+  const tail = areLogarithms ? 0 : Math.min(1, above / Math.abs(2 * mean));
+  return { value: mean, low: mean - reach(error(1 - LEVEL / 2)), high: mean + (1 + tail) * above };
 }
 
 /** Whether a page may show it as a confidence interval. Equal values do not show how much another run may differ. */

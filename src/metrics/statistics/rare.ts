@@ -14,3 +14,8 @@ export function missedInWords(seeds: number): string {
   const percent = Number((100 * missedShare(seeds)).toPrecision(seeds < SEEDS_FOR_RARE_EVENTS ? 2 : 1));
   return `${seeds} ${seeds === 1 ? "seed" : "seeds"} can miss an event that hits up to ${percent}% of all runs`;
 }
+
+/** Words that follow a confidence interval. From so few seeds, no interval keeps its level if a tenth of the runs are slow. */
+export function provisoFor(seeds: number): string {
+  return seeds < SEEDS_FOR_RARE_EVENTS ? ", if no rare event was missed" : "";
+}

@@ -36,6 +36,8 @@ export interface Criteria extends Pick<Metric, "better"> {
   readonly ignoresSmallDifferences?: boolean;
   /** Set if the number of seeds did not depend on what they measured. The interval is then narrower. */
   readonly looksOnce?: boolean;
+  /** Set if a limit holds by the interval's upper end, which then allows more for slow runs that the seeds have missed. */
+  readonly provesLimit?: boolean;
   /** Set to compare geometric means, as {@link isGeometric} asks. */
   readonly isGeometric?: boolean;
   /** Set to compare the greatest values instead of means. */
@@ -200,7 +202,7 @@ function byMeans(all: readonly Pair[], criteria: Criteria, shown?: Interval): Co
   const n = pairs.length;
   if (n === 0)
     return { verdict: "undecided", ratio: { value: Number.NaN, low: 0, high: Infinity }, confidence: 1 };
-  const intervalAt = (criteria.isGeometric ? ofLogarithms : withWorstPairTwice)(pairs);
+  const intervalAt = (criteria.isGeometric ? ofLogarithms : withWorstPairs)(pairs, criteria);
   const asShown = (paired: Interval): Interval => {
     if (shown === undefined) return paired;
     const { value } = shown;
@@ -243,24 +245,30 @@ function ratioOf(pairs: readonly Pair[]): number {
 }
 
 /**
+ * How often the slowest pair is repeated where a limit holds by the interval. A night looks at that interval about six
+ * times, and this is the least number with which it passes a mean just over the limit in under 5% of `error-rates`.
+ * A confidence sequence does that too, but takes over half as many seeds again to pass a night that is not slower.
+ */
+const REPEATS_FOR_LIMIT = 3;
+
+/**
  * A sample of skewed figures that has too few slow runs also has too small a variance, so a plain t-test is surest where
  * it is most wrong. Each end of the interval therefore counts the pair that lies furthest towards that end twice. The
  * result takes the critical value per pair.
  */
-function withWorstPairTwice(pairs: readonly Pair[]): (critical: number) => Interval {
+function withWorstPairs(pairs: readonly Pair[], { provesLimit }: Criteria): (critical: number) => Interval {
   const value = ratioOf(pairs);
   const excess = ([own, other]: Pair): number => (value === Infinity ? own : own - value * other);
-  const [lower, upper] = [-1, 1].map((sign) =>
-    fieller([
-      ...pairs,
-      pairs.reduce((worst, pair) => (sign * (excess(pair) - excess(worst)) > 0 ? pair : worst)),
-    ]),
-  ) as [ReturnType<typeof fieller>, ReturnType<typeof fieller>];
-  const count = pairs.length + 1;
+  const towards = (sign: number, repeats: number): ((critical: number) => Interval) => {
+    const worst = pairs.reduce((most, pair) => (sign * (excess(pair) - excess(most)) > 0 ? pair : most));
+    const intervalAt = fieller([...pairs, ...Array<Pair>(repeats).fill(worst)]);
+    return (critical) => intervalAt(critical * (pairs.length + repeats));
+  };
+  const [lower, upper] = [towards(-1, 1), towards(1, provesLimit ? REPEATS_FOR_LIMIT : 1)];
   return (critical) => ({
     value,
-    low: Math.min(value, lower(critical * count).low),
-    high: Math.max(value, upper(critical * count).high),
+    low: Math.min(value, lower(critical).low),
+    high: Math.max(value, upper(critical).high),
   });
 }
 
@@ -268,8 +276,11 @@ function withWorstPairTwice(pairs: readonly Pair[]): (critical: number) => Inter
 const OFFSET = 100;
 
 /** The ratio of the geometric means. With a divisor of 1 in each pair, Fieller's interval is Student's. */
-function ofLogarithms(pairs: readonly Pair[]): (critical: number) => Interval {
-  const intervalAt = withWorstPairTwice(pairs.map(([own, other]) => [OFFSET + logOf(own) - logOf(other), 1]));
+function ofLogarithms(pairs: readonly Pair[], criteria: Criteria): (critical: number) => Interval {
+  const intervalAt = withWorstPairs(
+    pairs.map(([own, other]) => [OFFSET + logOf(own) - logOf(other), 1]),
+    criteria,
+  );
   return (critical) => {
     const { value, low, high } = intervalAt(critical);
     return { value: Math.exp(value - OFFSET), low: Math.exp(low - OFFSET), high: Math.exp(high - OFFSET) };

@@ -47,16 +47,17 @@ export interface Open {
 export const RARE = 0.005;
 /** A test does not measure a metric if so many runs lack it, or if fewer than a `share` of `many` runs have it. */
 const INCIDENTAL = { none: 12, share: 0.1, many: 30 };
+const LIKELY = { tests: 1, looksOnce: true, provesLimit: true };
 
-/** How the mean of B compares with that of A. The interval `likely` has no correction for rivals or for repeated looks. */
+/** How the mean of B compares with that of A. A limit holds by the upper end of `likely`, which has no correction for rivals. */
 export function changeIn(
   metric: ComparedMetric,
   pairs: readonly Paired[],
   { margin, rivals, looksOnce }: Pick<Criteria, "margin" | "rivals" | "looksOnce">,
 ) {
   const { least } = metric;
-  const compareMeans = (some: readonly Paired[], tests: number, looksOnce: boolean) => {
-    const criteria = { better: "less", margin, configurations: 2, tests, looksOnce } as const;
+  const compareMeans = (some: readonly Paired[], test: { tests: number; looksOnce: boolean }) => {
+    const criteria = { better: "less", margin, configurations: 2, ...test } as const;
     const value = meanIn(metric, some, "b") / meanIn(metric, some, "a");
     return compare(
       bySeed(metric, some),
@@ -64,16 +65,15 @@ export function changeIn(
       { value, low: value, high: value },
     );
   };
-  const { verdict, ratio, confidence } = compareMeans(pairs, rivals, looksOnce);
-  const likely = compareMeans(pairs, 1, true).ratio;
+  const { verdict, ratio, confidence } = compareMeans(pairs, { tests: rivals, looksOnce });
+  const likely = compareMeans(pairs, LIKELY).ratio;
   const [before, after] = [meanIn(metric, pairs, "a"), meanIn(metric, pairs, "b")];
   const isLarge = pairs.length === 0 || Math.abs(after - before) >= least;
   const isNegligible = (): boolean =>
     !isLarge &&
     compareMeans(
       pairs.map((pair) => ({ ...pair, a: pair.a + least })),
-      1,
-      true,
+      LIKELY,
     ).ratio.high <= 1;
   return {
     seeds: bySeed(metric, pairs),

@@ -52,7 +52,7 @@ export interface Check {
 type Table = Map<number, Measurement>;
 
 /** The seeds of a test: `first` or as many as the test has, up to `own`. They double up to `most`, or twice the test's. */
-export const SEEDS = { first: 12, own: 50, most: 384, mostReal: 48, stored: 192 };
+export const SEEDS = { first: 12, own: 50, most: 768, mostReal: 48, stored: 288 };
 /** A limit is broken by chance in at most one of a hundred nights, which is this many times less than in a study. */
 const STRICTNESS = 5;
 const FEWEST_REAL = 3;
@@ -385,8 +385,8 @@ function nextBatch({ id }: Cell, seeds: readonly number[], table: Table): Seeds 
   return { test: id, first, seeds: last - first + 1 };
 }
 
-/** The sum of the normal quantiles for the interval of the test (97.5%) and for its power (99%). */
-const QUANTILES = 4.3;
+/** The sum of the normal quantiles for the interval of the test (99.8%, with its allowance for skew) and for its power (99%). */
+const QUANTILES = 5.2;
 
 function runsNeeded({ metric, percent }: Limit, cell: Cell, runs: readonly Measurement[]): number {
   const { times, tries, bounds } = countIn(metric, runs);

@@ -3,6 +3,7 @@
 import type { Interval } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
 import { hasWidth } from "../../../metrics/statistics/paired.ts";
+import { provisoFor } from "../../../metrics/statistics/rare.ts";
 import type { Comparison } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { isDeterministic } from "../../../registry.ts";
@@ -193,7 +194,7 @@ function doubtsAboutLimits(study: Study, best: Rated): readonly string[] {
     const { low, high } = best.figures[metric] as Interval;
     if (high === 0) return [];
     const interval = hasWidth({ low, high })
-      ? ` (95% confidence interval ${figure(low)} to ${figure(high)})`
+      ? ` (95% confidence interval ${figure(low)} to ${figure(high)}${provisoFor(best.readings.length)})`
       : "";
     return `${best.setting} may still break the limit of ${limitText(metric, study.limits[metric] as number)} for ${metric}${interval}.`;
   });

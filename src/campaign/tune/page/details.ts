@@ -1,5 +1,6 @@
 /** What a study says behind a click, or with `--verbose`. */
 
+import { provisoFor } from "../../../metrics/statistics/rare.ts";
 import { fewestSeeds } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { type Section, span, type Text } from "../../output/summary.ts";
@@ -55,7 +56,7 @@ function method({ study, rated, skipped, remarks = [] }: Conclusion): Text[] {
     ...conditionsOf(rated, skipped),
     ...remarks,
     ...[...new Set([...study.metrics, ...shownMetrics(study, rated)])].map((name) => meaningOf(name, rated)),
-    `Latencies are percentiles of all requests, and other figures are means over the seeds, with 95% confidence intervals. The ratio of two figures is tested seed by seed, with a t-test that counts the most adverse seed twice${study.addsSeeds ? " and allows for repeated looks" : ""}, and with Bonferroni's correction for the comparisons in a network. They are equivalent if the whole interval of their ratio is within ${study.margin}%. A configuration is worse if its ratio is beyond that margin and the interval excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds.`,
+    `Latencies are percentiles of all requests, and other figures are means over the seeds, with 95% confidence intervals${provisoFor(Math.min(...rated.map(({ readings }) => readings.length)))}. The ratio of two figures is tested seed by seed, with a t-test that counts the most adverse seed twice${study.addsSeeds ? " and allows for repeated looks" : ""}, and with Bonferroni's correction for the comparisons in a network. They are equivalent if the whole interval of their ratio is within ${study.margin}%. A configuration is worse if its ratio is beyond that margin and the interval excludes 1. Either verdict takes at least ${fewestSeeds(Object.keys(study.settings).length)} seeds.`,
   ];
 }
 

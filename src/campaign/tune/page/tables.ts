@@ -3,6 +3,7 @@ import type { Field } from "../../../../reports/html/csv.ts";
 import { capital, listed, sentence } from "../../../../reports/html/format.ts";
 import type { Row, Table } from "../../../../reports/study/table.ts";
 import { hasWidth, rateOfNothing } from "../../../metrics/statistics/paired.ts";
+import { provisoFor } from "../../../metrics/statistics/rare.ts";
 import { kindOf, metricOf } from "../../../metrics/table.ts";
 import { headingOf } from "../../../metrics/words.ts";
 import { numeric, type Section, span, type Text } from "../../output/summary.ts";
@@ -159,7 +160,9 @@ function againstBaseline(study: Study, own: Rated, all: readonly Rated[]): Text 
 function intervalOf(metric: string, own: Rated): string {
   const { low = 0, high = Infinity } = own.figures[metric] ?? {};
   const isBounded = hasWidth({ low, high }) && !isTimedOut(metric, own);
-  const interval = isBounded ? ` (95% confidence interval ${figure(low)} to ${inUnit(metric, high)})` : "";
+  const interval = isBounded
+    ? ` (95% confidence interval ${figure(low)} to ${inUnit(metric, high)}${provisoFor(own.readings.length)})`
+    : "";
   return `${columnOf(metric)}: ${measure(metric, own)}${interval}`;
 }
 
