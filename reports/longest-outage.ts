@@ -8,7 +8,7 @@ import { lasting } from "./html/format.ts";
 /** "3.3 s, beginning at 5.4 s (1.5 s of it without a majority)" */
 export function describeOutage(outage: OutageSummary | null): string {
   if (outage === null) return "none seen during the load";
-  const { from, length, least, most, unavoidable, rival } = outage;
+  const { from, length, least, most, unavoidable, isOfLoneNode, rival } = outage;
   const start = seconds(from, 1);
   const when = most === undefined ? `from ${start} to the end of the load` : `beginning at ${start}`;
   const range =
@@ -18,7 +18,7 @@ export function describeOutage(outage: OutageSummary | null): string {
   const other = rival
     ? `; the outage from ${seconds(rival.from, 1)} may have lasted ${lasting(rival.most)}`
     : "";
-  return `${lengthOfOutage(outage)}${range}, ${when}${describeUnavoidable(length, unavoidable)}${other}`;
+  return `${lengthOfOutage(outage)}${range}, ${when}${describeUnavoidable(length, unavoidable, isOfLoneNode)}${other}`;
 }
 
 /** "3.3 s", "roughly 3.3 s" or "at least 3.3 s" */
@@ -32,7 +32,11 @@ function isRough({ length, least, most = Infinity }: OutageSummary): boolean {
 }
 
 /** Words that follow the length of an outage; empty if the faults always left a majority. */
-export function describeUnavoidable(length: number, unavoidable: number): string {
+export function describeUnavoidable(length: number, unavoidable: number, isOfLoneNode = false): string {
   if (unavoidable === 0) return "";
-  return ` (${lasting(Math.min(unavoidable, length)) === lasting(length) ? "all" : lasting(unavoidable)} of it without a majority)`;
+  return ` (${lasting(Math.min(unavoidable, length)) === lasting(length) ? "all" : lasting(unavoidable)} of it ${whyUnavoidable(isOfLoneNode)})`;
+}
+
+export function whyUnavoidable(isOfLoneNode: boolean): string {
+  return isOfLoneNode ? "with a node down or cut off" : "without a majority";
 }

@@ -126,10 +126,12 @@ function addLongOutage(history: History, limit: Nanos, findings: Findings): void
   const length = isPrecise({ ...outage, most: 0, isOpen: false }) ? outage.length : least;
   const mayBeLonger = isOpen || most > 1.1 * length;
   const error = commonestErrorOf(misses);
-  const unavoidable = timeline.unavoidable({ ...outage, until: Math.min(outage.until, from + length) });
+  const reported = { ...outage, until: Math.min(outage.until, from + length) };
+  const [unavoidable, isOfLoneNode] = [timeline.unavoidable(reported), timeline.isOfLoneNode(reported)];
+  const cause = isOfLoneNode ? "A node was down or cut off" : "The faults left no majority";
   const sentences = [
     `From ${seconds(from, 1)} on, no ${f ?? "request"} was served for ${mayBeLonger ? "at least " : ""}${seconds(length, 1)}${error ? ` (${error})` : ""}; ${seconds(limit, 1)} are allowed.`,
-    unavoidable > 0 ? `The faults left no majority for ${seconds(unavoidable, 1)} of that time.` : [],
+    unavoidable > 0 ? `${cause} for ${seconds(unavoidable, 1)} of that time.` : [],
     tooLong.length > 1 ? `In all, ${tooLong.length} outages were too long.` : [],
   ];
   findings.add(
@@ -144,6 +146,7 @@ function addLongOutage(history: History, limit: Nanos, findings: Findings): void
       ...(mayBeLonger && { mayBeLonger }),
       ...(f !== undefined && { unserved: f }),
       ...(unavoidable > 0 && { unavoidableNs: unavoidable }),
+      ...(isOfLoneNode && { isOfLoneNode }),
     },
   );
 }

@@ -11,6 +11,8 @@ export const OutageSummary = z
     most: z.number().exactOptional(),
     /** For how much of its length the faults left no majority. */
     unavoidable: z.number(),
+    /** Set if a node without peers, such as a single server, was down or cut off in that time. */
+    isOfLoneNode: z.boolean().exactOptional(),
     /** The kind of operation that was not served, if other kinds were. */
     f: z.string().exactOptional(),
     /** The error that the clients got most often. */

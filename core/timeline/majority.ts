@@ -7,8 +7,15 @@ import { CLIENTS } from "../plan/regions.ts";
 import { takesDown } from "./in-force.ts";
 import { type Period, union } from "./periods.ts";
 
-/** In a system of services, some node that clients connect to has to reach a majority of each service. */
-export function periodsWithoutMajority(history: History, faults: readonly FaultSpan[]): Period[] {
+/**
+ * In a system of services, some node that clients connect to has to reach a majority of each service. A node without
+ * peers is its own majority, and `sparesLoneNodes` leaves out what the faults did to such nodes.
+ */
+export function periodsWithoutMajority(
+  history: History,
+  faults: readonly FaultSpan[],
+  sparesLoneNodes = false,
+): Period[] {
   const harmful = faults.filter((fault) => takesDown(fault) || fault.cut.length > 0);
   const entry = history.columns.nodes;
   const nodes = new Set([
@@ -18,10 +25,12 @@ export function periodsWithoutMajority(history: History, faults: readonly FaultS
   ]);
   nodes.delete(CLIENTS);
   const services = [...groupBy(nodes, serviceOf).values()];
+  const spared = new Set(sparesLoneNodes ? services.filter(({ length }) => length === 1).flat() : []);
   const hasMajority = (active: readonly FaultSpan[]): boolean => {
     const down = new Set(active.filter(takesDown).flatMap((fault) => fault.nodes));
     const cut = new Set(active.flatMap((fault) => fault.cut.flatMap(([a, b]) => [`${a} ${b}`, `${b} ${a}`])));
-    const reaches = (a: NodeId, b: NodeId): boolean => !down.has(b) && !cut.has(`${a} ${b}`);
+    const reaches = (a: NodeId, b: NodeId): boolean =>
+      spared.has(b) || (!down.has(b) && !cut.has(`${a} ${b}`));
     const canLead = (node: NodeId, peers: readonly NodeId[]): boolean =>
       2 * peers.filter((peer) => reaches(node, peer)).length > peers.length;
     // The replicas that clients connect to need no majority of their own, if other services keep the state.

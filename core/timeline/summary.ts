@@ -22,6 +22,7 @@ export function summaryOfOutage(timeline: Timeline, outage: Outage): OutageSumma
     least,
     ...(!isOpen && { most }),
     unavoidable: timeline.unavoidable(outage),
+    ...(timeline.isOfLoneNode(outage) && { isOfLoneNode: true }),
     ...(f !== undefined && { f }),
     ...(error !== undefined && { error }),
   };

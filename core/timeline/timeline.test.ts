@@ -66,6 +66,20 @@ it("keeps the time without a majority apart from the recovery, and counts no fai
   expect([error, timeline.failovers([11e9])]).toEqual([NO_LEADER.error, []]);
 });
 
+it.each([
+  [["n1"], ["n1"], true],
+  [["app-1", "app-2"], ["db-1"], true],
+  [NODES, ["n1", "n2"], undefined],
+  [NODES, NODES, undefined],
+])(
+  "speaks of a majority only if the nodes have peers: clients use %j, and %j die",
+  (nodes, victims, isLone) => {
+    const respond = ({ at }: Request) => (at > 5 && at < 11 ? DEAD : {});
+    const outage = longestOutageIn(historyOf(steady(20, 0.1, nodes), respond, killed(victims, 5, 9)));
+    expect([seconds(outage?.unavoidable), outage?.isOfLoneNode]).toEqual([4, isLone]);
+  },
+);
+
 it("sees that a fault of any name takes the majority away, if it declares that its nodes are down", () => {
   const evidence = { nodes: ["n1", "n2"], declared: { effect: "down" } };
   const faults = [[5, "start-crash", evidence] as const, [9, "heal-crash"] as const];

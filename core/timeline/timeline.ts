@@ -39,6 +39,7 @@ export class Timeline {
   readonly possibleOutages: readonly Outage[];
   readonly #history: History;
   #withoutMajority: readonly Period[] | undefined;
+  #withoutReplicas: readonly Period[] | undefined;
 
   constructor(history: History) {
     this.#history = history;
@@ -102,6 +103,15 @@ export class Timeline {
   /** How much of an outage's length the faults made unavoidable. The rest is the time that the system took. */
   unavoidable(outage: Outage): Nanos {
     return this.unavoidableParts(outage).reduce((sum, { from, until }) => sum + until - from, 0);
+  }
+
+  /** Whether some of that time is due to a node without peers, so that words about a majority would be wrong. */
+  isOfLoneNode(outage: Outage): boolean {
+    const parts = this.unavoidableParts(outage);
+    if (parts.length === 0) return false;
+    this.#withoutReplicas ??= periodsWithoutMajority(this.#history, this.faults, true);
+    const periods = this.#withoutReplicas;
+    return parts.some(({ from, until }) => (periodAt(periods, from)?.until ?? from) < until);
   }
 
   /** The longest outage that went on while the fault was in force. Without any, its length is 0. */

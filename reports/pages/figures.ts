@@ -88,7 +88,7 @@ function outageTile(history: History): Tile {
   if (outage === null) return { value: "No outage", label: "was seen during the load" };
   return {
     value: lengthOfOutage(outage),
-    label: `longest outage${describeUnavoidable(outage.length, outage.unavoidable)}`,
+    label: `longest outage${describeUnavoidable(outage.length, outage.unavoidable, outage.isOfLoneNode)}`,
   };
 }
 

@@ -65,7 +65,7 @@ function lanes(data: ViewerData, { style }: ViewerParts): Html {
     key("hollow", "info", "outcome unknown"),
     outages.length > 0 ? key("low", "invalid", "outage") : undefined,
     outages.some(({ unavoidable }) => unavoidable.length > 0)
-      ? key("low", "muted", "no majority")
+      ? key("low", "muted", "unavoidable outage")
       : undefined,
     has("leader") ? key("pale", "valid", "leader") : undefined,
     data.rows.some(({ replaced }) => replaced !== undefined)

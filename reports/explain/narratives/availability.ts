@@ -1,8 +1,10 @@
 /** Outages and slow recoveries: the whole period, and what leaders and clients did in it. */
+
 import { faultSpans, tookEffect } from "../../../core/history/fault-spans.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { CLIENTS } from "../../../core/plan/regions.ts";
 import { at, lasting, listed } from "../../html/format.ts";
+import { whyUnavoidable } from "../../longest-outage.ts";
 import { elected } from "../circumstances.ts";
 import type { Recording } from "../incident.ts";
 import { stateIn, turnStep, turnsIn } from "../last-stage.ts";
@@ -21,13 +23,14 @@ export const outage: Narrator = ({ scene, anomaly }, { invokeTime }) => {
     elapsedNs,
     limitNs,
     unavoidableNs,
+    isOfLoneNode,
     mayBeLonger,
     unserved = "request",
   } = anomaly.facts ?? {};
   if (typeof elapsedNs !== "number" || typeof from !== "number") return undefined;
   // A stored verdict may have measured this part over a longer period.
   const isPart = typeof unavoidableNs === "number" && unavoidableNs <= elapsedNs;
-  const part = isPart ? ` (${lasting(unavoidableNs)} without a majority)` : "";
+  const part = isPart ? ` (${lasting(unavoidableNs)} ${whyUnavoidable(isOfLoneNode === true)})` : "";
   const until = from + elapsedNs;
   const deaf = deafLeader(scene, from, until);
   const hasElection = scene.leaderships.some(

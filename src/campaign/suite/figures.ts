@@ -27,6 +27,8 @@ export const CellFigures = z
     longestOutage: z.number().exactOptional(),
     /** For how many of those seconds the faults left no majority. */
     unavoidableOutage: z.number().exactOptional(),
+    /** Set if a node without peers was down or cut off in that time. */
+    isOfLoneNode: z.boolean().exactOptional(),
     /** True if the load ended before the longest outage did. */
     isOutageLowerBound: z.boolean().exactOptional(),
     /** How many failovers the valid trials have measured. */
@@ -54,6 +56,7 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
     ...Object.fromEntries(samples.map(([metric, { value }]) => [metric, value])),
     ...(hasOutage && {
       "unavoidable-outage": longest ? timeline.unavoidable(longest) / SECOND : 0,
+      ...(longest && timeline.isOfLoneNode(longest) && { "lone-node-outages": 1 }),
       "rough-outages": Number(longest?.isOpen === true || timeline.rivalOutage !== undefined),
     }),
     ...(failovers.length > 0 && { failovers: failovers.length }),
@@ -92,6 +95,7 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     ),
     ...(worst && { longestOutage }),
     ...(unavoidableOutage > 0 && { unavoidableOutage }),
+    ...(worst?.["lone-node-outages"] === 1 && { isOfLoneNode: true }),
     ...(open > 0 && { isOutageLowerBound: true }),
     ...(failovers > 0 && { failovers }),
     ...(unserved !== undefined && { unserved }),
@@ -140,5 +144,5 @@ export function outageInWords(figures: CellFigures): string | undefined {
   const { longestOutage, unavoidableOutage = 0, isOutageLowerBound } = figures;
   if (!longestOutage) return longestOutage === 0 ? "none seen" : undefined;
   const length = longestOutage * SECOND;
-  return `${isOutageLowerBound ? "at least " : ""}${lasting(length)}${describeUnavoidable(length, unavoidableOutage * SECOND)}`;
+  return `${isOutageLowerBound ? "at least " : ""}${lasting(length)}${describeUnavoidable(length, unavoidableOutage * SECOND, figures.isOfLoneNode)}`;
 }
