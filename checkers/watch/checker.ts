@@ -14,7 +14,7 @@ import type { Nanos, Process } from "../../core/history/op.ts";
 import { Delays } from "../delays.ts";
 import { Findings, who } from "../findings.ts";
 import { Compactions } from "./compactions.ts";
-import { CheckedWatch } from "./comparison.ts";
+import { CheckedWatch, type Reference } from "./comparison.ts";
 import { EventLog, effects } from "./log.ts";
 import type { WatchSignature } from "./signature.ts";
 import { GUARANTEE, LONGEST_SILENCE, Silences, type Standing, type Written } from "./silence.ts";
@@ -106,15 +106,28 @@ function silencesOf(
   return silences;
 }
 
-function check(
+/** The delays of the events whose writes were acknowledged at certain times, in a history that got this `verdict`. */
+export function delaysWhen(
   history: History<WatchSignature>,
-  { isShared = false, isLatestOnly = false, longestSilence = LONGEST_SILENCE }: WatchRules,
-): Verdict {
+  { notCompared = [] }: Verdict,
+  isCounted: (acknowledged: Nanos) => boolean,
+): Delays {
+  const delays = new Delays();
+  const isLatestOnly = notCompared.some(({ what }) => what === SKIPPED.what);
+  compared(history, { isLatestOnly }, { add: (delay, time) => isCounted(time) && delays.add(delay) });
+  return delays;
+}
+
+function compared(
+  history: History<WatchSignature>,
+  { isShared = false, isLatestOnly = false }: WatchRules,
+  delays: Reference["delays"],
+) {
   const findings = new Findings();
   const streams = streamsOf(history);
   const log = new EventLog(history, streams, findings);
   const compactions = new Compactions(history, isShared);
-  const reference = { log, compactions, delays: new Delays(), findings, isLatestOnly };
+  const reference = { log, compactions, delays, findings, isLatestOnly };
   const watches = streams.map((stream) => new CheckedWatch(stream, reference));
   readAbreast(
     streams.map((stream, i) => {
@@ -125,10 +138,17 @@ function check(
       );
     }),
   );
+  for (const watch of watches) watch.end();
+  return { findings, streams, log, watches };
+}
+
+function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
+  const { longestSilence = LONGEST_SILENCE } = rules;
+  const measured = new Delays();
+  const { findings, streams, log, watches } = compared(history, rules, measured);
   const counts = { watches: 0, events: 0, bookmarks: 0, compacted: 0 };
   let behind: string | undefined;
   for (const watch of watches) {
-    watch.end();
     counts.watches++;
     counts.events += watch.events;
     counts.bookmarks += watch.bookmarks;
@@ -139,7 +159,7 @@ function check(
   if (findings.none) log.checkSurvivors();
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
   const silences = silencesOf(history, streams, longestSilence, findings);
-  const { quantiles: delay, histogram: delays } = reference.delays;
+  const { quantiles: delay, histogram: delays } = measured;
   const evidence = { ...counts, changes: log.entries.length, delay, delays };
   const nothing = counts.events === 0 ? "no watch delivered an event" : undefined;
   return findings.verdict("watch", counts.watches, "watches", {

@@ -3,7 +3,6 @@
 import type { Facts } from "../../core/checker.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
-import type { Delays } from "../delays.ts";
 import { type Findings, who } from "../findings.ts";
 import type { Ranks } from "../keyspace.ts";
 import { type Account, type Entry, proof, replaced, sameVersion, witnessOf } from "./change.ts";
@@ -25,7 +24,8 @@ import type { WatchStream } from "./stream.ts";
 export interface Reference {
   readonly log: EventLog;
   readonly compactions: Compactions;
-  readonly delays: Delays;
+  /** Takes the delay of each event, and the time at which its write was acknowledged. */
+  readonly delays: { add(delay: Nanos, acknowledged: Nanos): void };
   readonly findings: Findings;
   /** True if a watch may skip and repeat values, as long as it does not go back. */
   readonly isLatestOnly: boolean;
@@ -480,7 +480,7 @@ export class CheckedWatch {
     if (write === undefined || write.invokeIndex <= this.#opened) return;
     const { input, invokeTime } = this.#stream.opening;
     const waited = Math.min(input.waited ?? 0, Math.max(0, invokeTime - write.completeTime));
-    this.#reference.delays.add(Math.max(0, time - write.completeTime - waited));
+    this.#reference.delays.add(Math.max(0, time - write.completeTime - waited), write.completeTime);
   }
 
   /** Writes nobody saw must have come before this change, which was delivered. */

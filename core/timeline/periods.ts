@@ -73,6 +73,11 @@ export function union(periods: readonly Period[]): Period[] {
   return merged;
 }
 
+/** The total length of periods that do not overlap. */
+export function lengthOf(periods: readonly Period[]): Nanos {
+  return periods.reduce((sum, { from, until }) => sum + until - from, 0);
+}
+
 /** The first position below `length` that `isBefore` rejects. It must accept all earlier positions, and no later one. */
 export function partitionPoint(length: number, isBefore: (position: number) => boolean): number {
   let low = 0;

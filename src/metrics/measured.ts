@@ -7,6 +7,7 @@ import { endOfLoad } from "../../core/result/finished-run.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
 import type { Duration, Outage } from "../../core/timeline/outages.ts";
+import { type Period, periodAt } from "../../core/timeline/periods.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { LIMITS } from "../../nemesis/limits.ts";
 import { type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
@@ -97,6 +98,11 @@ export class Measured {
     return this.#requests;
   }
 
+  /** The requests that were due in these periods, which are sorted and do not overlap; by default all. */
+  requestsIn(periods?: readonly Period[]): readonly Request[] {
+    return periods ? this.requests.filter(({ due }) => periodAt(periods, due)) : this.requests;
+  }
+
   /** The functions that its requests call. */
   get kinds(): readonly string[] {
     return [...new Set(this.requests.map(({ f }) => f))];
@@ -158,14 +164,18 @@ export class Measured {
     return time >= this.from && time < this.until;
   }
 
-  /** The metrics of these names; those without data are missing. */
-  samples(wanted: readonly string[]): { readonly [metric: string]: Sample } {
+  /** The metrics of these names; those without data are missing. With `periods`, each must be `isDiluted`. */
+  samples(wanted: readonly string[], periods?: readonly Period[]): { readonly [metric: string]: Sample } {
     const samples: { [metric: string]: Sample } = {};
     for (const name of wanted) {
       const [metric, kind] = [findMetric(name), kindOf(name)];
-      const requests = metric?.ofRequests ? this.requests.filter(({ f }) => f === (kind ?? f)) : [];
+      const requests = metric?.ofRequests
+        ? this.requestsIn(periods).filter(({ f }) => f === (kind ?? f))
+        : [];
       const sample =
-        kind !== undefined && requests.length === 0 ? undefined : metric?.measure(this, requests);
+        kind !== undefined && !this.kinds.includes(kind)
+          ? undefined
+          : metric?.measure(this, requests, periods);
       const known = limitedBy(metric?.awaits && this.blindSpotOfOutages, sample);
       if (known !== undefined) samples[name] = known;
     }

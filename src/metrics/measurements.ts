@@ -1,11 +1,15 @@
 /** The measurements that are too long for the table of metrics, or that several of its records share. */
 
+import { etcdChecker } from "../../checkers/etcd/checker.ts";
+import type { EtcdSignature } from "../../checkers/etcd/signature.ts";
+import { translated } from "../../checkers/etcd/watches.ts";
+import { delaysWhen } from "../../checkers/watch/checker.ts";
 import type { WatchSignature } from "../../checkers/watch/signature.ts";
 import { notesIn } from "../../core/cluster/client-notes.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
-import type { Operation } from "../../core/history/history.ts";
-import type { Json, Nanos } from "../../core/history/op.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import type { Json, Nanos, Process } from "../../core/history/op.ts";
 import { TIMED_OUT } from "../../core/result/error-kinds.ts";
 import { hasTimedOut } from "../../core/runner/arrivals.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -13,6 +17,7 @@ import { atRank } from "../../core/statistics/rank.ts";
 import { sumOf } from "../../core/statistics.ts";
 import { type Percentile, percentileOf, ranked, type Timed } from "../../core/timeline/latency.ts";
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
+import { lengthOf, type Period, periodAt } from "../../core/timeline/periods.ts";
 import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
@@ -23,6 +28,8 @@ const HOUR: Nanos = 3_600 * SECOND;
 export const AFTERMATH: Nanos = 20 * SECOND;
 /** A system that serves this share of the offered load in time has kept up. */
 const KEPT_UP = 0.9;
+/** In a shorter part of the load, the throughput depends on where a single request falls. */
+const FEWEST_SECONDS = 0.5;
 /**
  * A queue that outgrows the timeout first gives a quarter of the successes a latency in the last quarter of the timeout.
  * A dead node causes timeouts too, but leaves the successes fast. Fewer timeouts change no throughput much.
@@ -126,7 +133,23 @@ export function meanRecovery({ run, timeline, incidents, from, until }: Measured
   );
 }
 
-export function perHour(count: number, watched: Nanos): Sample | undefined {
+/**
+ * How many events there are per hour of the load, or of these `periods`. A client may learn of an event only after the
+ * heal, so each event is the time in which it may have occurred, and counts if that time overlaps a period.
+ */
+export function rateOf(
+  { from, sentUntil }: Measured,
+  events: readonly Period[],
+  periods?: readonly Period[],
+): Sample | undefined {
+  if (periods === undefined) return perHour(events.length, sentUntil - from);
+  const own = events.filter((event) =>
+    periods.some((each) => event.from < each.until && event.until >= each.from),
+  );
+  return perHour(own.length, lengthOf(periods));
+}
+
+function perHour(count: number, watched: Nanos): Sample | undefined {
   const exposure = watched / HOUR;
   return exposure > 0 ? { value: count / exposure, exposure } : undefined;
 }
@@ -160,22 +183,32 @@ function withFailuresAsTimeout(requests: readonly Request[], share: number): Per
  * An overloaded system works off its queue after the load has ended, which must not count. The first responses come one
  * latency after the load begins, so the last ones that count come as long after its end.
  */
-export function throughput(measured: Measured, requests: readonly Request[]): Sample | undefined {
+export function throughput(
+  measured: Measured,
+  requests: readonly Request[],
+  periods?: readonly Period[],
+): Sample | undefined {
   const { run, faults, from, sentUntil, operations, options } = measured;
   const lead = run.arrivals
     ? initialLatency(measured.requests, faults[0]?.from)
     : timeToFirstSuccess(measured);
-  const loads = run.arrivals ?? [{ from, until: sentUntil }];
-  const seconds = sumOf(loads.map((each) => each.until - each.from)) / SECOND;
-  if (seconds <= 0) return undefined;
-  const inTime = requests.filter(
-    ({ outcome, due, latency, deadline }) =>
-      outcome === "served" && due + latency <= Math.min(deadline, run.arrivals ? Infinity : sentUntil) + lead,
-  ).length;
+  const loads = periods ?? run.arrivals ?? [{ from, until: sentUntil }];
+  const seconds = lengthOf(loads) / SECOND;
   const offered = requests.filter(({ outcome }) => outcome !== "misdirected").length;
+  if (seconds <= 0) return undefined;
+  if (periods && (seconds < FEWEST_SECONDS || (run.arrivals && offered === 0))) return undefined;
+  const kinds = new Set(requests.map(({ f }) => f));
+  const isInTime = ({ due, latency, deadline }: Request): boolean =>
+    due + latency <= Math.min(deadline, run.arrivals ? Infinity : sentUntil) + lead;
+  // In a part of the load, the responses count, also those to earlier requests.
+  const responses = periods
+    ? measured.requests.filter(
+        ({ f, due, latency }) => kinds.has(f) && periodAt(periods, due + latency - lead),
+      )
+    : requests;
+  const inTime = responses.filter((each) => each.outcome === "served" && isInTime(each)).length;
   if (run.arrivals !== undefined && inTime > 0 && inTime >= KEPT_UP * offered)
     return { value: inTime / seconds, isLowerBound: true };
-  const kinds = new Set(requests.map(({ f }) => f));
   // Clients that never pause are meant to show a capacity. At a fixed rate, the figure is what users get of that rate.
   const congestion = isCongested(measured, kinds) && {
     isCongested: true,
@@ -218,9 +251,34 @@ function timeToFirstSuccess({ operations, from, until, faults }: Measured): Nano
   return first < (faults[0]?.from ?? until) ? first - from : 0;
 }
 
+/** The lags of the watch events, or of those whose writes were acknowledged in these periods, as the checker gives them. */
+export function watchDelays(
+  measured: Measured,
+  periods?: readonly Period[],
+): { readonly delay?: Json; readonly delays?: Json } {
+  const { history, result } = measured.run;
+  const [verdict, evidence = {}] = [
+    result.verdicts.find(({ checker }) => checker === "watch"),
+    measured.evidence("watch"),
+  ];
+  if (periods === undefined || verdict === undefined || !evidence.delay) return evidence;
+  const isCounted = (time: Nanos): boolean => periodAt(periods, time) !== undefined;
+  // A history of all of etcd's requests has another form, which its checker of watches translates too.
+  const isOfEtcd = result.verdicts.some(({ checker }) => checker === etcdChecker().name);
+  const watched = isOfEtcd
+    ? translated(history as unknown as History<EtcdSignature>)
+    : (history as unknown as History<WatchSignature>);
+  const { quantiles, histogram } = delaysWhen(watched, verdict, isCounted);
+  return { delay: quantiles, delays: histogram };
+}
+
 /** Milliseconds from the acknowledgement of a write until a watch delivered it. */
-export function watchLag(measured: Measured, percentile: "p50" | "p99"): Sample | undefined {
-  const delay = measured.evidence("watch")?.delay as
+export function watchLag(
+  measured: Measured,
+  percentile: "p50" | "p99",
+  periods?: readonly Period[],
+): Sample | undefined {
+  const delay = watchDelays(measured, periods).delay as
     | { readonly [quantile: string]: number }
     | null
     | undefined;
@@ -229,26 +287,44 @@ export function watchLag(measured: Measured, percentile: "p50" | "p99"): Sample 
 }
 
 /** How many watches per hour the store ended, because it had compacted the revisions that they needed. */
-export function watchesCompacted({ operations, run, from, until, sentUntil }: Measured): Sample | undefined {
+export function watchesCompacted(
+  measured: Measured,
+  _: unknown,
+  periods?: readonly Period[],
+): Sample | undefined {
+  const { operations, run } = measured;
   if (!operations.some(({ f }) => f === "watch" || f === "look")) return undefined;
-  const watches = operations.flatMap(({ f, output }) =>
-    f === "watch" ? ((output as Partial<WatchSignature["watch"]["out"]> | undefined)?.watches ?? []) : [],
-  );
-  const recorded = watches.filter(({ responses }) =>
-    responses.some(({ compactRevision }) => compactRevision > 0),
+  const ofWatches = operations.filter(({ f }) => f === "watch");
+  const opened = new Map(ofWatches.map(({ invokeIndex, invokeTime }) => [invokeIndex, invokeTime]));
+  // A watch that replaces a broken one has been falling behind since the time of that one.
+  const recorded = ofWatches.flatMap(({ input, output, invokeTime }) =>
+    ((output as Partial<WatchSignature["watch"]["out"]> | undefined)?.watches ?? []).flatMap(
+      ({ responses }) => {
+        const end = responses.find(({ compactRevision }) => compactRevision > 0);
+        if (end === undefined) return [];
+        const until = invokeTime + end.at;
+        return { from: Math.min(until, opened.get(Object(input).resumes) ?? invokeTime), until };
+      },
+    ),
   );
   // The watch of a cache outlives its client's operations, so only the client's notes show how it ended.
-  const noted = notesIn(run.trace).filter(
-    (note) => note.did === "unwatch" && note.why === "compacted" && note.time >= from && note.time < until,
-  );
-  return perHour(recorded.length + noted.length, sentUntil - from);
+  const broken = new Map<Process, Nanos>();
+  const noted = notesIn(run.trace).flatMap((note) => {
+    if (note.did !== "unwatch") return [];
+    const { process, time, why } = note;
+    const from = broken.get(process) ?? time;
+    broken.set(process, time);
+    if (why !== "broken") broken.delete(process);
+    return why === "compacted" && measured.during(time) ? { from, until: time } : [];
+  });
+  return rateOf(measured, [...recorded, ...noted], periods);
 }
 
 /** The functions that grant or renew a lease, and return its TTL in seconds. */
 const LEASING = ["grant", "acquire", "register", "keepalive"];
 
-/** Counts the leases that expired although their owner had always renewed them in time. */
-export function leasesLost(operations: readonly Operation[]): number {
+/** For each lease that expired although its owner had always renewed it in time, the time since its last renewal. */
+export function leasesLost(operations: readonly Operation[]): readonly Period[] {
   /** The lease of a client, or one of several, which has a name. */
   const leaseOf = ({ f, process, input, output }: Operation): Json => {
     const { lease, id } = Object(f === "grant" ? output : input);
@@ -261,8 +337,8 @@ export function leasesLost(operations: readonly Operation[]): number {
     ),
   );
   const revoked = new Set(operations.filter(({ f }) => f === "revoke").map(leaseOf));
-  const kept = new Map<Json, { readonly asked: Nanos; readonly ttl: Nanos }>();
-  let lost = 0;
+  const kept = new Map<Json, { readonly renewed: Nanos; readonly asked: Nanos; readonly ttl: Nanos }>();
+  const lost: Period[] = [];
   for (const operation of operations) {
     const { f, type, output, invokeTime, completeTime } = operation;
     if (!LEASING.includes(f)) continue;
@@ -271,10 +347,12 @@ export function leasesLost(operations: readonly Operation[]): number {
     const before = kept.get(lease);
     if (seconds > 0) {
       // A client that waits for a lock keeps its lease alive meanwhile.
-      kept.set(lease, { asked: f === "acquire" ? completeTime : invokeTime, ttl: seconds * SECOND });
+      const asked = f === "acquire" ? completeTime : invokeTime;
+      kept.set(lease, { renewed: asked, asked, ttl: seconds * SECOND });
     } else if (f === "keepalive" && before !== undefined) {
       const slept = invokeTime - before.asked > before.ttl;
-      if (type === "ok" && !slept && !revoked.has(lease)) lost++;
+      if (type === "ok" && !slept && !revoked.has(lease))
+        lost.push({ from: before.renewed, until: completeTime });
       if (type === "ok" || slept) kept.delete(lease);
       else kept.set(lease, { ...before, asked: invokeTime });
     }

@@ -1,6 +1,7 @@
 /** What a record in the table of metrics says. */
 
 import { z } from "zod";
+import type { Period } from "../../core/timeline/periods.ts";
 import type { Measured } from "./measured.ts";
 import type { Request } from "./requests.ts";
 
@@ -66,14 +67,17 @@ export interface Metric {
   readonly lagPercentile?: number;
   /** For a percentile of the latency, the share of the requests that are faster. */
   readonly percentile?: number;
-  /** Whether it is a share, a rate or a percentile of the whole load, so that healthy time hides an incident in it. */
+  /** Whether healthy time hides an incident in it, as in a share, a rate or a percentile. `measure` then heeds `periods`. */
   readonly isDiluted?: boolean;
   /** What the load of a study has to go on for, so that a client sees its end. */
   readonly awaits?: "outage" | "recovery";
   /** Set if every run of a suite or a study measures the metric, and every comparison checks it. Less must be better. */
   readonly compared?: Compared;
-  /** `requests` are those of the run, or those of one kind. The result is undefined if the run has no data. */
-  measure(run: Measured, requests: readonly Request[]): Sample | undefined;
+  /**
+   * `requests` are those of the run, or those of one kind. With `periods`, only those parts of the load count, and the
+   * requests are those that were due then. The result is undefined if the run has no data.
+   */
+  measure(run: Measured, requests: readonly Request[], periods?: readonly Period[]): Sample | undefined;
   /** What a run needs in order to have data, and the remedy. These words follow "needs". */
   readonly needs: string;
   /** Why such a run can certainly never have data, and the remedy. These words follow the metric's name. */

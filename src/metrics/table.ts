@@ -18,7 +18,7 @@ import {
   meanOutage,
   meanRecovery,
   outagePerFault,
-  perHour,
+  rateOf,
   rateWithoutFaults,
   throughput,
   watchesCompacted,
@@ -259,7 +259,7 @@ const TABLE = {
     isDiluted: true,
     method: 2,
     lagPercentile: 0.5,
-    measure: (measured) => watchLag(measured, "p50"),
+    measure: (measured, _, periods) => watchLag(measured, "p50", periods),
   },
   "watch-lag-p99": {
     unit: "ms",
@@ -269,14 +269,14 @@ const TABLE = {
     isDiluted: true,
     method: 2,
     lagPercentile: 0.99,
-    measure: (measured) => watchLag(measured, "p99"),
+    measure: (measured, _, periods) => watchLag(measured, "p99", periods),
   },
   "watch-errors": {
     unit: "/M",
     summary: "missing, duplicated, wrong or reordered watch events, per million",
     better: "less",
     needs: NEEDS_WATCH,
-    isDiluted: true,
+    // One wrong event makes a run invalid, so healthy time hides nothing.
     method: 1,
     measure(measured) {
       const { events, anomalies = {} } = measured.evidence("watch") ?? {};
@@ -307,9 +307,9 @@ const TABLE = {
     isDiluted: true,
     method: 2,
     obstacle: withoutOperation("keepalive"),
-    measure: ({ operations, from, sentUntil }) =>
-      operations.some(({ f }) => f === "keepalive")
-        ? perHour(leasesLost(operations), sentUntil - from)
+    measure: (measured, _, periods) =>
+      measured.operations.some(({ f }) => f === "keepalive")
+        ? rateOf(measured, leasesLost(measured.operations), periods)
         : undefined,
   },
   "lease-overstay": {
@@ -345,7 +345,7 @@ const TABLE = {
     summary: "counter increments applied more than once",
     better: "less",
     needs: "increments and a read of a counter; use the workload counter",
-    isDiluted: true,
+    // One duplicate makes a run invalid, so healthy time hides nothing.
     method: 1,
     obstacle: withoutOperation("add"),
     measure({ run: { history } }) {

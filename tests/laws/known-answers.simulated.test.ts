@@ -241,10 +241,52 @@ it.each([
   }),
 );
 
-it("an outage that its own limit allows breaks no limit on the latency, or on a share of the whole run", async () => {
+const LEASES = { workload: "registry", workloadOptions: { minTtl: 2, maxTtl: 2, crashes: 0, renewals: 100 } };
+const WATCHES = { workload: "watch", workloadOptions: { compactions: 0, kept: 0 } };
+/** By metric: a limit, and an incident that breaks it. One duplicate or wrong event breaks a guarantee. */
+const INCIDENTS = {
+  unserved: [25, { rejectEvery: 2 }],
+  throughput: [15, { rejectEvery: 2 }],
+  latency: [100, { latencyMs: 200 }],
+  "watch-lag": [100, { watchLagMs: 200 }, WATCHES],
+  "watch-errors": [1e5, { watchErrorEvery: 10 }, WATCHES],
+  "watches-compacted": [1_500, { compactionEveryMs: 1_500 }, WATCHES],
+  "leases-lost": [1_500, { leaseLossEveryMs: 1_500 }, LEASES],
+  duplicates: [25, { duplicateEvery: 2 }],
+} as const;
+
+it.each(Object.entries(INCIDENTS))(
+  "healthy time hides no incident from a limit on %s, even beside another goal",
+  async (metric, [limit, incident, workload]) => {
+    const faultSchedule = [{ at: 2, fault: "kill", target: "follower", duration: 3 }];
+    const fields = {
+      metrics: [metric, "leader-changes"],
+      goal: "leader-changes",
+      limits: { [metric]: limit },
+    };
+    for (const whileDown of [incident, {}]) {
+      const experiment = {
+        program: { latencyMs: 5, whileDown },
+        hasOwnClient: metric === "duplicates",
+        plan: { ...workload, faultSchedule },
+      } as Experiment;
+      const load = { duration: 15, rate: 20, timeout: 3 };
+      const [{ standing, keepsLimits, reason }] = await study(experiment, [load], { ...fields, seeds: 6 });
+      if (whileDown !== incident) expect(keepsLimits, reason).toBe(true);
+      else expect(`${standing}: ${reason}`).toMatch(/^bad: (invalid|.* during the faults)/);
+    }
+  },
+);
+
+it("an outage that its own limit allows breaks no other limit on the requests", async () => {
   const plan = { faultSchedule: [{ at: 2, fault: "kill", target: "leader", duration: 2 }] };
   const experiment = { program: { latencyMs: 5, failoversMs: [1_500] }, plan } as Experiment;
-  for (const allowance of [{ outage: 3 }, { unserved: 30 }, {}]) {
+  for (const allowance of [
+    { outage: 3 },
+    { unserved: 90 },
+    { outage: 3, unserved: 30, throughput: 12 },
+    {},
+  ]) {
     const limits = { latency: 50, ...allowance };
     const fields = { metrics: Object.keys(limits), limits, seeds: 7 };
     const [{ keepsLimits, reason }] = await study(

@@ -92,7 +92,9 @@ describe("a conclusion", () => {
   it("gives the reason", () => {
     const reasons = Object.fromEntries(conclusion.rated.map(({ setting, reason }) => [setting, reason]));
     expect(reasons.unsafe).toBe("invalid with seed 3: stale read");
-    expect(reasons.slow).toMatch(/^2\.\d+× the mean outage \(99\.1% confidence interval [\d.]+ to [\d.]+\)$/);
+    expect(reasons.slow).toMatch(
+      /^2\.\d+× the mean outage \(99\.1% confidence interval [\d.]+ to [\d.]+, if no rare event was missed\)$/,
+    );
   });
 
   it("calls a setting bad that breaks a limit for sure, and only doubtful if that may be chance", () => {

@@ -1,86 +1,103 @@
 /**
- * A metric covers the whole load, so a longer run would make any scheduled incident look harmless. A study that asks
- * whether a limit on a latency holds therefore also checks the requests that were due during the faults.
+ * A share, a rate or a percentile covers the whole load, so a longer run would make any scheduled incident look harmless.
+ * A limit on such a metric therefore also has to hold for the time of the faults alone.
  */
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { Interval } from "../../../core/statistics.ts";
-import { listed } from "../../../reports/html/format.ts";
+import { type Period, union } from "../../../core/timeline/periods.ts";
 import type { Measured } from "../../metrics/measured.ts";
-import type { Request } from "../../metrics/requests.ts";
-import { kindOf, metricOf } from "../../metrics/table.ts";
-import { isAboutLimits } from "./answer/conditions.ts";
-import { pooledPercentile } from "./figures.ts";
-import { type IncidentLatencies, latenciesByKind, PooledLatencies } from "./load/latencies.ts";
-import type { Rated } from "./rating.ts";
+import { metricOf } from "../../metrics/table.ts";
+import { figuresOf } from "./figures.ts";
+import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
-import { type Figures, figure, subjectOf } from "./words.ts";
+import type { Figures } from "./words.ts";
 
 /** A fault that is over at once, such as a transfer of leadership, counts as lasting this long. */
 const SHORTEST_INCIDENT = SECOND;
-/** Faults take a moment to start, so an incident with this share of the load stands for the whole load. */
-const WHOLE = 0.95;
 
-export function incidentLatenciesOf({ requests, faults, timeline }: Measured): IncidentLatencies {
-  const all = requests.filter(({ due }) =>
-    faults.some(({ from, until }) => from <= due && due < Math.max(until, from + SHORTEST_INCIDENT)),
+type Incident = NonNullable<Reading["duringFaults"]>;
+type Demands = Pick<Study, "limits"> & { readonly goal?: string | undefined };
+
+export function incidentOf(measured: Measured, wanted: readonly string[]): Incident {
+  const { faults, timeline, sentUntil } = measured;
+  const diluted = wanted.filter((name) => metricOf(name).isDiluted);
+  const partOf = (periods: readonly Period[]): Incident["all"] => ({
+    samples: measured.samples(diluted, periods),
+    latencies: latenciesByKind(measured.requestsIn(periods)),
+    ...(diluted.some((name) => metricOf(name).lagPercentile) && {
+      watchLags: watchLagsOf(measured, periods),
+    }),
+  });
+  const all = union(
+    faults.map(({ from, until }) => ({
+      from,
+      until: Math.min(sentUntil, Math.max(until, from + SHORTEST_INCIDENT)),
+    })),
   );
-  const isOutside = ({ due }: Request): boolean =>
-    !timeline.outages.some(({ from, until }) => from <= due && due < until);
-  return { all: latenciesByKind(all), outsideOutages: latenciesByKind(all.filter(isOutside)) };
+  return { all: partOf(all), outsideOutages: partOf(timeline.outages.reduce(without, all)) };
 }
 
-/** The requests during the faults. A limit on the outage or on unserved requests allows for the requests in an outage. */
-export function incidentPool(
-  { limits }: Study,
-  metric: string,
-  readings: readonly Reading[],
-): PooledLatencies {
-  const allowsOutages = Object.keys(limits).some(
-    (name) => metricOf(name).awaits === "outage" || name.startsWith("unserved"),
+function without(periods: readonly Period[], gap: Period): Period[] {
+  return union(
+    periods.flatMap(({ from, until }) => [
+      { from, until: Math.min(until, gap.from) },
+      { from: Math.max(from, gap.until), until },
+    ]),
   );
-  const runs = readings.map(({ incident }) => incident?.[allowsOutages ? "outsideOutages" : "all"] ?? {});
-  return new PooledLatencies(runs, kindOf(metric));
 }
 
-function isCheckedDuringFaults(study: Study, metric: string): boolean {
-  return isAboutLimits(study) && metricOf(metric).percentile !== undefined;
+/**
+ * The run as if its load had only the time of the scheduled faults, if it has any. A goal or a limit on the outage or on
+ * unserved requests accepts that there are outages, so these do not count against a limit on requests or on their events.
+ */
+export function duringFaults({ limits, goal }: Demands, metric: string, reading: Reading): Reading {
+  const { ofRequests, lagPercentile } = metricOf(metric);
+  const isUnserved = (name: string): boolean => name.startsWith("unserved");
+  const allowsOutages =
+    (ofRequests || lagPercentile !== undefined) &&
+    [...Object.keys(limits), ...(goal === undefined ? [] : [goal])].some(
+      (name) => metricOf(name).awaits === "outage" || (isUnserved(name) && !isUnserved(metric)),
+    );
+  return { ...reading, samples: {}, ...reading.duringFaults?.[allowsOutages ? "outsideOutages" : "all"] };
 }
 
 /** Replaces the figure of the whole load wherever the figure during the faults does worse against its limit. */
-export function withIncident(study: Study, whole: Figures, readings: readonly Reading[]): Figures {
+export function withIncident(
+  study: Study,
+  whole: Figures,
+  readings: readonly Reading[],
+  needsInterval: (metric: string) => boolean,
+): Figures {
   let known = whole;
   for (const [metric, limit] of Object.entries(study.limits)) {
-    const ofLoad = whole.figures[metric];
-    if (ofLoad === undefined || !isCheckedDuringFaults(study, metric)) continue;
-    const pool = incidentPool(study, metric, readings);
-    if (pool.requests === 0) continue;
-    const [during, isLowerBound] = pooledPercentile(pool, metricOf(metric).percentile as number, readings);
-    const severity = ({ low, value, high }: Interval): number =>
-      [low, value, high].filter((each) => each > limit).length;
-    if (severity(during) <= severity(ofLoad)) continue;
-    const { figures, lowerBounds = [], duringFaults = [] } = known;
+    const parts = readings.map((reading) => duringFaults(study, metric, reading));
+    const own = figuresOf([metric], parts, (name) => name === metric && needsInterval(name));
+    const [ofLoad, during] = [whole.figures[metric], own.figures[metric]];
+    const severity = ({ low, value, high }: Interval, { lowerBounds }: Figures): number => {
+      if (metricOf(metric).better === "less") return [low, value, high].filter((each) => each > limit).length;
+      // A lower bound cannot show that a minimum is missed.
+      return [low, value, lowerBounds?.includes(metric) ? Infinity : high].filter((each) => each < limit)
+        .length;
+    };
+    if (!ofLoad || !during || severity(during, own) <= severity(ofLoad, whole)) continue;
+    const others = (known.lowerBounds ?? []).filter((each) => each !== metric);
     known = {
-      figures: { ...figures, [metric]: during },
-      lowerBounds: [...lowerBounds.filter((each) => each !== metric), ...(isLowerBound ? [metric] : [])],
-      duringFaults: [...duringFaults, metric],
+      figures: { ...known.figures, [metric]: during },
+      lowerBounds: own.lowerBounds?.includes(metric) ? [...others, metric] : others,
+      duringFaults: [...(known.duringFaults ?? []), metric],
     };
   }
   return known;
 }
 
-/** Names the other limits, in which healthy time counts as much as the time of the faults. */
-export function onWholeLoad(study: Study, rated: readonly Rated[]): string | false {
-  const kept = rated.filter(({ keepsLimits, load }) => keepsLimits && (load?.underFaults ?? 1) < WHOLE);
-  const metrics = Object.keys(study.limits).filter(
-    (metric) =>
-      metricOf(metric).isDiluted &&
-      !isCheckedDuringFaults(study, metric) &&
-      kept.some(({ figures }) => figures[metric]?.value),
-  );
-  const share = Math.min(...kept.map(({ load }) => load?.underFaults ?? 1));
-  return (
-    metrics.length > 0 &&
-    `The limit on the ${listed(metrics.map(subjectOf))} covers the whole run, and the faults lasted only ${figure(100 * share)}% of it. To limit the incident alone, let the faults last for the whole run.`
-  );
+/** The runs, or their parts, from which the figure of this metric comes. */
+export function readingsBehind(
+  study: Study,
+  metric: string,
+  own: Figures & { readonly readings: readonly Reading[] },
+): readonly Reading[] {
+  return own.duringFaults?.includes(metric)
+    ? own.readings.map((each) => duringFaults(study, metric, each))
+    : own.readings;
 }

@@ -23,7 +23,7 @@ import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
 import { curvesOfAll, figuresOf, withLeaderChanges } from "./figures.ts";
-import { incidentPool, withIncident } from "./incident.ts";
+import { readingsBehind, withIncident } from "./incident.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { PooledLatencies } from "./load/latencies.ts";
 import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
@@ -109,7 +109,12 @@ export function rate(
 ): Rated[] {
   const all = measured.map((each) => ({
     ...each,
-    ...withIncident(study, figuresOf(study.metrics, each.readings, needsInterval), each.readings),
+    ...withIncident(
+      study,
+      figuresOf(study.metrics, each.readings, needsInterval),
+      each.readings,
+      needsInterval,
+    ),
   }));
   const { goal } = study;
   const axes = decisive(study);
@@ -489,14 +494,13 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
 function lackOfRequests(
   study: Study,
   metric: string,
-  { readings, duringFaults }: Figured,
+  own: Figured,
 ): { made: number; needed: number } | undefined {
   const { percentile } = metricOf(metric);
+  const readings = readingsBehind(study, metric, own);
   if (percentile === undefined || readings.some(({ latencies }) => !latencies)) return undefined;
   const runs = readings.map(({ latencies = {} }) => latencies);
-  const pool = duringFaults?.includes(metric)
-    ? incidentPool(study, metric, readings)
-    : new PooledLatencies(runs, kindOf(metric));
+  const pool = new PooledLatencies(runs, kindOf(metric));
   const [made, needed] = [pool.requests, fewestRequests(percentile)];
   return made < needed ? { made, needed } : undefined;
 }

@@ -5,12 +5,21 @@ import { Sample } from "../../metrics/metric.ts";
 import { TrialResultFields } from "../trial.ts";
 import { Ceiling, StepLoad } from "./load/capacity.ts";
 import { ErrorCount } from "./load/errors.ts";
-import { IncidentLatencies, Latencies } from "./load/latencies.ts";
+import { Latencies } from "./load/latencies.ts";
 import { Curves, LoadFigures } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { InjectionOutage } from "./outages.ts";
 import { Server } from "./server.ts";
 import { GivenUp } from "./weakenings.ts";
+
+/** What a run has measured in a part of its load. */
+const Part = z
+  .object({
+    samples: z.record(z.string(), Sample).readonly(),
+    latencies: Latencies,
+    watchLags: Latencies.exactOptional(),
+  })
+  .readonly();
 
 /** One run of a candidate. The conclusion has only the scope, the load and the curves of all runs together. */
 export const Reading = z
@@ -47,8 +56,8 @@ export const Reading = z
     /** Both are missing in the runs of earlier releases. */
     latencies: Latencies.exactOptional(),
     errors: z.array(ErrorCount).readonly().exactOptional(),
-    /** The latencies of the requests that were due during scheduled faults. Missing before release 0.9. */
-    incident: IncidentLatencies.exactOptional(),
+    /** The time of the scheduled faults, with and without its outages. Missing before release 0.9. */
+    duringFaults: z.object({ all: Part, outsideOutages: Part }).readonly().exactOptional(),
     /** The lags of the run's watch events. Missing before release 0.9, and if the study does not ask for them. */
     watchLags: Latencies.exactOptional(),
     curves: Curves.exactOptional(),

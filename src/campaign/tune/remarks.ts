@@ -5,7 +5,6 @@ import { playOf } from "../../../core/script/play.ts";
 import { listed } from "../../../reports/html/format.ts";
 import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Skipped } from "./impossible.ts";
-import { onWholeLoad } from "./incident.ts";
 import type { Ceiling } from "./load/capacity.ts";
 import type { Rated } from "./rating.ts";
 import type { Reading } from "./reading.ts";
@@ -97,12 +96,10 @@ function errorShare({ commonestError, load, readings }: Rated): number {
 
 /** `readings` are those of all configurations, as their trials gave them. */
 export function remarksOn(study: Study, rated: readonly Rated[], readings: readonly Reading[]): string[] {
-  const ofLimits = onWholeLoad(study, rated);
-  if (!study.metrics.some((name) => metricOf(name).ofRequests)) return ofLimits ? [ofLimits] : [];
+  if (!study.metrics.some((name) => metricOf(name).ofRequests)) return [];
   const old = readings.filter(({ load, isLate }) => load === undefined && !isLate).length;
   const hasLatency = study.metrics.some((name) => metricOf(name).ofRequests && metricOf(name).unit === "ms");
   return [
-    ofLimits,
     old > 0 &&
       `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
     ...(study.metrics.some(isThroughput) ? Object.values(onThroughput(study, rated)).flat() : []),

@@ -20,11 +20,11 @@ import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { scopeOfTrial } from "../scope.ts";
 import { fingerprintOf, joinFingerprints } from "./effect.ts";
 import { withLeaderChanges } from "./figures.ts";
-import { incidentLatenciesOf } from "./incident.ts";
+import { duringFaults, incidentOf } from "./incident.ts";
 import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
 import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
-import { type Curve, curvesOf, loadFiguresOf } from "./load/profile.ts";
+import { type Curve, curvesOf, hasSchedule, loadFiguresOf } from "./load/profile.ts";
 import { exercisesIn, mergeExercises } from "./mechanisms.ts";
 import { outagesOfRun } from "./outages.ts";
 import type { Reading } from "./reading.ts";
@@ -100,15 +100,26 @@ async function withCapacity(
   });
   const broken = steps.find(({ reading }) => reading.validity === "invalid");
   const { stored: _, ...unstored } = first.reading;
-  const throughputs = Object.entries(best.reading.samples)
-    .filter(([metric]) => isThroughput(metric))
-    .map(([metric, { value }]) => [metric, { value, ...(ceiling && { isLowerBound: true }) }]);
+  const withThroughputs = <Part extends Pick<Reading, "samples">>(part: Part, ofBest: Part): Part => {
+    const throughputs = Object.entries(ofBest.samples)
+      .filter(([metric]) => isThroughput(metric))
+      .map(([metric, { value }]) => [metric, { value, ...(ceiling && { isLowerBound: true }) }]);
+    return { ...part, samples: { ...part.samples, ...Object.fromEntries(throughputs) } };
+  };
+  const [incident, incidentOfBest] = [first.reading.duringFaults, best.reading.duringFaults];
   const byLoad = (y: (step: MeasuredStep) => number | undefined): Curve =>
     steps.flatMap((step): Curve => (y(step) === undefined ? [] : [[step.load.rate, y(step) as number]]));
   const fingerprints = steps.flatMap(({ reading }) => reading.fingerprint ?? []);
   return {
     ...(broken ? { ...unstored, ...verdictOf(broken.reading) } : first.reading),
-    samples: { ...first.reading.samples, ...Object.fromEntries(throughputs) },
+    samples: withThroughputs(first.reading, best.reading).samples,
+    ...(incident &&
+      incidentOfBest && {
+        duringFaults: {
+          all: withThroughputs(incident.all, incidentOfBest.all),
+          outsideOutages: withThroughputs(incident.outsideOutages, incidentOfBest.outsideOutages),
+        },
+      }),
     scope: mergeScopes(steps.map(({ reading }) => scopeOfTrial(reading))),
     curves: {
       ...first.reading.curves,
@@ -157,7 +168,6 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   const always = withLeaderChanges(COMPARED.map(({ name }) => name));
   const samples = measured.samples([...withKinds(wanted, measured.kinds), ...always, "watches-compacted"]);
   const headline = stored && headlineOf(stored, context.project);
-  const loadFigures = loadFiguresOf(measured, plan);
   const reading: Reading = {
     seed,
     ...(isExample && {
@@ -173,9 +183,9 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     ...omissionsOf(run, plan),
     ...(assertions && { assertions }),
     faults: run.result.faults.map(faultCountOf),
-    load: loadFigures,
+    load: loadFiguresOf(measured, plan),
     latencies: latenciesByKind(measured.requests),
-    ...(loadFigures.underFaults !== undefined && { incident: incidentLatenciesOf(measured) }),
+    ...(hasSchedule(plan) && { duringFaults: incidentOf(measured, wanted) }),
     ...(wanted.some((name) => metricOf(name).lagPercentile) && { watchLags: watchLagsOf(measured) }),
     errors: errorsOf(measured.unserved()),
     curves: curvesOf(measured, plan),
@@ -185,6 +195,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   const { throughput, "latency-p99": p99 } = measured.samples(["throughput", "latency-p99"]);
   const served = measured.requests.filter(({ outcome }) => outcome === "served");
   const responseTimes = served.reduce((sum, { latency, waited }) => sum + latency - waited, 0);
+  const limits = capacity?.limits ?? {};
   const ceilings = {
     violation: validity === "invalid",
     size: outOfMemory !== undefined,
@@ -197,12 +208,15 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     p99: p99?.value,
     rejected: reading.load?.rejected ?? 0,
     responseTime: responseTimes / SECOND / Math.max(1, served.length),
-    keepsLimits: Object.entries(capacity?.limits ?? {}).every(([metric, limit]) => {
-      const sample = samples[metric];
-      // A limit on the throughput is a minimum, which a higher load may still reach.
-      if (sample === undefined || metricOf(metric).better === "more") return true;
-      return sample.value <= limit && sample.isLowerBound !== true;
-    }),
+    keepsLimits: Object.entries(limits).every(([metric, limit]) =>
+      [samples[metric], duringFaults({ limits }, metric, reading).samples[metric]].every(
+        // A limit on the throughput is a minimum, which a higher load may still reach.
+        (sample) =>
+          sample === undefined ||
+          metricOf(metric).better === "more" ||
+          (sample.value <= limit && sample.isLowerBound !== true),
+      ),
+    ),
     ceiling: (["violation", "size", "tester"] as const).find((name) => ceilings[name]),
     hasFaults,
   };

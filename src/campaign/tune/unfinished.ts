@@ -29,7 +29,7 @@ export function withoutFigures({
   curves: __,
   fingerprint: ___,
   latencies: _latencies,
-  incident: _incident,
+  duringFaults: _duringFaults,
   watchLags: _watchLags,
   errors: _errors,
   outages: _outages,

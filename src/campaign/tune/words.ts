@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { Json } from "../../../core/history/op.ts";
 import { Interval, sumOf } from "../../../core/statistics.ts";
 import { amount, counted } from "../../../reports/html/format.ts";
+import { provisoFor } from "../../metrics/statistics/rare.ts";
 import type { Comparison } from "../../metrics/statistics/ratio.ts";
 import { findMetric, metricOf } from "../../metrics/table.ts";
 import { nounOf, withUnit } from "../../metrics/words.ts";
@@ -103,7 +104,7 @@ export function measure(metric: string, known: Sampled): string {
   const value = known.figures[metric]?.value;
   const when = known.duringFaults?.includes(metric) ? " during the faults" : "";
   if (known.lowerBounds?.includes(metric)) return `${lowerBound(metric, value)}${when}`;
-  return countOf(metric, known) ?? `${inUnit(metric, value)}${when}`;
+  return (when ? undefined : countOf(metric, known)) ?? `${inUnit(metric, value)}${when}`;
 }
 
 /** For a metric that counts events: their number, and what that number is out of. A rate alone hides how few they were. */
@@ -148,7 +149,7 @@ function moreRuns(needed = Infinity): string {
 }
 
 /** "2.1× the outage (97.5% confidence interval 0.9 to 3.4); about 20 runs each would decide". */
-export function compared(study: Study, comparison: Comparison, own: Figures, best: Figures): string {
+export function compared(study: Study, comparison: Comparison, own: Sampled, best: Sampled): string {
   const { goal = "" } = study;
   const { ratio, confidence, seedsNeeded } = comparison;
   if (Number.isNaN(ratio.value))
@@ -161,5 +162,6 @@ export function compared(study: Study, comparison: Comparison, own: Figures, bes
   if (confidence < LEAST_CONFIDENCE)
     return `${named(goal, own)} (too little data for a confidence interval)${more}`;
   const times = factor(shown) === "1" ? "about the same" : `${factor(shown)}× the`;
-  return `${times} ${nounOf(goal)} (${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)})${more}`;
+  const proviso = provisoFor(Math.min(own.readings?.length ?? 0, best.readings?.length ?? 0));
+  return `${times} ${nounOf(goal)} (${Math.floor(1_000 * confidence) / 10}% confidence interval ${factor(ratio.low)} to ${factor(ratio.high)}${proviso})${more}`;
 }

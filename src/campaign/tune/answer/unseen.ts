@@ -1,6 +1,7 @@
 /** What a study says of events that no run has shown. No number of runs proves that such an event never happens. */
 import { sumOf } from "../../../../core/statistics.ts";
 import { amount, counted, listed } from "../../../../reports/html/format.ts";
+import { rateOfNothing } from "../../../metrics/statistics/paired.ts";
 import { missedShare } from "../../../metrics/statistics/rare.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { type Rated, unprovenLimits } from "../rating.ts";
@@ -33,11 +34,14 @@ function evidenceOf(metric: string, some: readonly Rated[]): string {
   const start = `no ${eventsOf(metric).replace(/^(longest|mean) /, "")} in`;
   const samples = some.map(({ readings }) => readings.flatMap((each) => each.samples[metric] ?? []));
   const exposure = Math.min(...samples.map((own) => sumOf(own.map((each) => each.exposure ?? 0))));
-  const most = figure(Math.max(...some.map(({ figures }) => figures[metric]?.high ?? Infinity)));
+  const high = Math.max(...some.map(({ figures }) => figures[metric]?.high ?? Infinity));
+  const most = figure(high);
   if (exposure > 0 && unit === "/h") {
-    const time = exposure < 1 ? `${figure(3_600 * exposure)} s` : `${figure(exposure)} h`;
-    const calm = countsOnlyCalm(metric, some) ? " without faults" : "";
-    return `${start} ${time}${calm}, which only rules out more than ${most} an hour`;
+    const isOfFaults = some.some(({ duringFaults }) => duringFaults?.includes(metric));
+    const hours = isOfFaults ? rateOfNothing(1) / high : exposure;
+    const time = hours < 1 ? `${figure(3_600 * hours)} s` : `${figure(hours)} h`;
+    const when = isOfFaults ? " of faults" : countsOnlyCalm(metric, some) ? " without faults" : "";
+    return `${start} ${time}${when}, which only rules out more than ${most} an hour`;
   }
   if (exposure > 0 && unit === "/M")
     return `${start} ${amount(Math.round(1e6 * exposure))} events, which only rules out more than ${most} per million`;

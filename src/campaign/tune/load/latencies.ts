@@ -5,17 +5,15 @@ import { groupBy } from "../../../../core/history/group.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { rankOf } from "../../../../core/statistics/rank.ts";
 import { type Interval, sumOf } from "../../../../core/statistics.ts";
+import type { Period } from "../../../../core/timeline/periods.ts";
 import type { Measured } from "../../../metrics/measured.ts";
+import { watchDelays } from "../../../metrics/measurements.ts";
 import { byLatency, type Request } from "../../../metrics/requests.ts";
 import { type Bucket, boundsOfPercentile } from "../../../metrics/statistics/percentile.ts";
 
 /** By kind of operation, a histogram of milliseconds to three digits. Null stands for the requests without a response. */
 export const Latencies = z.record(z.string(), z.array(z.tuple([z.number().nullable(), z.number()])));
 export type Latencies = z.infer<typeof Latencies>;
-
-/** Of the requests that were due during scheduled faults. */
-export const IncidentLatencies = z.object({ all: Latencies, outsideOutages: Latencies }).readonly();
-export type IncidentLatencies = z.infer<typeof IncidentLatencies>;
 
 export function latenciesByKind(requests: readonly Request[]): Latencies {
   const bucketOf = ({ outcome, latency }: Request): number | null =>
@@ -28,8 +26,8 @@ export function latenciesByKind(requests: readonly Request[]): Latencies {
   );
 }
 
-export function watchLagsOf(measured: Measured): Latencies {
-  return { event: (measured.evidence("watch")?.delays ?? []) as [number, number][] };
+export function watchLagsOf(measured: Measured, periods?: readonly Period[]): Latencies {
+  return { event: (watchDelays(measured, periods).delays ?? []) as [number, number][] };
 }
 
 /** A percentile is Infinity if it falls among the requests without a response. */

@@ -6,8 +6,7 @@ import type { Plan } from "../../../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
 import { playOf } from "../../../../core/script/play.ts";
 import { atRank } from "../../../../core/statistics/rank.ts";
-import { meanOf, median, sumOf } from "../../../../core/statistics.ts";
-import { union } from "../../../../core/timeline/periods.ts";
+import { meanOf, median } from "../../../../core/statistics.ts";
 import type { Measured } from "../../../metrics/measured.ts";
 import { byLatency, shareOf } from "../../../metrics/requests.ts";
 
@@ -34,8 +33,6 @@ export const LoadFigures = z.object({
   lateMs: z.number().optional(),
   /** The share of the offered load for which the workload had no request. */
   heldBack: share,
-  /** If the faults are scheduled, the share of the load's time in which any was in force. Missing before release 0.9. */
-  underFaults: share.optional(),
 });
 export type LoadFigures = z.infer<typeof LoadFigures>;
 
@@ -74,13 +71,7 @@ export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
     waited: requests.filter(({ waited, isLate }) => waited > 0 && !isLate).length / count,
     ...(delays.length > 0 && { late: delays.length / count, lateMs: meanOf(delays) }),
     heldBack: heldBack / (heldBack + count),
-    ...(hasSchedule(plan) && { underFaults: shareUnderFaults(measured) }),
   };
-}
-
-function shareUnderFaults({ faults, from, sentUntil }: Measured): number {
-  const periods = union(faults.map((each) => ({ from: each.from, until: Math.min(each.until, sentUntil) })));
-  return sumOf(periods.map((each) => each.until - each.from)) / Math.max(1, sentUntil - from);
 }
 
 export function curvesOf(measured: Measured, plan: Plan): Curves {
@@ -167,7 +158,7 @@ function rounded(value: number): number {
   return Number(value.toPrecision(4));
 }
 
-function hasSchedule(plan: Parameters<typeof playOf>[0]): boolean {
+export function hasSchedule(plan: Parameters<typeof playOf>[0]): boolean {
   const play = playOf(plan);
   return play.kind === "load" && play.schedule !== undefined;
 }

@@ -38,6 +38,8 @@ export interface Program {
   /** One in so many watch events is wrong in this way. */
   readonly watchErrorEvery?: number;
   readonly watchError?: "missing" | "repeated";
+  /** What is different while a node is down. */
+  readonly whileDown?: Partial<Program>;
   /** What is different in every second run. */
   readonly withOddSeeds?: Partial<Program>;
 }

@@ -24,7 +24,7 @@ interface Watcher {
 
 export class ProgrammedData {
   readonly #runtime: Runtime;
-  readonly #program: Program;
+  readonly #current: () => Program;
   readonly #term: () => number;
   readonly #store = new Store({ bug: "" });
   readonly #hub = new WatchHub(this.#store, { bug: "", maxEventsPerResponse: 1_000 });
@@ -34,10 +34,14 @@ export class ProgrammedData {
   readonly #expiries = new Map<LeaseId, Timer>();
   readonly #counts = { leases: 0, leaseLossEveryMs: 0, compactionEveryMs: 0, increments: 0, events: 0 };
 
-  constructor(runtime: Runtime, program: Program, term: () => number) {
+  constructor(runtime: Runtime, program: () => Program, term: () => number) {
     this.#runtime = runtime;
-    this.#program = program;
+    this.#current = program;
     this.#term = term;
+  }
+
+  get #program(): Program {
+    return this.#current();
   }
 
   respond(id: number, request: KvRequest): ServerMessage {

@@ -86,7 +86,7 @@ function slowToConnect({ network, runtime }: ClientContext, ms = 0): Pick<Networ
 
 class Cluster {
   readonly #simulation: Simulation;
-  readonly #program: Program;
+  readonly #usual: Program;
   readonly #data: ProgrammedData;
   readonly #runtimes = new Map<NodeId, NodeRuntime>();
   #leader: NodeId | undefined;
@@ -100,8 +100,12 @@ class Cluster {
 
   constructor(simulation: Simulation, program: Program) {
     this.#simulation = simulation;
-    this.#program = program;
-    this.#data = new ProgrammedData(simulation.runtime, program, () => this.#term);
+    this.#usual = program;
+    this.#data = new ProgrammedData(
+      simulation.runtime,
+      () => this.#program,
+      () => this.#term,
+    );
     simulation.onEvent(
       ({ kind, node }) => kind === "process-ended" && node === this.#leader && this.#failOver(),
     );
@@ -168,10 +172,18 @@ class Cluster {
     for (const serve of this.#held.splice(0)) serve();
   }
 
+  get #isWhole(): boolean {
+    return this.#simulation.nodes.every((node) => this.#simulation.state(node) === "running");
+  }
+
+  get #program(): Program {
+    const { whileDown } = this.#usual;
+    return whileDown && !this.#isWhole ? { ...this.#usual, ...whileDown } : this.#usual;
+  }
+
   get #untilFlush(): Nanos {
     const period = (this.#program.flushEveryMs ?? 0) * MILLISECOND;
-    const isWhole = this.#simulation.nodes.every((node) => this.#simulation.state(node) === "running");
-    return isWhole || period === 0 ? 0 : period - (this.#now % period);
+    return this.#isWhole || period === 0 ? 0 : period - (this.#now % period);
   }
 
   #serve(
