@@ -10,7 +10,11 @@ function after(...transfers: readonly (readonly [amount: number, end: string])[]
     const value = JSON.stringify({ from, to, amount: Math.abs(amount) });
     return `${i} invoke transfer ${value}\n${i} ${end} transfer ${end === "ok" ? "null" : `${value} ! error`}`;
   });
-  return new PossibleBalances(parseHistory<BankSignature>(lines.join("\n")).byFunction("transfer"), 100, 200);
+  return new PossibleBalances(
+    parseHistory<BankSignature>(lines.join("\n")).byFunction("transfer"),
+    () => 100,
+    200,
+  );
 }
 
 const at = (index: number) => ({ invokeIndex: index, completeIndex: index });

@@ -45,7 +45,7 @@ type Change = readonly [event: number, amount: number];
 const NONE = new Changes();
 
 export class PossibleBalances {
-  readonly #opening: number;
+  readonly #openingOf: (account: string) => number;
   /** By account: the debits and the credits that have begun, and the credits that were acknowledged. */
   readonly #debits: ReadonlyMap<string, Changes>;
   readonly #credits: ReadonlyMap<string, Changes>;
@@ -53,13 +53,13 @@ export class PossibleBalances {
   /** By account, the balance that was last found possible, and from when. Most reads repeat it. */
   readonly #known = new Map<string, { readonly balance: number; readonly end: number }>();
 
-  constructor(transfers: readonly Transfer[], opening: number, total: number) {
-    // A transfer of more than the total cannot have taken effect without an overdraft.
+  /** A transfer of unknown outcome has had no effect if it asked for more than `most`. */
+  constructor(transfers: readonly Transfer[], openingOf: (account: string) => number, most: number) {
     const possible = transfers.filter(
-      ({ type, input }) => type === "ok" || (type === "info" && input.amount <= total),
+      ({ type, input }) => type === "ok" || (type === "info" && input.amount <= most),
     );
     const acknowledged = possible.filter(({ type }) => type === "ok");
-    this.#opening = opening;
+    this.#openingOf = openingOf;
     this.#debits = changesOf(possible, "from", "invokeIndex");
     this.#credits = changesOf(possible, "to", "invokeIndex");
     this.#acknowledged = changesOf(acknowledged, "to", "completeIndex");
@@ -67,7 +67,7 @@ export class PossibleBalances {
 
   /** The least that an operation can have found, however stale its replica was. */
   least(account: string, { completeIndex }: Span): number {
-    return this.#opening + (this.#debits.get(account) ?? NONE).sum(completeIndex);
+    return this.#openingOf(account) + (this.#debits.get(account) ?? NONE).sum(completeIndex);
   }
 
   /** The least that an operation can have found if it saw every transfer that was acknowledged before it. */
@@ -79,7 +79,7 @@ export class PossibleBalances {
     const known = this.#known.get(account);
     if (known?.balance === balance && known.end <= end) return true;
     const [debits, credits] = [this.#debits.get(account) ?? NONE, this.#credits.get(account) ?? NONE];
-    const change = balance - this.#opening;
+    const change = balance - this.#openingOf(account);
     const isPossible =
       debits.count(end) + credits.count(end) > MOST_EXACT
         ? debits.sum(end) <= change && change <= credits.sum(end)
@@ -96,8 +96,10 @@ function changesOf(
 ): Map<string, Changes> {
   const byAccount = new Map<string, Change[]>();
   for (const transfer of transfers) {
-    const { [side]: account, amount } = transfer.input;
-    listIn(byAccount, account).push([transfer[event], side === "from" ? -amount : amount]);
+    const { from, to, amount } = transfer.input;
+    // Another tool's history may have numbers as accounts, and negative amounts, which move money the other way.
+    const account = `${(side === "from") === amount >= 0 ? from : to}`;
+    listIn(byAccount, account).push([transfer[event], (side === "from" ? -1 : 1) * Math.abs(amount)]);
   }
   return new Map([...byAccount].map(([account, changes]) => [account, new Changes(changes)]));
 }

@@ -624,7 +624,12 @@ function initialBank(history: History<BankSignature>, init: Json): BankCheckerOp
   );
   for (const read of reads)
     for (const [name, balance] of Object.entries(read)) if (balance === 0) others.add(name);
-  return { accounts, others: [...others].filter((name) => !accounts.includes(name)), total };
+  return {
+    accounts,
+    others: [...others].filter((name) => !accounts.includes(name)),
+    total,
+    ...(isObject(init) && { balances: init as { readonly [account: string]: number } }),
+  };
 }
 
 /** Also checks the watches of a history that has any. */

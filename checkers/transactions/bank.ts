@@ -56,6 +56,8 @@ export interface BankCheckerOptions {
   readonly total: number;
   /** The balance of each account at the start, if it is known. It helps to name a transfer that was torn. */
   readonly balance?: number;
+  /** In place of `balance`, the balances at the start by account. Other accounts were empty. Every read is compared with them. */
+  readonly balances?: { readonly [account: string]: number };
   /** True if the store itself must refuse an overdraft. Its refusals and balances are then compared with the transfers. */
   readonly isGuarded?: boolean;
 }
@@ -110,7 +112,7 @@ export function bankChecker(options: BankCheckerOptions): Checker<BankSignature>
           ...(farthest > 0 ? { farthestTotal: farthest } : {}),
         },
       });
-      const notCompared = plain.notCompared ?? (options.balance === undefined ? [FIRST_BALANCES] : undefined);
+      const notCompared = plain.notCompared ?? (openingsOf(options) ? undefined : [FIRST_BALANCES]);
       return notCompared && verdict.validity === "valid" ? { ...verdict, notCompared } : verdict;
     },
   };
@@ -130,20 +132,32 @@ const ONLY_TOTALS: Omission = {
   what: "whether the transfers explain each balance",
   why: "the reads have no revisions",
 };
+const FRACTIONS: Omission = { ...ONLY_TOTALS, why: "some amounts are fractions" };
+
+/** The balance of each account at the start. Undefined if only the total is known. */
+function openingsOf({ balance, balances }: BankCheckerOptions): ((account: string) => number) | undefined {
+  if (balances) return (account) => (Object.hasOwn(balances, account) ? Number(balances[account]) : 0);
+  return balance === undefined ? undefined : () => balance;
+}
 
 /** Compares the reads and the refusals of a store without revisions with what its accounts can have held. */
 function checkPlain(
   history: History<BankSignature>,
   reads: readonly AnyRead[],
-  { accounts, balance: opening, total, isGuarded }: BankCheckerOptions,
+  options: BankCheckerOptions,
   findings: Findings,
 ): { readonly doubt?: string; readonly notCompared?: readonly Omission[] } {
-  if (!isGuarded || opening === undefined) return { notCompared: [ONLY_TOTALS] };
+  const { accounts, others = [], total, overdrafts, isGuarded } = options;
+  const openingOf = openingsOf(options);
+  if (!(isGuarded || options.balances) || openingOf === undefined) return { notCompared: [ONLY_TOTALS] };
   const transfers = history.byFunction("transfer");
-  const possible = new PossibleBalances(transfers, opening, total);
+  // Sums of fractions depend on the order in which they are rounded.
+  if (!transfers.every(({ input }) => Number.isInteger(input.amount))) return { notCompared: [FRACTIONS] };
+  const possible = new PossibleBalances(transfers, openingOf, overdrafts ? Infinity : total);
+  const names = [...accounts, ...others];
   for (const read of reads) {
     const balances = balancesIn(read.output);
-    const key = accounts.find((name) => !possible.allows(name, read, balances[name] ?? 0));
+    const key = names.find((name) => !possible.allows(name, read, balances[name] ?? 0));
     if (key === undefined) continue;
     const value = balances[key] ?? 0;
     findings.add(
@@ -151,10 +165,11 @@ function checkPlain(
       "bank: only transfers change a balance",
       [read.completeIndex],
       () =>
-        `${key} held ${opening} at the start, but ${who(read)} found ${value} there. No subset of the transfers that had begun by then explains the difference.`,
+        `${key} held ${openingOf(key)} at the start, but ${who(read)} found ${value} there. No subset of the transfers that had begun by then explains the difference.`,
       { key, value },
     );
   }
+  if (!isGuarded) return { notCompared: [ANY_SUBSET] };
   const doubtful = transfers.filter(
     (each) => isRefusal(each) && each.input.amount <= possible.leastIfFresh(each.input.from, each),
   );
@@ -293,7 +308,8 @@ function tornBefore(
   history: History<BankSignature>,
   options: BankCheckerOptions,
 ): Torn | undefined {
-  const { accounts, balance, total } = options;
+  const { accounts, total } = options;
+  const openingOf = openingsOf(options);
   const sumOf = (balances: Balances): number =>
     Object.values(balances).reduce<number>((sum, each) => sum + (each ?? 0), 0);
   const right = history
@@ -306,9 +322,7 @@ function tornBefore(
     );
   const baselines: Baseline[] = [
     ...(right ? [{ balances: balancesIn(right.output), read: right }] : []),
-    ...(balance === undefined
-      ? []
-      : [{ balances: Object.fromEntries(accounts.map((name) => [name, balance])) }]),
+    ...(openingOf ? [{ balances: Object.fromEntries(accounts.map((name) => [name, openingOf(name)])) }] : []),
   ];
   const transfers = history.byFunction("transfer");
   return baselines.flatMap((each) => tornTransfer(transfers, each, read, balancesIn(read.output)) ?? [])[0];
@@ -443,15 +457,16 @@ function checkChanges(
   history: History<BankSignature>,
   transfers: readonly Transfer[],
   reads: readonly Read[],
-  { balance: opening }: BankCheckerOptions,
+  options: BankCheckerOptions,
   findings: Findings,
 ): void {
+  const openingOf = openingsOf(options);
   const byAccount = new Map<string, Shown[]>();
   for (const by of transfers) {
     const { from, to, amount } = by.input;
-    for (const name of [from, to]) {
+    for (const name of [`${from}`, `${to}`]) {
       const balance = by.output.balances[name] as number;
-      const before = balance + (name === from ? amount : -amount);
+      const before = balance + (name === `${from}` ? amount : -amount);
       listIn(byAccount, name).push({ revision: by.output.revision, balance, before, by });
     }
   }
@@ -463,12 +478,12 @@ function checkChanges(
     let last: Shown | undefined;
     // The sort is stable, so a transfer stays before the reads at its revision.
     for (const next of all.sort((a, b) => a.revision - b.revision)) {
-      const [earlier, from, to] = [last, last?.balance ?? opening, next.before ?? next.balance];
+      const [earlier, from, to] = [last, last?.balance ?? openingOf?.(name), next.before ?? next.balance];
       last = next;
       if (from === undefined || from === to) continue;
       const amounts = unknown.flatMap(({ input, invokeIndex }) => {
         if (invokeIndex > next.by.completeIndex) return [];
-        return input.from === name ? -input.amount : input.to === name ? input.amount : [];
+        return `${input.from}` === name ? -input.amount : `${input.to}` === name ? input.amount : [];
       });
       if (next.revision !== earlier?.revision && isSumOfSome(amounts, to - from)) continue;
       findings.add(

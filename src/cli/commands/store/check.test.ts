@@ -152,6 +152,36 @@ describe("--init", () => {
   /** Those that only the initial value shows to be wrong. */
   const refuted = ["causal-reverse", "queue", "bank", "overdraft-bank"];
 
+  const revisioned = (balances: number[]) => ({
+    revision: 9,
+    accounts: { ...balances.map((balance) => ({ balance, revision: 9, version: 2 })) },
+  });
+  describe.each(["bank", "overdraft-bank"])("gives %s the balance of each account", (model) => {
+    it.each([
+      [{ from: 0, to: 1, amount: 1 }, [5, 3], { 0: 6, 1: 2 }, { 0: 4, 1: 4 }],
+      [{ from: 1, to: 0, amount: -1 }, [5, 3], { 0: 6, 1: 2 }, { 0: 4, 1: 4 }],
+      [{ from: 0, to: 1, amount: 1 }, [7, 1], { 0: 8 }, { 1: 8 }],
+    ])("with %j before a read of %j", async (transfer, read, right, wrong) => {
+      const moved = { revision: 9, balances: { ...read } };
+      for (const [reply, balances] of [
+        [transfer, { ...read }],
+        [moved, revisioned(read)],
+      ]) {
+        const words = [
+          fileOf(["transfer", transfer, reply], ["read", null, balances]),
+          "-m",
+          model,
+          "--init",
+        ];
+        expect(await code(...words, JSON.stringify(right))).toBe(0);
+        expect(await faultline("check", ...words, JSON.stringify(wrong))).toEqual({
+          code: 1,
+          text: expect.stringMatching(/unexplained balance/i),
+        });
+      }
+    });
+  });
+
   it.each(specifications.flatMap(({ name, init }) => (init === undefined ? [] : [name])))(
     "decides the verdict of %s",
     async (model) => {
