@@ -36,8 +36,11 @@ export function usedIn(text: string): void {
 }
 
 /** The variables that make the interpreters of a process load their hooks. `own` are the variables of its node. */
-export function hookVariables(own: NodeJS.ProcessEnv, mayPreload: boolean): { [name: string]: string } {
-  const hooks = process.env[WATCHING.hooks];
+export function hookVariables(
+  own: NodeJS.ProcessEnv,
+  mayPreload: boolean,
+  hooks: string | undefined = process.env[WATCHING.hooks],
+): { [name: string]: string } {
   if (!hooks) return {};
   const { NODE_OPTIONS = "", PYTHONPATH } = { ...process.env, ...own };
   return {

@@ -1,20 +1,23 @@
 /** The files in which a checkout differs from the working tree, and whether a test would miss that difference. */
-import { readFileSync, realpathSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { devNull } from "node:os";
-import { join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { cacheDirectory } from "../../cluster/cache-directory.ts";
 import { hasCode } from "../../cluster/docker/dockerfile/local-files.ts";
 import { isFile, isInside, namesIn, slashed, statsOf, targetOf, textOf } from "../../cluster/files.ts";
 import { program } from "../../cluster/installation.ts";
 import { readProc, treeOf } from "../../cluster/proc.ts";
-import { COVER, WATCHING } from "../../cluster/used-files.ts";
+import { COVER, HOOKS, hookVariables, WATCHING } from "../../cluster/used-files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { writeHooks } from "./hooks.ts";
+import { foldersOfFaultline } from "./own-packages.ts";
 import type { Repository } from "./repository.ts";
 import { Untestable } from "./scratch.ts";
 import { Sources } from "./sources.ts";
+import type { Purpose } from "./variables.ts";
 
 const SAMPLING_MS = 500;
+const INSTALLED = /(^|\/)(node_modules|site-packages)\//;
 
 /** The tests of a checkout have run code of the working tree, so their results say nothing about the checkout. */
 export class ForeignCode extends Untestable {}
@@ -53,21 +56,32 @@ export class Changes {
       if (isFile(file) && realpathSync(file) === file) utimesSync(file, new Date(), new Date());
   }
 
+  /** The module that makes a process of Node note what it opens while it is watched. */
+  get nodeHook(): string {
+    return join(`${this.#checkout}-hooks`, HOOKS.node);
+  }
+
   /**
-   * Passes the variables for a command of tests to `run`. Rejects with ForeignCode if the tests have used code of the
+   * Adds to the `variables` of a command, and passes them to `run`. Rejects with ForeignCode if it has used code of the
    * working tree. Faultline notes the files that it hands to nodes, Node and Python note those that they open, and Linux
    * shows those of running processes. A brief read by another program would go unseen, so real nodes find the checkout's
    * content in the changed files. `warn` is told about the programs for which the machine does not allow that.
    */
   async watch(
+    purpose: Purpose,
+    variables: NodeJS.ProcessEnv,
     run: (variables: NodeJS.ProcessEnv) => Promise<void>,
     warn: (message: string) => void,
   ): Promise<void> {
     const { top } = this.#repository;
-    const hooks = `${this.#checkout}-hooks`;
+    const hooks = dirname(this.nodeHook);
     const opened = writeHooks(hooks, top, this.#repository.filesNamed(["*.py"]).length > 0);
+    const hooked = {
+      ...variables,
+      ...(purpose === "build" ? hookVariables(variables, true, hooks) : { [WATCHING.hooks]: hooks }),
+    };
     // The hooks cost a little time, which must not favor one side of a comparison.
-    if (this.#names.length === 0) return run({ [WATCHING.hooks]: hooks });
+    if (this.#names.length === 0) return run(hooked);
     const log = `${this.#checkout}-used`;
     const uncovered = join(hooks, COVER.uncovered);
     for (const file of [log, uncovered]) rmSync(file, { force: true });
@@ -77,16 +91,18 @@ export class Changes {
       for (const file of treeOf(process.pid).slice(1).flatMap(filesOfProcess)) seen.add(file);
     }, SAMPLING_MS);
     const [outcome] = await Promise.allSettled([
-      run({ [WATCHING.folder]: top, [WATCHING.log]: log, [WATCHING.hooks]: hooks }),
+      run({ ...hooked, [WATCHING.folder]: top, [WATCHING.log]: log }),
     ]);
     clearInterval(timer);
     const pathsIn = (file: string): string[] => textOf(file)?.split("\n").filter(Boolean) ?? [];
-    const foreign = [...pathsIn(log), ...[...pathsIn(opened), ...seen].filter(isFile)].find((path) =>
-      this.#isForeign(path),
-    );
+    const foreign = [
+      ...pathsIn(log),
+      ...pathsIn(opened).filter((path) => path.endsWith(sep) || isFile(path)),
+      ...[...seen].filter(isFile),
+    ].find((path) => this.#isForeign(resolve(path), purpose));
     if (foreign !== undefined)
       throw new ForeignCode(
-        `its tests have used ${foreign} of your working tree in place of its own`,
+        `its ${purpose === "test" ? "tests have" : "config or build has"} used ${foreign} of your working tree in place of its own`,
         "Make the program or the config that computes this path find the file relative to itself",
       );
     if (outcome.status === "rejected") throw outcome.reason;
@@ -107,14 +123,27 @@ export class Changes {
       .join("");
   }
 
-  /** Whether the path leads to a changed file, or to a program that Git ignores and that may be built from one. */
-  #isForeign(path: string): boolean {
+  /** Whether the path leads to a changed file, to a package in another version, or to a program that Git ignores and that may be built from a changed file. */
+  #isForeign(path: string, purpose: Purpose): boolean {
     const { top } = this.#repository;
     if (!isInside(top, path) || isInside(resolve(this.#checkout, ".."), path)) return false;
-    if (this.#names.some((name) => isInside(path, join(top, name)))) return true;
+    const name = slashed(relative(top, path));
+    const own = join(this.#checkout, name);
+    const isChanged = this.#names.some((each) => isInside(path, join(top, each)));
+    // A build may use tools that only the working tree has.
+    if (purpose === "build") return isChanged && existsSync(own);
+    if (isChanged) return true;
+    // pnpm has a folder for each version.
+    if (
+      INSTALLED.test(name) &&
+      isFile(path) &&
+      (isFile(own) || name.includes(".pnpm/")) &&
+      !isSame(path, own)
+    )
+      return !foldersOfFaultline().some((folder) => isInside(folder, realpathSync(path)));
     const isTool =
       path === process.execPath ||
-      /(^|\/)(node_modules\/|\.)/.test(slashed(relative(top, path))) ||
+      /(^|\/)(node_modules\/|\.)/.test(name) ||
       [this.#store, cacheDirectory(), resolve(program("src/cli/main"), "../../..")].some((folder) =>
         isInside(folder, path),
       );

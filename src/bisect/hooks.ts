@@ -1,6 +1,7 @@
 /**
- * Modules that Node and Python load before a node's program. They note each file of the working tree that it opens. A file
- * that cannot be noted cannot be opened.
+ * Modules that Node and Python load before a node's program, a build or Faultline itself. They note each file of the working
+ * tree that it opens. Node also notes what it copies or hands to another program, and ends a folder's path with a separator.
+ * A file that cannot be noted cannot be opened.
  */
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
@@ -25,18 +26,32 @@ export function writeHooks(folder: string, top: string, hasPython: boolean): str
 
 /** The loaders of both kinds of modules read through these functions. A loader's own hooks would cost a thread. */
 function nodeHook(constants: string): string {
-  return `const fs = require("node:fs"), { resolve } = require("node:path"), { fileURLToPath } = require("node:url");
-const ${constants}, noted = new Set();
-function note(file) {
+  return `const fs = require("node:fs"), { resolve, sep } = require("node:path"), { fileURLToPath } = require("node:url");
+const ${constants}, noted = new Set(), realpath = fs.realpathSync.native, { appendFileSync } = fs;
+function note(file, end = "") {
   if (typeof file !== "string" && !(file instanceof URL && file.protocol === "file:")) return;
-  const path = resolve(file instanceof URL ? fileURLToPath(file) : file);
-  if (!path.startsWith(top) || noted.has(path) || path === log) return;
-  fs.appendFileSync(log, path + "\\n");
-  noted.add(path);
+  let path = resolve(file instanceof URL ? fileURLToPath(file) : file);
+  if (noted.has(path + end) || path === log) return;
+  const given = path + end;
+  if (!path.startsWith(top)) try { path = realpath(path); } catch { return; }
+  if ((path + end).startsWith(top)) appendFileSync(log, path + end + "\\n");
+  if (noted.size > 1e5) noted.clear();
+  noted.add(given);
 }
-for (const [owner, names] of [[fs, ["open", "openSync", "readFile", "readFileSync"]], [fs.promises, ["open", "readFile"]]])
+function noteStart(words) {
+  for (const word of words.flat())
+    if (typeof word === "string") for (const rest of word.split(top).slice(1)) note(top + rest.split(/[\\s"':;,]/)[0]);
+    else if (word?.cwd) note(word.cwd, sep);
+}
+const first = ([file]) => note(file);
+for (const [owner, names, see] of [
+  [fs, ["open", "openSync", "readFile", "readFileSync", "copyFile", "copyFileSync"], first],
+  [fs.promises, ["open", "readFile", "copyFile"], first],
+  ...[fs, fs.promises].map((owner) => [owner, ["cp", "cpSync"].filter((name) => owner[name]), ([from]) => note(from, sep)]),
+  [require("node:child_process"), ["spawn", "spawnSync", "exec", "execSync", "execFile", "execFileSync", "fork"], noteStart],
+])
   for (const name of names)
-    owner[name] = new Proxy(owner[name], { apply: (open, self, words) => (note(words[0]), Reflect.apply(open, self, words)) });
+    owner[name] = new Proxy(owner[name], { apply: (call, self, words) => (see(words), Reflect.apply(call, self, words)) });
 require("node:module").syncBuiltinESMExports();
 `;
 }
@@ -50,7 +65,7 @@ def watch(${constants}, noted = set()):
         path = os.path.abspath(os.fsdecode(words[0]))
         folder, name = os.path.split(path)
         if folder.endswith("__pycache__"): path = os.path.join(os.path.dirname(folder), name.split(".")[0] + ".py")
-        if path.endswith(".py"): path = os.path.realpath(path)
+        if path.endswith(".py") or not path.startswith(top): path = os.path.realpath(path)
         if not path.startswith(top) or path in noted or path == log: return
         with open(log, "ab") as file: file.write(os.fsencode(path + "\\n"))
         noted.add(path)

@@ -249,6 +249,21 @@ sys.meta_path.append(Finder)`,
     );
   });
 
+  it("refuses another range of versions without a virtual environment", async () => {
+    expect(await outputs(bumped(undefined, "requirements.txt", "my-dep>=#"), "HEAD", IMPORT)).toEqual(
+      refusal(/requirements.txt declares other.*virtual environment.*--build/),
+    );
+  });
+
+  it.each([
+    ["requirements.txt", "my-dep>=3", refusal(/declares my-dep>=3, but version 2.0 is installed/)],
+    ["uv.lock", 'name = "my-dep"\nversion = "2.1"', refusal(/declares my-dep==2.1, but version 2.0/)],
+    ["requirements.txt", 'my-dep>=2\nmy-dep==1; python_version < "3"', OWN],
+    ["docs/requirements.txt", "my-dep==1", OWN],
+  ])("compares the virtual environment with a %s that both sides have: %j", async (file, text, expected) => {
+    expect(await outputs(bumped("project/.venv", file, text), "HEAD", IMPORT)).toEqual(expected);
+  });
+
   it.each([
     ["README.md", "pip install my-dep==#.0"],
     ["src/count.py", "my_dep = #\nif my_dep == #: pass"],
@@ -258,11 +273,14 @@ sys.meta_path.append(Finder)`,
   });
 
   describe.each(["project/.venv", undefined])("after a build, with the virtual environment %s", (place) => {
-    it("refuses the version that only the other side declares", async () => {
-      expect(await outputs(bumped(place, "deps.txt", "my-dep==#"), "HEAD", IMPORT, "true")).toEqual(
-        refusal(/deps.txt declares my-dep 1, but version 2.0 is installed.*--build/),
-      );
-    });
+    it.each(["==", "~=", "<="])(
+      "refuses the version that only the other side allows with %s",
+      async (sign) => {
+        expect(await outputs(bumped(place, "deps.txt", `my-dep${sign}#.0`), "HEAD", IMPORT, "true")).toEqual(
+          refusal(/deps.txt declares my-dep.=1.0, but version 2.0 is installed.*--build/),
+        );
+      },
+    );
 
     it.each(["old", "new"])("refuses a copy of the %s code whose origin is not recorded", async (word) => {
       const { top } = installed(place, () => ({ "notes.py": `print('${word}')` }));
@@ -443,6 +461,31 @@ it("refuses a process that computes a path into the working tree", async () => {
   ]);
 });
 
+it("refuses a build that computes a path into the working tree, but not a tool that only the working tree has", async () => {
+  const { top, home, history } = project();
+  history.commit("Begin", { "src/word": "old" });
+  history.write({
+    "src/word": "new",
+    "build.cjs": 'require("fs").cpSync(process.argv[2], "out", { recursive: true })',
+  });
+  const build = (from) => `node ${home}/$(echo project)/build.cjs ${from}`;
+  expect(await outputs(top, "HEAD", "cat out/word", build("src"))).toEqual(OWN);
+  expect(await outputs(top, "HEAD", "cat out/word", build(`${home}/$(echo project)/src`))).toEqual(
+    refusal(`build has used ${top}/src`),
+  );
+});
+
+it("refuses a package of the working tree that the commit has in another version", async () => {
+  const { top, home, history } = project();
+  history.commit("Begin", { ".gitignore": "node_modules" });
+  history.commit("Change", { changed: "" });
+  history.write({ "node_modules/a/index.js": "1", "node_modules/b/index.js": "1" });
+  const line = (name) => `tail -f ${home}/$(echo project)/node_modules/${name}/index.js & sleep 2`;
+  const build = "echo 2 >node_modules/a/index.js";
+  expect(await outputs(top, "HEAD~1", line("b"), build)).toEqual(["1", "1"]);
+  expect(await outputs(top, "HEAD~1", line("a"), build)).toEqual(refusal("have used .*node_modules/a/"));
+});
+
 describe("an interpreter that computes a path into the working tree", { timeout: 120_000 }, () => {
   const commandLine = new CommandLine();
   afterAll(() => commandLine.close());
@@ -492,23 +535,29 @@ describe("suite --against", { timeout: 120_000 }, () => {
   afterAll(() => commandLine.close());
   const SERVER = `require("node:http").createServer((_, response) => response.end("0")).listen(80);`;
 
-  async function against(main) {
+  async function against(main, read = "0", start = "") {
     const { top, home, history } = project();
     fs.writeFileSync(join(home, "installed.cjs"), SERVER);
+    link(top, join(home, "alias"));
     history.commit("Begin", {
+      "value.mjs": "1",
       [CONFIG]: `import { defineConfig, defineSystem } from "faultline";
+import { execSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+const { OUTSIDE } = process.env;
+${start}
 export default defineConfig({ systems: [defineSystem({
   name: "own",
   defaults: { place: "simulated", nodes: 1, duration: 1, rate: 5, faults: [] },
   ports: [80],
-  clients: { counter: ({ http }) => ({ add: () => http.get("/"), read: () => http.get("/") }) },
+  clients: { counter: ({ http }) => ({ add: () => http.get("/"), read: async () => (${read}, http.get("/")) }) },
   program: () => ({ command: ["node", ${main}] }),
 })] });`,
       "suite.yaml": "name: s\nmatrices: [{ name: m, seeds: 1 }]",
       "server.cjs": SERVER,
       "start.cjs": `require(${JSON.stringify(home)} + "/project/server.cjs");`,
     });
-    history.write({ "server.cjs": `${SERVER} // changed` });
+    history.write({ "server.cjs": `${SERVER} // changed`, "value.mjs": "2" });
     const words = ["suite", "--jobs=1", "--trials=1", "--against=HEAD"];
     return commandLine.run(words, { cwd: top, env: { OUTSIDE: home } });
   }
@@ -519,6 +568,18 @@ export default defineConfig({ systems: [defineSystem({
   ])("gives no verdict on %s", async (main, reason) => {
     const { code, err } = await against(main);
     expect([code, err.replace(/\s+/g, " ")]).toEqual([254, expect.stringMatching(reason)]);
+  });
+
+  it.each([
+    ['await import(OUTSIDE + "/project/value.mjs")', ""],
+    ['readFileSync(OUTSIDE + "/alias/value.mjs")', ""],
+    ["0", 'execSync("cat value.mjs", { cwd: OUTSIDE + "/project" })'],
+  ])("gives no verdict if a client evaluates %s, and the config '%s'", async (read, start) => {
+    const { code, err } = await against('"server.cjs"', read, start);
+    expect([code, err.replace(/\s+/g, " ")]).toEqual([
+      254,
+      expect.stringMatching(/used \S*project\/\S* of your/),
+    ]);
   });
 });
 

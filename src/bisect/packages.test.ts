@@ -77,6 +77,27 @@ it.each([
   expect(await checkOut(files)).toEqual(lines);
 });
 
+it.each([
+  ["package.json", '{ "dependencies": { "@s/a": "~#" } }'],
+  ["package-lock.json", '{ "packages": { "node_modules/@s/a": { "version": "#" } } }'],
+  ["yarn.lock", '"@s/a@^1":\n  version "#"'],
+  ["yarn.lock", '"@s/a@npm:^1":\n  version: #'],
+  ["pnpm-lock.yaml", "packages:\n  '@s/a@#':"],
+  ["bun.lock", '"@s/a": ["@s/a@#", ""]'],
+])("copies a recent installation only if it has the version of %s", async (name, text) => {
+  for (const [version, installations] of [
+    ["1.0.0", 0],
+    ["1.1.0", 1],
+  ] as const) {
+    const files = { [name]: text.replace("#", version) };
+    const { checkOut } = checkoutsOf({
+      ...files,
+      "node_modules/@s/a/package.json": '{ "version": "1.0.0" }',
+    });
+    expect(await checkOut(files)).toHaveLength(installations);
+  }
+});
+
 it("copies the user's packages if Git does not have the lock file", async () => {
   const { checkOut, isCopied } = checkoutsOf({ ...LOCKED, "node_modules/a/index.js": "" });
   expect([await checkOut({ "package.json": LOCKED["package.json"] }), isCopied()]).toEqual([[], true]);

@@ -3,6 +3,7 @@ import fs from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
 import { isInside, slashed, statsOf, textOf } from "../../cluster/files.ts";
+import { upwards } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import {
   copiesIn,
@@ -10,9 +11,11 @@ import {
   hasPlugAndPlay,
   INSTALLATION_FILES,
   installationIn,
+  installedVersion,
   isCurrent,
   lockIn,
 } from "../project/package-manager.ts";
+import { excludes } from "../project/versions.ts";
 import { Relocation } from "./relocation.ts";
 import type { Repository } from "./repository.ts";
 import { type Scratch, Untestable } from "./scratch.ts";
@@ -78,6 +81,7 @@ export class Packages {
       !this.#hasOwnCopy(this.#source) &&
       !this.#folders.some((folder) => hasPlugAndPlay(join(this.#source, folder))) &&
       wanted === this.#declarationIn(this.#source) &&
+      !this.#withMembers().some((folder) => hasExcludedVersion(this.#source, folder)) &&
       this.#folders.every((folder) => this.#isInWorkspace(folder) || isInstalled(join(this.#source, folder)));
     const isInSibling = !isOwn && sibling !== undefined && sibling.#installed === wanted;
     const origin = isShared ? this.#source : isInSibling ? sibling.#target : undefined;
@@ -232,6 +236,19 @@ function isInstalled(folder: string): boolean {
   const lock = lockIn(folder);
   if (lock !== undefined) return isCurrent(folder, lock);
   return declaredIn(folder).length === 0 || fs.existsSync(join(folder, MODULES));
+}
+
+/** Whether the manifest of a folder has changed the range of a package since that package was installed. */
+function hasExcludedVersion(top: string, folder: string): boolean {
+  const homes = upwards(join(top, folder)).filter((each) => isInside(top, each));
+  return declaredIn(join(top, folder))
+    .flatMap(([field, group]) => (/dependencies$/i.test(field) ? Object.entries(Object(group)) : []))
+    .some(([name, range]) => {
+      const path = homes.map((home) => join(home, MODULES, name)).find((each) => fs.existsSync(each));
+      // The user has linked such a package on purpose.
+      if (path === undefined || !fs.realpathSync(path).split(sep).includes(MODULES)) return false;
+      return excludes(String(range), installedVersion(path) ?? "", "npm");
+    });
 }
 
 /** The script `build` of a folder's package.json. */

@@ -6,25 +6,28 @@ import { fileURLToPath } from "node:url";
 import { isFile, isInside, namesIn, plainTextOf, textOf } from "../../cluster/files.ts";
 import { upwards } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import { groupBy } from "../../core/history/group.ts";
+import { excludes } from "../project/versions.ts";
 import { pathsIn, type Relocation } from "./relocation.ts";
 import { Repository } from "./repository.ts";
 import { packageName, type Requirement, requirementsIn } from "./requirements.ts";
 import { Untestable } from "./scratch.ts";
 
-/** The usual files that say which packages a project needs. Any change of these counts, also for a package that is not installed. */
-const DECLARATIONS = [
-  "requirements*.txt",
+/** The usual files that say which packages a project needs. */
+const MAIN_DECLARATIONS = [
+  "requirements.txt",
   "pyproject.toml",
   "uv.lock",
   "poetry.lock",
   "pdm.lock",
   "Pipfile.lock",
 ];
+/** With a virtual environment, any change of these counts, also for a package that is not installed. */
+const DECLARATIONS = [...MAIN_DECLARATIONS, "requirements*.txt"];
 const DEPENDENCIES = /^dependencies\s*=\s*\[(?:"[^"]*"|'[^']*'|[^\]"'])*\]/gm;
 /** The folders in which an installation writes absolute paths: into scripts, and into the hooks of editable packages. */
 const HAS_PATHS = /^(bin|Scripts|(site|dist)-packages)$/;
-/** The versions 2 and 2.0 are the same. */
-const ZEROS = /(\.0)+$/;
+const INTERPRETER = /^python[\d.]*$/;
 
 export function isVirtualEnvironment(folder: string): boolean {
   return existsSync(join(folder, "pyvenv.cfg"));
@@ -79,21 +82,22 @@ export class Python {
     this.#copies = [...copies.values()];
   }
 
-  /** Throws Untestable if the checkout needs other packages than the working tree, whose installed packages it has got. */
+  /** Throws Untestable if the checkout needs other packages than the working tree, whose installed packages it has got. `redirection` must come first. */
   requireSamePackages(checkout: Repository): void {
-    if (this.#copies.length === 0) return;
+    const hasCopy = this.#copies.length > 0;
+    if (!hasCopy && this.#sites.length === 0) return;
     const declared = (file: string): unknown => {
       const text = textOf(file);
       return file.endsWith(".toml") ? text?.match(DEPENDENCIES)?.join() : text;
     };
-    const installed = versionsIn(this.#copies.flatMap(sitesOf));
+    const installed = versionsIn(this.#sites);
     const asked = (top: string, name: string): string =>
       requirementsIn(join(top, name))
         .flatMap((each) => (installed.has(each.name) ? each.text : []))
         .sort()
         .join("\n");
     const changed =
-      [this.#repository, checkout]
+      (hasCopy ? [this.#repository, checkout] : [])
         .flatMap((each) => each.filesNamed(DECLARATIONS))
         .find((name) => declared(join(checkout.top, name)) !== declared(join(this.#repository.top, name))) ??
       differences(checkout, this.#repository).find(
@@ -101,21 +105,20 @@ export class Python {
       );
     if (changed !== undefined)
       throw new Untestable(
-        `its ${changed} declares other packages than the working tree does, and it has only a copy of your virtual environment`,
-        'Give the command that installs the packages with --build, as in --build "pip install -r requirements.txt"',
+        `its ${changed} declares other packages than the working tree does, but nothing installs them`,
+        remedy("pip install -r requirements.txt"),
       );
   }
 
   /**
-   * Throws Untestable if the installed packages have the code or a version of `other` in place of the checkout's. A build
+   * Throws Untestable if the installed packages have the code of `other`, or a version that the checkout excludes. A build
    * may have installed nothing, or into a folder that both share. `redirection` must come first.
    */
-  requireOwnPackages(other: Repository): void {
+  requireOwnPackages(other: Repository, project: string): void {
     if (this.#sites.length === 0) return;
     const { target } = this.#relocation;
-    const changed = differences(new Repository(target), other);
-    const remedy = (line: string): string =>
-      `Use a virtual environment, and give the command that installs the packages with --build, as in --build "${line}"`;
+    const checkout = new Repository(target);
+    const changed = differences(checkout, other);
     for (const name of changed.filter((each) => each.endsWith(".py"))) {
       const text = textOf(join(other.top, name));
       const copy = name
@@ -129,19 +132,28 @@ export class Python {
         );
     }
     const installed = versionsIn(this.#sites);
-    const isInstalled = ({ name, version }: Requirement): boolean =>
-      version !== undefined && installed.get(name)?.replace(ZEROS, "") === version.replace(ZEROS, "");
-    const [own = [], others = []] = [target, other.top].map((top) =>
-      changed.flatMap((file) => requirementsIn(join(top, file)).map((each) => ({ ...each, file }))),
-    );
-    const isMetBy = (all: readonly Requirement[], name: string): boolean =>
-      all.some((each) => each.name === name && isInstalled(each));
-    const missed = own.find(({ name, version }) => version && isMetBy(others, name) && !isMetBy(own, name));
-    if (missed !== undefined)
-      throw new Untestable(
-        `its ${missed.file} declares ${missed.name} ${missed.version}, but version ${installed.get(missed.name)} is installed`,
-        remedy("pip install -r requirements.txt"),
+    // A project's own environment must also meet the declarations that both sides have.
+    const shared = checkout
+      .filesNamed(MAIN_DECLARATIONS)
+      .filter(
+        (file) => this.#copies.length > 0 && isInside(join(target, dirname(file)), join(target, project)),
       );
+    for (const file of new Set([...changed, ...shared])) {
+      const [own, others] = [target, other.top].map((top) => requirementsIn(join(top, file))) as [
+        Requirement[],
+        Requirement[],
+      ];
+      // A lock file may have several versions of a package, for several platforms.
+      for (const [name, all] of groupBy(own, (each) => each.name)) {
+        const version = installed.get(name) ?? "";
+        const isChanged = all.some(({ text }) => others.every((each) => each.text !== text));
+        if ((isChanged || shared.includes(file)) && isUnmet(all, version))
+          throw new Untestable(
+            `its ${file} declares ${name}${all.find(({ range }) => range)?.range.replace(/^(?=\d)/, "==")}, but version ${version} is installed`,
+            remedy("pip install -r requirements.txt"),
+          );
+      }
+    }
   }
 
   /**
@@ -149,12 +161,13 @@ export class Python {
    * folder for PYTHONPATH that leads the imports to the checkout. Throws Untestable if a copy of the project is installed.
    */
   redirection(variables: NodeJS.ProcessEnv, config: string): string | undefined {
+    this.#sites = this.#copies.flatMap(sitesOf);
     if (!this.#isUsed) return undefined;
     const relocation = this.#relocation;
-    const paths = [...new Set(["python3", "python"].flatMap((name) => this.#importPathOf(name, variables)))];
-    const sites = [...paths, ...this.#copies.flatMap(sitesOf)].filter((path) =>
-      HAS_PATHS.test(basename(path)),
-    );
+    const named = (config.match(/[\w./-]+/g) ?? []).filter((word) => INTERPRETER.test(basename(word)));
+    const interpreters = [...new Set([...named, "python3", "python"])];
+    const paths = [...new Set(interpreters.flatMap((name) => this.#importPathOf(name, variables)))];
+    const sites = [...this.#sites, ...paths].filter((path) => HAS_PATHS.test(basename(path)));
     this.#sites = [...new Set(sites)];
     const entries = this.#sites.flatMap((site) => namesIn(site).map((name) => join(site, name)));
     for (const entry of entries) this.#refuseCopy(entry);
@@ -197,6 +210,16 @@ export class Python {
       'Install the package with pip install --editable, or give the command that installs it with --build, as in --build "pip install ."',
     );
   }
+}
+
+function remedy(line: string): string {
+  return `Use a virtual environment, and give the command that installs the packages with --build, as in --build "${line}"`;
+}
+
+/** Whether all requirements that name versions exclude this one. */
+function isUnmet(requirements: readonly Requirement[], version: string): boolean {
+  const ranges = requirements.flatMap(({ range }) => range || []);
+  return ranges.length > 0 && ranges.every((range) => excludes(range, version, "python"));
 }
 
 /** The files of either repository that the other lacks, or has with another content. */

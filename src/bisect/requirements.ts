@@ -8,12 +8,12 @@ export interface Requirement {
   /** As {@link packageName} spells it. */
   readonly name: string;
   readonly text: string;
-  /** The version, if only one is allowed. */
-  readonly version: string | undefined;
+  /** The versions that it allows. Empty if it names none, or holds only on some platforms. */
+  readonly range: string;
 }
 
 const NAME = String.raw`(?<![\w.-])(?<name>[A-Za-z][\w.-]*)(?:\[[\w, -]*\])?`;
-const BOUNDS = String.raw`(?:===?\s*(?<version>\d[\w.+!]*)(?![\w.+!*])|(?:[=~!<>]=|[<>])\s*\d)[^"'\n#]*`;
+const BOUNDS = String.raw`(?<range>(?:(?:===|[=~!<>]=|[<>])\s*\d[\w.+!*]*[ ,]*)+)[^"'\n#]*`;
 const PATTERNS = [
   // A comparison in a program has spaces, and begins neither a line nor a string.
   String.raw`(?:^[ \t-]*|["'])${NAME}[ (]*(?:${BOUNDS}|@ *\w[\w+]*:\S+)`,
@@ -21,8 +21,9 @@ const PATTERNS = [
   String.raw`^${NAME}\r?$`,
   `^.*#egg=${NAME}`,
   // Poetry and Pipenv, lock files, and Conda.
-  String.raw`^${NAME} = (?:"[\^~<>=*]*[\d*].*|\{.*\b(?:version|git|url) =.*)`,
-  String.raw`^name = "${NAME}"\s+version = "(?<version>.+)"`,
+  String.raw`^${NAME} = (?:"(?<range>[\^~<>=*]*[\d*][^"\n]*).*|\{.*\b(?:version|git|url) =.*)`,
+  String.raw`^name = "${NAME}"\s+version = "(?<range>.+)"`,
+  String.raw`^ +"${NAME}": \{[^{}]*"version": "(?<range>==.+)"`,
   String.raw`^ *- ${NAME}=\d.*`,
 ].map((pattern) => new RegExp(pattern, "gm"));
 const DOCUMENT = /\.(md|rst|adoc)$/;
@@ -37,13 +38,13 @@ export function packageName(written: string): string {
 export function requirementsIn(file: string): Requirement[] {
   const archived = ARCHIVE.exec(basename(file))?.[1];
   if (archived !== undefined && isFile(file))
-    return [{ name: packageName(archived), text: digestOf(readFileSync(file)), version: undefined }];
+    return [{ name: packageName(archived), text: digestOf(readFileSync(file)), range: "" }];
   const text = (!DOCUMENT.test(file) && plainTextOf(file)) || "";
   return PATTERNS.flatMap((pattern) =>
     [...text.matchAll(pattern)].map(({ 0: found, groups }) => ({
       name: packageName(groups?.name ?? ""),
       text: found.trim(),
-      version: groups?.version,
+      range: /;|markers/.test(found) ? "" : (groups?.range ?? "").replace(/[ ,]+$/, ""),
     })),
   );
 }

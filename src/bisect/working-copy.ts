@@ -16,7 +16,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import { buildIn, loaderIn, placesOf, splitLoader } from "../project/package-manager.ts";
 import type { Outsider } from "../run/origins.ts";
 import { isOfSystemPackage } from "../run/outside/system-packages.ts";
-import { Changes } from "./changes.ts";
+import { Changes, ForeignCode } from "./changes.ts";
 import { checkOut } from "./checkout.ts";
 import type { Layout } from "./layout.ts";
 import { Outside } from "./outside.ts";
@@ -98,7 +98,6 @@ export class WorkingCopy {
     for (const warning of copyVariables(this.#repository, commit, this.top, folder)) this.#warn(warning);
     const checkout = new Repository(this.top);
     await this.#python.copyEnvironments(folder, this.#config, signal);
-    if (build === undefined) this.#python.requireSamePackages(checkout);
     redirectPaths(this.#relocation, ownFiles);
     // A project that commits its packages has got them with its files.
     if (![this.top, this.cwd].some((each) => checkout.tracks(join(each, "node_modules")))) {
@@ -111,6 +110,7 @@ export class WorkingCopy {
     await this.#build();
     const variables = this.#variablesFor("test");
     const imports = this.#python.redirection(variables, this.#config);
+    if (build === undefined) this.#python.requireSamePackages(checkout);
     const PYTHONPATH = [imports, variables.PYTHONPATH ?? process.env.PYTHONPATH]
       .filter(Boolean)
       .join(delimiter);
@@ -130,7 +130,10 @@ export class WorkingCopy {
     const sources = () => (this.#differences as Changes).sources(this.#recipe.ownFiles);
     this.#outside.requireOwn(sources, other ? other.#outside : undefined);
     this.#refuseOutsidePrograms();
-    this.#python.requireOwnPackages(other ? new Repository(other.top) : this.#repository);
+    this.#python.requireOwnPackages(
+      other ? new Repository(other.top) : this.#repository,
+      this.#recipe.folder,
+    );
   }
 
   /** The programs and images outside the repository that both checkouts run in the same version. */
@@ -175,9 +178,9 @@ export class WorkingCopy {
     writeFileSync(file, JSON.stringify(survey));
     const line = [process.execPath, join(this.#main(), "../../bisect/survey.js"), file];
     try {
-      await this.#scratch.run(UNBUILT, line, this.cwd, [0], this.#variables);
+      await this.#runBuild(line, this.#variables);
     } catch (error) {
-      if (error instanceof Untestable) return outsiders;
+      if (error instanceof Untestable && !(error instanceof ForeignCode)) return outsiders;
       throw error;
     }
     const found: unknown = JSON.parse(readFileSync(file, "utf8"));
@@ -197,14 +200,33 @@ export class WorkingCopy {
     // The line may name sources by their paths in the working tree, but also tools that only the working tree has.
     const given = build && this.#relocation.text(build, (_, moved) => existsSync(moved));
     const line = given ?? (hasScript && !isBuilt ? buildIn(this.cwd) : undefined);
-    if (line) await this.#run(UNBUILT, line, this.cwd);
+    if (line) await this.#runBuild(line, this.#variablesFor("build"));
+  }
+
+  #runBuild(line: Line, variables: NodeJS.ProcessEnv): Promise<void> {
+    return this.#watched("build", variables, (all) => this.#scratch.run(UNBUILT, line, this.cwd, [0], all));
+  }
+
+  #watched(
+    purpose: Purpose,
+    variables: NodeJS.ProcessEnv,
+    run: (variables: NodeJS.ProcessEnv) => Promise<void>,
+  ): Promise<void> {
+    return this.#watcher?.watch(purpose, variables, run, (warning) => this.#warn(warning)) ?? run(variables);
+  }
+
+  /** The built-in systems have no path to compute. */
+  get #watcher(): Changes | undefined {
+    return this.#recipe.code === "faultline" ? undefined : this.#changes;
   }
 
   /** Runs a command of Faultline on the project. Rejects with Untestable unless the command reaches a verdict. */
   faultline(words: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
     if (this.#isClean) new Repository(this.top).assumeUnchanged();
     const flags = this.#recipe.flags.map((flag) => this.relocated(flag));
-    return this.test([process.execPath, this.#main(), ...words, ...flags], variables);
+    // The config and the clients run in this process. NODE_OPTIONS would also reach nodes that may load no hook.
+    const hook = this.#watcher ? ["--require", this.#watcher.nodeHook] : [];
+    return this.test([process.execPath, ...hook, this.#main(), ...words, ...flags], variables);
   }
 
   /** Gives the checkout's path to the files of the working tree that settings name, such as those of `--set`. */
@@ -214,17 +236,10 @@ export class WorkingCopy {
 
   /** Runs a command in the environment of the tests. Rejects with Untestable unless its exit code is that of a verdict. */
   test(line: Line, variables: NodeJS.ProcessEnv = {}): Promise<void> {
-    const run = (watching: NodeJS.ProcessEnv): Promise<void> =>
-      this.#scratch.run("it does not run", line, this.cwd, [0, 1, 2], {
-        ...this.#variables,
-        ...variables,
-        ...watching,
-        // The summary of a CI job is for the result of the user's own command.
-        GITHUB_STEP_SUMMARY: "",
-      });
-    // The built-in systems have no path to compute.
-    if (this.#changes === undefined || this.#recipe.code === "faultline") return run({});
-    return this.#changes.watch(run, (warning) => this.#warn(warning));
+    // The summary of a CI job is for the result of the user's own command.
+    return this.#watched("test", { ...this.#variables, ...variables, GITHUB_STEP_SUMMARY: "" }, (all) =>
+      this.#scratch.run("it does not run", line, this.cwd, [0, 1, 2], all),
+    );
   }
 
   #warn(warning: string): void {

@@ -1,11 +1,12 @@
 /** What Faultline knows about npm, pnpm and Yarn: which one a project uses, and how it installs, builds and starts. */
 import { existsSync, readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { namesIn, statsOf, textOf } from "../../cluster/files.ts";
 import { onPath } from "../../cluster/installation.ts";
 import { fieldsOf, workspacesAt } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
+import { groupBy } from "../../core/history/group.ts";
 
 const NAMES = ["pnpm", "yarn", "npm"] as const;
 export type ManagerName = (typeof NAMES)[number];
@@ -38,6 +39,14 @@ const PNP = { hook: ".pnp.cjs", loader: ".pnp.loader.mjs" };
 const PNP_FLAGS = /\s*--(?:require|experimental-loader) (?:"[^"]*\.pnp\.[\w.]+"|\S*\.pnp\.[\w.]+)/g;
 /** How long after the packages a package manager may write its lock file. */
 const LOCK_DELAY_MS = 10_000;
+
+const NAME = String.raw`((?:@[\w.-]+/)?\w[\w.-]*)`;
+/** A package and its version in the lock file of npm, of Yarn, and of pnpm or Bun. */
+const LOCKED = [
+  String.raw`(?:node_modules/|")${NAME}":\s*\{[^{}]*?"version":\s*"(\d[^"]*)"`,
+  String.raw`^"?${NAME}@.*:\s+version:? "?(\d[^"\s]*)`,
+  String.raw`(?:^  '?/?|\[")${NAME}[@/](\d+\.\d+\.\d+(?:[+-][a-zA-Z\d.+-]+)?)`,
+].map((pattern) => new RegExp(pattern, "gm"));
 
 const OWN_FILES: { readonly [name in ManagerName]: readonly string[] } = {
   pnpm: ["pnpm-lock.yaml", "pnpm-workspace.yaml"],
@@ -185,7 +194,30 @@ export function isCurrent(folder: string, lock: Lock): boolean {
   const installedMs = Math.max(
     ...(states.length > 0 ? states : [""]).map((name) => changedMs(join(modules, name))),
   );
-  return changedMs(join(folder, lock)) <= installedMs + LOCK_DELAY_MS || hasLockedPackages(folder, lock);
+  const isRecent = changedMs(join(folder, lock)) <= installedMs + LOCK_DELAY_MS;
+  return (isRecent || hasLockedPackages(folder, lock)) && !hasOtherVersion(folder, lock);
+}
+
+/** Whether a package is installed in another version in place of a locked one, as after a cache was restored. */
+function hasOtherVersion(folder: string, lock: Lock): boolean {
+  const text = textOf(join(folder, lock)) ?? "";
+  const locked = groupBy(
+    LOCKED.flatMap((pattern) => [...text.matchAll(pattern)]),
+    ([, name]) => name,
+  );
+  const installed = groupBy(copiesIn(join(folder, MODULES)), (copy) =>
+    basename(dirname(copy)).startsWith("@") ? `${basename(dirname(copy))}/${basename(copy)}` : basename(copy),
+  );
+  return [...installed].some(([name, copies]) => {
+    const wanted = (locked.get(name) ?? []).map(([, , version]) => version);
+    const found = copies.flatMap((copy) => installedVersion(copy) ?? []);
+    return found.some((each) => !wanted.includes(each)) && wanted.some((each) => !found.includes(`${each}`));
+  });
+}
+
+/** The version of the package in a folder. */
+export function installedVersion(folder: string): string | undefined {
+  return unlessThrown(() => JSON.parse(textOf(join(folder, "package.json")) ?? "").version.toString());
 }
 
 /** Whether npm's record of the installed packages agrees with a lock file, whose time any switch of branches may change. */
