@@ -95,15 +95,15 @@ it("starts nobody after its end, and wakes nobody who sleeps", async () => {
 });
 
 it.each([
-  { kind: "full", felt: { full: 3 }, lives: 2 },
-  { kind: "full", felt: {}, lives: 1 },
-  { kind: "slow", felt: { slowed: 3 }, lives: 1 },
-])("a member that has felt $felt of its disk has $lives lives once that is healed", async (disk) => {
+  { felt: { full: 3 }, hasExited: false, lives: 1 },
+  { felt: { full: 3 }, hasExited: true, lives: 2 },
+])("the heal of a full disk restarts a member only if that has exited: $hasExited", async (disk) => {
   const { cluster, member } = await clusterOn({
     disks: { inject: async () => null, heal: async () => disk.felt } as unknown as ServedDisks,
   });
   const disks = cluster.can.disks as Disks;
-  await disks.inject("n1", { kind: disk.kind } as Parameters<Disks["inject"]>[1]);
+  await disks.inject("n1", { kind: "full" });
+  if (disk.hasExited) await member.kill();
   await disks.heal("n1");
   await cluster.can.processes?.start("n1");
   expect(member.lives).toBe(disk.lives);

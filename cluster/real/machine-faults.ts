@@ -23,9 +23,6 @@ import type { NodeDisks, Outage, RealLinks } from "./machines.ts";
 import type { Nodes } from "./nodes/nodes.ts";
 import type { TookEffect } from "./runtime.ts";
 
-/** The disk errors that make a node exit. */
-const DISK_ERRORS: readonly string[] = ["errors", "full", "syncErrors"];
-
 /** `lacks` returns the reason why an ability is missing here, or undefined. */
 export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => string | undefined): Abilities {
   const { links, clients, disks, outage, preloaded } = nodes.machines;
@@ -164,28 +161,19 @@ function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
       const effects = await disks.heal(node, only);
       const left = only === undefined ? [] : without(lasting.get(node) ?? [], only);
       lasting.set(node, left);
-      await diskHealed(nodes, node, effects, left.length > 0);
+      if (left.length === 0) diskHealed(nodes, node);
       return effects;
     },
   };
 }
 
 /**
- * A node that has met a disk error will exit, perhaps seconds later. It must be dead before anything tries to start it
- * again. A paused node stays paused, and is ended at its next start.
+ * The node's next incarnation has no excuse for an exit. The present one is left alone, even if it has met an error: it
+ * may live on, and if it exits later, the recovery starts it (`core/runner/faults/revival.ts`).
  */
-export async function diskHealed(
-  nodes: Nodes,
-  node: NodeId,
-  effects: { readonly [effect: string]: number },
-  hasOtherFaults = false,
-): Promise<void> {
+export function diskHealed(nodes: Nodes, node: NodeId): void {
   const own = nodes.get(node);
-  if (own.disk !== "faulty") return;
-  if (!hasOtherFaults) own.disk = "sound";
-  if (!DISK_ERRORS.some((effect) => effect in effects)) return;
-  if (own.member.state === "paused") own.hasMetDiskError = true;
-  else await own.member.kill();
+  if (own.disk === "faulty") own.disk = "sound";
 }
 
 function powerOf(nodes: Nodes, outage: Outage, disks: NodeDisks): Power {

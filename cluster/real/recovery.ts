@@ -30,7 +30,8 @@ export function recoveryOf(nodes: Nodes, admin: Administration): RealRecovery {
       for (const node of core) {
         await nodes.resume(node);
         await tracedClocks(nodes.clocks, nodes.runtime).reset(node);
-        await diskHealed(nodes, node, (await machines.disks?.endFaults(node)) ?? {});
+        await machines.disks?.endFaults(node);
+        diskHealed(nodes, node);
         await nodes.start(node);
       }
       const outside = names.filter((node) => !nodes.core.has(node));

@@ -1,10 +1,12 @@
 /**
  * The law of `overlaps.simulated.test.ts` on real processes: a kill, a pause or a disk fault outlasts the heal of each other
- * one. The kernel says whether the node runs, and a write of this test says whether the node's disk is faulty.
+ * one, and only a fault that ends processes changes the node's process. The kernel says which process the node is and
+ * whether it runs, and a write of this test says whether the node's disk is faulty.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { allPids, readProc } from "../../cluster/proc.ts";
+import { disksOf } from "../../core/cluster/abilities.ts";
 import { fields, strings } from "../../core/history/fault-spans.ts";
 import { Ownership } from "../../core/runner/faults/ownership.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
@@ -39,13 +41,17 @@ const system = defineSystem({
 });
 const project = projectOf({ systems: [system] }, "config");
 
+function serverPid(): number | undefined {
+  return allPids().find(
+    (each) => /^\S*node\0.*-e\0/.test(readProc(each, "cmdline")) && readProc(each, "cmdline").includes(MARK),
+  );
+}
+
 /** A process that is stopped or frozen never gets the processor, although its timer is due. */
 async function processState(): Promise<string> {
   // A process that has been started by mistake needs a moment to appear.
   await sleep(100);
-  const pid = allPids().find(
-    (each) => /^\S*node\0.*-e\0/.test(readProc(each, "cmdline")) && readProc(each, "cmdline").includes(MARK),
-  );
+  const pid = serverPid();
   if (pid === undefined) return "dead";
   const switches = (): string => String(readProc(pid, "status").match(/ctxt_switches.*/g));
   const before = switches();
@@ -85,8 +91,9 @@ it("keeps a kill, a pause and a disk fault in force until their own heals", asyn
       for (const inner of faults) {
         const pair = `${inner.name} is healed under ${outer.name}`;
         const [first, second] = [inner, outer].map((fault) => fault.open(ownership.view(), runtime));
+        const pid = serverPid();
         await first.invoke(`start-${inner.name}`, value);
-        // The node meets the disk's error, after which the heal wants to restart it.
+        // The node meets the disk's error, and survives it.
         if (inner.effect === undefined) await failsToWrite(pair);
         const hit = strings(fields(await second.invoke(`start-${outer.name}`, value)).nodes).includes("n1");
         expect(hit, pair).toBe(
@@ -100,7 +107,17 @@ it("keeps a kill, a pause and a disk fault in force until their own heals", asyn
         }
         await second.heal();
         expect(await failsToWrite(pair), pair).toBe(false);
+        const isEnded = inner === kill || inner.name === "lying-sync" || (hit && outer === kill);
+        expect(serverPid() !== pid, `${pair}: the node is another process`).toBe(isEnded);
       }
+
+    // The recovery heals the disks of a quorum without their injectors.
+    const pid = serverPid();
+    await disksOf(cluster).inject("n1", { kind: "full" });
+    expect(await failsToWrite("before the recovery")).toBe(true);
+    expect(await cluster.can.recovery?.healCore()).toEqual({ core: ["n1"] });
+    expect(await failsToWrite("after the recovery")).toBe(false);
+    expect(serverPid()).toBe(pid);
   };
   try {
     expect(await stage.drive(cluster.ready(["n1"]).then(work), 600 * SECOND)).toBeUndefined();

@@ -44,8 +44,6 @@ export interface RealNode extends ManagedNode {
   silence: LinkHandle | undefined;
   /** A power loss that is in progress. */
   losingPower?: Promise<Json> | undefined;
-  /** True if it was paused when its disk was healed, and would exit over an earlier error of that disk. */
-  hasMetDiskError?: boolean;
   /** Traces its newest start, unless that has been done. */
   traceStart?: TookEffect;
 }
@@ -202,8 +200,6 @@ export class Nodes implements ManagedNodes {
   async start(node: NodeId): Promise<Json> {
     const own = this.get(node);
     await own.losingPower?.catch(() => undefined);
-    if (own.hasMetDiskError) await own.member.kill();
-    own.hasMetDiskError = false;
     await this.resume(node);
     await own.silence?.heal();
     own.silence = undefined;
