@@ -84,6 +84,15 @@ export function evidenceOfWatch(
   });
 }
 
+/** The first revision that a watch must deliver. One from "now" that was never confirmed begins with its oldest event. */
+export function firstRevision(start: number, responses: readonly ObservedResponse[]): number {
+  if (start > 0) return start;
+  const created = responses.find(({ kind }) => kind === "created");
+  if (created !== undefined) return created.revision + 1;
+  const events = responses.flatMap((response) => response.events);
+  return events.reduce((least, { revision }) => Math.min(least, revision), Number.POSITIVE_INFINITY);
+}
+
 function evidenceOfStream(
   name: string,
   { start, filters, ...range }: WatchRequest,
@@ -91,8 +100,7 @@ function evidenceOfStream(
   known: readonly Change[],
 ): readonly Evidence[] {
   const whole = responses.slice(0, responses.findLastIndex(({ fragment }) => !fragment) + 1);
-  const created = whole.find(({ kind }) => kind === "created");
-  const first = start > 0 ? start : (created?.revision ?? Number.POSITIVE_INFINITY) + 1;
+  const first = firstRevision(start, whole);
   const events = whole.flatMap((response) => response.events);
   const told = new Map<string, string[]>();
   for (const change of events.map(inWords)) told.set(change, [...(told.get(change) ?? []), change]);

@@ -63,6 +63,15 @@ it("shows what a watch missed, heard twice, too late, otherwise, or unasked", ()
   );
 });
 
+it("lets a watch that was never confirmed begin with its first event", () => {
+  expect(rows(asked(0), told(put("a", 2), put("a", 4)))).toEqual([
+    "2 put a = v2 | told",
+    "3 put b = v3 | never",
+    "4 put a = v4 | told",
+  ]);
+  expect(rows(asked(0), told(put("b", 3), put("a", 4)))).toBeUndefined();
+});
+
 it("is left out where the watch was told what it should have been, and for other checkers", () => {
   expect(rows(asked(2), told(put("a", 2), put("b", 3), put("a", 4)))).toBeUndefined();
   expect(rows(asked(2, ["no-put"]), told())).toBeUndefined();

@@ -2,7 +2,14 @@
 import { describe, matches, type ObservedEvent, type WatchRequest } from "../../checkers/watch/signature.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
-import { type Change, changesOf, heardBy, isWatch, type WatchRecord } from "../certificate/revisions.ts";
+import {
+  type Change,
+  changesOf,
+  firstRevision,
+  heardBy,
+  isWatch,
+  type WatchRecord,
+} from "../certificate/revisions.ts";
 import { type Heard, responsesTo } from "../explain/watches.ts";
 import { at } from "../html/format.ts";
 import { type Html, html, shortened } from "../html/html.ts";
@@ -64,8 +71,7 @@ function rowsOf(
   log: ReadonlyMap<string, Logged>,
 ): readonly Row[] {
   const responses = heard.map(({ response, time }) => ({ ...response, time }));
-  const created = responses.find(({ kind }) => kind === "created");
-  const first = start > 0 ? start : (created?.revision ?? Number.POSITIVE_INFINITY) + 1;
+  const first = firstRevision(start, responses);
   const received = new Map<
     string,
     { readonly event: ObservedEvent; readonly words: string[]; isRight: boolean }

@@ -6,6 +6,7 @@ import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { isCausedBy } from "../../../core/timeline/fault-outages.ts";
+import { firstRevision } from "../../certificate/revisions.ts";
 import type { Recording } from "../incident.ts";
 import type { Row } from "../row.ts";
 import type { Scene } from "../scene.ts";
@@ -215,7 +216,10 @@ function openingStep(
   { start, keys, heard, opening, position }: Stream,
 ): Row {
   const { process } = watch;
-  const first = start || (heard[0]?.response.revision ?? 0) + 1;
+  const first = firstRevision(
+    start,
+    heard.map(({ response }) => response),
+  );
   const previous = operationsOf<WatchSignature>(run)
     .filter((each) => each.f === "watch" && each.type === "ok")
     .findLast((each) => each.process === process && each.invokeIndex < opening.invokeIndex);
