@@ -3,18 +3,20 @@
  *
  * Each is a future of the run (see futures.ts), and few of them serve both questions. A future has none of the script's
  * faults that have not begun yet, so the moments on both sides of the last fault compare runs without it and with it.
+ * No future begins while a fault has yet to take effect, since that future would still have the fault ahead.
  */
 
-import type { Plan } from "../../../core/plan.ts";
+import type { Plan, ScriptedCall } from "../../../core/plan.ts";
 import type { Cause, FaultEvidence } from "../../../core/result/cause.ts";
 import { sameFailure } from "../../../core/result/failure.ts";
 import { FEWEST } from "../../../core/result/futures.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { withoutFault } from "../../../core/script/play.ts";
-import { injectedBy, injectedIn, withoutInjections } from "../../../core/script/recorded.ts";
+import { injectedBy, injectedIn, joined, withoutInjections } from "../../../core/script/recorded.ts";
 import { compare, remembering, type Source } from "./comparison.ts";
 import { Curve, provedAt } from "./futures.ts";
+import { onsetsIn } from "./onsets.ts";
 import type { Found } from "./shrinking.ts";
 
 /** How many futures are run from each moment, if the budget allows. */
@@ -38,13 +40,20 @@ export async function experimentOn(
     const tried = await experiment(varied);
     return tried && sameFailure([failure], tried.result) !== undefined;
   });
-  const injections = plan.script?.filter((call) => injectedBy(call) !== undefined) ?? [];
+  const injections = joined([plan.script ?? []]).filter((call) => injectedBy(call) !== undefined);
   const proved = provedAt(run, failure);
-  const last = injections.findLast(({ at }) => at < proved)?.at;
-  const relevant = last === undefined ? [0] : [last + INSTANT, last];
-  const curve = new Curve([...relevant, proved, 0], (future) =>
-    fails({ ...withoutInjections(plan, ({ at }) => at >= future.at), future }),
-  );
+  const onsets = onsetsIn(run, injections, proved);
+  const isPending = (at: number): boolean => onsets.some(({ from, until }) => from < at && at <= until);
+  const last = onsets.findLast(({ from }) => !isPending(from));
+  const settled = onsets.reduce((latest, { until }) => Math.max(latest, until), 0);
+  const relevant = last === undefined ? [0] : [settled + INSTANT, last.from];
+  const curve = new Curve([...relevant, proved, 0], async (future) => {
+    if (isPending(future.at)) return undefined;
+    // A call of the nemesis waits for the one before it, so it may begin later than the script says.
+    const isLater = (call: ScriptedCall): boolean =>
+      (onsets[injections.indexOf(call)]?.from ?? Infinity) >= future.at;
+    return fails({ ...withoutInjections(plan, isLater), future });
+  });
   const faults: FaultEvidence[] = [];
   // The faults take turns, so that none is left without runs when the budget ends.
   const testFaults = async (most: number): Promise<void> => {
@@ -58,8 +67,8 @@ export async function experimentOn(
       }
   };
   await testFaults(FEWEST);
-  // The calls of a service show the moment.
-  if (plan.services !== undefined) {
+  // The calls of a service show the moment. Futures cannot be free of a fault that is not in the script, or that keeps hitting.
+  if (plan.services !== undefined || onsets.length > injections.length || isPending(proved)) {
     if (faults.some(({ isNeeded }) => !isNeeded)) await testFaults(FUTURES);
     return { faults };
   }
