@@ -36,10 +36,11 @@ export function accountLines({ form, steps: rows, note, anomaly }: Story): strin
 }
 
 /** The steps that go with a picture on a page, marked and numbered as those of a table are. */
-export function stepLines({ steps, note, window: { culprit }, witness }: Story): string[] {
-  const failed = culprit ?? witness.at(-1);
+export function stepLines({ steps, note, window: { culprit, lastRight }, witness }: Story): string[] {
+  const failed = culprit ?? witness.findLast((operation) => operation !== lastRight);
   const wrong = steps.findLast(
-    ({ marks: [first] = [] }) => first && "operation" in first && first.operation === failed,
+    ({ role, marks: [first] = [] }) =>
+      role === "wrong" || (first && "operation" in first && first.operation === failed),
   );
   const lines = steps.map((step, i) => {
     const isFault = step.marks?.some((mark) => "fault" in mark);

@@ -139,24 +139,34 @@ export function elected(leadership: Leadership): NodeEvent {
 
 /**
  * The outage of each node concerned that no fault's step states: a crash, or an action of a fault that is aimed at events.
- * One by a fault that is no suspect is left out.
+ * One by a fault that is no suspect is left out, and so is one of several that are equally suspect.
  */
 function outageSteps(incident: Incident<Recording>, { inWindow, likeliest }: Suspects): Row[] {
   const { scene, window, until } = incident;
   const since =
     inWindow.length > 0 || window.lastRight ? window.from : Math.min(window.from, incident.from - SHORTLY);
   const causeOf = ({ node, from }: Outage) => scene.spans.find((span) => isCausedBy(span, node, from));
+  const isOwn = ({ cause }: Outage): boolean => cause === "crashed" || cause === "exited";
+  const hasRival = (outage: Outage): boolean =>
+    scene.outages.some(
+      (other) =>
+        other !== outage &&
+        other.node === outage.node &&
+        other.kind === outage.kind &&
+        other.until >= since &&
+        other.from <= window.until &&
+        (near.includes(other) || likeliest.some((span) => isCausedBy(span, other.node, other.from))),
+    );
   const near = scene.outages.filter((outage) => {
     const cause = causeOf(outage);
     if (outage.from > window.until || (outage.cause === "crashed" && outage.from >= until)) return false;
     if (cause?.nodes.includes(outage.node))
       return likeliest.length <= MOST_DRAWN && likeliest.some(({ index }) => index === cause.index);
     // What a stored run does not attribute to a fault is no suspect either, unless the node ended by itself.
-    const isOwn = outage.cause === "crashed" || outage.cause === "exited";
     return (
       outage.until >= since &&
       (cause === undefined
-        ? isOwn || inWindow.every((span) => likeliest.includes(span))
+        ? isOwn(outage) || inWindow.every((span) => likeliest.includes(span))
         : likeliest.some(({ index }) => index === cause.index))
     );
   });
@@ -165,6 +175,7 @@ function outageSteps(incident: Incident<Recording>, { inWindow, likeliest }: Sus
     const outage = own.findLast(({ kind }) => kind === "down") ?? own.at(-1);
     if (outage === undefined || causeOf(outage)?.nodes.includes(node)) return [];
     const isOver = outage.until <= until;
+    if (isOver && !isOwn(outage) && hasRival(outage)) return [];
     const back = returnOf(outage);
     const event: NodeEvent = isOver
       ? { node, time: outage.until, kind: outage.kind === "paused" ? "other" : "restart", label: back }

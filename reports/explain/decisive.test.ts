@@ -59,6 +59,25 @@ it("marks the fault and the operation that failed", () => {
   ]);
 });
 
+it("marks the probes that failed, and not the last operation that was right", () => {
+  const probes = ["3s nemesis invoke probe", "9s nemesis ok probe {}"];
+  const history = parseHistory([...STALE.slice(0, 2), ...probes].join("\n"));
+  const facts = { culprit: 3, lastRight: 1, f: "write", replica: "n1", error: "stuck", limitNs: 6e9 };
+  const anomaly = {
+    name: "no recovery",
+    guarantee: "liveness",
+    explanation: "write failed.",
+    witness: [3],
+    facts,
+  };
+  const verdicts = [{ checker: "liveness", validity: "invalid", anomalies: [anomaly] }];
+  const story = storyOf({ plan: {}, history, trace: [], messages: [], result: { verdicts, nodeEnds: [] } });
+  expect(stepLines(story).slice(0, 2)).toEqual([
+    expect.stringMatching(/^ {2}1 .*still right/),
+    "✗ 2  Write failed.",
+  ]);
+});
+
 it("says that no fault is needed only if none had begun, and names the conditions", () => {
   expect(storyAbout([...STALE, ...PARTITION("9s")]).note).toBe(NO_FAULT);
   const lines = [...PARTITION("500ms"), ...STALE];

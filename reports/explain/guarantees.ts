@@ -72,6 +72,13 @@ const GUARANTEES: { readonly [name: string]: string } = {
   "effects match writes": "Only a committed write has an effect, and every acknowledged write is committed.",
   "one leader at a time": "A term of leadership ends before the next begins.",
   "unique ids": "No two requests get the same id.",
+  "queue: what goes in comes out": "Each enqueued element is dequeued.",
+  "queue: what goes in comes out until it is acknowledged":
+    "Each enqueued element is delivered, and delivered again until a consumer acknowledges it.",
+  "queue: a confirmed ack is final": "An element is not delivered after its ack was confirmed.",
+  "queue: nothing from nowhere": "Only an element that was enqueued is dequeued.",
+  "queue: a failed enqueue has no effect": "An element whose enqueue has failed is never dequeued.",
+  "queue: first in, first out": "Elements are dequeued in the order in which they were enqueued.",
   queue: "Each enqueued element is dequeued once, and nothing else is.",
   log: "Each acknowledged message has its own offset, and consumers get all messages in order.",
   echo: "A node returns what it was sent.",

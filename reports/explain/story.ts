@@ -216,5 +216,8 @@ function conclusion(
   const text =
     describeFailedRecovery(incident) ?? sentence(firstWords(anomaly.explanation, EXPLANATION_WORDS));
   const marks = last === undefined ? events : [{ operation: last }];
+  // The probes that failed are no operations of the history, so this step stands for them.
+  if (last === undefined && incident.window.lastRight !== undefined)
+    return [{ text, time: until, order: Number.MAX_SAFE_INTEGER, rank: 0, marks, role: "wrong" }];
   return [{ text, time: Number.MAX_SAFE_INTEGER, rank: isShown ? 1.2 : 0, marks }];
 }

@@ -169,7 +169,7 @@ export function faultSteps(incident: Incident<Recording>, { inWindow, likeliest 
   ];
   const plain =
     likeliest.length > MOST_NAMED
-      ? [sharedStep(incident, likeliest, others)]
+      ? [sharedStep(incident, { inWindow, likeliest })]
       : first && second && isRepetition(incident, first, second)
         ? [faultStep(incident, [first, second], 0.8, others)]
         : likeliest.map((span, i) =>
@@ -277,10 +277,13 @@ export function effectOf(incident: Incident<Recording>, span: FaultSpan, { withC
 
 const PREPOSITIONS: { readonly [call: string]: string } = { send: "to", reply: "to", request: "for" };
 
-function sharedStep(incident: Incident<Recording>, spans: readonly FaultSpan[], others: number): Row {
+function sharedStep(incident: Incident<Recording>, { inWindow, likeliest: spans }: Suspects): Row {
   const { run, scene, window } = incident;
-  const when =
-    window.from > 0 && hasTimes(run.history) ? ` from ${at(window.from)} to ${at(window.until)}` : " before";
+  const all = [...new Set([...spans, ...inWindow])];
+  const from = all.reduce((first, span) => Math.min(first, span.from), Infinity);
+  const until = all.reduce((last, span) => Math.max(last, span.isOpen ? Infinity : span.until), 0);
+  const end = until > window.until ? "" : ` to ${at(until)}`;
+  const when = window.from > 0 && hasTimes(run.history) ? ` from ${at(from)}${end}` : " before";
   const needed = [...new Set(spans.map(({ fault }) => fault))].filter((fault) => isNeeded(incident, fault));
   const verdict =
     needed.length > 0
@@ -294,7 +297,7 @@ function sharedStep(incident: Incident<Recording>, spans: readonly FaultSpan[], 
   });
   const shown = kinds.length > 5 ? [...kinds.slice(0, 4), "…"] : kinds;
   return {
-    text: `${spans.length + others} faults were active${when}${others > 0 ? ", among them" : ":"} ${shown.join(", ")}. ${verdict}`,
+    text: `${all.length} faults were active${when}${all.length > spans.length ? ", among them" : ":"} ${shown.join(", ")}. ${verdict}`,
     marks: spans.length > MOST_DRAWN ? [] : spans.map((fault) => ({ fault })),
     time: spans[0]?.from ?? 0,
     rank: 1.5,

@@ -56,6 +56,31 @@ describe("a lost element", () => {
   const added = [op(1, "n1", "add", 1), op(2, "n1", "add", 2)];
   const gone = [op(9, "n1", "read", null, [1]), fault(10, "pause"), op(11, "n1", "read", null, [1])];
 
+  it("gives the times of several suspect faults, and singles out none of their outages", () => {
+    const restart = (seconds: number) =>
+      fault(seconds, "restart").map((line) =>
+        line.replace('{"nodes":["n1"]}', "{}").replace('{"bites":1}', '{"bites":2,"struck":["n1","n1"]}'),
+      );
+    const kills = [3, 4, 5].flatMap((at) => [at + 0.1, at + 0.3]);
+    const trace = kills.flatMap((at) => [event(at, "n1", "kill"), event(at + 0.01, "n1", "start")]);
+    expect(stepsOf(runOf(set, [...added, ...[3, 4, 5].map(restart), gone[0]], { trace }))).toEqual([
+      expect.stringContaining("add 2"),
+      expect.stringContaining("3 faults were active from 3.000 s to 5.500 s"),
+      expect.stringContaining("read → [1]"),
+    ]);
+  });
+
+  it("counts the extra restart of atStartup apart from the kills", () => {
+    const kill = [
+      '3s nemesis invoke start-kill {"atStartup":true}',
+      '4s nemesis ok start-kill {"nodes":["n1"]}',
+    ];
+    const trace = [outage(3, "kill"), outage(4, "kill")].flat();
+    expect(storyOf(runOf(set, [...added, kill, gone[0]], { trace }))?.pasts[0]?.text).toContain(
+      "n1 had an extra restart for atStartup at 3.000 s, was killed at 4.000 s",
+    );
+  });
+
   it("is lost between the last read that has it and the first that lacks it", () => {
     const script = [
       ...added,

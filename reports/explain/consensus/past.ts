@@ -173,15 +173,24 @@ function logMilestones({ run, until }: Incident<Recording>, node: NodeId): Miles
 
 /** A lost disk has a sentence of its own, so it does not appear here as a mere restart. */
 function outageMilestones(incident: Incident<Recording>, node: NodeId): Milestone[] {
-  const { scene, until } = incident;
+  const { run, scene, until } = incident;
   const lost = diskLossesIn(incident);
+  // A fault with `atStartup` takes its victim down twice: first to make it start, and then at a system call.
+  const preparing = run.history.nemesis
+    .filter(({ value }) => fields(value).atStartup === true)
+    .flatMap(({ index }) => scene.spans.filter((span) => span.index === index))
+    .map(
+      (span) => scene.outages.find((each) => each.node === node && isCausedBy(span, node, each.from))?.from,
+    );
   return scene.outages
     .filter((outage) => outage.node === node && outage.from < until)
     .filter(({ from }) => !lost.some((span) => isCausedBy(span, node, from)))
     .flatMap(({ kind, cause, from: time, until: back }): Milestone[] => {
       if (kind === "paused") return [{ words: ENDS[cause], time, until: back <= until ? back : Infinity }];
       const loss = scene.losses.find((each) => each.node === node && each.time >= time && each.time <= back);
-      const end = { words: `${ENDS[cause]}${loss ? ` (${loss.text})` : ""}`, time };
+      const damage = loss ? ` (${loss.text})` : "";
+      if (preparing.includes(time)) return [{ words: `had an extra restart for atStartup${damage}`, time }];
+      const end = { words: `${ENDS[cause]}${damage}`, time };
       return back <= until ? [end, { words: "restarted", time: back }] : [end];
     });
 }

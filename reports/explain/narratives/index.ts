@@ -4,6 +4,7 @@ import { fragileMajority, outage, slowRecovery, standstill } from "./availabilit
 import { blindRetry, pausedHolder } from "./counter.ts";
 import { lockNeverReleased, lockOutlived } from "./lock.ts";
 import type { Narrative, Narrator } from "./narrative.ts";
+import { neverRedelivered } from "./queue.ts";
 import { cachedRead, mixedBackup, mixedConfiguration } from "./reads.ts";
 import { lingeringEntry, vanishedEntry } from "./registry.ts";
 import { appliedTwice } from "./repetition.ts";
@@ -25,6 +26,7 @@ const NARRATORS = new Map<string, readonly Narrator[]>([
   ["minority: no failover", [fragileMajority]],
   ["mutual-exclusion: lost update under lock", [lockOutlived]],
   ["mutual-exclusion: write behind the fence", [lockOutlived]],
+  ["redelivery: lost element", [neverRedelivered]],
   ["registry: lingering entry", [lingeringEntry]],
   ["registry: vanished entry", [vanishedEntry]],
   ["revisions: lost write", [staleMirror, mixedBackup]],
