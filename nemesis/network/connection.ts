@@ -188,6 +188,7 @@ export const reset: Fault = spanFault({
     });
     return {
       evidence: { ...value, ...(ends && { nodes: ends.victims }) },
+      hits: () => resets,
       async heal() {
         await end();
         return { evidence: { resets }, hits: resets };

@@ -1,6 +1,6 @@
 /** What was tested: the versions, the commit, the faults, and each check with its result. */
 
-import { faultSpans, fields } from "../../core/history/fault-spans.ts";
+import { faultSpans, fields, tookEffect } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { hitsOf, injectionsOf } from "../../core/result.ts";
@@ -26,12 +26,16 @@ export function testedSummary(run: FinishedRun, origin: Origin, colourOf: (fault
   });
   const injected = faults.map((summary): Fact => {
     const { fault, starts, unconfirmed } = summary;
+    const spans = faultSpans(run.history);
     const effects = hitsOf(summary) > 0 ? counted(hitsOf(summary), "visible effect") : "no effect counted";
+    // Many faults count their effects only at the heal.
+    const isUncounted =
+      hitsOf(summary) === 0 && spans.some((span) => span.fault === fault && span.isOpen && tookEffect(span));
+    const count = isUncounted && injectionsOf(summary) === 0 ? "started" : `×${injectionsOf(summary)}`;
+    const outcome = `${count}, ${isUncounted ? "still active at the end, with no effect counted yet" : effects}`;
     return [
-      html`<span class="swatch" style="background:${colourOf(fault)}"></span>${shortened(faultName(fault, faultSpans(run.history)), 60)}`,
-      starts === 0
-        ? "never started"
-        : `×${injectionsOf(summary)}, ${effects}${unconfirmed ? `; ${unconfirmed} unconfirmed` : ""}`,
+      html`<span class="swatch" style="background:${colourOf(fault)}"></span>${shortened(faultName(fault, spans), 60)}`,
+      starts === 0 ? "never started" : `${outcome}${unconfirmed ? `; ${unconfirmed} unconfirmed` : ""}`,
     ];
   });
   const isOwn = origin.source === undefined;

@@ -4,6 +4,7 @@ import { cpuClock } from "../../cluster/cpu-time.ts";
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import { hasEndlessLoop } from "../../cluster/simulator/program-crash.ts";
 import type { Anomaly, Verdict } from "../../core/checker.ts";
+import { fields } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { CONCLUDE } from "../../core/plan.ts";
@@ -210,7 +211,11 @@ export function scriptLines({
   byRoles: { scriptSteps } = plan,
 }: Pick<StoredRun, "plan" | "directory"> & Partial<Pick<ShrunkRun, "history" | "byRoles">>): string[] {
   if (scriptSteps) return masked(scriptSteps, directory.secrets()).map(stepLine);
-  const { client } = history ?? directory.read({ trace: [], messages: [] }).history;
+  const { client, nemesis } = history ?? directory.read({ trace: [], messages: [] }).history;
+  const completions = groupBy(
+    nemesis.filter(({ type }) => type !== "invoke"),
+    ({ f }) => f,
+  );
   const ofThreads = groupBy(client, ({ process }) => process % plan.concurrency);
   const script = masked(plan.script ?? [], directory.secrets());
   const lines = script.slice(0, SHOWN_CALLS).map(({ at, thread, f, key, value }) => {
@@ -220,7 +225,11 @@ export function scriptLines({
     const what = isEnd
       ? "(the run ends: all faults are healed, and the final checks begin)"
       : [f, named(key ?? ""), value === null ? "" : JSON.stringify(value)].join(" ");
-    return `${at.toFixed(3).padStart(8)} s  ${who.padEnd(10)}  ${what.replace(/ +/g, " ").trimEnd()}`;
+    // A fault that waits for a system call takes effect after the calls that are listed below it.
+    const { waitedMs } = fields((thread === undefined && completions.get(f)?.shift()?.value) || null);
+    const delay =
+      Number(waitedMs) > 0 ? ` (takes effect ${(Number(waitedMs) / 1e3).toFixed(3)} s later)` : "";
+    return `${at.toFixed(3).padStart(8)} s  ${who.padEnd(10)}  ${what.replace(/ +/g, " ").trimEnd()}${delay}`;
   });
   return script.length > SHOWN_CALLS ? [...lines, `… and ${script.length - SHOWN_CALLS} more`] : lines;
 }

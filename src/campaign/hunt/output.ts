@@ -24,6 +24,7 @@ import {
   type Text,
 } from "../output/summary.ts";
 import { figureLines } from "../output/terminal.ts";
+import { UNDECLARED } from "../space/space.ts";
 import { runsIn, totalOf } from "./accounts.ts";
 import { strategySection, titleOfStrategy } from "./accounts-output.ts";
 import { HuntOutcome } from "./outcome.ts";
@@ -137,7 +138,7 @@ export function figuresOfHunt(summary: HuntSummary): Text[] {
     Operations: operations,
     [isDeterministic(summary) ? "Virtual time" : "Time"]: `${Math.round(seconds)} s`,
     Workloads: share(coverage.workloads),
-    Faults: share(coverage.faults),
+    Faults: share(coverage.faults)?.concat(undeclaredIn(coverage)),
     "Coverage points": share(coverage.points),
   });
 }
@@ -171,7 +172,8 @@ export function verdictWords(summary: HuntSummary): string {
 }
 
 /** "3 of 4 faults", for each kind of thing that can be covered. */
-function sharesOf({ workloads, faults, pairs, functions, points, assertions }: HuntCoverage): string[] {
+function sharesOf(coverage: HuntCoverage): string[] {
+  const { workloads, faults, pairs, functions, points, assertions } = coverage;
   const counts = ({ covered, missed }: Covered) => [covered.length, covered.length + missed.length];
   const shares = {
     workloads: counts(workloads),
@@ -182,8 +184,14 @@ function sharesOf({ workloads, faults, pairs, functions, points, assertions }: H
     assertions: [assertions.count - assertions.unmet.length, assertions.count],
   };
   return Object.entries(shares).flatMap(([what, [covered, all]]) =>
-    all === 0 ? [] : `${covered} of ${all} ${what}`,
+    all === 0 ? [] : `${covered} of ${all} ${what}${what === "faults" ? undeclaredIn(coverage) : ""}`,
   );
+}
+
+/** The share of faults counts only those that the system declares, which may be few of those that could run. */
+function undeclaredIn({ leftOut }: HuntCoverage): string {
+  const { length } = leftOut.filter(({ kind, reason }) => kind === "fault" && reason === UNDECLARED);
+  return length === 0 ? "" : ` (${length} more not declared)`;
 }
 
 /** A row and a test case for each checker and assertion. Only findings are failures, so each bug counts once. */
