@@ -42,6 +42,8 @@ describe("a target", () => {
   it("is what the plan says, or else drawn from what is usual", () => {
     const options = { nodes, interval: 1, span: 1, random: seededRandom(1) };
     expect(drawTarget(seededRandom(1), { ...options, target: "all" }, ["one"])).toBe("all");
+    expect(drawTarget(seededRandom(1), { ...options, target: "n2,n3" }, ["one"])).toBe("n2,n3");
+    expect(() => drawTarget(seededRandom(1), { ...options, target: "n2,n9" }, ["one"])).toThrow("unknown");
     expect(drawTarget(seededRandom(1), options, ["minority"])).toBe("minority");
     for (const cut of ["n1|n2", "isolate-leader"])
       expect(drawTarget(seededRandom(1), { ...options, target: cut }, ["minority"])).toBe("minority");

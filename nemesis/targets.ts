@@ -65,7 +65,8 @@ export function drawTarget(random: Random, options: FaultOptions, usual: readonl
     return services.length === 0 ? random.pick(usual) : within(random.pick(services));
   const service = services.find(({ name }) => name === wanted);
   if (service !== undefined) return within(service);
-  if ([...targets, ...nodes, ...regions, ...serviceTargets(services)].includes(wanted)) return wanted;
+  if ([...targets, ...regions, ...serviceTargets(services)].includes(wanted)) return wanted;
+  if (wanted.split(",").every((node) => nodes.includes(node))) return wanted;
   throw new UsageError(
     `target ${wanted} is unknown; use ${targets.join(", ")}, or one of ${nodes.join(", ")}`,
   );
