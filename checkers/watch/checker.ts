@@ -16,7 +16,7 @@ import { Findings, who } from "../findings.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
 import { EventLog, effects } from "./log.ts";
-import type { WatchSignature } from "./signature.ts";
+import { STOPPED, type WatchSignature } from "./signature.ts";
 import { GUARANTEE, LONGEST_SILENCE, Silences, type Standing, type Written } from "./silence.ts";
 import { readAbreast, WatchStream } from "./stream.ts";
 
@@ -39,7 +39,11 @@ export function watchCheckerFor(rules: WatchRules): Checker<WatchSignature> {
   const notCompared = [...(rules.isShared ? [COMPACTIONS] : []), ...(rules.isLatestOnly ? [SKIPPED] : [])];
   return {
     name: "watch",
-    check: (history) => ({ ...check(history, rules), ...(notCompared.length > 0 && { notCompared }) }),
+    check(history) {
+      const verdict = check(history, rules);
+      const all = [...notCompared, ...(verdict.notCompared ?? [])];
+      return { ...verdict, ...(all.length > 0 && { notCompared: all }) };
+    },
   };
 }
 
@@ -162,11 +166,20 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   const { quantiles: delay, histogram: delays } = measured;
   const evidence = { ...counts, changes: log.entries.length, delay, delays };
   const nothing = counts.events === 0 ? "no watch delivered an event" : undefined;
-  return findings.verdict("watch", counts.watches, "watches", {
+  const verdict = findings.verdict("watch", counts.watches, "watches", {
     doubt: nothing ?? behind,
     excused: [silences.excused],
     evidence,
   });
+  const [undecided] = silences.undecided;
+  if (undecided === undefined) return verdict;
+  const omission = {
+    what: "whether watches stalled before they ended",
+    why: "they lack an acknowledged write, and the history does not say when they ended",
+    detail: `${silences.undecided.length} of ${streams.length} watches, such as that of ${who(undecided.opening)} (${undecided.request()})`,
+    remedy: `In a history of your own, record endedAt, or "ended": "${STOPPED}" if the client closed the watch.`,
+  };
+  return { ...verdict, notCompared: [omission] };
 }
 
 /** A bookmark in the wrong place often comes with wrong or missing events: those are reported, and shrunk to, first. */

@@ -15,6 +15,7 @@ import {
   matches,
   type ObservedEvent,
   type ObservedResponse,
+  STOPPED,
   type WatchOperation,
   type WatchRequest,
 } from "./signature.ts";
@@ -107,7 +108,7 @@ export class CheckedWatch {
     const { until, continues, keep } = operation.input;
     if (until === 0 || this.compacted || this.reached >= until) return undefined;
     // A store may end a watch that it has served for a while.
-    if (ended !== "" && continues && keep) return undefined;
+    if (ended !== "" && ended !== STOPPED && continues && keep) return undefined;
     return `a watch of ${who(operation)} was to reach revision ${until} and reached only ${this.reached}`;
   }
 

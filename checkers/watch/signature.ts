@@ -88,7 +88,7 @@ export type WatchSignature = {
       readonly watches: readonly {
         readonly responses: readonly ObservedResponse[];
         readonly ended: string;
-        /** If clients move between nodes: when the watch ended, counted from the invocation. It may be negative. */
+        /** If it was recorded: when the watch ended, counted from the invocation. It may be negative. */
         readonly endedAt?: Nanos;
         /**
          * For a store whose responses name no revision: the watch must deliver the writes that began after this time, counted
@@ -99,6 +99,9 @@ export type WatchSignature = {
     };
   };
 };
+
+/** The value of `ended` for a watch that its own client has closed, when the operation completed. */
+export const STOPPED = "stopped";
 
 export type WatchOperation = OperationOf<WatchSignature, "watch"> & { readonly type: "ok" };
 

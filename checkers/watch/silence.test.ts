@@ -86,10 +86,19 @@ it("a cut lasts until its heal has completed", () => {
   expect(outcomeOf(watchChecker, [...WATCH, ...slowHeal, ...look(60, true, [])])).toBe("excused");
 });
 
-it("a watch may be silent for less than the limit, without writes, or once the store has ended it", () => {
+it("a watch may be silent for less than the limit, also before its end, or without writes", () => {
   expect(outcomeOf(watchChecker, [...WATCH, ...look(49, true, [])])).toBe("fine");
   expect(outcomeOf(watchChecker, [...WATCH.slice(0, -2), ...look(60, true, [])])).toBe("fine");
-  expect(outcomeOf(watchChecker, [...WATCH, ...look(60, true, [], "reset")])).toBe("fine");
+  expect(outcomeOf(watchChecker, [...WATCH, ...look(49, true, [], "reset")])).toBe("fine");
+});
+
+it("the silence before the end of a watch counts, and is excused only if the time of that end is unknown", () => {
+  const outcome = (...last: Parameters<typeof look>) => outcomeOf(watchChecker, [...WATCH, ...look(...last)]);
+  const canceled = (second: number) => [{ ...response("canceled", 3), at: (second - 60) * SECOND }];
+  expect(outcome(60, true, [], "stopped")).toBe("stalled watch");
+  expect(outcome(60, true, canceled(59), "no leader")).toBe("stalled watch");
+  expect(outcome(60, true, canceled(30), "no leader")).toBe("fine");
+  expect(outcome(60, true, [], "reset")).toBe("excused");
 });
 
 it("a stall stays a violation if the event arrives later, since a prefix of the history has shown it", () => {

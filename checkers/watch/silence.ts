@@ -2,7 +2,7 @@
  * The rule for a watch that delivers nothing, for every workload with watches.
  *
  * A watch has *stalled* if it was open, an acknowledged write was due to it, and it made no progress for the whole of a
- * bound. A watch that lags but moves on is only slow, and a watch that the store has ended need not deliver anything. A
+ * bound. A watch that lags but moves on is only slow, and a watch need not deliver anything after its end. A
  * fault that may have broken the watch's connection unnoticed excuses the silence for good. Other faults only stop the
  * clock while they last. Times are those of the tester.
  */
@@ -27,6 +27,7 @@ const IN_FLIGHT: Nanos = SECOND / 2;
 export const GUARANTEE = "watch: progress";
 const CUT_OFF = "a fault may have broken their connection";
 const HINDERED = "faults were in force while they were silent";
+const UNTIMED = "they ended at an unknown time";
 
 type Act = Pick<Operation, "process" | "node" | "invokeTime" | "completeTime" | "completeIndex">;
 
@@ -56,6 +57,8 @@ export interface Listener {
   request(): string;
   /** The watch's last silence, and every earlier one that lasted for the bound. */
   readonly silences: readonly Silence[];
+  /** If the watch ended at an unknown time: the longest that its last silence may have been. */
+  readonly possibleSilence?: Silence | undefined;
   /** True if its client can go on listening to it. */
   readonly isOpen: boolean;
   wants(change: Written): boolean;
@@ -71,6 +74,8 @@ export type Standing = "current" | "behind" | "unproven" | "excused" | "stalled"
 export class Silences {
   /** By process, the standing of the watches that it still has open. Of several watches, one that lacks a write decides. */
   readonly open = new Map<Process, Standing>();
+  /** The watches that have stalled unless they ended early, which the history does not say. */
+  readonly undecided: Listener[] = [];
   readonly #history: History;
   readonly #bound: Nanos;
   readonly #causes: Causes;
@@ -90,12 +95,14 @@ export class Silences {
 
   /** How many watches there were. */
   get count(): number {
-    return this.#checked + sumOf(Object.values(this.#excuses));
+    return this.#checked + this.undecided.length + sumOf(Object.values(this.#excuses));
   }
 
   get excused(): Excused {
     const remedy = "Leave more time between the faults with --fault-interval.";
-    return { guarantee: GUARANTEE, unit: "watches", checked: this.#checked, causes: this.#excuses, remedy };
+    const { length } = this.undecided;
+    const causes = { ...this.#excuses, ...(length > 0 && { [UNTIMED]: length }) };
+    return { guarantee: GUARANTEE, unit: "watches", checked: this.#checked, causes, remedy };
   }
 
   /** Reports the watch if it has stalled, and otherwise counts it as checked or excused. */
@@ -131,12 +138,22 @@ export class Silences {
       }
       excuse = HINDERED;
     }
-    if (excuse === undefined) this.#checked++;
-    else this.#excuses[excuse]++;
+    if (excuse !== undefined) this.#excuses[excuse]++;
+    else if (standing !== "stalled" && this.#mayHaveStalled(watch)) this.undecided.push(watch);
+    else this.#checked++;
     const { process } = watch.opening;
     const other = this.open.get(process);
     if (watch.isOpen && other !== "behind" && other !== "stalled" && (standing !== "current" || !other))
       this.open.set(process, standing);
+  }
+
+  #mayHaveStalled(watch: Listener): boolean {
+    const { possibleSilence: silence, opening } = watch;
+    if (silence === undefined || this.#mayBeCutOff(watch, silence)) return false;
+    return this.#lacked(watch, silence, silence.since ?? opening.invokeTime).some(
+      (change) =>
+        change && this.#calmIn(watch, Math.max(silence.from, change.by.completeTime), silence.until, change),
+    );
   }
 
   /** The first change that the watch lacks, and the first such change that the watch's own node has acknowledged. */

@@ -5,6 +5,7 @@ import {
   describeRequest,
   matches,
   type ObservedResponse,
+  STOPPED,
   type WatchOperation,
   type WatchRequest,
 } from "./signature.ts";
@@ -47,9 +48,9 @@ export class WatchStream {
     let from = opening.invokeTime;
     let reached = Math.max(0, request.start - 1);
     let since: Nanos | undefined = request.start > 0 ? 0 : undefined;
-    let open: Received | undefined;
+    let open: { readonly until: Nanos; readonly by: WatchOperation } | undefined;
     for (const part of this.#received) {
-      const { responses, ended, dueFrom, operation } = part;
+      const { responses, dueFrom, operation } = part;
       for (const { kind, at, revision, events } of responses) {
         const isStart = kind === "created" && request.start === 0;
         const passed = kind === "progress" || isStart ? revision : (events.at(-1)?.revision ?? 0);
@@ -62,15 +63,18 @@ export class WatchStream {
         since ??= 0;
       }
       if (dueFrom !== undefined) since = operation.invokeTime + dueFrom;
-      // Nothing says when during an operation a watch has ended.
-      if (ended === "") open = part;
+      const until = endOf(part) ?? lastResponseOf(part);
+      if (until !== undefined) open = { until, by: operation };
+      if (part.ended !== "") break;
     }
-    if (open && open.operation.completeTime >= from)
-      silences.push({ from, until: open.operation.completeTime, reached, since, by: open.operation });
+    if (open && open.until >= from) silences.push({ from, ...open, reached, since });
+    const ending = this.#received.find(({ ended }) => ended !== "");
+    const by = ending && endOf(ending) === undefined ? ending.operation : undefined;
     return {
       opening,
       request: () => describeRequest(request),
       silences,
+      possibleSilence: by && { from, until: by.completeTime, reached, since, by },
       isOpen: isCurrent && last?.ended === "" && last.operation.input.keep,
       wants: ({ key, type }) =>
         matches(request, key) && !request.filters.includes(type === "put" ? "no-put" : "no-delete"),
@@ -112,6 +116,19 @@ export class WatchStream {
       return Number.POSITIVE_INFINITY;
     };
   }
+}
+
+/** When the watch ended, or else when the operation left it open. Undefined if it ended at a time that was not recorded. */
+function endOf({ ended, endedAt, responses, operation }: Received): Nanos | undefined {
+  if (ended === "") return operation.completeTime;
+  const at = endedAt ?? responses.find(({ kind }) => kind === "canceled")?.at;
+  if (at !== undefined) return operation.invokeTime + at;
+  return ended === STOPPED ? operation.completeTime : undefined;
+}
+
+function lastResponseOf({ responses, operation }: Received): Nanos | undefined {
+  const last = responses.at(-1);
+  return last && operation.invokeTime + last.at;
 }
 
 /** Reads up to the first event of revision `until` or later, and returns its revision; Infinity at the end. */

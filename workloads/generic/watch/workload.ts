@@ -1,6 +1,8 @@
 /** Writes unique values to a few keys, and watches them: each watch gets every write to its key, once and in order. */
+
 import { z } from "zod";
 import { watchCheckerFor } from "../../../checkers/watch/checker.ts";
+import { STOPPED } from "../../../checkers/watch/signature.ts";
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Checker } from "../../../core/checker.ts";
 import type { Handlers } from "../../../core/client.ts";
@@ -181,7 +183,8 @@ class Watcher {
     }
     const responses = own?.take(invoked) ?? [];
     const reached = own?.reached ?? 0;
-    const ended = error !== undefined ? describeFailure(error) : own && !own.end && keep ? "" : "closed";
+    const byClient = keep ? "" : STOPPED;
+    const ended = error !== undefined ? describeFailure(error) : own && !own.end ? byClient : "closed";
     if (ended !== "") this.close();
     const due = own?.dueFrom === undefined ? {} : { dueFrom: own.dueFrom - invoked };
     return {

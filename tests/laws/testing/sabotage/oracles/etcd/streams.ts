@@ -7,6 +7,7 @@ import type {
 } from "../../../../../../checkers/watch/signature.ts";
 import { History, type Operation } from "../../../../../../core/history/history.ts";
 import type { Json, Op } from "../../../../../../core/history/op.ts";
+import { seededRandom } from "../../../../../../core/runtime/random.ts";
 import { SECOND } from "../../../../../../core/runtime/runtime.ts";
 import { same } from "../../parts.ts";
 import { during, holds, type Task } from "../tasks.ts";
@@ -92,17 +93,50 @@ export function lookingOn(
   return new History(events as Op[]);
 }
 
-/** The watches that are still awaited stay silent. */
+const SILENCE = 120 * SECOND;
+const CANCELED = {
+  kind: "canceled",
+  at: SILENCE,
+  revision: 0,
+  events: [],
+  fragment: false,
+  compactRevision: 0,
+};
+/** The ways in which a watch can end after a silence, such that the history has the time. */
+const ENDINGS: readonly object[] = [
+  { ended: "stopped" },
+  { ended: "connection reset", endedAt: SILENCE },
+  { ended: "no leader", responses: [CANCELED] },
+];
+
+/** The watches that are still awaited stay silent. They are left open, or end in a way that the history draws. */
 export function stayingSilent(history: History): History {
   const awaited = streamsOf(history as unknown as Watching).filter(({ isAwaited }) => isAwaited);
   const lasts = new Map(
     awaited.toReversed().map(({ looks }) => [looks[0]?.process, looks.at(-1) as Operation]),
   );
-  return lookingOn(history, [...lasts.values()], (look) => {
+  const looks = [...lasts.values()];
+  const ending = seededRandom(JSON.stringify(history.events).length).pick([undefined, ...ENDINGS]);
+  const polled = lookingOn(history, looks, (look) => {
     const { input, output } = look as WatchOperation;
-    const watches = output.watches.map((each) => ({ ...each, responses: [] }));
+    // `dueFrom` counts from the invocation, so a later look must not repeat it.
+    const watches = output.watches.map(({ dueFrom, ...each }) => ({ ...each, responses: [] }));
     return [{ ...input, continues: true, keep: true }, { watches }];
   });
+  if (ending === undefined) return polled;
+  // The first look of each client lasts for the whole silence, so that no earlier look shows it.
+  const { length } = history.events;
+  const first = polled.events.slice(length, length + 2 * looks.length);
+  const completions = first
+    .filter(({ type }) => type === "ok")
+    .map((event) => {
+      const { watches } = event.value as unknown as WatchOperation["output"];
+      const value = { watches: watches.map((each) => (each.ended === "" ? { ...each, ...ending } : each)) };
+      return { ...event, time: event.time + SILENCE, value };
+    });
+  const invocations = first.filter(({ type }) => type === "invoke");
+  const events = [...polled.events.slice(0, length), ...invocations, ...completions];
+  return new History(events.map((event, index) => ({ ...event, index }) as Op));
 }
 
 /** The client continues only watches that are open, reports each of them, and gives events only to responses of that kind. */
