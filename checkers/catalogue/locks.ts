@@ -2,13 +2,20 @@
  * The checkers of recorded locks. Each named lock is an object of its own. Where the values allow two readings with
  * different verdicts, or where a part of them is not understood, the verdict says so.
  */
-import type { Budget, Checker, Verdict } from "../../core/checker.ts";
+import { Budget, type Checker, type Validity, type Verdict } from "../../core/checker.ts";
 import { NONE, TYPES } from "../../core/history/columns.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
 import { type Called, linearizable } from "../linearizable/checker.ts";
 import type { Model } from "../linearizable/model.ts";
-import { type FencedState, fencedMutex, type MutexCall, mutex } from "../models/mutex.ts";
+import {
+  type FencedState,
+  fencedMutex,
+  type MutexCall,
+  mutex,
+  ownedMutex,
+  reentrantMutex,
+} from "../models/mutex.ts";
 import type { Conventions } from "./catalogue.ts";
 import { withColumns } from "./dialects.ts";
 import { withLargeIntegers } from "./large-integers.ts";
@@ -17,6 +24,8 @@ import { type LockCall, type LockValues, lockValuesOf } from "./lock-values.ts";
 
 /** Integers without a label count as tokens if they rise at least this many times for each time that they do not. */
 const RISES_PER_FALL = 5;
+
+const TOKEN_WENT_BACK = "fencing token went back";
 
 /** A store's first token may be any integer, such as 0. */
 const fenced: Model<FencedState, MutexCall, Json> = {
@@ -30,7 +39,7 @@ const tokens: Model<FencedState, MutexCall, Json> = {
   step: (state, { f }, output) => fenced.step(state, { f, value: true }, output),
   show: ({ owner, fence }) =>
     `${owner === null ? "free" : "held"}${Number.isFinite(fence) ? ` (last token ≥ ${fence})` : ""}`,
-  anomaly: () => "fencing token went back",
+  anomaly: () => TOKEN_WENT_BACK,
 };
 
 /** An acquire that succeeded without a token has a token that nobody knows. */
@@ -51,13 +60,18 @@ const tokenChecker = linearizable(tokens, (operation: Operation) =>
   withUnknownTokens(anonymousCall(operation)),
 );
 
-/** The checker of `mutex`, which also checks the tokens unless the user has named the model. */
+/** The checker of `mutex`. Unless the user has named the model, it also checks the tokens, and tries the other kinds of lock. */
 export function mutexChecker(conventions: Conventions): Checker {
-  return lockChecker(
+  const checker = lockChecker(
     linearizable(mutex, anonymousCall),
     conventions.isNamed ? "unread" : "inferred",
     conventions,
   );
+  if (conventions.isNamed) return checker;
+  return {
+    ...checker,
+    check: (history, budget) => byKindOfLock(checker.check(history, budget), history, conventions, budget),
+  };
 }
 
 export function ownedChecker<State>(
@@ -71,10 +85,107 @@ export function fencedChecker(conventions: Conventions): Checker {
   return lockChecker(checker, "required", conventions);
 }
 
+const MODELS = {
+  mutex: mutexChecker,
+  "owned-mutex": ownedChecker(ownedMutex),
+  "reentrant-mutex": ownedChecker(reentrantMutex()),
+  "fenced-mutex": fencedChecker,
+};
+
+/** Flags that the user can add to the command. */
+interface Flags {
+  readonly model?: keyof typeof MODELS;
+  readonly keys?: "none";
+}
+
+/** The guessed model checks tokens if there are any, so each of these may be the model that agrees with it. */
+const EITHER: readonly Flags[] = [{ model: "mutex" }, { model: "fenced-mutex" }];
+
+/** Returns the first of the `choices` that gives this validity, as in " (--model mutex)". It is empty if none does. */
+type Adviser = (validity: Validity, ...choices: Flags[]) => string;
+
+/** The conventions of the checks that only try a piece of advice, and so give none themselves. */
+const trials = new WeakSet<Conventions>();
+
+/** Advice is tried before it is given, since a flag may change more than the one guess that it is meant to settle. */
+function adviserOf(
+  history: History,
+  conventions: Conventions,
+  budget: Budget,
+  current: (conventions: Conventions) => Checker,
+): Adviser {
+  const validityWith = ({ model, keys }: Flags): Validity => {
+    const tried = { ...conventions, ...(model && { isNamed: true }), ...(keys && { isOneObject: true }) };
+    trials.add(tried);
+    return (model ? MODELS[model] : current)(tried).check(history, new Budget(budget.total)).validity;
+  };
+  return (validity, ...choices) => {
+    const flags = trials.has(conventions)
+      ? undefined
+      : choices.find((each) => validityWith(each) === validity);
+    const words = Object.entries(flags ?? {}).map(([flag, value]) => `--${flag} ${value}`);
+    return flags ? ` (${words.join(" ")})` : "";
+  };
+}
+
+/** Nothing in a history says whether its lock is reentrant, or who may release it. */
+function byKindOfLock(verdict: Verdict, history: History, conventions: Conventions, budget: Budget): Verdict {
+  if (verdict.validity === "unknown" || verdict.anomalies.some(({ name }) => name === TOKEN_WENT_BACK))
+    return verdict;
+  const advise = adviserOf(history, conventions, budget, mutexChecker);
+  const validityAs = <State>(model: Model<State, MutexCall, Json>): Validity =>
+    ownedChecker(model)({ ...conventions, isNamed: true }).check(history, new Budget(budget.total)).validity;
+  const depends = (question: string, other: Validity, model: keyof typeof MODELS): Verdict =>
+    unknown(
+      verdict,
+      `the verdict depends on the kind of lock. If ${question}, the history is ${other}${advise(other, { model })}, and otherwise it is ${verdict.validity}${advise(verdict.validity, { model: "mutex" })}`,
+    );
+  const { depth, hasForeignRelease } = nestingIn(history);
+  const onlyHolder = "only its holder may release the lock";
+  if (verdict.validity === "invalid") {
+    if (validityAs(ownedMutex) === "valid") return depends(onlyHolder, "valid", "owned-mutex");
+    return depth > 1 && validityAs(reentrantMutex(depth)) === "valid"
+      ? depends("its holder may acquire the lock again", "valid", "reentrant-mutex")
+      : verdict;
+  }
+  // A process that follows a crashed process may be the same client, and release that client's lock.
+  if (history.client.every(({ type }) => type !== "info"))
+    return validityAs(ownedMutex) === "invalid" ? depends(onlyHolder, "invalid", "owned-mutex") : verdict;
+  if (!hasForeignRelease) return verdict;
+  const omission = {
+    what: "who releases the lock",
+    why: "a process released the lock without acquiring it, perhaps for a crashed process",
+    remedy: "If only its holder may release the lock, use --model owned-mutex.",
+  };
+  return { ...verdict, notCompared: [...(verdict.notCompared ?? []), omission] };
+}
+
+/** The most acquires that one process may have had outstanding, and whether a process released without any. */
+function nestingIn({ client }: History): { depth: number; hasForeignRelease: boolean } {
+  const holds = new Map<number, number>();
+  let [depth, hasForeignRelease] = [0, false];
+  for (const { f, type, process, output } of client) {
+    if (type === "fail" || output === false) continue;
+    const count = (holds.get(process) ?? 0) + (f === "acquire" ? 1 : -1);
+    hasForeignRelease ||= count < 0 && type === "ok";
+    holds.set(process, Math.max(0, count));
+    depth = Math.max(depth, count);
+  }
+  return { depth, hasForeignRelease };
+}
+
 /** What a model does with the integers that `acquire` returns. */
 type TokenUse = "unread" | "inferred" | "required";
 
-function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: Conventions): Checker {
+function lockChecker(checker: Checker, use: TokenUse, conventions: Conventions): Checker {
+  const { isNamed, isOneObject } = conventions;
+  const adviser = (history: History, budget: Budget): Adviser =>
+    adviserOf(
+      history,
+      conventions,
+      budget,
+      use === "inferred" ? mutexChecker : (other) => lockChecker(checker, use, other),
+    );
   const check = (history: History, values: LockValues, budget: Budget): Verdict => {
     const plain = rewritten(history, values.calls);
     const verdict = checker.check(plain, budget);
@@ -87,7 +198,8 @@ function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: 
             "no acquire returned an integer as its token; without tokens, use --model owned-mutex",
           )
         : verdict;
-    if (use === "inferred") return byTokens(tokenChecker.check(plain, budget), values);
+    if (use === "inferred")
+      return byTokens(tokenChecker.check(plain, budget), values, adviser(history, budget));
     const omission = { what: "the integers that acquire returns", why: "the model has no fencing tokens" };
     return use === "required" ? verdict : { ...verdict, notCompared: [omission] };
   };
@@ -110,7 +222,7 @@ function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: 
     if (together.validity === "unknown") return together;
     return unknown(
       apart,
-      `no two clients use the same value, so the values may name ${values.names} locks that nobody competes for, and then the history is ${apart.validity}. If they name the holders of one lock, it is ${together.validity} (--keys none)`,
+      `no two clients use the same value, so the values may name ${values.names} locks that nobody competes for, and then the history is ${apart.validity}. If they name the holders of one lock, it is ${together.validity}${adviser(history, budget)(together.validity, { keys: "none" }, ...(isNamed ? [] : EITHER.map((flags): Flags => ({ ...flags, keys: "none" }))))}`,
     );
   };
   const readings = (history: History, values: LockValues): Reading[] =>
@@ -127,7 +239,7 @@ function lockChecker(checker: Checker, use: TokenUse, { isNamed, isOneObject }: 
           : byReadings(readings(history, values), (reading) =>
               reading.refusal === undefined ? plain : decide(history, reading.values, budget),
             );
-      return withUnread(verdict, values, isNamed === true);
+      return withUnread(verdict, values, isNamed === true, adviser(history, budget));
     },
     linearizations(history) {
       const [{ values }] = readings(history, lockValuesOf(history)) as [Reading];
@@ -202,7 +314,7 @@ function rewritten(history: History, calls: readonly LockCall[]): History {
 }
 
 /** Integers that do not grow prove a violation only if something shows that they are tokens. */
-function byTokens(verdict: Verdict, { calls, areTokensLabelled }: LockValues): Verdict {
+function byTokens(verdict: Verdict, { calls, areTokensLabelled }: LockValues, advise: Adviser): Verdict {
   if (verdict.validity === "valid") return noting(verdict, "the fencing tokens grow");
   const latest = new Map<string | undefined, number>();
   const falls: string[] = [];
@@ -224,12 +336,12 @@ function byTokens(verdict: Verdict, { calls, areTokensLabelled }: LockValues): V
     return verdict;
   return unknown(
     verdict,
-    `the lock has one holder at a time, but the integers that acquire returns do not grow${falls[0] ?? ""}. If they are fencing tokens, the history is invalid (--model fenced-mutex), and otherwise it is valid (--model mutex)`,
+    `the lock has one holder at a time, but the integers that acquire returns do not grow${falls[0] ?? ""}. If they are fencing tokens, the history is invalid${advise("invalid", { model: "fenced-mutex" })}, and otherwise it is valid${advise("valid", { model: "mutex" })}`,
   );
 }
 
 /** A user who names the model accepts what it does not read, so the scope only lists those parts. */
-function withUnread(verdict: Verdict, { unread }: LockValues, isNamed: boolean): Verdict {
+function withUnread(verdict: Verdict, { unread }: LockValues, isNamed: boolean, advise: Adviser): Verdict {
   if (unread.length === 0) return verdict;
   const why = "the model reads only the names of locks and their tokens";
   const notCompared = [...(verdict.notCompared ?? []), ...unread.map(({ what }) => ({ what, why }))];
@@ -237,7 +349,7 @@ function withUnread(verdict: Verdict, { unread }: LockValues, isNamed: boolean):
   if (isNamed || stands || verdict.validity === "unknown") return { ...verdict, notCompared };
   return unknown(
     { ...verdict, notCompared },
-    `Faultline cannot read ${unread.map(({ what }) => what).join(", ")}. Without that, the history is ${verdict.validity} (--model mutex). To check all of the values, give a model of your own (--model ./FILE)`,
+    `Faultline cannot read ${unread.map(({ what }) => what).join(", ")}. Without that, the history is ${verdict.validity}${advise(verdict.validity, ...EITHER)}. To check all of the values, give a model of your own (--model ./FILE)`,
   );
 }
 

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { seededRandom } from "../../../../core/runtime/random.ts";
 import { faultline, fileWith, folderWith } from "../../testing/history-commands.ts";
 
 /** Operations that succeed one after another, separated by semicolons: `process f input`, perhaps with `-> output`. */
@@ -20,6 +21,7 @@ function edn(operations: string): string {
 
 const holds = (...tokens: number[]) =>
   tokens.map((token, i) => `${i % 2} acquire nil -> ${token}; ${i % 2} release nil`).join("; ");
+const TWICE = "0 acquire nil -> 5; 0 acquire nil -> 5";
 const [A, B] = ['"a"', '"b"'];
 
 it.each([
@@ -93,9 +95,44 @@ it.each([
   ["0 acquire nil -> 1; 1 acquire nil -> 2", "", 1, "two holders"],
   [`${holds(0, 1)}; 0 acquire nil -> 2; 1 acquire nil -> 3`, "", 1, "two holders"],
   ["0 acquire nil -> {:token 0}; 1 acquire nil -> {:token 1}", "", 1, "two holders"],
+  [`${TWICE}; 0 release nil; 0 release nil; 1 acquire nil -> 7`, "", 2, "valid (--model reentrant-mutex)"],
+  [`${TWICE}; 0 acquire nil -> 5`, "", 2, "may acquire the lock again"],
+  [`${TWICE}; 0 release nil; 1 acquire nil -> 7`, "", 1, "two holders"],
+  ["0 acquire nil; 1 release nil; 2 acquire nil", "", 2, "invalid (--model owned-mutex)"],
+  ["0 acquire nil; 1 release nil -> false", "", 2, "is valid (--model owned-mutex)"],
+  [
+    "0 acquire nil -> {:uid 1, :fence 5}; 0 release nil; 1 acquire nil -> {:uid 2, :fence 3}",
+    "",
+    2,
+    "invalid (--model fenced-mutex)",
+  ],
 ])("checks the locks in %s %s", async (history, flags, code, said) => {
   const ended = await faultline("check", fileWith(edn(history)), ...flags.split(" ").filter(Boolean));
   expect(ended).toEqual({ code, text: expect.stringContaining(said) });
+});
+
+it("gives only advice on locks whose flags yield the verdict that it states", async () => {
+  const random = seededRandom(1);
+  const advised = new Set<string>();
+  for (let i = 0; i < 80; i++) {
+    const result = random.pick(["nil", "N", "{:fence N}", "{:fence N, :uid 1}", "{:uid N}"]);
+    const hasNames = random.chance(0.3);
+    const turns = Array.from({ length: 3 }, (_, turn) => {
+      const process = random.chance(0.7) ? turn : 0;
+      const name = hasNames ? `"l${process}"` : "nil";
+      const acquire = `${process} acquire ${name} -> ${result.replace("N", String(1 + random.below(6)))}`;
+      const releaser = hasNames || random.chance(0.85) ? process : 3;
+      return random.chance(0.75) ? `${acquire}; ${releaser} release ${name}` : acquire;
+    }).join("; ");
+    const file = fileWith(edn(turns));
+    const { text } = await faultline("check", file);
+    for (const [, verdict, flags = ""] of text.matchAll(/is (valid|invalid) \((--[^)]*)\)/g)) {
+      const { code } = await faultline("check", file, ...flags.split(" "));
+      expect(code, `${turns} with ${flags}`).toBe(verdict === "valid" ? 0 : 1);
+      advised.add(flags);
+    }
+  }
+  expect(advised.size).toBeGreaterThan(4);
 });
 
 it("names a fault of any name in the terminal and in the steps of the page", async () => {
