@@ -41,6 +41,8 @@ export interface Case {
   /** The workload that the user claims the file to be of. */
   readonly claimed?: string;
   readonly model?: ModelCase;
+  /** What the file says beside its operations. */
+  readonly origin?: Origin;
 }
 
 export interface ModelCase {
@@ -84,10 +86,15 @@ function consistencyOf(text: string): string {
 
 /** Throws UsageError. */
 export function caseOf(input: HistoryInput, flags: CheckRequest): Case {
+  const { run } = input;
+  if (run !== undefined && (flags.workload ?? flags.model) === undefined) return ownCase(input, run, flags);
+  const file = input.read();
+  return { ...caseOfFile(input, file, flags), origin: file.origin };
+}
+
+function caseOfFile(input: HistoryInput, file: HistoryFile, flags: CheckRequest): Case {
   const { run, name } = input;
   const named = flags.workload !== undefined || flags.model !== undefined;
-  if (run !== undefined && !named) return ownCase(input, run, flags);
-  const file = input.read();
   const { workload, system } = flags;
   const mayBeLock = workload === "lock" || (!named && file.origin.plan === undefined);
   if (mayBeLock && hasHolds(file.history))

@@ -4,6 +4,7 @@ import type { Conventions } from "../../checkers/catalogue/catalogue.ts";
 import { needsOrder, observesNothing } from "../../checkers/catalogue/observations.ts";
 import { shapeOf } from "../../checkers/catalogue/shape.ts";
 import { Budget, type Checker, type Validity, type Verdict } from "../../core/checker.ts";
+import { type Origin, withClientNames } from "../../core/history/formats/origin.ts";
 import type { History } from "../../core/history/history.ts";
 import { checkAll, worst } from "../../core/result/compose.ts";
 import { withoutLostEndpoints } from "../../core/runner/attached/lost-endpoints.ts";
@@ -101,7 +102,9 @@ async function checkWithin(
       verdict = underInitialValues(verdict, model, history, budget);
     verdicts = [withDoubts(verdict, model, history)];
   }
-  verdicts = withLostHost(verdicts, given.run?.trace ?? []);
+  verdicts = withLostHost(verdicts, given.run?.trace ?? []).map((each) =>
+    withNamedClients(each, given.origin),
+  );
   verdicts = [...verdicts, ...recorded(given, verdicts)];
   const validity = worst(verdicts.map((verdict) => verdict.validity));
   const found = scopeOfCheck(given, verdicts, ignore);
@@ -115,6 +118,19 @@ async function checkWithin(
 }
 
 /** A stored run also knows its faults, and what its workload and its backend left out. */
+function withNamedClients(verdict: Verdict, origin: Origin = {}): Verdict {
+  const named = (text: string): string => withClientNames(text, origin);
+  const notCompared = verdict.notCompared?.map((each) =>
+    each.detail ? { ...each, detail: named(each.detail) } : each,
+  );
+  return {
+    ...verdict,
+    reason: named(verdict.reason),
+    anomalies: verdict.anomalies.map((each) => ({ ...each, explanation: named(each.explanation) })),
+    ...(notCompared && { notCompared }),
+  };
+}
+
 function scopeOfCheck({ history, run }: Case, verdicts: readonly Verdict[], ignore = ""): Scope {
   const ignored = ignore.split(",").filter(Boolean);
   const { checked = [], notCompared = [], notTried = [] } = run?.result ? scopeOfResult(run.result) : {};

@@ -28,7 +28,12 @@ export interface HistoryFile extends StoredHistory, Recording {
 export function readHistory(path: string, options: ReadOptions = {}): HistoryFile {
   if (isRobustnessReport(path)) {
     const recording = readRobustnessReport(path);
-    return { ...recording, origin: { nil: "empty" }, format: ROBUSTNESS_REPORT, torn: false };
+    return {
+      ...recording,
+      origin: { ...recording.origin, nil: "empty" },
+      format: ROBUSTNESS_REPORT,
+      torn: false,
+    };
   }
   return naming(path, undefined, () => {
     const recorder = new Recorder(options);

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { specifications } from "../../checkers/catalogue/catalogue.ts";
 import { guess } from "../../checkers/catalogue/recognition.ts";
 import { Budget } from "../../core/checker.ts";
+import { faultline } from "../cli/testing/history-commands.ts";
 import { readHistory } from "./history-file.ts";
 
 let directory: string;
@@ -189,4 +190,16 @@ describe("a report of etcd's robustness tests", () => {
     write(1, "operations.json", operation(1, 10, 20, { Type: "move" }, {}));
     expect(() => readHistory(directory)).toThrow(/not "move"/);
   });
+});
+
+it("calls the streams and watches of a finding by the folders of their clients", async () => {
+  write(
+    3,
+    "operations.json",
+    ...[2, 3, 4].map((n) => operation(7, 10 * n, 10 * n + 5, put("k", `${n}`), done(n))),
+  );
+  const events = [2, 4].map((n) => event("put", "k", { Value: `${n}` }, n, { IsCreate: n === 2 }));
+  write(1, "watch.json", watch([{ Events: events, Revision: 4, Time: 50 }]));
+  const { text } = await faultline("check", directory);
+  expect(text).toMatch(/a watch of client-1 \(process 8\).*acknowledged to client-3 \(process 7\)/);
 });

@@ -1,6 +1,6 @@
 /** Finds and reads the folders that etcd's robustness tests leave behind. */
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { readJsonValues } from "../../core/history/formats/json.ts";
 import type { Recording } from "../../core/history/formats/recorder.ts";
 import { type ClientReport, readRobustness } from "../../core/history/formats/robustness.ts";
@@ -31,6 +31,7 @@ export function isRobustnessReport(path: string): boolean {
 export function readRobustnessReport(path: string): Recording {
   const reports = clientsOf(path).map(
     (client): ClientReport => ({
+      name: basename(client),
       operations: values(join(client, FILES.operations)),
       watches: values(join(client, FILES.watches)),
     }),

@@ -20,18 +20,31 @@ export type Origin = {
   /** As in `Columns`. */
   readonly untimed?: true;
   readonly unfinished?: true;
+  /** By process, the name of its client, if the recording has fewer clients than processes. */
+  readonly clients?: { readonly [process: string]: string };
   /** Of a run: the fields of its plan that decide its checkers. */
   readonly plan?: JsonObject;
 };
 
 export const ORIGIN_FIELD = "faultline/origin";
 
+/** A text in which each process is called by the name of its client, if the recording has such names. */
+export function withClientNames(text: string, { clients = {} }: Origin): string {
+  return text.replace(/\b[Cc]lient (\d+)\b/g, (whole, process: string) =>
+    clients[process] === undefined ? whole : `${clients[process]} (process ${process})`,
+  );
+}
+
 /** Takes what is well formed, and no more. */
 export function parseOrigin(value: Json): Origin {
   if (!isObject(value)) return {};
-  const { nil, jepsen, model, consistency, converges, unordered, untimed, unfinished, plan } = value;
+  const { nil, jepsen, model, consistency, converges, unordered, untimed, unfinished, plan, clients } = value;
+  const names = Object.entries(isObject(clients) ? clients : {}).filter(
+    ([, name]) => typeof name === "string",
+  );
   return {
     ...((nil === "empty" || nil === "unknown" || nil === "ambiguous") && { nil }),
+    ...(names.length > 0 && { clients: Object.fromEntries(names) as { [process: string]: string } }),
     ...(jepsen === true && { jepsen }),
     ...(typeof model === "string" && { model }),
     ...(typeof consistency === "string" && { consistency }),

@@ -12,6 +12,8 @@ import { FormatError } from "./text-source.ts";
 
 /** What one client recorded; each list may be empty. */
 export interface ClientReport {
+  /** The name of its folder, such as "client-1". */
+  readonly name: string;
   readonly operations: readonly Json[];
   readonly watches: readonly Json[];
 }
@@ -29,14 +31,23 @@ interface Moment {
 export function readRobustness(reports: readonly ClientReport[]): Recording {
   const moments: Moment[] = [];
   let processes = 0;
-  for (const { operations } of reports)
-    for (const operation of operations)
-      processes = Math.max(processes, addOperation(moments, fields(operation)));
+  const clients: { [process: number]: string } = {};
+  for (const { name, operations } of reports)
+    for (const operation of operations) {
+      // The ClientId of an operation numbers a stream of requests, and a client begins a new stream after each error.
+      const process = addOperation(moments, fields(operation));
+      clients[process] = name;
+      processes = Math.max(processes, process);
+    }
   const lives = livesOf(reports.flatMap(({ watches }) => watches));
-  for (const { watches } of reports)
-    for (const watch of watches) addWatch(moments, fields(watch), ++processes, lives);
+  for (const { name, watches } of reports)
+    for (const watch of watches) {
+      clients[++processes] = name;
+      addWatch(moments, fields(watch), processes, lives);
+    }
   moments.sort((a, b) => a.time - b.time || Number(a.ends) - Number(b.ends));
   const recorder = new Recorder({ order: "file", keys: "none" });
+  recorder.declare({ clients });
   for (const { event } of moments) recorder.add(event);
   return recorder.finish();
 }
