@@ -237,6 +237,7 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
   if (signs.length === 1 && isPartial) return undefined;
   if (back - from < BLINK && (signs.length === 1 || inner.until <= inner.from)) return undefined;
   if ((isPartial || until - from < REACH) && isOneSlowRequest(signs, outer, setting)) return undefined;
+  if (until - from < SECOND && isWarmUp(signs, until, setting)) return undefined;
   const isOfAllNodes = ofMajority !== undefined;
   const isProven = isOfAllNodes && (!isPartial || isPlain(last.miss.symptom));
   const misses = signs.map(({ miss }) => miss) as [Miss, ...Miss[]];
@@ -308,6 +309,14 @@ function isOneSlowRequest(signs: readonly Sign[], outer: Period, { faults, nodes
   const others = signs.filter(({ miss }) => !victims.includes(miss.node));
   const isMinority = victims.length > 0 && 2 * victims.length < nodes.size;
   return isMinority && others.length === 1 && others[0]?.miss.symptom === "held";
+}
+
+/** The first requests of a run also open its connections, so they may be slow although the system serves. */
+function isWarmUp(signs: readonly Sign[], until: Nanos, { faults }: Setting): boolean {
+  return (
+    signs.every(({ miss, gap }) => miss.symptom === "held" && gap.from === -Infinity) &&
+    faults.every(({ from }) => from > until)
+  );
 }
 
 function victimsAt(from: Nanos, until: Nanos, { faults, nodes }: Setting): Set<NodeId> {

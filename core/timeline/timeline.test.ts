@@ -46,6 +46,15 @@ it.each(["status 503", "status 409", "go away"])(
   },
 );
 
+it("takes a slow first request for an outage only if it hangs for long", () => {
+  const outagesWith = (took: number) => {
+    const load = [{ at: 0, f: "write", node: "n1" }, ...steady(9, 0.1).filter(({ at }) => at > took + 0.3)];
+    return timelineOf(historyOf(load, ({ at }) => (at === 0 ? { took } : {}))).outages;
+  };
+  expect(outagesWith(0.3)).toEqual([]);
+  expect(lengths(outagesWith(3))).toEqual([3]);
+});
+
 it("proves no outage by a dead node, while the clients of the other nodes wait for lost requests", () => {
   const load = LOAD.filter(({ at, node }) => node === "n1" || at < 6 || at > 13);
   const { longestOutage } = withoutN1(({ at }) => (at > 5 && at < 6 ? { ...TIMEOUT, took: 7 } : {}), load);
