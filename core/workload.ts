@@ -6,6 +6,7 @@ import type { OpGenerator } from "./generator/generator.ts";
 import type { History, Operation } from "./history/history.ts";
 import type { Call, Json, Nanos, NodeId, Process, Signature } from "./history/op.ts";
 import type { Intended } from "./plan/case.ts";
+import type { ServiceNodes } from "./plan/services.ts";
 import type { ScriptedCall } from "./plan.ts";
 import type { Random } from "./runtime/random.ts";
 import type { Runtime } from "./runtime/runtime.ts";
@@ -36,6 +37,12 @@ export interface WorkloadOptions {
    * @hidden
    */
   readonly hasServices?: boolean;
+  /**
+   * The system's services. They are missing if a history is checked without its system.
+   *
+   * @hidden
+   */
+  readonly services?: readonly ServiceNodes[] | undefined;
   /**
    * How many revisions the plan's initial data takes in a store with etcd's API.
    *
@@ -76,6 +83,12 @@ export interface Workload<S extends Signature, Api> {
   readBack?(history: History<S>, pass: number): OpGenerator<S> | undefined;
   /** Whether more load may follow `quiet` and `final`, as it does in a plan with `roundsPerBoot`. */
   readonly isResumable?: boolean;
+  /**
+   * Whether its clients only read a mock's record of the system, so that their requests measure no outage.
+   *
+   * @hidden
+   */
+  readonly onlyObserves?: boolean;
   /**
    * Whether a node may serve reads from an old state, as it does while there is no leader.
    *

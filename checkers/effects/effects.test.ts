@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { Budget, type Checker } from "../../core/checker.ts";
+import { History } from "../../core/history/history.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { type Json, NEMESIS, type Op } from "../../core/history/op.ts";
+import { scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { deliveryChecker, type Guarantee } from "./delivery.ts";
-import { oneLeader } from "./one-leader.ts";
+import { oneLeader, oneLeaderWith } from "./one-leader.ts";
 
 function outcome(checker: Checker, history: string): string {
   const { validity, anomalies } = checker.check(parseHistory(history), new Budget(1));
@@ -53,6 +56,58 @@ describe("delivery", () => {
 });
 
 describe("one leader", () => {
+  type Event = [second: number, process: number, f: string, result: Json];
+  const read = (second: number, last: number): Event => [
+    second,
+    0,
+    "observe",
+    [{ term: 1, first: 1, after: last - 1, last }],
+  ];
+  const fault = (name: string, from: number, until: number, evidence: Json): Event[] => [
+    [from, NEMESIS, `start-${name}`, evidence],
+    [until, NEMESIS, `heal-${name}`, {}],
+  ];
+  const kill = (from: number, until: number, node = "app-1") => fault("kill", from, until, { nodes: [node] });
+  const cut = (from: number, pair: string) => fault("partition", from, from + 5, { cut: [pair] });
+  const healed: Event = [20, NEMESIS, "heal-all", {}];
+  const services = ["app", "db", "mail"].map((name) => ({
+    name,
+    nodes: [`${name}-1`],
+    dependsOn: name === "app" ? ["db", "mail"] : [],
+  }));
+
+  it.each<[string, Event[], RegExp]>([
+    ["nobody leads after a kill", [...kill(3, 4), read(5, 9), read(70, 9)], /^invalid.*leaderless/],
+    ["a fault explains the vacancy", [read(5, 9), ...kill(30, 31), read(70, 9)], /^valid/],
+    ["callers may be backing off", [read(5, 9), ...kill(6, 56), read(150, 9)], /^valid/],
+    ["a leader follows the heal", [healed, read(21, 9), read(22, 11)], /^valid[^|]*\|$/],
+    ["only a held call follows the heal", [healed, read(21, 9), read(22, 10)], /^valid.*\|liveness$/],
+    [
+      "every cut hides a leader",
+      [...kill(1, 2), ...cut(3, "app-1>mail-1"), read(9, 9)],
+      /^unknown.*app-1 off from mail-1/,
+    ],
+    [
+      "one cut hides a leader",
+      [...cut(1, "mail-1>app-1"), ...cut(7, "app-1>db-1"), read(15, 9)],
+      /^valid.*could not reach/,
+    ],
+    ["a cut hides only the store", [...cut(1, "db-1>mail-1"), read(9, 9)], /^valid[^|]*\|$/],
+    ["only the record is down", [...kill(1, 5, "mail-1"), read(9, 9)], /^unknown.*took out mail-1/],
+  ])("if %s", (_, operations, expected) => {
+    const events = operations.flatMap(([second, process, f, value]) => {
+      const common = { time: second * 1e9, process, f, ...(process === 0 && { node: "mail-1" }) };
+      return [
+        { ...common, type: "invoke", value: null },
+        { ...common, type: "ok", value },
+      ];
+    });
+    const history = new History(events.map((event, index) => ({ ...event, index }) as Op));
+    const verdict = oneLeaderWith(60e9, services).check(history, new Budget(1));
+    const omitted = scopeOfVerdicts([verdict]).notCompared.map(({ what }) => what);
+    expect(`${verdict.validity} ${verdict.reason} |${omitted}`).toMatch(expected);
+  });
+
   it.each([
     ["follow each other", [1, 2], [4, 5], "valid"],
     ["interleave by a delayed call", [1, 2], [3, 5], "valid"],

@@ -105,6 +105,7 @@ function wrongResult(operation: Operation, { incident, isBroken }: Focus): strin
       ? difference(path ? `${path}:` : "returns", actual, expected)
       : `${resultOf(operation)}; expected ${expected[0] === null || path ? "success" : value(expected[0])}`;
   if (operation.type !== "ok") return `${resultOf(operation)}${isBroken ? ", with no fault active" : ""}`;
+  if (incident.anomaly.name === "leaderless election") return "sees no new effect of a leader";
   if (facts.otherTerm !== undefined)
     return `sees that term ${facts.term} went on after term ${facts.otherTerm} began`;
   if (operation.f === "txn" && facts.key !== undefined && linesOf(operation, []).length > 0)

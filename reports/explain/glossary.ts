@@ -52,6 +52,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "effect of a failed write": ["Effect of a failed write", "{id} has an effect, although its write failed"],
   "unexpected effect": ["Unexpected effect", "{id} has an effect, but no client requested it"],
   "lost row": ["Lost write", "{id} was acknowledged, but has no committed row"],
+  "leaderless election": ["No leader", "no leader had an effect for {elapsedNs} without a fault"],
   "overlapping terms": ["Two leaders", "the terms {term} and {otherTerm} overlap"],
   "invariant violation": [
     "Invariant violated",

@@ -142,7 +142,11 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
   system.check?.(plan, optionsOf(system, plan));
   if (system.services !== undefined)
     for (const { definition, plan: own } of services) definition.check?.(own, optionsOf(definition, own));
-  const workload = createWorkload(factory, plan, registry, entryOf(services).nodes.length);
+  const workload = createWorkload(factory, plan, registry, services);
+  if (workload.onlyObserves && (plan.availability.outage ?? plan.availability.recovery) !== undefined)
+    throw new UsageError(
+      `availability: the clients of workload ${workload.name} send no requests to your system, so they see no outage; leave it out, and set workloadOptions.withinMs`,
+    );
   const withoutClients = services.filter((each) => each !== entryOf(services)).flatMap(({ nodes }) => nodes);
   ignored.push(
     ...requireCalls(plan, workload, { withoutClients, takesBytes: clientOf(factory) === "etcd" }),
@@ -395,16 +399,16 @@ function probesNodes({ hasSessions }: WorkloadFactory<unknown>, plan: Plan): boo
 const mover: MoverFactory<unknown> = (nodes, apiOf, runtime) =>
   new MovingClients(nodes, apiOf as (node: NodeId) => KvApi, runtime);
 
-/** `nodes` counts those that clients connect to. */
 function createWorkload(
   factory: WorkloadFactory<unknown>,
   plan: Plan,
   registry: Registry,
-  nodes = plan.nodes,
+  services?: Resolved["services"],
 ): Workload<Signature, unknown> {
   const timeout = Math.round(plan.timeout * SECOND);
   const workload = factory.create({
-    nodes: nodeNames(nodes),
+    nodes: nodeNames(services ? entryOf(services).nodes.length : plan.nodes),
+    services,
     concurrency: plan.concurrency,
     timeout,
     roundTrip: Math.round(longestRoundTripMs(plan) * MILLISECOND),

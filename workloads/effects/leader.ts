@@ -1,37 +1,52 @@
 /** One leader at a time. The system's leaders call the effects service by themselves; clients only read its record. */
 import { z } from "zod";
-import { oneLeader, type Term } from "../../checkers/effects/one-leader.ts";
+import { isLedAfterHealing, termsIn, vacancyIn } from "../../checkers/effects/leaderless.ts";
+import { LONGEST_VACANCY, oneLeaderWith, type Term } from "../../checkers/effects/one-leader.ts";
 import { repeat } from "../../core/generator/combinators.ts";
 import { delay } from "../../core/generator/timing.ts";
 import { fields } from "../../core/history/fault-spans.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
+import type { History } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
+import { LONGEST_BACKOFF } from "../../core/runner/patience.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
 import { isInteger } from "../client-errors.ts";
 import { OWN_CLIENT } from "../clients.ts";
 import { connection } from "../connection.ts";
-import { finalRead } from "../final-reads.ts";
+import { Wait } from "../defined/parse.ts";
+import { finalRead, settled } from "../final-reads.ts";
 import { PLAIN_READ } from "../functions.ts";
-import { parseOptions } from "../options.ts";
+import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
 import { type Effect, effectsUrl } from "./record.ts";
 import { selectedEffects, selectionOptions } from "./selection.ts";
 
-const Options = z.strictObject(selectionOptions);
+const Options = z.strictObject({
+  withinMs: Wait.default(LONGEST_VACANCY / MILLISECOND).describe(
+    "how long there may be no effect of a leader while there is no fault",
+  ),
+  ...selectionOptions,
+});
 const OBSERVE = { f: "observe", value: null };
 
 export const leader: WorkloadFactory<ServiceContext> = {
   name: "leader",
-  summary: "reads the effects of leaders: no two terms overlap",
+  summary: "reads the effects of leaders: no two terms overlap, and a leader is elected",
   client: OWN_CLIENT,
   connect: (context) => context,
   create(run) {
     const options = parseOptions("leader", Options, run.options);
+    const within = boundOf(run, options, "withinMs", FAILOVER_ROUND_TRIPS);
     return {
       name: "leader",
       functions: () => ({ observe: PLAIN_READ }),
       generator: delay(SECOND, repeat(OBSERVE)),
       final: finalRead(OBSERVE),
-      checkers: [oneLeader],
+      readBack: (history, pass) =>
+        awaitsLeader(history, within) ? settled(pauseMs(pass, within), finalRead(OBSERVE)) : undefined,
+      settlesWithin: within,
+      onlyObserves: true,
+      checkers: [oneLeaderWith(within, run.services)],
       setup: async ({ services }) => void effectsUrl(services, options.effects || undefined),
       open(context) {
         const reader = connection({ kind: "leader", methods: [], factory: () => ({}), setUp: true }, context);
@@ -42,6 +57,24 @@ export const leader: WorkloadFactory<ServiceContext> = {
   },
 };
 
+/** The record is read until it shows a leader or a violation, unless it cannot be read or has never shown a leader. */
+function awaitsLeader(history: History, within: Nanos): boolean {
+  const last = history.client.at(-1);
+  const healed = history.nemesis.findLast(({ f }) => f === "heal-all")?.time ?? 0;
+  return (
+    last?.type === "ok" &&
+    termsIn(last).some(({ after }) => after > 0) &&
+    last.invokeTime - healed < 2 * within + LONGEST_BACKOFF &&
+    isLedAfterHealing(history) === false &&
+    vacancyIn(history, within) === undefined
+  );
+}
+
+/** The pauses grow, since every read is a line of the history. */
+function pauseMs(pass: number, within: Nanos): number {
+  return Math.min(500 * (pass + 1) * (pass + 1), Math.max(500, within / MILLISECOND / 6));
+}
+
 function termsOf(effects: readonly Effect[]): Term[] {
   const terms = new Map<string, Term>();
   for (const { id, body } of effects) {
@@ -50,7 +83,7 @@ function termsOf(effects: readonly Effect[]): Term[] {
     const known = terms.get(JSON.stringify(term)) ?? { term, first: id, after: 0 };
     // Only an effect that came earlier can have been seen.
     const seen = isInteger(after) && after < id ? after : 0;
-    terms.set(JSON.stringify(term), { ...known, after: Math.max(known.after, seen) });
+    terms.set(JSON.stringify(term), { ...known, after: Math.max(known.after, seen), last: id });
   }
   return [...terms.values()];
 }

@@ -47,7 +47,8 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
   const measured = new Measured(run);
   const { timeline, failovers } = measured;
   const longest = timeline.longestOutage;
-  const hasOutage = longest !== undefined || measured.faults.length > 0;
+  const isMeasured = run.result.longestOutage !== undefined;
+  const hasOutage = isMeasured && (longest !== undefined || measured.faults.length > 0);
   const samples = Object.entries(
     measured.samples([...COMPARED.map(({ name }) => name), ...(hasOutage ? ["longest-outage"] : [])]),
   );

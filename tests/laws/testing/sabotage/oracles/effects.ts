@@ -1,4 +1,6 @@
 /** The oracles of the workloads that read the record of an effects service. */
+import { MILLISECOND } from "../../../../../core/runtime/runtime.ts";
+import { wait } from "../../../../../core/runtime/wait.ts";
 import type { ServiceContext } from "../../../../../core/system.ts";
 import { projectOf } from "../../../../../src/project/config.ts";
 import type { Registry } from "../../../../../src/registry.ts";
@@ -8,7 +10,7 @@ import type { Http } from "../../../../../workloads/http/protocol.ts";
 import type { Oracle, Subject } from "../subject.ts";
 import { isOk, lastReads } from "./operations.ts";
 
-/** The clients themselves have the effects. Before the load, three leaders have led in turn. */
+/** The clients themselves have the effects. Before the load, two leaders have led in turn, and a third goes on leading. */
 function effectsSystem(): Registry {
   const rows: string[] = [];
   const send = ({ http }: { http: Http }, body: object): Promise<{ id: number }> => http.post("/send", body);
@@ -24,7 +26,13 @@ function effectsSystem(): Registry {
     },
     async setup(context: ServiceContext & { http: Http }) {
       if (context.plan.workload !== "leader") return;
-      for (const term of [1, 2, 3]) await send(context, { term, after: (await send(context, { term })).id });
+      for (const term of [1, 2]) await send(context, { term, after: (await send(context, { term })).id });
+      const lead = async (): Promise<void> => {
+        for (let after: number | undefined; ; await wait(context.runtime, 200 * MILLISECOND))
+          after = (await send(context, { term: 3, after })).id;
+      };
+      // The loop ends with the first request that fails, when the run is over.
+      lead().catch(() => undefined);
     },
   });
   return projectOf({ systems: [system] }, "test");
