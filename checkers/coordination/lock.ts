@@ -258,15 +258,21 @@ function checkFreed(history: History<HoldsSignature>, findings: Findings): void 
   const first = refused[0] ?? last;
   const waited = last.invokeTime - first.completeTime;
   if (waited <= freedWithin(leaseMs)) return;
+  const done = history.client.filter((each) => each.type === "ok" && !isRefusal(each));
+  const grant = done.findLast(({ f }) => f === "acquire" || f === "try");
+  const ofHolder = done.filter(
+    (each) => each.process === grant?.process && each.invokeIndex > grant.invokeIndex,
+  );
+  const hold = [grant, ...["renew", "release"].map((name) => ofHolder.findLast(({ f }) => f === name))];
   findings.add(
     "lock never freed",
     "liveness: progress",
-    [first.completeIndex, last.completeIndex],
+    [...hold.flatMap((each) => each?.completeIndex ?? []), first.completeIndex, last.completeIndex],
     () => {
       const why = leaseMs === null ? "every hold had been released" : `its lease is ${leaseMs} ms`;
       return `After every fault was healed, the lock was refused ${refused.length} times in ${seconds(waited)}, last to ${who(last)}, although ${why}.`;
     },
-    { elapsedNs: waited },
+    { elapsedNs: waited, against: first.completeIndex },
   );
 }
 

@@ -1,6 +1,7 @@
 /** The rows of the calls that bear on a finding. */
 
 import { groupBy } from "../../core/history/group.ts";
+import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import type { MessageRecord } from "../../core/result.ts";
@@ -31,6 +32,14 @@ export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leadin
   // Its replies may differ, if only in a time or a revision.
   const isRepeatedRead = (call: Call): boolean =>
     !isWrite(call) && Number(alike.get(call.request.what)?.length) > POLLS;
+  // Of the calls that an operation's timer repeats after its end, such as renewals, the first and the last are enough.
+  const isAmidRepetitions = (call: Call, { completeTime }: Operation): boolean => {
+    if (call.request.sent <= completeTime || !isPoll(call)) return false;
+    const later = (alike.get(call.request.what) ?? []).filter(
+      ({ request: { sent } }) => sent > completeTime && sent <= focus.until,
+    );
+    return call !== later[0] && call !== later.at(-1);
+  };
   const fronts = new Set([...focus.incident.run.history.columns.nodes].map(serviceOf));
   const start = operations[0]?.invokeTime ?? Infinity;
   // A service that does not recover may fail only its probes, which are no operations.
@@ -62,7 +71,7 @@ export function callRows(focus: Focus, shown: ReadonlySet<MessageRecord>, leadin
       // A call that had yet to arrive cannot have changed the data that the culprit saw.
       if (operation !== focus.culprit && !call.fate && (request.arrived ?? 0) > focus.until) return undefined;
       if (reply?.decoded?.isError) return RANK.result;
-      if (focus.polls.includes(operation)) return RANK.detail;
+      if (focus.polls.includes(operation) || isAmidRepetitions(call, operation)) return RANK.detail;
       if (!focus.involved.includes(operation))
         return operation === focus.culprit ? RANK.context : RANK.detail;
       return hits.some((hit) => hit.request.what === request.what) ? RANK.result : own;

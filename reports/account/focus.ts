@@ -68,7 +68,14 @@ export function focusOf(incident: Incident<Recording>): Focus {
   const isSmall =
     run.plan?.exploredCase !== undefined ||
     (run.plan?.script === undefined ? earlier.length : distinct.size) <= FEW;
-  const named = isSmall ? earlier : proofOf(incident, earlier);
+  // A system that is stuck gives one response again and again, and the witness has the first and the last.
+  const isRepetition = (each: Operation): boolean =>
+    isBroken &&
+    each.type === "ok" &&
+    each.f === culprit?.f &&
+    !witness.includes(each) &&
+    JSON.stringify(each.output) === JSON.stringify(culprit.output);
+  const named = (isSmall ? earlier : proofOf(incident, earlier)).filter((each) => !isRepetition(each));
   const cut = calls.filter(
     (call) =>
       call.fate !== undefined &&
