@@ -21,7 +21,7 @@ export interface WorkloadOptions {
   readonly concurrency: number;
   /** How long a client waits for a response before the outcome counts as unknown. */
   readonly timeout: Nanos;
-  /** The longest round trip between the plan's regions, if it has any. */
+  /** The longest round trip between the plan's regions, plus the part of its network's round trip beyond 100 ms. */
   readonly roundTrip?: Nanos;
   /** Whether others may use the system during the run, as on an attached cluster. The history lacks their writes. */
   readonly isShared?: boolean;

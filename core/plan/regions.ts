@@ -115,6 +115,17 @@ export function longestRoundTripMs({ regions }: MaybeRegional): number {
   return Math.max(...used.map((a) => Math.max(...used.map((b) => roundTripMs(regions, a, b)))));
 }
 
+/** Faultline's fixed timeouts and bounds already allow for a network with this round trip. */
+const ORDINARY_ROUND_TRIP_MS = 100;
+
+/** The round trip by which fixed timeouts and bounds have to grow: that between regions, and that of a slow network. */
+export function extraRoundTrip(
+  plan: MaybeRegional & { readonly network: { readonly latencyMs: number } },
+): Nanos {
+  const slowness = Math.max(0, 2 * plan.network.latencyMs - ORDINARY_ROUND_TRIP_MS);
+  return Math.round((longestRoundTripMs(plan) + slowness) * MILLISECOND);
+}
+
 /** The smallest cluster in which every listed region gets its node, or its clients. */
 export function leastNodes({ regions }: MaybeRegional): number {
   const covering = (list: readonly string[] = []): number =>

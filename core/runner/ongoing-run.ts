@@ -8,6 +8,7 @@ import { PROBE, type Probed } from "../history/probed.ts";
 import { UNMET } from "../history/unmet.ts";
 import type { Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
+import { extraRoundTrip } from "../plan/regions.ts";
 import { checkAll, worst } from "../result/compose.ts";
 import type { Cut } from "../result/cut-short.ts";
 import type { MissedStep } from "../result.ts";
@@ -120,6 +121,7 @@ export class OngoingRun {
       test.faults,
       () => recording.injectors.all,
       test.plan.availability.outage !== undefined,
+      extraRoundTrip(test.plan),
     );
     this.minority = new MinorityCalls(test, cluster, recording, this.healer);
     this.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
@@ -133,7 +135,7 @@ export class OngoingRun {
 
   /** The time that each round gets beyond the limits of its stages. */
   get grace(): Nanos {
-    return GRACE + GRACE_ROUND_TRIPS * (this.cluster.can.regions?.longestRoundTrip ?? 0);
+    return GRACE + GRACE_ROUND_TRIPS * extraRoundTrip(this.test.plan);
   }
 
   /** The steps of the script, or the entries of the schedule, that did not happen in some round. */

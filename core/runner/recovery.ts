@@ -13,7 +13,7 @@ import { reviveOnce } from "./faults/revival.ts";
 import { rosterOf } from "./members.ts";
 
 export const USUAL_BOUND: Nanos = 60 * SECOND;
-/** Round trips between regions that a recovery may take on top of its bound: reconnecting, elections, catching up. */
+/** Round trips of a slow network that a recovery may take on top of its bound: reconnecting, elections, catching up. */
 const ROUND_TRIPS = { bound: 60, patience: 12 };
 /** The pause after a heal that has failed grows by a second after so many tries. */
 const TRIES_PER_PAUSE = 3;
@@ -45,6 +45,7 @@ export class Healer {
     faults: readonly Fault[],
     injectors: () => readonly Injector[],
     limitsOutages = false,
+    roundTrip: Nanos = 0,
   ) {
     this.#limitsOutages = limitsOutages;
     this.#cluster = cluster;
@@ -52,7 +53,6 @@ export class Healer {
     this.#injectors = injectors;
     this.#faultyDisks = faults.some(({ needs }) => needs.includes("disks"));
     const { bound = USUAL_BOUND, patience } = cluster.can.recovery ?? {};
-    const roundTrip = cluster.can.regions?.longestRoundTrip ?? 0;
     this.#usualBound = bound + ROUND_TRIPS.bound * roundTrip;
     this.#bound = this.#usualBound;
     this.#patience = patience === undefined ? undefined : patience + ROUND_TRIPS.patience * roundTrip;

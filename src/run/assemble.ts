@@ -19,7 +19,7 @@ import type { NodeId, Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { isFaultlessRace } from "../../core/plan/case.ts";
 import { survivesPowerLoss } from "../../core/plan/hints.ts";
-import { longestRoundTripMs } from "../../core/plan/regions.ts";
+import { extraRoundTrip } from "../../core/plan/regions.ts";
 import { nodeNames } from "../../core/plan/services.ts";
 import { concludes, type Plan } from "../../core/plan.ts";
 import { whyOneRound } from "../../core/runner/load.ts";
@@ -30,7 +30,7 @@ import type { Test } from "../../core/runner/run.ts";
 import { stagesOf } from "../../core/runner/stage-lists.ts";
 import { allowingFollowers } from "../../core/runner/store/readiness.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
-import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omissions, remarksIn } from "../../core/scope.ts";
 import { playOf } from "../../core/script/play.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
@@ -411,7 +411,7 @@ function createWorkload(
     services,
     concurrency: plan.concurrency,
     timeout,
-    roundTrip: Math.round(longestRoundTripMs(plan) * MILLISECOND),
+    roundTrip: extraRoundTrip(plan),
     isShared: plan.place === "attached",
     hasServices: plan.services !== undefined,
     isScripted: plan.scriptSteps?.every(({ load }) => !load) === true,

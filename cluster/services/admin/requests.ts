@@ -1,6 +1,7 @@
 /** The tester's own requests to nodes: who leads, and whatever an admin operation sends. */
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import { extraRoundTrip } from "../../../core/plan/regions.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { LeaderSearch, termOf } from "./leaders.ts";
@@ -12,7 +13,7 @@ export const TIMEOUT: Nanos = 2 * SECOND;
 const SHORT_TIMEOUT: Nanos = SECOND;
 /** A probe may be several requests, and a command has to start first. */
 export const TIMEOUTS_PER_PROBE = 3;
-/** Round trips between regions on top of each timeout: handshakes, the request, forwarding, replication. */
+/** Round trips of a slow network on top of each timeout: handshakes, the request, forwarding, replication. */
 const ROUND_TRIPS = 6;
 
 type Request<T> = (context: ServiceContext) => Promise<T>;
@@ -86,7 +87,7 @@ export abstract class Requests {
   }
 
   protected acrossRegions(timeout: Nanos): Nanos {
-    return timeout + ROUND_TRIPS * (this.#nodes.regions?.longestRoundTrip ?? 0);
+    return timeout + ROUND_TRIPS * extraRoundTrip(this.#nodes.plan);
   }
 }
 

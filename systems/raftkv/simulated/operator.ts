@@ -2,8 +2,8 @@
 
 import type { Simulation } from "../../../cluster/simulator/definition.ts";
 import type { Abilities, Lag } from "../../../core/cluster.ts";
-import type { Json, NodeId } from "../../../core/history/op.ts";
-import { longestRoundTripMs } from "../../../core/plan/regions.ts";
+import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import { extraRoundTrip } from "../../../core/plan/regions.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { isAlarm } from "../../etcd/errors.ts";
@@ -16,7 +16,7 @@ import type { Roster } from "./roster.ts";
 
 /** How long the cluster's own requests (probes, changes of membership) wait for an answer. */
 const OPERATOR: ConnectOptions = { timeout: 2 * SECOND, bug: "", caller: "member" };
-/** Round trips between regions on top of that timeout. */
+/** Round trips of a slow network on top of that timeout. */
 const ROUND_TRIPS = 6;
 /** Election timeouts that a removed member is left running. */
 const FAREWELL = 3;
@@ -72,24 +72,27 @@ export class Operator {
 
   /** A write that leaves no trace in the store: a lease, granted and revoked. Tries until it succeeds. */
   async probe(node: NodeId): Promise<void> {
-    for (;;) {
-      const api = this.#connect(node);
+    const { runtime, plan } = this.#simulation;
+    for (const began = runtime.clock.monotonic(); ; ) {
+      // The node may only be slow, so later attempts wait longer, and in the end as long as a client does.
+      const waited = runtime.clock.monotonic() - began;
+      const api = this.#connect(node, Math.round(Math.min(waited / 4, plan.timeout * SECOND)));
       try {
         const { id } = await api.request({ kind: "lease-grant", id: "0", ttl: 60 });
         await api.request({ kind: "lease-revoke", id });
         return;
       } catch (error) {
         if (isAlarm(error)) return;
-        await wait(this.#simulation.runtime, 100 * MILLISECOND);
+        await wait(runtime, 100 * MILLISECOND);
       } finally {
         api.close();
       }
     }
   }
 
-  #connect(node: NodeId): Connected {
+  #connect(node: NodeId, least: Nanos = 0): Connected {
     const { network, runtime, plan } = this.#simulation;
-    const timeout = OPERATOR.timeout + Math.round(ROUND_TRIPS * longestRoundTripMs(plan) * MILLISECOND);
+    const timeout = Math.max(least, OPERATOR.timeout + ROUND_TRIPS * extraRoundTrip(plan));
     return connect(network, runtime, node, { ...OPERATOR, timeout });
   }
 
