@@ -340,6 +340,16 @@ describe("optional parts of clients", () => {
     expect(anomalies(run)).toContain("duplicated element");
   });
 
+  it("finds a log that skips a message only in the first poll of a connection", async () => {
+    const change: Change = (client) => {
+      const log = client as LogClient;
+      let polls = 0;
+      const poll: LogClient["poll"] = async (from, key) => (await log.poll(from, key)).slice(polls++ ? 0 : 1);
+      return { ...client, poll };
+    };
+    expect(anomalies(await play("log", { change }))).toContain("skipped message");
+  });
+
   it("accepts a second holder of a lock only once the lease of the first may have expired", async () => {
     const greedy = (leaseMs: number) => ({ change: () => ({ leaseMs, acquire: () => true, release() {} }) });
     expect((await play("lock", greedy(1000))).result.validity).toBe("invalid");

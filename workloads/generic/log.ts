@@ -134,6 +134,8 @@ function consumer(
   timed: () => () => boolean,
 ): Handlers<ConsumerSignature> {
   let offsets: { [key: string]: number } = {};
+  /** What the request of `assign` has returned. The next poll begins with it, so that it is checked too. */
+  let fetched: Messages = {};
   return {
     send: ([[, key, message]]) =>
       connection.write(async (client) => {
@@ -143,42 +145,46 @@ function consumer(
     async assign({ keys }) {
       const start = Object.fromEntries(keys.map((key) => [key, 0]));
       // It asks the node, since a success counts as a sign that the node serves.
-      const outcome = await connection.read(async (client) => {
-        await client.poll(0, keys[0] ?? "k0");
-        return start;
-      });
-      offsets = outcome.type === "ok" ? { ...start } : offsets;
-      return outcome;
+      const key = keys[0] ?? "k0";
+      const outcome = await connection.read((client) => pollOnce(client, key, 0));
+      if (outcome.type !== "ok") return outcome;
+      [offsets, fetched] = [{ ...start }, { [key]: outcome.value }];
+      return { type: "ok", value: start };
     },
     async poll() {
       const outcome = await connection.read(async (client) => {
         const hasTime = timed();
         const messages: { [key: string]: Entries } = {};
         for (const [key, from] of Object.entries(offsets)) {
-          const batch = await batchOf(client, key, from, hasTime);
+          const batch = await batchOf(client, key, from, fetched[key] ?? [], hasTime);
           if (batch.length > 0) messages[key] = batch;
         }
         return [["poll", messages]] as const;
       });
-      if (outcome.type === "ok")
-        for (const [key, last] of Object.entries(lastOffsets(outcome.value[0][1])))
-          offsets[key] = Math.max(offsets[key] ?? 0, last + 1);
+      if (outcome.type !== "ok") return outcome;
+      fetched = {};
+      for (const [key, last] of Object.entries(lastOffsets(outcome.value[0][1])))
+        offsets[key] = Math.max(offsets[key] ?? 0, last + 1);
       return outcome;
     },
     commit: async () => ({ type: "fail", error: "this workload commits no offsets" }),
   };
 }
 
+async function pollOnce(client: LogClient, key: string, from: number): Promise<Entries> {
+  return returned("poll", await client.poll(from, key), entries).map(([at, message]) => [at, message]);
+}
+
 async function batchOf(
   client: LogClient,
   key: string,
   first: number,
+  fetched: Entries,
   hasTime: () => boolean,
 ): Promise<Entries> {
-  const batch: [number, number][] = [];
-  for (let from = first; ; ) {
-    for (const [at, message] of returned("poll", await client.poll(from, key), entries))
-      batch.push([at, message]);
+  const batch = [...fetched];
+  for (let from = (batch.at(-1)?.[0] ?? first - 1) + 1; ; ) {
+    for (const entry of await pollOnce(client, key, from)) batch.push(entry);
     const [last = -1] = batch.at(-1) ?? [];
     if (last < from || batch.length >= BATCH || !hasTime()) return batch;
     from = last + 1;
