@@ -97,6 +97,7 @@ class ConfigCheck {
       const version = this.#wholeVersion(sight, view);
       if (version === undefined) continue;
       if (version < last) this.#reportRegression(sight, last, version);
+      else if (version === last && first !== undefined) this.#reportRepeated(sight, version);
       first ??= version;
       last = Math.max(last, version);
     }
@@ -233,6 +234,16 @@ class ConfigCheck {
         return `${who(sight)} followed the changes to version ${last}, and then back to version ${version}.`;
       },
       { version, earlierVersion: last },
+    );
+  }
+
+  #reportRepeated(sight: Sight, version: number): void {
+    this.#findings.add(
+      "repeated version",
+      "watch: unique",
+      [sight.completeIndex],
+      () => `${who(sight)} had followed the changes to version ${version}, and then received it again.`,
+      { version },
     );
   }
 

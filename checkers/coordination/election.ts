@@ -19,6 +19,7 @@ import { type Interval, visitPrecedents } from "../precedence.ts";
 import { EXPIRY_SLACK, type Expiry } from "./expiry.ts";
 import { type Act, begin, overlaps, renew, seconds, simultaneous, type Tenure } from "./lease-lifetime.ts";
 import { checkOverdueLeaders } from "./overdue-holders.ts";
+import { reportRepeated } from "./repeated-events.ts";
 import { firstToReach } from "./revision-order.ts";
 import { checkSuccession, checkTokens, TERMS } from "./tokens.ts";
 
@@ -260,7 +261,8 @@ class ElectionCheck {
     this.#place(sight, first.revision, last.revision);
     for (const [i, { revision }] of views.entries()) {
       const earlierRevision = views[i - 1]?.revision ?? revision;
-      if (revision < earlierRevision)
+      if (i > 0 && revision === earlierRevision) reportRepeated(sight, revision, this.#findings);
+      else if (revision < earlierRevision)
         this.#findings.add(
           "stale observation",
           ORDER,

@@ -14,6 +14,7 @@ import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { Expiry, type LeaseLife } from "./expiry.ts";
 import { type Act, begin, firstHeardOf, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import { reportRepeated } from "./repeated-events.ts";
 import { checkRevisionOrder, firstToReach, type Stamp } from "./revision-order.ts";
 
 const SECOND = 1_000_000_000;
@@ -198,8 +199,11 @@ class RegistryCheck {
     if (changes.length === 0) return;
     const held = new Set(ids);
     let last = revision;
+    const heard = new Set<string>();
     for (const { id, present, revision: at } of changes) {
-      if (at < last || at === revision) this.#reportDisorder(by, at, last);
+      if (heard.has(`${at} ${id}`)) reportRepeated(by, at, this.#findings);
+      else if (at < last || at === revision) this.#reportDisorder(by, at, last);
+      heard.add(`${at} ${id}`);
       const isRepeated = at === last;
       last = at;
       if (present) {

@@ -152,12 +152,12 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   const { findings, streams, log, watches } = compared(history, rules, measured);
   const counts = { watches: 0, events: 0, bookmarks: 0, compacted: 0 };
   let behind: string | undefined;
-  for (const watch of watches) {
+  for (const [i, watch] of watches.entries()) {
     counts.watches++;
     counts.events += watch.events;
     counts.bookmarks += watch.bookmarks;
     if (watch.compacted) counts.compacted++;
-    behind ??= watch.behind;
+    if (watch.behind && !isRepeated(streams[i] as WatchStream, streams)) behind ??= watch.behind;
   }
   // A key that outlives its delete may only be the consequence of another anomaly.
   if (findings.none) log.checkSurvivors();
@@ -180,6 +180,17 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
     remedy: `In a history of your own, record endedAt, or "ended": "${STOPPED}" if the client closed the watch.`,
   };
   return { ...verdict, notCompared: [omission] };
+}
+
+/** A client that has not waited long enough for a revision opens the same watch again, and then that watch decides. */
+function isRepeated({ opening, request }: WatchStream, streams: readonly WatchStream[]): boolean {
+  return streams.some(
+    (other) =>
+      other.opening.process === opening.process &&
+      other.opening.invokeIndex > opening.invokeIndex &&
+      other.opening.input.until >= opening.input.until &&
+      JSON.stringify(other.request) === JSON.stringify(request),
+  );
 }
 
 /** A bookmark in the wrong place often comes with wrong or missing events: those are reported, and shrunk to, first. */

@@ -22,13 +22,17 @@ export type MirrorSignature = Pick<SnapshotSignature, "put" | "delete" | "compac
   };
 };
 
+/** What is checked where the events themselves are not compared with the log of changes. */
+export const PROGRESS_OF_WATCHES = "progress of watches";
+
 export const copyChecker: Checker<MirrorSignature> = {
   name: "watch",
   appliesTo: (history) => history.byFunction("look").some(({ type }) => type === "ok"),
   check(history) {
     const findings = new Findings();
     const { excused, count } = silencesOf(history, findings);
-    return findings.verdict("watch", count, "copies", { excused: [{ ...excused, isWhole: true }] });
+    const verdict = findings.verdict("watch", count, "copies", { excused: [{ ...excused, isWhole: true }] });
+    return { ...verdict, guarantee: PROGRESS_OF_WATCHES };
   },
 };
 

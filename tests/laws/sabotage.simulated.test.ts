@@ -102,7 +102,7 @@ it.each<[variant: string, guarantee: string, without: object[], withIt: object[]
     [{ f: "enqueue", value: 1 }],
     [1, 2].map((value) => ({ f: "enqueue", value })),
   ],
-  ["mirror/etcd", "delivery of watch events", [PUT], [{ f: "look" }, PUT]],
+  ["mirror/etcd", "progress of watches", [PUT], [{ f: "look" }, PUT]],
 ])("lets %s list %s only after a script that could break it", async (variant, guarantee, ...scripts) => {
   const subject = variants.get(variant) as Subject;
   const { workload, client, options } = subject;

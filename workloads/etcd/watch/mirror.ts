@@ -6,7 +6,12 @@
 import { z } from "zod";
 import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
 import { type Precondition, requiring } from "../../../checkers/preconditions.ts";
-import { copyChecker, type MirrorSignature, openCopies } from "../../../checkers/watch/copies.ts";
+import {
+  copyChecker,
+  type MirrorSignature,
+  openCopies,
+  PROGRESS_OF_WATCHES,
+} from "../../../checkers/watch/copies.ts";
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Client } from "../../../core/client.ts";
 import { type Noter, noter } from "../../../core/cluster/client-notes.ts";
@@ -57,7 +62,7 @@ const LOOK: Call<MirrorSignature> = { f: "look", value: null };
 
 /** A client's first look lists the keys, so only a later change reaches its copy through the watch. */
 const CHANGE_TO_DELIVER: Precondition = {
-  what: "delivery of watch events",
+  what: PROGRESS_OF_WATCHES,
   why: "no key changed after a client had listed the keys",
   remedy: "let a client call look before a put",
   isListed: true,

@@ -5,6 +5,7 @@
 
 import { lowerBound } from "../../../checkers/bisect.ts";
 import { watchChecker } from "../../../checkers/watch/checker.ts";
+import { PROGRESS_OF_WATCHES } from "../../../checkers/watch/copies.ts";
 import type { WatchSignature } from "../../../checkers/watch/signature.ts";
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Checker } from "../../../core/checker.ts";
@@ -81,6 +82,8 @@ export function withWatchProbe<S extends Following>(
   };
   const checker: Checker<WatchSignature> = {
     ...watchChecker,
+    // One write says nothing of the events that the load's watches have received.
+    check: (history, budget) => ({ ...watchChecker.check(history, budget), guarantee: PROGRESS_OF_WATCHES }),
     appliesTo: (history) =>
       (["put", "watch"] as const).every((f) => history.byFunction(f).some(({ type }) => type === "ok")),
   };
