@@ -37,7 +37,7 @@ export function schemasParsedBy(create: () => unknown): readonly z.ZodType[] {
   return schemas;
 }
 
-/** A bound in milliseconds among the `parsed` options. Unless the plan sets it, it grows by round trips between regions. */
+/** A bound in milliseconds among the `parsed` options. Unless the plan sets it, it grows by round trips of a slow network. */
 export function boundOf<Name extends string>(
   { options, roundTrip = 0 }: Pick<WorkloadOptions, "options" | "roundTrip">,
   parsed: { readonly [name in NoInfer<Name>]: number },

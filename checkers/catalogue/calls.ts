@@ -158,6 +158,7 @@ export const lease = {
   revoke: `{lease: string} -> ${REVISION}`,
   put: "{lease: string, key: string} -> {revision: number, term: number}",
   read: "{settled: boolean} -> {revision: number, term: number, leases: {[key]: string}}",
+  recall: "{revision: number} -> {keys: string[] | null}",
 } satisfies Calls;
 export const leasedLock = {
   acquire: "{ttl: number} -> {lease: string, ownership: string, fence: number, ttl: number, renewed: number}",

@@ -7,6 +7,8 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { EXPIRY_SLACK, overstayIn } from "./expiry.ts";
 import { leaseChecker } from "./lease.ts";
 import { lockChecker, TAKEN } from "./lock.ts";
+import { mutualExclusionChecker } from "./mutual-exclusion.ts";
+import { AT_HEAD, BEHIND, GAVE_UP } from "./overdue-holders.ts";
 import { registryChecker } from "./registry.ts";
 
 type Event = Omit<Op, "index">;
@@ -88,6 +90,65 @@ describe("a lock with a lease of 1 s that is refused after 50 s", () => {
     const names = namesIn(lockChecker({ clockDrift: 0.1 }), [...acquire, ...events, ...refused(1)]);
     expect(names).toEqual(isOverdue ? ["gone late"] : []);
   });
+});
+
+describe("a lock that no client holds", () => {
+  const refused = (second: number) => op(second, 1, "acquire", null, new Error(TAKEN));
+  const turn = (second: number, leaseMs: number | null) => [
+    ...op(second, 0, "acquire", null, { token: null, leaseMs }),
+    ...op(second + 1, 0, "release", null, null),
+  ];
+  const checker = lockChecker({ clockDrift: 0.1 });
+
+  it.each([1_000, null])("must not be refused for long, with a lease of %s ms", (leaseMs) => {
+    for (const events of [
+      [...refused(2), ...refused(50), ...turn(60, leaseMs)],
+      [...turn(0, leaseMs), ...refused(2), ...refused(50)],
+    ]) {
+      expect(namesIn(checker, events)).toEqual(["free lock refused"]);
+      expect(overstayIn([verdictOf(checker, events)])).toBeUndefined();
+      expect(namesIn(checker, [...events, ...fault("partition")])).toEqual([]);
+    }
+    expect(namesIn(checker, [...refused(2), ...refused(11), ...turn(60, leaseMs)])).toEqual([]);
+  });
+
+  it("shows that leases expire only if its last holder has not released it", () => {
+    const omitted = (events: Event[]) => verdictOf(checker, events).notCompared?.map(({ what }) => what);
+    const left = op(0, 2, "acquire", null, { token: null, leaseMs: 1_000 });
+    expect(omitted([...turn(0, 1_000), ...turn(5, 1_000)])).toContain("the expiry of a lease");
+    expect(omitted([...left, ...turn(5, 1_000)])).not.toContain("the expiry of a lease");
+  });
+});
+
+it.each([
+  ["", []],
+  [AT_HEAD, []],
+  [`${BEHIND}8`, []],
+  [`${BEHIND}7`, ["gone late"]],
+])("a client that gives up waiting%s, long after lease 7 was granted, shows %j", (where, names) => {
+  const events = [
+    ...op(0, 0, "acquire", { ttl: 2 }, { lease: "7", ownership: "k", fence: 2, ttl: 2, renewed: 0 }),
+    ...op(29, 2, "acquire", { ttl: 2 }, new Error(GAVE_UP)),
+    ...op(30, 1, "acquire", { ttl: 2 }, new Error(GAVE_UP + where)),
+  ].map((event, i) => (i === 5 ? { ...event, time: event.time + 3 * SECOND } : event));
+  expect(namesIn(mutualExclusionChecker({ clockSlack: 0 }), events)).toEqual(names);
+});
+
+it.each<[ttl: number, keys: string[], term: number, names: string[]]>([
+  [11, ["k"], 1, []],
+  [9_999, ["k"], 1, ["wrong ttl"]],
+  [5, ["k"], 1, ["wrong ttl"]],
+  [11, [], 1, ["key not listed"]],
+  [9_999, [], 2, []],
+])("a lease with 12 s left that reports %i s and %j in term %i shows %j", (ttl, keys, term, names) => {
+  const events = [
+    ...op(0, 0, "read", { settled: false }, { revision: 1, term: 1, leases: {} }),
+    ...op(1, 0, "grant", { ttl: 20 }, { lease: "7", ttl: 20 }),
+    ...op(2, 0, "put", { lease: "7", key: "k" }, { revision: 2, term: 1 }),
+    ...op(9, 0, "inspect", { lease: "7" }, { ttl, keys }),
+    ...op(10, 0, "read", { settled: false }, { revision: 2, term, leases: { k: "7" } }),
+  ];
+  expect(namesIn(leaseChecker({ clockSlack: 0, expirySlack: EXPIRY_SLACK }), events)).toEqual(names);
 });
 
 describe("a lease with a TTL of 5 s that is granted at 1 s and never renewed", () => {

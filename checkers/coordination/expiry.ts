@@ -52,6 +52,8 @@ interface Signs {
   readonly errors?: readonly Act[];
   /** The operations that show every lease that lives. */
   readonly lists?: readonly Act[];
+  /** True if no client has seen a lease expire, so that any overstay is only a lower bound. */
+  readonly isNeverSeenGone?: boolean;
 }
 
 interface Span {
@@ -85,8 +87,8 @@ export class Expiry {
   readonly #steady: Greatest;
   readonly #elections: Greatest;
   readonly #revisions: Greatest;
-  /** When the last list of the load began. */
-  readonly #lastList: Nanos;
+  /** A lease that is found from then on may have stayed for any time. Mostly, the last list of the load began then. */
+  readonly #openFrom: Nanos;
   /** By the invocation of its grant, each lease that was gone in time, or that has needed an excuse. */
   readonly #outcomes = new Map<number | undefined, Excuse | "in time">();
   #overstay: Overstay | undefined;
@@ -94,7 +96,7 @@ export class Expiry {
   constructor(
     history: Pick<History, "nemesis" | "end">,
     slack: Nanos,
-    { writes, stamped = [], errors = [], lists = [] }: Signs,
+    { writes, stamped = [], errors = [], lists = [], isNeverSeenGone = false }: Signs,
   ) {
     const sorted = writes.toSorted((a, b) => a.invokeTime - b.invokeTime);
     const nextWrite = (time: Nanos): Act | undefined =>
@@ -116,7 +118,8 @@ export class Expiry {
     this.#elections = new Greatest([...firstHeardOf(stamped).values()].map((time) => [time, time]));
     const healed =
       isolation?.from ?? history.nemesis.findLast(({ f }) => f === "heal-all")?.time ?? history.end;
-    this.#lastList = lists.findLast(({ invokeTime }) => invokeTime < healed)?.invokeTime ?? healed;
+    const lastList = lists.findLast(({ invokeTime }) => invokeTime < healed)?.invokeTime ?? healed;
+    this.#openFrom = isNeverSeenGone ? -Infinity : lastList;
     this.#revisions = new Greatest(
       stamped.map(({ completeIndex, output }) => [completeIndex, output.revision]),
     );
@@ -152,7 +155,7 @@ export class Expiry {
     if (overstay > (this.#overstay?.longestNs ?? -Infinity))
       this.#overstay = {
         longestNs: Math.max(0, overstay),
-        isLowerBound: overstay > 0 && look.invokeTime >= this.#lastList,
+        isLowerBound: overstay > 0 && look.invokeTime >= this.#openFrom,
       };
     if (overstay <= this.#slack || this.overdue(life, look) > 0) return;
     const isExcusedBy = (steady: Nanos): boolean => this.#overdueSince(steady, life, look) <= 0;

@@ -13,6 +13,8 @@ import type { Nanos } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { Expiry, type LeaseLife } from "./expiry.ts";
 import { type Act, firstHeardOf } from "./lease-lifetime.ts";
+import { checkRecalls, withRecalls } from "./lease-recalls.ts";
+import { checkReplies } from "./lease-replies.ts";
 import { checkRevisionOrder, firstToReach, type Stamp } from "./revision-order.ts";
 
 const SECOND = 1_000_000_000;
@@ -50,6 +52,8 @@ export type LeaseSignature = {
       readonly leases: { readonly [key: string]: string };
     };
   };
+  /** All keys as they were at a past revision. Null if the store refuses, as after a compaction. */
+  recall: { in: { readonly revision: number }; out: { readonly keys: readonly string[] | null } };
 };
 
 export interface LeaseCheckerOptions {
@@ -130,13 +134,15 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
         for (const read of history.byFunction("read"))
           if (read.type === "ok")
             for (const put of shown.get(read)?.impossible ?? []) reportOrigin(put, read, findings);
+      if (findings.none) checkReplies(history, options, findings);
+      if (findings.none) checkRecalls(history, findings);
       const observed = observedIn(history, leases);
       const doubt =
         ungrantedIn(history, leases) ?? (leases.size > 0 && observed === 0 ? UNOBSERVED : undefined);
       const found = findings.verdict("lease", observed, "leases", { doubt, evidence });
       const verdict =
         found.validity === "unknown" && doubt !== undefined ? { ...found, reason: doubt } : found;
-      return expiry.addedTo(verdict, "the minimum lifetime of leases");
+      return withRecalls(expiry.addedTo(verdict, "the minimum lifetime of leases"), history);
     },
   };
 }
@@ -159,7 +165,7 @@ function ungrantedIn(
 ): string | undefined {
   const requested = new Set(history.byFunction("grant").map(({ input }) => input.lease));
   for (const each of history.client) {
-    if (each.f === "grant" || each.f === "read") continue;
+    if (each.f === "grant" || each.f === "read" || each.f === "recall") continue;
     const id = each.input.lease;
     if (!leases.has(id) && !requested.has(id))
       return `the call ${each.f} names lease ${id}, which no grant has requested or returned; in a script, add lease: "${id}" to the value of the grant`;
@@ -257,7 +263,7 @@ function collectLeases(history: History<LeaseSignature>, findings: Findings): Re
     });
   }
   for (const operation of history.client) {
-    if (operation.f === "grant" || operation.f === "read") continue;
+    if (operation.f === "grant" || operation.f === "read" || operation.f === "recall") continue;
     const lease = leases.get(operation.input.lease);
     if (lease === undefined) continue;
     if (operation.f === "put" && operation.type === "ok") lease.puts.push(operation);
@@ -422,10 +428,19 @@ function checkInspections(
   options: LeaseCheckerOptions,
   findings: Findings,
 ): void {
+  const firstHeard = firstHeardOf([...history.byFunction("read"), ...history.byFunction("put")]);
+  const settled = history.byFunction("read").find(({ type, input }) => type === "ok" && input.settled);
   for (const inspect of history.byFunction("inspect")) {
     const lease = leases.get(inspect.input.lease);
-    if (lease !== undefined && inspect.type === "ok" && inspect.output.ttl < 0)
+    if (lease === undefined || inspect.type !== "ok") continue;
+    if (inspect.output.ttl < 0)
       checkDead(lease, inspect, "requested its TTL and got not found", options, findings);
+    else if (settled?.type === "ok" && settled.completeIndex < inspect.invokeIndex) {
+      // The lease was alive during that read too, which has named the leader.
+      const since = firstHeard.get(settled.output.term) ?? settled.completeTime;
+      const then = { ...inspect, invokeTime: settled.invokeTime };
+      checkAlive(lease, then, since, "found it alive", options, findings);
+    }
   }
 }
 

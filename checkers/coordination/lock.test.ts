@@ -35,6 +35,7 @@ it("has not checked mutual exclusion if most leases may have expired before thei
   expect(notCompared).toMatchObject([
     { what: "mutual exclusion", detail: expect.stringMatching(/^3 of 5/) },
     { what: "the full length of the lease" },
+    { what: "the expiry of a lease" },
   ]);
 });
 

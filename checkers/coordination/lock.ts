@@ -77,7 +77,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
       );
       if (findings.none) checkSuccession([...fenced, ...tried], findings, FENCES);
       checkFreed(history, findings);
-      const expiry = findings.none ? checkExpiry(history, findings) : undefined;
+      const expiry = findings.none ? checkRefusals(history, findings) : undefined;
       const verdict = findings.verdict("lock", certain.length, "holds of the lock", {
         doubt:
           certain.length === 1 && !hadRival(certain[0] as Hold, history)
@@ -97,7 +97,7 @@ export function lockChecker({ clockDrift }: LockCheckerOptions): Checker<HoldsSi
         evidence: { holds: holds.length, withToken: fenced.length },
       });
       const bounded = withLeaseTried(expiry?.addedTo(verdict) ?? verdict, certain, history);
-      return withFreedom(withLateRenewal(bounded, history), history);
+      return withFreedom(withLateRenewal(withExpiryTried(bounded, history), history), history);
     },
   };
 }
@@ -295,38 +295,92 @@ function withFreedom(verdict: Verdict, history: History<HoldsSignature>): Verdic
 }
 
 /**
- * During the run, a lock with a lease must not be refused long after anybody can have acquired or renewed it. Where no
- * client calls `renew`, a holder may keep a session alive unseen, so its lease counts only once it has let go or is closed.
+ * During the run, a lock must not be refused long after anybody can have acquired or renewed it. Where no client calls
+ * `renew`, a holder may keep a session alive unseen, so its lease counts only once it has let go or is closed. A lease is
+ * to blame only if its holder has not released the lock.
  */
-function checkExpiry(history: History<HoldsSignature>, findings: Findings): Expiry | undefined {
+function checkRefusals(history: History<HoldsSignature>, findings: Findings): Expiry {
   const { client } = history;
   const leaseMs = leaseIn(history);
-  if (leaseMs === null) return undefined;
-  const ttl = leaseMs * MILLISECOND;
+  const ttl = (leaseMs ?? 0) * MILLISECOND;
+  // The slack of this lock also covers a request that arrives after its timeout.
   const expiry = new Expiry(history, freedWithin(leaseMs) - ttl, {
     writes: client.filter((each) => each.type === "ok" || isRefusal(each)),
     errors: client.filter((each) => each.type !== "ok" && !isRefusal(each)),
+    isNeverSeenGone: !hasSeenExpiry(history),
   });
   const isRenewedUnseen = history.byFunction("renew").length === 0;
   const holders = new Set<Process>();
-  /** Of the operations so far, the last to end, and the last that may have begun or prolonged a hold. */
-  let [busyUntil, last] = [-1, undefined as Operation | undefined];
+  /** Of the operations so far, the last to end, and the one from which the limit counts. */
+  let [busyUntil, since] = [-1, undefined as Operation | undefined];
+  /** The last operation that may have taken the lock, unless its client has released the lock afterwards. */
+  let taken: Operation | undefined;
   for (const [i, each] of client.entries()) {
     const { f, type, process, invokeIndex, completeIndex } = each;
-    const letsGo =
-      (type === "info" || (type === "ok" && (f === "release" || f === "try"))) && holders.delete(process);
+    const isInDoubt = type === "info" || (f === "try" && type === "fail");
+    // Without a lease, the lock may now be lost for good.
+    if (isInDoubt && leaseMs === null) break;
+    const isRelease = type === "ok" && (f === "release" || f === "try");
+    const letsGo = (type === "info" || isRelease) && holders.delete(process);
     if (f === "acquire" && type === "ok") holders.add(process);
+    if (isInDoubt || (f === "acquire" && type === "ok")) taken = laterOf(taken, each);
+    else if (isRelease && taken?.process === process) taken = undefined;
     // Two clients that ask at once may both be refused, as when each gets half of the nodes.
     const isAlone = busyUntil < invokeIndex && completeIndex < (client[i + 1]?.invokeIndex ?? Infinity);
     busyUntil = Math.max(busyUntil, completeIndex);
-    if (letsGo || !isRefusal(each)) last = last && last.completeIndex > completeIndex ? last : each;
-    else if (last && isAlone && !(isRenewedUnseen && holders.size > 0)) {
-      // The slack of this lock also covers a request that arrives after its timeout.
-      const life = { ttl, renewals: [{ ...last, type: "ok" as const }] };
-      expiry.check("of the lock's holder", life, each, "was refused the lock", findings);
+    if (letsGo || !isRefusal(each)) since = leaseMs === null ? undefined : laterOf(since, each);
+    else if (since === undefined) since = each;
+    else if (isAlone && !((isRenewedUnseen || leaseMs === null) && holders.size > 0)) {
+      const life = { ttl, renewals: [{ ...since, type: "ok" as const }] };
+      if (taken !== undefined && leaseMs !== null)
+        expiry.check("of the lock's holder", life, each, "was refused the lock", findings);
+      else if (expiry.overdue(life, each) > 0) reportFreeLock(since, each, findings);
     }
   }
   return expiry;
+}
+
+function laterOf(one: Operation | undefined, other: Operation): Operation {
+  return one && one.completeIndex > other.completeIndex ? one : other;
+}
+
+function reportFreeLock(since: Operation, refusal: Operation, findings: Findings): void {
+  const elapsedNs = refusal.invokeTime - since.completeTime;
+  findings.add(
+    "free lock refused",
+    "liveness: progress",
+    [since.completeIndex, refusal.completeIndex],
+    () =>
+      `The lock was refused to ${who(refusal)}, although no client had held it for ${seconds(elapsedNs)}. No fault explains that.`,
+    { elapsedNs },
+  );
+}
+
+/** Whether a client got the lock while its last holder had not asked to release it. Nothing else shows that leases end. */
+function hasSeenExpiry({ client }: History<HoldsSignature>): boolean {
+  const grants = client.filter(({ f, type }) => f === "acquire" && type === "ok");
+  const tries = client.filter((each) => each.f === "try" && each.output?.acquired);
+  const ends = [...grants, ...tries].map(({ completeIndex }) => completeIndex).sort((a, b) => a - b);
+  const open = new Map<Process, number>();
+  /** Whether there was another grant after the grant at `from`, and before `until`. */
+  const isTakenOver = (from: number, until: number): boolean =>
+    (ends[lowerBound(ends, (end) => end <= from)] ?? Infinity) < until;
+  for (const { f, type, process, invokeIndex, completeIndex } of client) {
+    if (f === "renew" || (f === "acquire" && type !== "ok")) continue;
+    if (isTakenOver(open.get(process) ?? Infinity, invokeIndex)) return true;
+    if (f === "acquire") open.set(process, completeIndex);
+    else open.delete(process);
+  }
+  return [...open.values()].some((from) => isTakenOver(from, Infinity));
+}
+
+function withExpiryTried(verdict: Verdict, history: History<HoldsSignature>): Verdict {
+  if (leaseIn(history) === null) return verdict;
+  return withBound(verdict, hasSeenExpiry(history), {
+    what: "the expiry of a lease",
+    why: "no client got the lock before its holder had released it",
+    remedy: "Run a script with the steps acquire, a wait for three leases and 30 s, and try.",
+  });
 }
 
 /** Whether an acquire may have taken effect without a release that succeeded. */

@@ -15,7 +15,7 @@
  * the evidence, so that they are not mistaken for a bug of the server.
  * Times are those of the tester. `clockSlack` shortens each guaranteed life for servers whose clocks run fast.
  */
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Excused } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
@@ -32,7 +32,7 @@ import {
   type Tenure,
   withoutRivals,
 } from "./lease-lifetime.ts";
-import { checkOverdueHolders } from "./overdue-holders.ts";
+import { AT_HEAD, checkOverdueHolders } from "./overdue-holders.ts";
 import { checkSuccession, checkTokens, FENCES } from "./tokens.ts";
 
 export type LockSignature = {
@@ -107,6 +107,7 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
             checked: holds.length - late,
             causes: { "their lease may have expired when the next holder got the lock": late },
           },
+          ...handovers(holds, history),
         ],
         evidence: {
           holds: holds.length,
@@ -120,6 +121,25 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
       return expiry?.addedTo(verdict) ?? verdict;
     },
   };
+}
+
+/** A client that gives up at the head of the line cannot tell a lost wake-up from a slow response. */
+function handovers(holds: readonly Hold[], history: History<LockSignature>): Excused[] {
+  const missed = history.byFunction("acquire").filter(({ error }) => error?.endsWith(AT_HEAD)).length;
+  const grants = holds.map(({ acquire }) => acquire).sort((a, b) => a.completeIndex - b.completeIndex);
+  const waited = grants.filter(({ invokeIndex }, i) => invokeIndex < (grants[i - 1]?.completeIndex ?? -1));
+  if (missed + waited.length === 0) return [];
+  return [
+    {
+      guarantee: "waking of waiting clients",
+      unit: "waits",
+      checked: waited.length,
+      causes: {
+        "the client gave up at the head of the line, so the store was slow or lost a wake-up": missed,
+      },
+      remedy: "Raise workloadOptions.patienceMs and --timeout, or run the workload quiet.",
+    },
+  ];
 }
 
 function checkOwnership(history: History<LockSignature>, findings: Findings): void {

@@ -12,8 +12,14 @@ import type { LockSignature } from "./mutual-exclusion.ts";
 
 /** The error of a client that has waited in line in vain, and has revoked its lease. */
 export const GAVE_UP = "gave up waiting";
-/** A client that waited so many times as long as the fastest acquire took was not merely impatient. */
-const PATIENT = 10;
+/** Follows that error, with an id, if the client has seen the lease at the head of the line shortly before. */
+export const BEHIND = " behind lease ";
+/** Follows that error if the client itself was at the head of the line. */
+export const AT_HEAD = " at the head of the line";
+
+export function gaveUp({ error }: { readonly error?: string | undefined }): boolean {
+  return error?.startsWith(GAVE_UP) === true;
+}
 
 interface Lease extends LeaseLife {
   readonly name: string;
@@ -22,8 +28,8 @@ interface Lease extends LeaseLife {
 
 /** `f` is the function that grants a lease and waits in line. */
 function expiryIn(history: History, f: string, slack: Nanos): Expiry {
-  const writes = history.byFunction(f).filter(({ type, error }) => type === "ok" || error === GAVE_UP);
-  const errors = history.client.filter(({ type, error }) => type !== "ok" && error !== GAVE_UP);
+  const writes = history.byFunction(f).filter((each) => each.type === "ok" || gaveUp(each));
+  const errors = history.client.filter((each) => each.type !== "ok" && !gaveUp(each));
   return new Expiry(history, slack, { writes, errors });
 }
 
@@ -72,44 +78,38 @@ export function checkOverdueHolders(
   // The lock has no lease.
   if (acquires.some(({ output }) => output?.lease === "0")) return undefined;
   const expiry = expiryIn(history as unknown as History, "acquire", slack);
-  const durationOf = ({ invokeTime, completeTime }: Operation): Nanos => completeTime - invokeTime;
-  const fastest = acquires.reduce(
-    (least, each) => (each.type === "ok" ? Math.min(least, durationOf(each)) : least),
-    Infinity,
-  );
-  const ttl = longestTtl(acquires);
-  const held = new Map<Process, Lease>();
+  const [held, byId] = [new Map<Process, Lease>(), new Map<string, LeaseLife>()];
   for (const each of history.client) {
     const own = held.get(each.process);
-    if (each.f === "acquire" && each.type === "ok")
-      held.set(each.process, { name: each.output.lease, ttl: each.output.ttl * SECOND, renewals: [each] });
-    else if (each.f === "keepalive" && own) {
+    if (each.f === "acquire" && each.type === "ok") {
+      const lease = { name: each.output.lease, ttl: each.output.ttl * SECOND, renewals: [each] };
+      held.set(each.process, lease);
+      byId.set(lease.name, lease);
+    } else if (each.f === "keepalive" && own) {
       if (each.type === "ok" && each.output.ttl > 0)
         expiry.check(own.name, own, each, "renewed it", findings);
       own.renewals.push(each);
     }
   }
-  // A client that waits does not learn whose lease is ahead of it, so all leases of the line count as one.
-  let renewals: Operation[] = [];
-  for (const each of history.client.toSorted((a, b) => positionOf(a) - positionOf(b)))
-    if (each.error === GAVE_UP) {
-      if (durationOf(each) >= PATIENT * fastest)
-        expiry.check(
-          "of the lock's holder",
-          { ttl, renewals },
-          each,
-          "waited for the lock in vain",
-          findings,
-        );
-    } else if (each.f === "acquire" || each.f === "keepalive") {
-      if (each.type === "ok")
-        renewals = renewals.filter(({ completeIndex }) => completeIndex > each.invokeIndex);
-      renewals.push(each);
-    }
+  // A wait in vain shows a lease only if the client has seen it. The store may also be slow, or have lost a wake-up.
+  const [lost, ttl] = [acquires.filter(({ type }) => type !== "ok"), longestTtl(acquires)];
+  for (const each of lost) {
+    const id = each.error?.split(BEHIND)[1];
+    if (id === undefined) continue;
+    // No response has named this lease, so it may belong to any acquire that had begun when it was first seen.
+    const life = byId.get(id) ?? { ttl, renewals: lastToEnd(lost, each) };
+    byId.set(id, life);
+    expiry.check(id, life, each, "found it at the head of the line for the lock", findings);
+  }
   return expiry;
 }
 
-/** A wait in vain comes after every operation that began before its end. */
-function positionOf({ error, invokeIndex, completeIndex }: Operation): number {
-  return error === GAVE_UP ? completeIndex : invokeIndex;
+/** Of the other operations that began before the end of `look`, the one that ended last, if there is any. */
+function lastToEnd(operations: readonly Operation[], look: Operation): Operation[] {
+  let last: Operation | undefined;
+  for (const each of operations) {
+    if (each.invokeIndex > look.completeIndex) break;
+    if (each !== look && each.completeTime >= (last?.completeTime ?? 0)) last = each;
+  }
+  return last ? [last] : [];
 }

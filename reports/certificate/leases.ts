@@ -83,7 +83,7 @@ export function evidenceOfLease(
 
 function leaseOf(operation: LeaseOperation): string | undefined {
   if (operation.f === "grant") return operation.output?.lease;
-  return operation.f === "read" ? undefined : operation.input.lease;
+  return operation.f === "read" || operation.f === "recall" ? undefined : operation.input.lease;
 }
 
 /** What it says of the lease whose operations are `own`. Keys go when their lease ends, and never else. */
@@ -100,6 +100,8 @@ function stepsOnLease(operation: LeaseOperation, own: readonly LeaseOperation[])
       return [output.ttl > 0 ? ALIVE : ENDED];
     case "inspect":
       return [output.ttl >= 0 ? ALIVE : ENDED];
+    case "recall":
+      return [];
     case "read": {
       const found = own.map((put) => {
         if (put.f !== "put") return undefined;

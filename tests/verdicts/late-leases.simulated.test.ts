@@ -61,3 +61,21 @@ it("a user's fault excuses a late lease by its declared effect, whatever its nam
   expect(await seenUnder("crash", undefined, "lease-wall-clock")).not.toContain("lingering entry");
   expect(await seenUnder("crash", "down", "")).toEqual([]);
 });
+
+it("a run of the workload lease ends with a look at leases without keys, and at past revisions", async () => {
+  const plan = { workload: "lease", nodes: 1, faults: [], duration: 10, rate: 30, seed: 1 };
+  const { history, result } = await runInMemory(plan as PlanInput, builtins);
+  const after = history.byFunction("read").at(-1)?.completeIndex ?? Infinity;
+  const last = history.client.filter(({ type, invokeIndex }) => type === "ok" && invokeIndex > after);
+  expect(new Set(last.map(({ f }) => f))).toEqual(new Set(["inspect", "recall"]));
+  expect(result.validity).toBe("valid");
+});
+
+it.each<PlanInput>([
+  { network: { latencyMs: 300, steady: true }, raftkv: { electionTicks: 50 } },
+  { disk: { syncMs: 1_000 }, raftkv: { electionTicks: 100 } },
+] as PlanInput[])("a store that is only slow passes with %j", async (slow) => {
+  const plan = { workload: "lease", nodes: 3, faults: [], duration: 20, timeout: 30, seed: 1, ...slow };
+  const { result } = await runInMemory(plan, builtins);
+  expect(result.validity, result.summary).toBe("valid");
+});

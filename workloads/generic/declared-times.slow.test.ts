@@ -36,7 +36,10 @@ describe("settleMs of a log", () => {
 
 it("names a lease and renewals that no hold has tested, unless another run has", async () => {
   const brief = await play("lock", { workloadOptions: { holdMs: 20, renewals: 0 }, rate: 400, duration: 1 });
-  expect([brief.result.validity, omitted(brief)]).toEqual(["valid", ["the full length of the lease"]]);
+  expect([brief.result.validity, omitted(brief)]).toEqual([
+    "valid",
+    ["the full length of the lease", "the expiry of a lease"],
+  ]);
   const early = await play("lock", { workloadOptions: { holdMs: 20, renewals: 1 }, duration: 0.3 });
   expect(omitted(early)).toContain("the effect of renewals");
   const long = await play("lock", { workloadOptions: { renewals: 0.8 } });

@@ -182,7 +182,7 @@ describe("a renewal", () => {
     expect(omitted(late)).toEqual(["the full length of the lease"]);
     expect(JSON.stringify(late.result.scope)).not.toContain("--duration");
     const early = await play("lock", scripted(acquire, { wait: 0.3 }, rival, release));
-    expect([doubts(early), omitted(early)]).toEqual([[], []]);
+    expect([doubts(early), omitted(early)]).toEqual([[], ["the expiry of a lease"]]);
     const unopposed = await play("lock", scripted(acquire, rival, renew, release));
     expect(omitted(unopposed)).toContain("the renewal of a lost lock");
     const alone = await play("lock", scripted(acquire, release));

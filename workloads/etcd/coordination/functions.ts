@@ -45,6 +45,11 @@ export function leaseFunctions(prefix: string): Functions<LeaseSignature> {
     inspect: { ...ofLease, isRead: true },
     read: listForm(),
     revoke: ofLease,
+    recall: {
+      isRead: true,
+      argument: z.strictObject({ revision: z.int().min(1) }),
+      example: { revision: 1 },
+    },
   };
 }
 

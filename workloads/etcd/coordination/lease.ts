@@ -2,19 +2,22 @@
 
 import { z } from "zod";
 import { type LeaseSignature, leaseChecker } from "../../../checkers/coordination/lease.ts";
+import { revisionsToRecall } from "../../../checkers/coordination/lease-recalls.ts";
 import { revisionDurability } from "../../../checkers/durability/revisions.ts";
 import { phases } from "../../../core/generator/combinators.ts";
 import { sleep } from "../../../core/generator/timing.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
-import type { Json } from "../../../core/history/op.ts";
+import type { Call, Json } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads, inTurn } from "../../final-reads.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
+import { inOnePass } from "../../read-back.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
-import type { KvApi } from "../client/api.ts";
+import { ApiError, type KvApi } from "../client/api.ts";
+import { attemptRead, ok } from "../client/outcome.ts";
 import * as shared from "../options.ts";
 import { keysUnder, revisionOf, sendRead, sendWrite } from "../requests.ts";
 import { leaseFunctions } from "./functions.ts";
@@ -67,6 +70,7 @@ export const lease: WorkloadFactory<KvApi> = {
         sleep(maxTtl * SECOND + expirySlack + clockSlack),
         finalReads({ f: "read", value: { settled: true } }),
       ),
+      readBack: inOnePass((history) => inTurn(lastLooks(history))),
       checkers: [
         leaseChecker({ clockSlack, expirySlack, firstRevision: 1 }),
         revisionDurability("put", "read"),
@@ -95,12 +99,41 @@ export const lease: WorkloadFactory<KvApi> = {
               term: header.raftTerm,
               leases: Object.fromEntries(kvs.map((kv) => [kv.key, kv.lease])),
             })),
+          recall: ({ revision }) =>
+            attemptRead(async () => {
+              const past = await api.request({ kind: "range", ...ALL, revision }).catch(unlessOutOfRange);
+              return ok({ keys: past?.kvs.map(({ key }) => key) ?? null });
+            }),
         },
         close: () => api.close(),
       }),
     });
   },
 };
+
+/** The most leases without keys, and the most past revisions, that are read in the end. */
+const LAST_LOOKS = 30;
+
+/** The final reads show neither a lease without keys, nor whether the keys of a lease went together. */
+function lastLooks(history: History<LeaseSignature>): Call<LeaseSignature>[] {
+  const shown = new Set<string>();
+  for (const each of history.client)
+    if (each.type === "ok" && (each.f === "put" || each.f === "revoke")) shown.add(each.input.lease);
+  const granted = history.byFunction("grant").flatMap(({ output }) => output ?? []);
+  const bare = granted.filter(({ lease }) => !shown.has(lease));
+  return [
+    ...bare.slice(0, LAST_LOOKS).map(({ lease }) => ({ f: "inspect" as const, value: { lease } })),
+    ...revisionsToRecall(history, LAST_LOOKS).map((revision) => ({
+      f: "recall" as const,
+      value: { revision },
+    })),
+  ];
+}
+
+/** A store may have compacted a past revision, or keep none. */
+function unlessOutOfRange(error: unknown): undefined {
+  if (!(error instanceof ApiError && ["OUT_OF_RANGE", "UNIMPLEMENTED"].includes(error.code))) throw error;
+}
 
 function traffic(
   minTtl: number,

@@ -10,7 +10,7 @@ import {
   type LockSignature,
   mutualExclusionChecker,
 } from "../../../checkers/coordination/mutual-exclusion.ts";
-import { GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
+import { AT_HEAD, BEHIND, GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
 import { requiring, rival } from "../../../checkers/preconditions.ts";
 import type { Client } from "../../../core/client.ts";
 import { concurrencyLimit, once, phases, repeat, untilOk } from "../../../core/generator/combinators.ts";
@@ -30,7 +30,7 @@ import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { Revision } from "../client/request.ts";
 import { patience } from "../client/wait-limit.ts";
 import * as shared from "../options.ts";
-import { createdAt, KvClient, sendRead, txn } from "../requests.ts";
+import { createdAt, KvClient, keysUnder, sendRead, txn } from "../requests.ts";
 import { lockFunctions } from "./functions.ts";
 import { abandon, abandoningIfUnknown, grantKept } from "./kept-lease.ts";
 import { thinning } from "./thinning.ts";
@@ -58,6 +58,15 @@ const Options = z.strictObject({
 type Options = z.infer<typeof Options>;
 
 const LOCK = "lock/name";
+const HEAD_OF_LINE = {
+  kind: "range",
+  ...keysUnder(`${LOCK}/`),
+  sortTarget: "create",
+  sortOrder: "ascend",
+  limit: 1,
+} as const;
+/** After this share of its patience, a client looks at the head of the line, so that it can say why it gives up. */
+const LOOK_AFTER = 0.9;
 /** The ownership key of a lock without a lease. */
 const OWNER = "lock/owner";
 /** How often a client looks whether that key is gone. */
@@ -211,7 +220,7 @@ class LockClient
     const lease = await grantKept(api, this.runtime, ttl);
     try {
       const given = await this.#waitForLock(lease.id, limit);
-      if (given === undefined) return await this.#giveUp(lease.id, GAVE_UP);
+      if (typeof given === "string") return await this.#giveUp(lease.id, given);
       const { key: ownership, revision } = given;
       const { kvs } = await api.request({ kind: "range", key: ownership });
       const fence = kvs[0]?.createRevision ?? 0;
@@ -258,20 +267,33 @@ class LockClient
     }
   }
 
-  /** The ownership key, and when the lock was given; undefined once patience has run out. */
+  /** The ownership key, and when the lock was given; or the error, once patience has run out. */
   #waitForLock(
     lease: string,
     limit: Nanos,
-  ): Promise<{ readonly key: string; readonly revision: Revision } | undefined> {
+  ): Promise<{ readonly key: string; readonly revision: Revision } | string> {
     return new Promise((resolve, reject) => {
-      const patience = this.runtime.timer(limit, () => resolve(undefined));
+      let where = "";
+      const look = this.runtime.timer(Math.round(LOOK_AFTER * limit), () => {
+        this.api.request(HEAD_OF_LINE).then(
+          ({ kvs: [head] }) => {
+            if (head !== undefined) where = head.lease === lease ? AT_HEAD : BEHIND + head.lease;
+          },
+          () => undefined,
+        );
+      });
+      const patience = this.runtime.timer(limit, () => resolve(GAVE_UP + where));
+      const stop = (): void => {
+        look.cancel();
+        patience.cancel();
+      };
       this.api.request({ kind: "lock", name: LOCK, lease }).then(
         ({ key, header }) => {
-          patience.cancel();
+          stop();
           resolve({ key, revision: header.revision });
         },
         (error: unknown) => {
-          patience.cancel();
+          stop();
           reject(error);
         },
       );

@@ -4,7 +4,7 @@
  * The queue serves its oldest client, who is the next to give up. On a slow network that client has left before it learns
  * of its turn, so a crowded queue may never give anybody a turn, and the run would check nothing.
  */
-import { GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
+import { gaveUp } from "../../../checkers/coordination/overdue-holders.ts";
 import type { Context, OpGenerator, Step } from "../../../core/generator/generator.ts";
 import { Wrapper } from "../../../core/generator/wrappers.ts";
 import type { Call, Op, Signature } from "../../../core/history/op.ts";
@@ -42,6 +42,6 @@ class Thinning<S extends Signature> extends Wrapper<S, Queue<S>, Counts> {
     if (event.type === "ok") return inner;
     const { waiting, givenUp } = this.memory;
     if (event.type === "invoke") return this.with(inner, { waiting: waiting + 1, givenUp });
-    return this.with(inner, { waiting: waiting - 1, givenUp: givenUp + Number(event.error === GAVE_UP) });
+    return this.with(inner, { waiting: waiting - 1, givenUp: givenUp + Number(gaveUp(event)) });
   }
 }

@@ -12,6 +12,7 @@ import { read } from "../pages.ts";
 import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
 
 const EXPIRY = "checkers/coordination/expiry.ts";
+const REPEATED = "checkers/coordination/repeated-events.ts";
 const REVISION_ORDER = "checkers/coordination/revision-order.ts";
 
 /** The files in which each checker names its anomalies. */
@@ -26,11 +27,11 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   api: ["checker", "observation"].map((file) => `workloads/etcd/conformance/${file}.ts`),
   ...inFolder("etcd", "authorization replica snapshot"),
   ...inFolder("coordination", "config"),
-  lease: ["checkers/coordination/lease.ts", REVISION_ORDER],
-  registry: ["checkers/coordination/registry.ts", REVISION_ORDER],
+  lease: ["checkers/coordination/lease.ts", "checkers/coordination/lease-replies.ts", REVISION_ORDER],
+  registry: ["checkers/coordination/registry.ts", REPEATED, REVISION_ORDER],
   lock: ["checkers/coordination/lock.ts", EXPIRY],
   "mutual-exclusion": ["checkers/coordination/mutual-exclusion.ts", EXPIRY],
-  election: ["checkers/coordination/election.ts", EXPIRY],
+  election: ["checkers/coordination/election.ts", REPEATED, EXPIRY],
   ...inFolder("collections", "counter unique-ids total-queue kafka offsets redelivery"),
   queue: ["queue", "empty-dequeues"].map((file) => `checkers/collections/${file}.ts`),
   "whole-log": ["whole-log", "poll-lag"].map((file) => `checkers/collections/${file}.ts`),

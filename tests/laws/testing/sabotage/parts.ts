@@ -81,3 +81,8 @@ export function replaced(whole: Json, path: Path, value: Json): Json {
   const inner = replaced(Object(whole)[step], rest, value);
   return Array.isArray(whole) ? whole.with(Number(step), inner) : { ...Object(whole), [step]: inner };
 }
+
+/** A watch delivers nothing twice. */
+export function hasRepeats(delivered: readonly unknown[]): boolean {
+  return new Set(delivered.map((each) => JSON.stringify(each))).size < delivered.length;
+}

@@ -3,7 +3,7 @@ import type { ElectionSignature, View } from "../../../../../../checkers/coordin
 import type { LeaseSignature } from "../../../../../../checkers/coordination/lease.ts";
 import type { RegistrySignature } from "../../../../../../checkers/coordination/registry.ts";
 import type { Operation } from "../../../../../../core/history/history.ts";
-import { same } from "../../parts.ts";
+import { hasRepeats, same } from "../../parts.ts";
 import type { Oracle, Subject } from "../../subject.ts";
 import { type Entry, entriesOf, match, newestExplains, type Store, send, skipTo } from "../etcd/store.ts";
 import { atOnce, during, holds, type Step, type Task, typed } from "../tasks.ts";
@@ -74,6 +74,12 @@ const lease: Oracle = {
       }
       tasks.push(during(grant, send("grant", id)), expiry(history, renewals, ttl, expired(id)));
     }
+    const puts = history.byFunction("put").filter((put) => put.type === "ok");
+    for (const { input, output } of history.byFunction("recall")) {
+      const due = puts.filter((put) => put.output.revision <= input.revision).map((put) => put.input);
+      const isThere = ({ key }: { key: string }) => output?.keys?.includes(key);
+      if (due.some((a) => due.some((b) => a.lease === b.lease && isThere(a) !== isThere(b)))) return false;
+    }
     for (const each of history.client)
       if (each.f === "put")
         tasks.push(during(each, changeAt(each.output?.revision, send("put", { ...each.input, value: "" }))));
@@ -126,6 +132,8 @@ const registry: Oracle = {
         ];
       }
       if (each.type !== "ok" || (each.f !== "list" && each.f !== "follow")) return [];
+      if (each.f === "follow" && hasRepeats(each.output.changes))
+        return [during<Store>(each, () => undefined)];
       let { ids } = each.output;
       const steps = [listed(each.output.revision, ids)];
       for (const { revision, id, present } of each.f === "follow" ? each.output.changes : []) {
@@ -161,6 +169,7 @@ const election: Oracle = {
           oldest ? { term: oldest.createRevision, value: oldest.value, changed: oldest.modRevision } : null,
         );
       });
+    if (history.client.some((each) => hasRepeats(viewsOf(each)))) return false;
     const tasks = history.client.flatMap((each): Task<Store>[] => {
       if (each.f !== "campaign") return each.type === "ok" ? [during(each, ...viewsOf(each).map(seen))] : [];
       const { value } = each.input;

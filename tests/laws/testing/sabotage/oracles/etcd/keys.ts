@@ -6,7 +6,7 @@ import type { SnapshotSignature } from "../../../../../../checkers/etcd/snapshot
 import type { MonotonicSignature } from "../../../../../../checkers/ordering/monotonic.ts";
 import type { History, Operation } from "../../../../../../core/history/history.ts";
 import type { Json } from "../../../../../../core/history/op.ts";
-import { same } from "../../parts.ts";
+import { hasRepeats, same } from "../../parts.ts";
 import type { Oracle, Subject } from "../../subject.ts";
 import { lastReads } from "../operations.ts";
 import { atOnce, canHappen, during, holds, type Step, type Task, typed } from "../tasks.ts";
@@ -201,6 +201,7 @@ const PARTS = 2;
 /** The whole configuration is one register, and a follow reads it again and again. */
 const config: Oracle = {
   isLegal: typed<ConfigSignature>(({ client }) => {
+    if (client.some((each) => each.f === "follow" && hasRepeats(each.output ?? []))) return false;
     const seen = (view: readonly Part[]): Step<Part> => holds((now) => view.every((part) => same(part, now)));
     const tasks = client.flatMap((each) => {
       if (each.f === "update")
