@@ -52,13 +52,15 @@ export function checkRecalls(history: History<LeaseSignature>, findings: Finding
 }
 
 export function withRecalls(verdict: Verdict, history: History<LeaseSignature>): Verdict {
-  if (revisionsToRecall(history, 1).length === 0) return verdict;
+  // Keys cannot part within a single revision.
+  if (revisionsToRecall(history, 2).length < 2) return verdict;
   return withBound(
     verdict,
-    history.byFunction("recall").some(({ output }) => output?.keys),
+    // A store that ignores the revision of a read shows the present, in which all keys have gone.
+    history.byFunction("recall").some(({ output }) => output?.keys?.length),
     {
       what: "whether the keys of a lease go at one revision",
-      why: "no client has read the past revisions at which they went",
+      why: "no read of the past revisions at which they went has shown any key",
     },
   );
 }

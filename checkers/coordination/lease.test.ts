@@ -213,3 +213,24 @@ describe("lease checker", () => {
     expect(check(read(0, 1, [])).validity).toBe("unknown");
   });
 });
+
+it.each([
+  [["k1", "k2"], "valid", false],
+  [["k1"], "invalid", false],
+  [[], "valid", true],
+])(
+  "a past revision with the keys %j of a lease's two is %s; unchecked: %s",
+  (keys, validity, isUnchecked) => {
+    const verdict = check(`${GRANTED}
+    400ms  0 invoke put {"lease":"7","key":"k2"}
+    500ms  0 ok     put {"revision":3,"term":1}
+    ${read(600, 3, ["k1", "k2"])}
+    ${read(5_000, 5, [], true)}
+    5100ms 9 invoke recall {"revision":4}
+    5200ms 9 ok     recall ${JSON.stringify({ keys })}`);
+    expect([verdict.validity, JSON.stringify(verdict).includes("whether the keys")]).toEqual([
+      validity,
+      isUnchecked,
+    ]);
+  },
+);
