@@ -6,7 +6,10 @@
  * project whose config is in memory is compared with the figures that its first night has stored.
  */
 import { rmSync } from "node:fs";
-import { it } from "vitest";
+import { expect, it } from "vitest";
+import { seededRandom } from "../../core/runtime/random.ts";
+import { drawnNight, type Version } from "../../src/campaign/suite/limits/testing/drawn.ts";
+import { parseSuite } from "../../src/campaign/suite/suite.ts";
 import { cases } from "./testing/cases.ts";
 import { forStories } from "./testing/drawing.ts";
 import { CONFIG_FILE, type Course, expectVerdict, LUCKY, NightlyProject } from "./testing/nightly-project.ts";
@@ -129,4 +132,27 @@ it.each(["in memory", "in a file"].slice(0, cases({ quick: 1, long: 2 })))(
         expectVerdict(await project.night("whole", options), "valid");
       }
     }),
+);
+
+it.each([50, 9, 6, 3])(
+  "a limit is judged on the runs that measure its metric, if %i in 100 do",
+  async (share) => {
+    const suite = parseSuite({ name: "s", maxSlowdown: { failover: 20 }, matrices: [{ name: "m" }] }, "test");
+    for (let i = 0; i < cases({ quick: 10, long: 50 }); i++) {
+      const store =
+        (change: string, factor: number): Version =>
+        (seed) => {
+          const random = seededRandom(seed).fork(`${change} ${i}`);
+          // The first round has no failover, and a later one of the first 36 runs has one.
+          const isMeasured = seed === 20 || (seed >= 12 && random.below(100) < share);
+          return { figures: isMeasured ? { failover: factor * (1 + random.below(70) / 100) } : {} };
+        };
+      const night = (factor: number) => drawnNight(suite, store("before", 1), store("after", factor));
+      expect(await night(3)).toMatchObject({ result: "broken" });
+      const { result, why } = await night(1);
+      // A harmless change keeps the limit, or else the night names the test and passes.
+      if (result !== "held")
+        expect([result, why]).toEqual(["absent", expect.stringContaining("measured in only")]);
+    }
+  },
 );

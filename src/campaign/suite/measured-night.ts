@@ -45,7 +45,10 @@ export function withFigures(
 }
 
 /** A slowdown beyond the suite's limit makes its cell invalid. */
-export function withLimits(summary: SuiteSummary, { trend, declarations }: CheckedLimits): SuiteSummary {
+export function withLimits(
+  summary: SuiteSummary,
+  { trend, declarations, omissions = [] }: CheckedLimits,
+): SuiteSummary {
   const failing = new Set(
     trend.slowdowns.flatMap(({ cell, exceeds }) => (exceeds === undefined ? [] : cell)),
   );
@@ -53,7 +56,10 @@ export function withLimits(summary: SuiteSummary, { trend, declarations }: Check
     (cell): CellSummary =>
       failing.has(cell.id) && cell.state !== "broken" ? { ...cell, state: "invalid" } : cell,
   );
-  const scope = mergeScopes([summary.scope, { notCompared: beyondLimits(cells, declarations) }]);
+  const scope = mergeScopes([
+    summary.scope,
+    { notCompared: [...omissions, ...beyondLimits(cells, declarations)] },
+  ]);
   return withDeclarations({ ...summary, cells, trend, scope }, declarations);
 }
 

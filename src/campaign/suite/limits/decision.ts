@@ -25,13 +25,24 @@ export interface Criteria {
 }
 
 export type Decision =
-  /** `absent`: the test does not measure the metric, as a test without elections measures no failover. */
-  | { readonly result: "absent" }
+  | Absent
   /** `seeds` is the number of seeds that both sides have run. */
   | { readonly result: "held"; readonly seeds: number }
   /** `before` and `after` are the means of both sides. */
   | { readonly result: "broken"; readonly seeds: number; readonly before: number; readonly after: number }
   | Open;
+
+/**
+ * The test says nothing about the metric, as a test without elections says nothing about failover. The output names the
+ * test, and the other tests decide the limit.
+ */
+interface Absent {
+  readonly result: "absent";
+  readonly seeds: number;
+  /** Set if a few runs have the metric, which neither decide the limit nor point to a slowdown. */
+  readonly why?: string;
+  readonly wantsRuns?: boolean;
+}
 
 export interface Open {
   readonly result: "open";
@@ -45,8 +56,11 @@ export interface Open {
 
 /** The level of significance for counts of runs. It is a tenth of the usual level, since they are tested after each round. */
 export const RARE = 0.005;
-/** A test does not measure a metric if so many runs lack it, or if fewer than a `share` of `many` runs have it. */
-const INCIDENTAL = { none: 12, share: 0.1, many: 30 };
+/**
+ * A test measures a metric only by chance if `none` of so many runs has it, or fewer than a `share` of `many` runs. Such a
+ * test gets more than the `most` runs only while the metric looks too high.
+ */
+const INCIDENTAL = { none: 12, share: 0.1, many: 30, most: 192 };
 const LIKELY = { tests: 1, looksOnce: true, provesLimit: true };
 
 /** How the mean of B compares with that of A. A limit holds by the upper end of `likely`, which has no correction for rivals. */
@@ -109,15 +123,29 @@ export function decide(
   for (const side of ["b", "a"] as const)
     if (count[side].tries === 0)
       return open("not measured", `no run of ${sides[side]} has passed`, false, side);
-  if (isIncidental(count.a, isFinal) && isIncidental(count.b, isFinal)) return { result: "absent" };
-  const pairs = paired(metric.name, runs.a, runs.b);
-  const { before, after, ratio, likely, isSlower, staysWithin } = changeIn(metric, pairs, criteria);
   const seeds = Math.min(count.a.tries, count.b.tries);
+  const isSeldom = isIncidental(count.a, isFinal) && isIncidental(count.b, isFinal);
+  if (isSeldom && count.a.times + count.b.times === 0) return { result: "absent", seeds };
+  const pairs = paired(metric.name, runs.a, runs.b);
+  const { before, after, ratio, likely, isLarge, isSlower, staysWithin } = changeIn(metric, pairs, criteria);
   const bound = 1 + limit / 100;
   // A lower bound of B can prove that the limit is broken, and one of A that it has held, but never the opposite.
   const [isCutInA, isCutInB] = [count.a, count.b].map(({ bounds, times }) => isMostlyBounds(bounds, times));
   const isProven = isSlower && (isFinal ? ratio.value : likely.low) > bound;
   if (isProven && !isCutInA) return { result: "broken", seeds, before, after };
+  // A failover that outlasts its fault is not measured at all.
+  const isRarer = 2 * count.b.times * count.a.tries < count.a.times * count.b.tries;
+  const hasVanished = isRarer && pValue(count.b, count.a) < RARE;
+  const hasHeld =
+    !isCutInB &&
+    pairs.length > 0 &&
+    ((pairs.length >= fewestPairs(1) && staysWithin(bound)) || behavesAlike(runs));
+  const measured = `${count.a.times} of ${counted(count.a.tries, "run")} of ${sides.a}, and in ${count.b.times} of ${counted(count.b.tries, "run")} of ${sides.b}`;
+  const looksTooHigh = isLarge && ratio.value > bound;
+  if (isSeldom && !hasHeld && !hasVanished && !isSlower && !(looksTooHigh && likely.low > 1)) {
+    const wantsRuns = looksTooHigh || seeds < INCIDENTAL.most;
+    return { result: "absent", seeds, why: `it was measured in only ${measured}`, wantsRuns };
+  }
   if (isCutInB || isProven) {
     const side = isCutInB ? "b" : "a";
     const cause =
@@ -125,15 +153,11 @@ export function decide(
     const why = `it has ${cause} in ${count[side].bounds} of ${counted(count[side].times, "run")} of ${sides[side]}, so its true value is unknown`;
     return open("lower bound", why, !isCutInA && ratio.value > bound, side);
   }
-  // A failover that outlasts its fault is not measured at all.
-  const isRarer = 2 * count.b.times * count.a.tries < count.a.times * count.b.tries;
-  if (pairs.length === 0 || (isRarer && pValue(count.b, count.a) < RARE)) {
-    const why = `it was measured in ${count.a.times} of ${counted(count.a.tries, "run")} of ${sides.a}, and in ${count.b.times} of ${counted(count.b.tries, "run")} of ${sides.b}`;
+  if (pairs.length === 0 || hasVanished) {
     const side = count.b.times === 0 || isRarer ? "b" : "a";
-    return open("not measured", why, count[side].tries < INCIDENTAL.many, side);
+    return open("not measured", `it was measured in ${measured}`, count[side].tries < INCIDENTAL.many, side);
   }
-  if ((pairs.length >= fewestPairs(1) && staysWithin(bound)) || behavesAlike(runs))
-    return { result: "held", seeds };
+  if (hasHeld) return { result: "held", seeds };
   const change = Math.round(100 * (ratio.value - 1));
   const amount = Number.isFinite(change)
     ? `has changed by ${change > 0 ? "+" : ""}${change}%`

@@ -204,10 +204,7 @@ export class Measuring {
       for (const limit of check.limits.filter((each) => wantsRuns(check.decisions.get(each)))) {
         const decision = this.#decision(check, limit, runs, isLast);
         const goesOn = !isLast && !check.isOutOfTime && (isEarly || wantsRuns(decision));
-        check.decisions.set(
-          limit,
-          decision.result === "open" ? { ...decision, wantsRuns: goesOn } : decision,
-        );
+        check.decisions.set(limit, "wantsRuns" in decision ? { ...decision, wantsRuns: goesOn } : decision);
       }
       if ([...check.decisions.values()].some(({ result }) => result === "open")) this.#failIfForeign(check);
     }
@@ -373,7 +370,7 @@ function isOpen({ limits, decisions, failure }: Check): boolean {
 }
 
 function wantsRuns(decision: Decision | undefined): boolean {
-  return decision === undefined || (decision.result === "open" && decision.wantsRuns);
+  return decision === undefined || ("wantsRuns" in decision && decision.wantsRuns === true);
 }
 
 /** The first range of the `seeds` that the table lacks. The range may include a few seeds that are not needed. */

@@ -2,6 +2,8 @@
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { groupBy } from "../../../../core/history/group.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
+import { type Omission, routine } from "../../../../core/scope.ts";
+import { counted } from "../../../../reports/html/format.ts";
 import { isOfOtherBranch } from "../../../findings/ancestry.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
@@ -11,6 +13,7 @@ import { plain } from "../../output/table.ts";
 import { broken, type Declaration, held, notChecked } from "../declarations.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { isMeasured, READINGS, readingsOf } from "../readings.ts";
+import { nameOfTest } from "../scope.ts";
 import { type Cell, isSimulated, NIGHTS } from "../suite.ts";
 import type { Trial } from "../trial.ts";
 import { Unavailable } from "./commits.ts";
@@ -27,6 +30,8 @@ import { slowdownInWords } from "./trend-words.ts";
 
 export interface CheckedLimits {
   readonly declarations: readonly Declaration[];
+  /** The tests that say nothing about a limit. */
+  readonly omissions?: readonly Omission[];
   readonly trend: Trend;
   /** Further runs that have shown a new violation. They are recorded, and count as trials of the night. */
   readonly failures: readonly Trial[];
@@ -137,6 +142,7 @@ export async function checkLimits(
   );
   return {
     declarations,
+    omissions: results.flatMap(omissionOf),
     failures: measuring.failures,
     trend: {
       nights: Math.min(alike.length, NIGHTS - 1),
@@ -240,6 +246,15 @@ function resultOf(check: Check, limit: Limit, references: References): Result {
   return { cell, figure: metric.name, decision, source, limit: percent, step };
 }
 
+/** Most suites have tests that never measure a metric, so only a test that sometimes does is worth the reader's time. */
+function omissionOf({ cell, figure, decision }: Result): Omission[] {
+  if (decision.result !== "absent") return [];
+  const what = `the limit on the ${watchedMetric(figure).noun} in ${nameOfTest(cell.id)}`;
+  return decision.why === undefined
+    ? routine([{ what, why: `none of ${counted(decision.seeds, "run")} has measured that metric` }])
+    : [{ what, why: decision.why, remedy: "Change the test, so that more of its runs measure that metric." }];
+}
+
 /** `untried` are the tests that should have made runs, and have made none. */
 function declarationsOf(
   results: readonly Result[],
@@ -272,7 +287,7 @@ function declarationsOf(
     ...unmeasured.map((name) =>
       notChecked(
         { kind: "limit", name },
-        `no run has measured the ${watchedMetric(name).noun}`,
+        `${results.some(({ figure, decision }) => figure === name && "why" in decision) ? "too few runs have" : "no run has"} measured the ${watchedMetric(name).noun}`,
         name === "failover"
           ? "Add a test that kills the leader of a system which reports its leaders, or remove the limit."
           : "Add a test whose runs measure that metric, or remove the limit.",
@@ -290,7 +305,7 @@ function sinceLastNight(
   figures: number,
 ): Decision {
   const [metric, b] = [watchedMetric(figure), measuring.runsOf(cell)];
-  if (b.every((run) => run.figures?.[figure] === undefined)) return { result: "absent" };
+  if (b.every((run) => run.figures?.[figure] === undefined)) return { result: "absent", seeds: b.length };
   if (source?.runs === undefined || !isComparable(source, figure))
     return {
       result: "open",
