@@ -175,9 +175,11 @@ async function compareSides(
   const unexplained = state === "unknown" && !isUnknown(rows) ? uncheckedIn(declarations)[0] : undefined;
   const compared = { ...rows, ...(unexplained && { doubt: unexplained.why }) };
   const shared = compared.worse ? [] : sides.a.copy.sharedWith(sides.b.copy);
+  const failing = rounds.newFailingTests(accepted);
   const unreached = doubt ? 0 : unreachedIn(sections);
   return {
     ...compared,
+    ...(failing.length > 0 && { newFailingTests: failing }),
     remarks: [
       ...(unreached > 0 && !compared.worse
         ? [`The time ran out before ${counted(unreached, "test")} had run on both sides. ${moreTime}.`]

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { type Random, seededRandom } from "../../core/runtime/random.ts";
 import { parseSuite } from "../campaign/suite/suite.ts";
+import { comparison } from "../compare/comparison.ts";
 import { summaryOfComparison } from "../compare/output.ts";
 import { compareDrawn, type DrawnTrial } from "./testing/drawn.ts";
 
@@ -103,4 +104,44 @@ it("adds no seeds if many tests go exactly alike on both sides", async () => {
   expect(await answersOf(1, steady, steady, many)).toEqual([
     { text: expect.stringMatching(/^not worse/), cpuSeconds: expect.closeTo(24.4) },
   ]);
+});
+
+async function headlineAfter(
+  before: object[],
+  after: object[],
+  draw: (side: string, test: string) => object,
+) {
+  const [earlier, suite] = [before, after].map((matrices) => parseSuite({ name: "s", matrices }, "test"));
+  const { rounds } = await compareDrawn(
+    suite,
+    (...at) => ({ ...draw(at[0], at[1]), cpuSeconds: 0.2 }),
+    undefined,
+    earlier,
+  );
+  const { sections, scope } = rounds.compare([]);
+  const compared = comparison("suites", "a", "b", sections, scope);
+  return summaryOfComparison({ ...compared, newFailingTests: rounds.newFailingTests([]) }).headline;
+}
+
+it.each([
+  ["new", /failover time rises from 1(\.0+)? s to 3(\.0+)? s/],
+  ["old", /failover time in "old" rises from 1(\.0+)? s to 3(\.0+)? s/],
+])(
+  "averages no replaced test into the working tree's figure, if the %s test is slower",
+  async (slow, words) => {
+    const draw = (side, test) => ({ figures: { failover: side === "b" && test === slow ? 3 : 1 } });
+    expect(await headlineAfter([{ name: "old" }], [{ name: "new", base: { rate: 6 } }], draw)).toMatch(words);
+  },
+);
+
+it("says in the headline that a new test fails on both sides", async () => {
+  const draw = (_, test) => (test === "one" ? { figures: { latency: 5 } } : LOST);
+  const [one, old, added] = [
+    { name: "one" },
+    { name: "old", base: { nodes: 7 } },
+    { name: "added", base: { nodes: 1 } },
+  ];
+  expect(await headlineAfter([one, old], [one, old, added], draw)).toMatch(
+    /not worse.* test "added" fails on both sides/,
+  );
 });

@@ -77,6 +77,17 @@ export class Rounds {
     });
   }
 
+  /** The tests that the working tree has added or edited, and that show a bug on both sides which nothing tolerates. */
+  newFailingTests(accepted: readonly string[]): readonly string[] {
+    const sides = Object.values(this.done).map((rounds) => tally(this.#tests, rounds, accepted).summary);
+    return this.#tests
+      .filter(isNewInB)
+      .map(({ cell }) => cell.id)
+      .filter((id) =>
+        sides.every(({ findings }) => findings.some(({ known, cells }) => !known && cells.includes(id))),
+      );
+  }
+
   async play(): Promise<void> {
     await this.#playOwnSeeds();
     const end = this.#budget ?? Math.max(LIMITS.usual, this.#time() + LIMITS.least);

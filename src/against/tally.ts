@@ -42,7 +42,10 @@ export function tally(
   });
   return {
     summary: {
-      cells: tests.map(({ cell: { id } }) => cellOf(id, byTest.get(id) ?? [], reported.get(id) ?? [])),
+      cells: tests.map(({ cell: { id }, onlyIn }) => ({
+        ...cellOf(id, byTest.get(id) ?? [], reported.get(id) ?? []),
+        isFormer: onlyIn === "a",
+      })),
       findings,
       broken: trials.filter(({ status }) => status === "broken"),
       methods: summaries[0]?.methods ?? {},

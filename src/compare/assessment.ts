@@ -16,6 +16,8 @@ export interface ComparedCell
   extends Pick<CellSummary, "id" | "state" | "valid" | "invalid" | "unknown" | "impossible"> {
   readonly tested?: Pick<Tested, "kind" | "place" | "timeout"> &
     Partial<Pick<Tested, "workload" | "faults" | "checkers">>;
+  /** Set if B's suite has removed this test, or this version of the test, and B has run it only for the comparison. */
+  readonly isFormer?: boolean;
 }
 
 /** One side: a stored night, or all that `suite --against` has run on one commit. */

@@ -71,6 +71,8 @@ export const ComparisonFields = z.object({
   scope: ScopeSchema,
   /** What the reader must know about how A and B were measured. */
   remarks: z.array(z.string()).readonly().exactOptional(),
+  /** The tests that only B's suite has in this form, and that fail on both sides. */
+  newFailingTests: z.array(z.string()).readonly().exactOptional(),
   /** Why the comparison is incomplete, so that B may be worse although no row says so. */
   doubt: z.string().exactOptional(),
 });

@@ -1,5 +1,5 @@
 /** The result of a comparison in one sentence. */
-import { capital } from "../../reports/html/format.ts";
+import { capital, listed } from "../../reports/html/format.ts";
 import { COMPARED, findMetric } from "../metrics/table.ts";
 import { fixed, movement, nounOf } from "../metrics/words.ts";
 import {
@@ -8,6 +8,7 @@ import {
   isUnknown,
   LETTERS,
   rowsIn,
+  type Sides,
   type Standing,
   shortTitle,
   type Titled,
@@ -18,7 +19,16 @@ import { ANOMALIES, VERDICTS, WHOLE_RUN } from "./runs.ts";
 import { FINDINGS, SCRIPTS, STATES } from "./suites.ts";
 import { isCutOff, lowerBoundOf } from "./timeouts.ts";
 
-export function headlineOf(compared: Comparison, { a, b } = LETTERS): string {
+export function headlineOf(compared: Comparison, sides = LETTERS): string {
+  const { newFailingTests = [], worse } = compared;
+  const answer = answerOf(compared, sides);
+  if (newFailingTests.length === 0 || worse) return answer;
+  const names = listed(newFailingTests.map((id) => `"${id}"`));
+  const failing = newFailingTests.length === 1 ? `test ${names} fails` : `tests ${names} fail`;
+  return `${answer.replace(/\.$/, "")}. The new or edited ${failing} on both sides.`;
+}
+
+function answerOf(compared: Comparison, { a, b }: Sides): string {
   const { kind, worse, scope } = compared;
   if (isUnknown(compared))
     return doubtsIn(compared)[0] ?? `${capital(a)} and ${b} have nothing in common that could be compared.`;

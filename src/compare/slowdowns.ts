@@ -37,6 +37,7 @@ const WEIGHTS = { open: 0.2, suspect: 2, failover: 6 };
 interface Test {
   readonly id: string;
   readonly isReal: boolean;
+  readonly isFormer: boolean | undefined;
   readonly a: readonly ComparedTrial[];
   readonly b: readonly ComparedTrial[];
   /** In seconds. */
@@ -61,15 +62,18 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
       // The readings of a night, which may stand in for its trials, have only the watched metrics.
       if (!figure.isWatched && measuring.every((test) => paired(figure.name, test.a, test.b).length === 0))
         return [];
+      // The figure of the whole suite is that of the tests which B still has, under B's options.
+      const present = measuring.filter(({ isFormer }) => !isFormer);
       const whole = {
         figure,
-        tests: measuring,
+        tests: present.length > 0 ? present : measuring,
         isWhole: true,
         isReal,
         isSecondary: isReal && backends.size > 1,
       };
       if (measuring.length < 2) return measuring.map(() => whole);
-      return [whole, ...measuring.map((test) => ({ ...whole, tests: [test], isWhole: false }))];
+      const singles = measuring.filter((test) => whole.tests.length > 1 || test !== whole.tests[0]);
+      return [whole, ...singles.map((test) => ({ ...whole, tests: [test], isWhole: false }))];
     }),
   );
   const wholes = all.filter(({ isWhole }) => isWhole).length;
@@ -106,14 +110,16 @@ export function isUntouched(a: ComparedSuite, b: ComparedSuite): boolean {
 function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
   const validIn = ({ trials }: ComparedSuite) => groupBy(trials.filter(hasFigures), ({ cell }) => cell);
   const [before, after] = [validIn(a), validIn(b)];
-  return b.summary.cells.flatMap(({ id, tested }) => {
+  return b.summary.cells.flatMap(({ id, tested, isFormer }) => {
     const [x, y] = [before.get(id), after.get(id)];
     const { kind = "plan", place = "simulated" } = tested ?? {};
     const timeouts = {
       a: a.summary.cells.find((each) => each.id === id)?.tested?.timeout,
       b: tested?.timeout,
     };
-    return x && y && kind === "plan" ? { id, isReal: place !== "simulated", a: x, b: y, timeouts } : [];
+    return x && y && kind === "plan"
+      ? { id, isReal: place !== "simulated", isFormer, a: x, b: y, timeouts }
+      : [];
   });
 }
 
@@ -215,6 +221,13 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
       !isSlower &&
       !isStated &&
       !doubt && { omission: { what: subject, why: "too few runs have that figure" } }),
+    ...(decision?.result === "absent" &&
+      decision.why && {
+        omission: {
+          what: `the limit on the ${figure.noun} in the test "${tests[0]?.id}"`,
+          why: decision.why,
+        },
+      }),
     // Real time is scarce, so only a doubt gets more of it.
     needs: (isOpen && (!series.isReal || doubt) ? tests : []).map(({ id, a, b }) => ({
       test: id,

@@ -16,6 +16,7 @@ export async function compareDrawn(
   suite: Suite,
   draw: (side: SideName, test: string, seed: number) => DrawnTrial,
   budget?: number,
+  earlier = suite,
 ) {
   let cpuSeconds = 0;
   const runner: Runner = {
@@ -45,9 +46,9 @@ export async function compareDrawn(
       record({ trials, summary: summarize(suite, cells, trials, "") });
     },
   };
-  const tests = matchTests(suite, suite, (plan) => plan);
+  const tests = matchTests(earlier, suite, (plan) => plan);
   const rounds = new Rounds(tests, { maxSlowdown: suite.maxSlowdown, looksOnce: false }, runner, budget);
   await rounds.play();
   const { sections, scope } = rounds.compare();
-  return { compared: comparison("suites", "a", "b", sections, scope), cpuSeconds };
+  return { compared: comparison("suites", "a", "b", sections, scope), cpuSeconds, rounds };
 }
