@@ -8,7 +8,7 @@ import { ASSUMED_SHARE } from "./reproducer.ts";
 const MOST_NAMED = { faults: 5, violations: 3 };
 
 /** Of a script that has passed often enough, or that no longer applies. */
-export function passesSentence({ counted: passes, rate, explored }: Answer): string {
+export function passesSentence({ counted: passes, rate, explored, isFallback }: Answer): string {
   if (explored !== undefined)
     return "The steps that showed the bug no longer fit the code, so the hunt's systematic cases ran instead.";
   const { failed, runs, commit } = rate;
@@ -16,7 +16,10 @@ export function passesSentence({ counted: passes, rate, explored }: Answer): str
     failed === 0
       ? `How often they failed was never measured, so 1 run in ${1 / ASSUMED_SHARE} is assumed.`
       : `${commit ? `At commit ${commitName(commit)}` : "When the bug was last seen"}, they failed in ${failed} of ${runs}.`;
-  return `The steps that showed the bug passed ${counted(passes, "run")}. ${before}`;
+  const subject = isFallback
+    ? "The bug's shortest steps decide nothing any more. Other steps that showed the bug"
+    : "The steps that showed the bug";
+  return `${subject} passed ${counted(passes, "run")}. ${before}`;
 }
 
 /** What the hunt has done, or why none ran, and the other violations. */
@@ -31,7 +34,7 @@ export function huntSentences(answer: Answer): string[] {
       ...others,
     ];
   if (foundIn === "an earlier hunt")
-    return ["The steps that an earlier repro found in its hunt still break the same guarantee.", ...others];
+    return ["The steps that an earlier repro found still break the same guarantee.", ...others];
   if (foundIn !== undefined && hunt !== undefined)
     return [
       `The steps that showed the bug passed ${counted(passes, "run")}, but a hunt broke the same guarantee within ${counted(hunt.cases + hunt.trials, "run")}.`,
@@ -39,6 +42,7 @@ export function huntSentences(answer: Answer): string[] {
       ...(isKept ? ["The next repro tries these new steps first."] : []),
       ...others,
     ];
+  if (state === "there" && isKept) return ["Later nights also repeat the run that has failed.", ...others];
   if (hunt !== undefined) return [...ofCleanHunt(hunt, state === "gone"), ...others];
   const isPass = state === "gone" && whyNoHunt !== undefined;
   return [

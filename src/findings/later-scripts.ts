@@ -1,6 +1,6 @@
 /**
  * The further scripts of a bug: those by which the hunts of `repro` have broken its guarantee after a partial fix or have
- * met a new failure, and those that a newer script has replaced. They are kept in `STORE/findings/later/KEY.json`, apart
+ * met a new failure, the other plans that `repro` has seen fail, and those that a newer script has replaced. They are kept in `STORE/findings/later/KEY.json`, apart
  * from the finding's record, since `bisect` asks about one script.
  */
 import type { PlanInput } from "../../core/plan.ts";
@@ -39,9 +39,11 @@ export class LaterScripts {
   readonly #records: FindingRecords;
   readonly #file: string;
   readonly #scripts: readonly StoredPlan[];
+  readonly #keepsTimings: boolean;
 
-  /** By default, the `scripts` are those that the store has under this key. */
-  constructor(key: string, session: Session, scripts?: readonly StoredPlan[]) {
+  /** By default, the `scripts` are those that the store has under this key. If it `keepsTimings`, only seeds vary. */
+  constructor(key: string, session: Session, scripts?: readonly StoredPlan[], keepsTimings = false) {
+    this.#keepsTimings = keepsTimings;
     this.#key = key;
     this.#session = session;
     this.#records = new FindingRecords(session.store);
@@ -75,7 +77,7 @@ export class LaterScripts {
       try {
         const plan = readPlan(stored, { given: hunted, source: this.#file }, this.#session);
         for (let i = 0; i < VARIATIONS && mayRun(runs, i); i++) {
-          const varied = variationOf(plan, i);
+          const varied = variationOf(plan, i, this.#keepsTimings);
           const real = isDeterministic(varied) ? undefined : await runReal(varied);
           const run = real ?? (await runInMemory(varied, this.#session.project));
           runs++;

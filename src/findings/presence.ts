@@ -45,6 +45,8 @@ const EvidenceFields = z.object({
   rate: Rate,
   /** Set if the reproducer decided nothing, and all of so many cases near it passed instead. */
   explored: z.number().exactOptional(),
+  /** Set if the first reproducer decided nothing, so that the passes and the rate are those of a later one. */
+  isFallback: z.boolean().exactOptional(),
   /** Only in the results of release 0.6: how many similar plans passed after the reproducer, and how many there were. */
   neighbours: z.object({ tried: z.number(), all: z.number() }).readonly().exactOptional(),
 });
@@ -80,7 +82,7 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
   let first: Presence | undefined;
   let runs = 0;
   for (const reproducer of reproducers) {
-    const presence = await presenceBy(reproducer, lab);
+    const presence: Presence = { ...(await presenceBy(reproducer, lab)), ...(first && { isFallback: true }) };
     runs += presence.runs;
     if (presence.state !== "unknown") return { ...presence, runs };
     // Why the best reproducer decided nothing says more than a limit that has left the next one no pass.
@@ -99,8 +101,15 @@ export function presenceAfter([best]: readonly Rate[], passes: number): Presence
   return { state: "unknown", why: "too few runs have passed", ...evidence };
 }
 
-export function evidenceOf({ runs, counted, needed, rate, explored }: Evidence): Evidence {
-  return { runs, counted, needed, rate, ...(explored !== undefined && { explored }) };
+export function evidenceOf({ runs, counted, needed, rate, explored, isFallback }: Evidence): Evidence {
+  return {
+    runs,
+    counted,
+    needed,
+    rate,
+    ...(explored !== undefined && { explored }),
+    ...(isFallback && { isFallback }),
+  };
 }
 
 async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): Promise<Presence> {

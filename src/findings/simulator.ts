@@ -25,7 +25,7 @@ import { areApart, type Pattern } from "./pattern.ts";
 import { type Lab, rateOf } from "./presence.ts";
 import { huntedPlanOf, questionOf } from "./question.ts";
 import { type Rechecked, readPlan, recheck, showing, type Terms, withConditions } from "./recheck.ts";
-import type { FindingRecord } from "./records.ts";
+import { type FindingRecord, reproducersIn } from "./records.ts";
 import { isTimed, passesNeeded, type Rate, type Reproducer } from "./reproducer.ts";
 import { smallScriptFor } from "./script.ts";
 import type { KnownBug } from "./set/bug-set.ts";
@@ -232,7 +232,8 @@ export class Simulator {
     const hunted = huntedPlanOf(question, session.project);
     if (!isDeterministic(hunted) && runReal === undefined) return { ...own, counted: 0 };
     const attribution = new Attribution(question, hunted, session);
-    const { sighting, run, problem } = await new LaterScripts(record.id, session, further).test(
+    const keepsTimings = reproducersIn(record).some((each) => each.keepsTimings);
+    const { sighting, run, problem } = await new LaterScripts(record.id, session, further, keepsTimings).test(
       hunted,
       attribution,
       (_, variation) => !isInterrupted(session) && (variation === 0 || !terms.isTimeUp?.()),

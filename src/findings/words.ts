@@ -66,10 +66,19 @@ function historyOf({ id, state, seen, why, step, evidence }: TrackedFinding): st
 }
 
 /** Why a finding is passing: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
-export function evidenceInWords({ counted: passes, rate, explored, neighbours }: Evidence): string {
+export function evidenceInWords({
+  counted: passes,
+  rate,
+  explored,
+  neighbours,
+  isFallback,
+}: Evidence): string {
   if (explored !== undefined)
     return `the steps that showed it no longer fit the code, and none of ${counted(explored, "similar case")} fails in that way`;
-  return `0 of ${passes} runs fail${neighboursInWords(neighbours)}; ${rateInWords(rate)}`;
+  const instead = isFallback
+    ? "its shortest steps decide nothing any more, so another plan that showed it ran instead: "
+    : "";
+  return `${instead}0 of ${passes} runs fail${neighboursInWords(neighbours)}; ${rateInWords(rate)}`;
 }
 
 /** For the stored results of release 0.6. It continues "0 of 10 runs fail". */

@@ -1,6 +1,7 @@
 /** Finds a finding by its id, and the settings that the working tree gives it. */
 import { existsSync, realpathSync } from "node:fs";
 import { join, sep } from "node:path";
+import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { homeOf } from "../campaign/suite/bugs/home.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
@@ -60,7 +61,7 @@ function unappliedIn(set: PlanInput, { id }: FindingRecord): string[] {
 
 function isOwn(file: string, store: string): boolean {
   const isIn = (folder: string): boolean => realpathSync(file).startsWith(join(realpathSync(folder), sep));
-  return isIn(".") && !isIn(store);
+  return isIn(".") && !(existsSync(store) && isIn(store));
 }
 
 function cellOf(record: FindingRecord, context: FlagContext): PlanInput | undefined {
@@ -69,5 +70,8 @@ function cellOf(record: FindingRecord, context: FlagContext): PlanInput | undefi
   const written = suiteOf(file, { system: record.system }, context.project);
   const suite = suiteWith(written, set.length > 0 ? { set } : {}, context);
   const cells = cellsOf(suite, () => {}).map((each) => ({ ...each, given: each.plan }));
-  return homeOf(record, cells)?.given;
+  const own = cells.filter(
+    ({ plan }) => unlessThrown(() => systemOf(plan, context.project).name) === record.system,
+  );
+  return homeOf(record, own, cells)?.given;
 }

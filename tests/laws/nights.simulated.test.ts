@@ -6,6 +6,7 @@
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
+import type { SuiteInput } from "../../src/campaign/suite/suite.ts";
 import { labelOf, remarksOn } from "../../src/findings/words.ts";
 import { cases } from "./testing/cases.ts";
 import { type Dice, forStories } from "./testing/drawing.ts";
@@ -239,6 +240,76 @@ it.each(Object.entries(REMOVALS))("%s retires no bug", (name, remove) =>
     expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
   }),
 );
+
+/** Finds and saves a rare bug of the test `m`. Returns its id. */
+async function savedBug(
+  project: NightlyProject,
+  base = {},
+  others: SuiteInput["matrices"] = [],
+): Promise<string> {
+  project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true });
+  project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0, base }, ...others] });
+  project.commit();
+  const [{ id }] = (await project.night("whole", { first: UNLUCKY })).tracked;
+  await project.command("save", 0);
+  project.commit();
+  return id;
+}
+
+it("every command that reads a saved bug works in a clone without a store", () =>
+  NightlyProject.open(async (project) => {
+    const id = await savedBug(project);
+    for (const [line, code] of [
+      [`repro ${id} --no-hunt`, 1],
+      [`repro ${id} --jobs 1`, 1],
+      [`save ${id}`, 0],
+      ["save", 0],
+      [`report ${id}`, 254],
+      [`bisect ${id}`, 2],
+      [`accept ${id} --reason later`, 0],
+    ] as const) {
+      rmSync("store", { recursive: true, force: true });
+      await project.command(line, code);
+    }
+  }));
+
+it.each(["--no-hunt", "--jobs 1"])("runs the seed with which repro %s has seen a script fail", (flags) =>
+  NightlyProject.open(async (project) => {
+    const id = await savedBug(project);
+    // Only the seeds that repro draws show what is left of the bug.
+    project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true, seeds: [100_000, 200_000] });
+    expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
+    await project.command(`repro ${id} ${flags}`, 1);
+    expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
+    project.writeCode({});
+    expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
+  }),
+);
+
+it("a bug that another suite file lists as known fails only a suite that has a test of its workload", () =>
+  NightlyProject.open(async (project) => {
+    await savedBug(project);
+    const [{ signature }] = (await project.night("whole", { first: LUCKY })).tracked;
+    for (const [workload, known, verdict] of [
+      ["set", [], "invalid"],
+      ["set", [signature], "valid"],
+      ["counter", [signature], "invalid"],
+    ] as const) {
+      writeFileSync("other.yaml", JSON.stringify({ name: "other", matrices: [{ name: "m", known }] }));
+      project.writeSuite({ matrices: [{ name: "quick", base: { workload } }] });
+      expectVerdict(await project.night("whole", { first: LUCKY }), verdict);
+      rmSync("store", { recursive: true });
+    }
+  }));
+
+it("a deleted test is no fix, even if the test beside it gets a new name", () =>
+  NightlyProject.open(async (project) => {
+    const careful = { base: { toy: { isCareful: true } } };
+    const id = await savedBug(project, { toy: { isCareful: false } }, [{ name: "careful", ...careful }]);
+    project.writeSuite({ matrices: [{ name: "renamed", ...careful }] });
+    expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
+    await project.command(`repro ${id} --no-hunt`, 1);
+  }));
 
 it("a shallow clone says that it cannot see the files that earlier commits have removed", () =>
   NightlyProject.open(async (project) => {

@@ -6,6 +6,7 @@ import { ineffectiveFaults } from "../../../core/result.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import { acceptCommand } from "../../findings/accept.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
+import { changedOptionsOf } from "../../findings/changed-checks.ts";
 import type { Retest, TrackedFinding } from "../../findings/finding.ts";
 import type { FindingRecord } from "../../findings/records.ts";
 import { hasSettingsOf } from "../../findings/review/recall.ts";
@@ -21,6 +22,7 @@ import { byPath } from "../../settings/spellings.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { withCommits } from "./bugs/appeared.ts";
 import { homeOf, settingsFor, type Written } from "./bugs/home.ts";
+import { homesInOtherSuites } from "./bugs/other-suites.ts";
 import { type ScriptPasses, stepFor } from "./bugs/results.ts";
 import { ScriptRuns } from "./bugs/script-runs.ts";
 import { sightingsIn } from "./bugs/sightings.ts";
@@ -172,7 +174,8 @@ class SuiteReview {
   }
 
   #homeOf(record: FindingRecord): Written | undefined {
-    return homeOf(record, this.#cellsOf(record.system));
+    const isOwnSuite = record.suite?.file === this.#directory.origin;
+    return homeOf(record, this.#cellsOf(record.system), isOwnSuite ? this.#cells : undefined);
   }
 
   /** How the scripts of the known bugs are run. */
@@ -314,12 +317,27 @@ class SuiteReview {
     const bug = this.#scripts.bugs.find(({ record }) => record.id === finding.id);
     const home = bug && this.#homeOf(bug.record);
     const lists = ({ known }: Cell): boolean => known.some((name) => isNamed(finding, name));
-    const isKnown = home ? lists(home) : this.#cellsOf(system).some(lists);
+    const isKnown = home
+      ? lists(home)
+      : this.#cellsOf(system).some(lists) || this.#isKnownElsewhere(bug, finding, lists);
     const placed = inCells(finding, home ? [home] : [], isKnown);
     if (bug === undefined || finding.state !== "unconfirmed" || finding.accepted !== undefined) return placed;
     if (isKnown) return { ...placed, known: true };
     const step = stepFor(finding, bug, this.#terms.passes !== undefined, this.#session);
     return { ...placed, isUndecided: true, step, accept: acceptCommand(finding.id, this.#session.store) };
+  }
+
+  /** A script that fails without the options that another suite's test has shows more than that test tolerates. */
+  #isKnownElsewhere(
+    bug: KnownBug | undefined,
+    { state }: TrackedFinding,
+    lists: (cell: Cell) => boolean,
+  ): boolean {
+    if (bug === undefined || state === "gone") return false;
+    const retest = this.#retest(bug.record);
+    if (state !== "unconfirmed" && typeof retest === "object" && changedOptionsOf(bug.record, retest.given))
+      return false;
+    return homesInOtherSuites(bug.record, this.#directory.origin, this.#session.project).some(lists);
   }
 }
 

@@ -8,8 +8,9 @@ const NEVER_WRITTEN = 1_000_000;
  * What a partial fix leaves of a bug needs a share of reads that only a hunt draws. The whole bug also shows with every
  * seed but the lucky ones, or if it is rare, with the unlucky seeds alone. The option `isCareful` hides all bugs.
  */
-function isWrong({ system, bugs, isRare }, { workload, workloadOptions, seed, [system]: options }) {
-  const isLucky = isRare ? seed < 7_000 || seed >= 8_000 : seed >= 10_000 && seed < 90_000;
+function isWrong({ system, bugs, isRare, seeds }, { workload, workloadOptions, seed, [system]: options }) {
+  const [from, to] = seeds ?? [7_000, 8_000];
+  const isLucky = isRare ? seed < from || seed >= to : seed >= 10_000 && seed < 90_000;
   const leastLevel = [0.2, 0.3, 0.7].includes(workloadOptions.reads) ? 1 : isLucky ? Infinity : 2;
   return bugs[workload] >= leastLevel && !options?.isCareful;
 }

@@ -42,6 +42,8 @@ export interface Code {
   readonly bugs: Readonly<Record<Bug, number>>;
   /** If true, a bug's script fails only with its own seed. */
   readonly isRare?: boolean;
+  /** The range of seeds with which a rare bug shows, if not with the unlucky seeds. */
+  readonly seeds?: readonly [from: number, to: number];
   /** If true, the store runs only on the backend `processes`. */
   readonly isOnlyReal?: boolean;
   /** If true, the store offers no client for the workload `set`. */

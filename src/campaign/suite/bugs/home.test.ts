@@ -20,8 +20,15 @@ it.each([
   ["that test under a new name", [plain, cell("renamed")], "renamed"],
   ["another test that still has the option", [cell("cached"), cell("plain", { cache: true })], "plain"],
   ["no test if only its neighbour is left", [plain], undefined],
+  ["no test if only its neighbour is left, under a new name", [cell("renamed")], undefined],
+  ["that test, if both have new names", [cell("renamed"), cell("other", { cache: false })], "renamed"],
 ])("the script of a bug gets the settings of %s", (_, cells, id) => {
-  expect(homeOf(record, cells)?.id).toBe(id);
+  expect(homeOf(record, cells, cells)?.id).toBe(id);
+});
+
+it("takes no later test with other faults for the deleted test", () => {
+  const cells = [plain, cell("later")];
+  expect(homeOf({ ...record, foundBy: { limits: { faults: ["kill"] } } }, cells, cells)).toBeUndefined();
 });
 
 it("keeps the options of a deleted test, whatever the other tests set", () => {

@@ -1,5 +1,5 @@
 /** `faultline repro F-3fa9c1`: whether a finding can be reproduced in the working tree. */
-
+import { isDeepStrictEqual } from "node:util";
 import type { Command } from "commander";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
@@ -8,9 +8,10 @@ import type { Block } from "../../../campaign/output/half-screen.ts";
 import { changedOptionsOf, raisedLimitOf } from "../../../findings/changed-checks.ts";
 import { type Allowance, type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
+import { LaterScripts } from "../../../findings/later-scripts.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
-import { type Question, questionOf } from "../../../findings/question.ts";
-import { type Rechecked, readPlan, recheck } from "../../../findings/recheck.ts";
+import { huntedPlanOf, type Question, questionOf } from "../../../findings/question.ts";
+import { type Rechecked, readPlan, recheck, withConditions } from "../../../findings/recheck.ts";
 import { reproducersIn } from "../../../findings/records.ts";
 import { saveCommand } from "../../../findings/set/save.ts";
 import { type Located, locate } from "../../../flags/located.ts";
@@ -19,6 +20,7 @@ import { isDeterministic } from "../../../registry.ts";
 import { parseAllowance } from "../../../run/gate/allowance.ts";
 import { allowFlags, projectFlags, quote, setFlags } from "../../../run/repeat-line.ts";
 import { resolve } from "../../../run/resolve.ts";
+import type { Session } from "../../../run/session.ts";
 import { runAndStore, runAndStoreIf, type StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { deferSignals } from "../../interrupt.ts";
@@ -102,9 +104,8 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     const why = `the bug was found on the backend ${record.backend}, so passing runs on ${place} do not prove a fix; run it again without --place`;
     return isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   };
-  const presence = await isGone(question, script, allowance, session, record.id).finally(() =>
-    status.clear(),
-  );
+  const answer = await isGone(question, script, allowance, session, record.id).finally(() => status.clear());
+  const presence = { ...answer, isKept: answer.isKept || keepFailure(answer, located, session) };
   const { failing, shrunk } = presence;
   const shown =
     failing &&
@@ -125,6 +126,22 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     report: shown?.report,
   });
   return exitCodeOf(presence);
+}
+
+/**
+ * Nights run a bug's first scripts as they are, and otherwise draw seeds and timings of their own. So any other plan that
+ * has failed becomes a further script. Returns whether it has.
+ */
+function keepFailure({ failing, foundIn }: Answer, located: Located, session: Session): boolean {
+  const { record, suite } = located;
+  if (failing === undefined || foundIn !== undefined || record.skipsHunt) return false;
+  const hunted = huntedPlanOf(questionOf(record, located, suite !== undefined, context()), project());
+  const isFirstScript = [record.plans[0], reproducersIn(record)[0]?.plan].some(
+    (plan) => plan && isDeepStrictEqual(readPlan(withConditions(plan, record), located, context()), failing),
+  );
+  // Further scripts run on the backend of the hunt, where a plan of another backend would show nothing.
+  if (isFirstScript || failing.place !== hunted.place) return false;
+  return new LaterScripts(record.id, session).keep(failing, hunted);
 }
 
 /** What the hunt has to answer, or why none follows the finding's script. Throws UsageError. */

@@ -110,10 +110,12 @@ export function labelOf({ state, hunt, newFailure }: Answer): ReturnType<typeof 
 
 /** The lines that say what ran, and the script of the run that is `shown`. */
 export function evidenceBlocks(answer: Answer, shown: StoredRun | undefined): Block<string>[] {
-  const { state, foundIn, runs, rate, why = "", needed, newFailure } = answer;
+  const { state, foundIn, runs, rate, why = "", needed, newFailure, isFallback } = answer;
+  const before = isFallback
+    ? "its shortest steps decide nothing any more, so that run had another of its plans"
+    : rateInWords(rate);
   const ofScript = {
-    there:
-      foundIn === undefined ? [`the bug is still there: it showed in run ${runs}; ${rateInWords(rate)}`] : [],
+    there: foundIn === undefined ? [`the bug is still there: it showed in run ${runs}; ${before}`] : [],
     gone: [passesSentence(answer)],
     unknown: newFailure ? [] : [why, ...(needed > 0 ? [passesInWords(answer)] : [])],
   };
