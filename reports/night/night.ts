@@ -34,7 +34,15 @@ export interface PastNight {
   readonly commit?: string | undefined;
 }
 
-export type TestResult = "failed" | "error" | "inconclusive" | "not run" | "known bug" | "passed" | "skipped";
+export type TestResult =
+  | "failed"
+  | "error"
+  | "inconclusive"
+  | "not run"
+  | "known bug"
+  | "too short"
+  | "passed"
+  | "skipped";
 
 export interface NightTest {
   readonly name: string;

@@ -15,11 +15,22 @@ const TONES: { readonly [result in TestResult]?: Validity } = {
   inconclusive: "unknown",
   "not run": "unknown",
   "known bug": "unknown",
+  "too short": "unknown",
   passed: "valid",
 };
 
 /** The order of the tabs and of the tests: what needs attention comes first. */
-const STATES = ["Failed", "Error", "Inconclusive", "Not run", "Slower", "Known bug", "Passed", "Skipped"];
+const STATES = [
+  "Failed",
+  "Error",
+  "Inconclusive",
+  "Not run",
+  "Slower",
+  "Known bug",
+  "Too short",
+  "Passed",
+  "Skipped",
+];
 
 /** How many characters of a line the faults may take. */
 const FAULT_ROOM = 22;

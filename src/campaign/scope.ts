@@ -61,8 +61,10 @@ export function scopeOfTrial({ validity, scope, faults = [], unsuccessful }: Rec
 
 /** Keeps the omissions of one workload or cell apart, since another may have checked something of the same name. */
 export function within(name: string, scope: Scope, kinds: readonly Omission["kind"][]): Scope {
+  // The kind "checker" also stands for a guarantee, or for a situation that a checker has not met.
+  const nounOf = ({ kind }: Omission): string => (kind === "checker" ? "" : `the ${kind} `);
   const named = (each: Omission): Omission =>
-    kinds.includes(each.kind) ? { ...each, what: `the ${each.kind} "${each.what}" in ${name}` } : each;
+    kinds.includes(each.kind) ? { ...each, what: `${nounOf(each)}"${each.what}" in ${name}` } : each;
   return { ...scope, notCompared: scope.notCompared.map(named), notTried: scope.notTried.map(named) };
 }
 

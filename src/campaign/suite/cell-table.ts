@@ -10,7 +10,7 @@ import type { CellState, CellSummary, SuiteSummary } from "./summary.ts";
 export const TESTS = "Tests";
 
 /** The worst comes first. */
-export const RESULTS: { readonly [state in CellState]: TestResult } = {
+const RESULTS: { readonly [state in CellState]: TestResult } = {
   broken: "error",
   invalid: "failed",
   known: "known bug",
@@ -20,6 +20,10 @@ export const RESULTS: { readonly [state in CellState]: TestResult } = {
   "not run": "not run",
   impossible: "skipped",
 };
+
+export function resultOf({ state, isTooShort }: Pick<CellSummary, "state" | "isTooShort">): TestResult {
+  return state === "valid" && isTooShort ? "too short" : RESULTS[state];
+}
 
 /** The worst tests come first. Markdown keeps the table of a green night behind a click. */
 export function cellSection(suite: SuiteSummary): Section {
@@ -35,7 +39,10 @@ export function cellSection(suite: SuiteSummary): Section {
       });
       return [
         id,
-        span(state === "impossible" ? "muted" : toneOf(state), RESULTS[state]),
+        span(
+          state === "impossible" || resultOf(cell) === "too short" ? "muted" : toneOf(state),
+          resultOf(cell),
+        ),
         ...[runs, operations, faults].map((count) => count && amount(count)),
         ...medians,
         figures && hasOutageFigure(cell) ? outageInWords(figures) : undefined,

@@ -6,7 +6,7 @@ import type { FindingRecord } from "../../findings/records.ts";
 import { isOnlyInStore, readBugs } from "../../findings/set/bug-set.ts";
 import { unreadHistory } from "../../findings/set/removed.ts";
 import { saveCommand } from "../../findings/set/save.ts";
-import { systemOf } from "../../registry.ts";
+import { builtins, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
 import { requireRunnable, withDefaults } from "../../run/resolve.ts";
@@ -159,9 +159,11 @@ function unbuiltSources(
   cells: readonly Cell[],
   { project }: Session,
 ): readonly string[] {
-  const isBuilt = cells.every(
-    ({ plan, impossible }) => impossible !== undefined || systemOf(plan, project).build !== undefined,
-  );
+  // A built-in system runs no file of the project.
+  const isBuilt = cells
+    .filter(({ impossible }) => impossible === undefined)
+    .map(({ plan }) => systemOf(plan, project))
+    .every((system) => system.build !== undefined || builtins.systems.includes(system));
   if (commit === undefined || fingerprint === undefined) return [];
   // A system's build runs only after its definition has been loaded.
   return ignoredSources(project, isBuilt ? importsOf(project) : Object.keys(fingerprint.files));

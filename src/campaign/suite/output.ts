@@ -4,6 +4,7 @@ import { groupBy } from "../../../core/history/group.ts";
 import { counted, listed } from "../../../reports/html/format.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
+import type { TestResult } from "../../../reports/night/night.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { tallyOf, whyUndecided } from "../../findings/words.ts";
 import { type Commit, shortHash } from "../../store/commit.ts";
@@ -20,7 +21,7 @@ import {
 } from "../output/summary.ts";
 import { plain } from "../output/table.ts";
 import { INTERRUPTED } from "../scope.ts";
-import { cellSection, isInconclusive, whyInconclusive } from "./cell-table.ts";
+import { cellSection, isInconclusive, resultOf, whyInconclusive } from "./cell-table.ts";
 import { type Declaration, type Unchecked, uncheckedIn } from "./declarations.ts";
 import { amountOf, countsInWords, countsOf } from "./figures.ts";
 import { isolationSection } from "./isolation-table.ts";
@@ -258,7 +259,7 @@ function unbuiltFact([first = "", ...rest]: readonly string[]): Caveat {
     "the code that ran may be older than this commit: the project uses ",
     span("code", first),
     rest.length > 0 ? ` and ${counted(rest.length, "other file")}` : "",
-    ", which Git ignores and Faultline did not build. Build before each night, since a system's ",
+    ", which Git ignores and Faultline may not have built. Build before each night, since a system's ",
     span("code", "build"),
     " command covers only what its nodes run",
   ];
@@ -300,10 +301,15 @@ function headlineOf(suite: SuiteSummary): string {
 }
 
 function passesInWords(cells: readonly CellSummary[]): string {
-  const count = (wanted: CellSummary["state"]): number =>
-    cells.filter(({ state }) => state === wanted).length;
-  const [passed, skipped] = [count("valid"), count("impossible")];
-  const rest = skipped === 0 ? "" : `, and ${counted(skipped, "was", "were")} skipped`;
+  const count = (wanted: TestResult): number => cells.filter((cell) => resultOf(cell) === wanted).length;
+  const [passed, short, skipped] = [count("passed"), count("too short"), count("skipped")];
+  const hunts = `${counted(short, "hunt")} found nothing but ${short === 1 ? "was" : "were"} too short`;
+  const others = [
+    ...(short > 0 ? [hunts] : []),
+    ...(skipped > 0 ? [`${counted(skipped, "was", "were")} skipped`] : []),
+  ];
+  if (passed === 0 && short > 0) return others.join(", and ");
+  const rest = others.map((each, i) => `, ${i === others.length - 1 ? "and " : ""}${each}`).join("");
   return `${passed > 1 && passed === cells.length ? "all " : ""}${counted(passed, "test")} passed${rest}`;
 }
 

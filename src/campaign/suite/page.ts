@@ -20,7 +20,7 @@ import { strategySection } from "../hunt/accounts-output.ts";
 import { historySection, PAGE } from "../output/files.ts";
 import { type Summary, span, type Text, toneOf } from "../output/summary.ts";
 import { plain } from "../output/table.ts";
-import { hasOutageFigure, isInconclusive, RESULTS, remarkOn, TESTS, whyInconclusive } from "./cell-table.ts";
+import { hasOutageFigure, isInconclusive, remarkOn, resultOf, TESTS, whyInconclusive } from "./cell-table.ts";
 import { countsInWords, countsOf, outageInWords } from "./figures.ts";
 import type { Slowdown, Trend } from "./limits/trend.ts";
 import {
@@ -159,7 +159,7 @@ function totalsOf({ cells, trend }: SuiteSummary): Tile[] {
     value: amount(count),
     label: `${noun}${count === 1 ? "" : "s"}${rest}`,
   });
-  const passed = cells.filter(({ state }) => state === "valid");
+  const passed = cells.filter((cell) => resultOf(cell) === "passed");
   const slower = passed.filter(({ id }) => trend?.slowdowns.some(({ cell }) => cell === id)).length;
   const counts = [
     {
@@ -182,13 +182,13 @@ function testOf(
   nights: readonly PastNight[],
   all: readonly TrackedFinding[],
 ): NightTest {
-  const { id, state, tested, figures } = cell;
+  const { id, tested, figures } = cell;
   const findings = all.filter((each) => each.cells?.includes(id) && each.state !== "gone");
   // The runs of a search differ too much to have a typical one.
   const medians = tested?.kind === "plan" ? figures?.medians : undefined;
   return {
     name: id,
-    result: RESULTS[state],
+    result: resultOf(cell),
     report: cell.report ?? findings.flatMap(({ shrunk, stored }) => shrunk ?? stored ?? [])[0]?.report,
     faults: tested?.faults ?? [],
     runs: countsOf([cell]).runs,
@@ -197,7 +197,7 @@ function testOf(
     longestOutage: hasOutageFigure(cell) ? nanosOf("outage", figures?.longestOutage) : undefined,
     isOutageLowerBound: figures?.isOutageLowerBound,
     figures: medians ? historiesOf(cell, suite, nights) : [],
-    history: nights.map(({ cells }) => cells.get(id)).map((past) => past && RESULTS[past.state]),
+    history: nights.map(({ cells }) => cells.get(id)).map((past) => past && resultOf(past)),
     findings,
     details: detailsOf(cell, suite, nights),
     keywords: [tested?.workload ?? [], tested?.place ?? [], findings.map((each) => each.id)].flat(),

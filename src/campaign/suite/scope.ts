@@ -77,15 +77,28 @@ export function nameOfTest(id: string): string {
   return `the test "${id}"`;
 }
 
-/** A hunt that is too short leaves the night's verdict as it is, since a suite may ask for a few seeds only. */
-function tooShort(hunt: Cell, trials: readonly Trial[]): Omission[] {
+/** What a hunt has checked, and how many rounds a verdict needs. Undefined if its length is not what it lacks. */
+function evidenceOfHunt(hunt: Cell, trials: readonly Trial[]) {
   const stated = searchesIn(trials).flatMap(({ checkedRounds }) => checkedRounds ?? []);
   const count = (wanted: Trial["status"]): number => trials.filter(({ status }) => status === wanted).length;
   // A sitting that was killed has stated no rounds, but each of its valid trials had one.
   const rounds = Math.max(sumOf(stated), count("valid"));
   const scripts = sumOf(searchesIn(trials).map(({ checkedScripts = 0 }) => checkedScripts));
   const needed = roundsNeeded(scripts, isSimulated(hunt));
-  if (stated.length === 0 || isMostlyUnknown(count("unknown"), trials.length)) return [];
+  if (stated.length === 0 || isMostlyUnknown(count("unknown"), trials.length)) return undefined;
+  return { rounds, scripts, needed };
+}
+
+export function isTooShort(hunt: Cell, trials: readonly Trial[]): boolean {
+  const evidence = evidenceOfHunt(hunt, trials);
+  return evidence !== undefined && evidence.rounds < evidence.needed;
+}
+
+/** A hunt that is too short leaves the night's verdict as it is, since a suite may ask for a few seeds only. */
+function tooShort(hunt: Cell, trials: readonly Trial[]): Omission[] {
+  const evidence = evidenceOfHunt(hunt, trials);
+  if (evidence === undefined) return [];
+  const { rounds, scripts, needed } = evidence;
   // The night's count of runs includes the cases, which a verdict does not count.
   const run = isSimulated(hunt) ? "random run" : "run";
   const hasSeedsLeft = trials.length < hunt.seeds.length;

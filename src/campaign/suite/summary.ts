@@ -22,7 +22,7 @@ import { Declaration } from "./declarations.ts";
 import { CellFigures } from "./figures.ts";
 import { IsolationRow, isolationTable } from "./isolation-table.ts";
 import { Trend } from "./limits/trend.ts";
-import { scopeOfSuite } from "./scope.ts";
+import { isTooShort, scopeOfSuite } from "./scope.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { Tested } from "./tested.ts";
 import { failuresIn, keyOf, kindsOf, latest, Retry, type Trial, TrialFields } from "./trial.ts";
@@ -61,6 +61,8 @@ const CellSummaryFields = z.object({
   toothless: z.array(z.string()).readonly(),
   /** Set if a trial has left out something that a pass requires, such as a scheduled fault. This says what, and why. */
   incomplete: z.string().exactOptional(),
+  /** Set for a hunt that has checked too little to call a system valid. That alone changes no state. */
+  isTooShort: z.boolean().exactOptional(),
   /** Why the first trial without a verdict has none. */
   undecided: z.string().exactOptional(),
   /** The real trials that were inconclusive, and so ran once more. */
@@ -368,6 +370,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
     ...(accounts && { accounts: withFindings(accounts, findersIn(trials, { tracked, shown })) }),
     toothless: ineffective,
     ...(incomplete !== undefined && { incomplete }),
+    ...(cell.hunt && isTooShort(cell, trials) && { isTooShort: true }),
     ...(undecided && { undecided }),
     ...(retried.length > 0 && { retried }),
     ...(variation && { variation }),
