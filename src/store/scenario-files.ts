@@ -38,6 +38,13 @@ export function scenarioFiles(path: string): string[] {
   return files;
 }
 
+/** The YAML and JSON files of one folder, any of which may be a suite. */
+export function settingsFilesIn(folder: string): string[] {
+  return readdirSync(folder)
+    .map((name) => join(folder, name))
+    .filter((path) => SCENARIO.test(path) && statSync(path, { throwIfNoEntry: false })?.isFile());
+}
+
 /** `above` has the real paths of the enclosing folders, to which a link may lead back. */
 function filesBelow(folder: string, above: readonly string[]): string[] {
   const real = realpathSync(folder);

@@ -251,6 +251,15 @@ it("prints a green night in a few lines, with the sum of its tests' runs", () =>
   expect(printed(true).join()).toContain("Not compared: median latency in 1 test");
 });
 
+it("does not say that a hunt has passed if it was too short", async () => {
+  const [{ outcome }] = greenNights(1, 2);
+  const night = { ...outcome, cells: [outcome.cells[0], { ...outcome.cells[1], isTooShort: true }] };
+  expect(summaryOfSuite(night, "").headline).toBe(
+    "1 test passed, and 1 hunt found nothing but was too short",
+  );
+  expect(renderPage(await pageOfNight(night, "", []), String)).toContain("<small>too short</small>");
+});
+
 it("draws each test's own trend, from those of the last thirty nights that ran it on its backend", async () => {
   const nights = greenNights(40, 12);
   // Test number i has had its backend for i + 1 nights.

@@ -2,13 +2,12 @@
  * The tests that the project's other suite files have for a bug. They are found by their folder, and not by the bug's
  * record, which depends on the order of earlier nights.
  */
-import { readdirSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
-import { isFile } from "../../../../cluster/files.ts";
+import { dirname, resolve } from "node:path";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import type { FindingRecord } from "../../../findings/records.ts";
 import type { Project } from "../../../project/config.ts";
 import { systemOf } from "../../../registry.ts";
+import { settingsFilesIn } from "../../../store/scenario-files.ts";
 import { suiteOf } from "../named.ts";
 import { cellsOf } from "../suite.ts";
 import { homeOf, type Written } from "./home.ts";
@@ -26,10 +25,7 @@ export function homesInOtherSuites(
       .map((cell) => ({ ...cell, given: cell.plan }));
     return homeOf(record, cells);
   };
-  return unlessThrown(() => readdirSync(folder), [])
-    .map((name) => join(folder, name))
-    .filter(
-      (file) => /\.(ya?ml|json)$/i.test(file) && isFile(file) && resolve(file) !== resolve(origin ?? "."),
-    )
+  return unlessThrown(() => settingsFilesIn(folder), [])
+    .filter((file) => resolve(file) !== resolve(origin ?? "."))
     .flatMap((file) => unlessThrown(() => homeIn(file)) ?? []);
 }
