@@ -228,9 +228,9 @@ it.each([
     ${read(5_000, 5, [], true)}
     5100ms 9 invoke recall {"revision":4}
     5200ms 9 ok     recall ${JSON.stringify({ keys })}`);
-    expect([verdict.validity, JSON.stringify(verdict).includes("whether the keys")]).toEqual([
-      validity,
-      isUnchecked,
-    ]);
+    expect([
+      verdict.validity,
+      JSON.stringify(verdict.notCompared ?? []).includes("whether the keys"),
+    ]).toEqual([validity, isUnchecked]);
   },
 );
