@@ -288,6 +288,21 @@ sys.meta_path.append(Finder)`,
     });
   });
 
+  it.each([
+    ["deps.txt", "my-dep==2.0rc#"],
+    ["deps.txt", 'my-dep==#.0; python_version > "3"'],
+    ["deps.txt", 'my-dep==1.0; python_version > "3.#"'],
+    ["deps.txt", "my-dep @ git+https://example.invalid/a@v#"],
+    ["deps.txt", "git+ssh://git@example.invalid/my-dep.git@v#"],
+    ["deps.txt", "https://example.invalid/#/my_dep-2.0-py3-none-any.whl"],
+    ["uv.lock", 'name = "my-dep"\nversion = "2.0"\nsource = { git = "https://example.invalid/a?rev=#" }'],
+  ])("names the package that a build has left the same, although %s has %j", async (file, text) => {
+    const top = bumped("project/.venv", file, text);
+    expect(await outputs(top, "HEAD", IMPORT, "true")).toEqual([...OWN, "Python package my-dep"]);
+    const build = `cp ${file} $(echo .venv/lib/*/site-packages/my_dep-*)/direct_url.json`;
+    expect(await outputs(top, "HEAD", IMPORT, build)).toEqual(OWN);
+  });
+
   it("accepts a build that installs the code and the versions of each side", async () => {
     const top = bumped("project/.venv", "deps.txt", "my-dep==#.0");
     const build = `s=$(echo .venv/lib/*/site-packages); cp src/notes.py $s; rm -r $s/my_dep-*; mkdir $s/my_dep-$(cut -d= -f3 deps.txt).dist-info`;

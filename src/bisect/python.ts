@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { isDeepStrictEqual } from "node:util";
 import { isFile, isInside, namesIn, plainTextOf, textOf } from "../../cluster/files.ts";
 import { upwards } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
@@ -40,6 +41,7 @@ export class Python {
   readonly #isUsed: boolean;
   /** The copies of the user's virtual environments. */
   #copies: string[] = [];
+  #originals: string[] = [];
   /** The folders of all packages that the tests may import. */
   #sites: readonly string[] = [];
 
@@ -80,6 +82,7 @@ export class Python {
       for (const site of sitesOf(copy)) rmSync(join(site, "__pycache__"), { recursive: true, force: true });
     }
     this.#copies = [...copies.values()];
+    this.#originals = [...copies.keys()];
   }
 
   /** Throws Untestable if the checkout needs other packages than the working tree, whose installed packages it has got. `redirection` must come first. */
@@ -90,7 +93,7 @@ export class Python {
       const text = textOf(file);
       return file.endsWith(".toml") ? text?.match(DEPENDENCIES)?.join() : text;
     };
-    const installed = versionsIn(this.#sites);
+    const installed = packagesIn(this.#sites);
     const asked = (top: string, name: string): string =>
       requirementsIn(join(top, name))
         .flatMap((each) => (installed.has(each.name) ? each.text : []))
@@ -131,7 +134,7 @@ export class Python {
           remedy("pip install ."),
         );
     }
-    const installed = versionsIn(this.#sites);
+    const installed = packagesIn(this.#sites);
     // A project's own environment must also meet the declarations that both sides have.
     const shared = checkout
       .filesNamed(MAIN_DECLARATIONS)
@@ -145,7 +148,7 @@ export class Python {
       ];
       // A lock file may have several versions of a package, for several platforms.
       for (const [name, all] of groupBy(own, (each) => each.name)) {
-        const version = installed.get(name) ?? "";
+        const version = installed.get(name)?.version ?? "";
         const isChanged = all.some(({ text }) => others.every((each) => each.text !== text));
         if ((isChanged || shared.includes(file)) && isUnmet(all, version))
           throw new Untestable(
@@ -154,6 +157,26 @@ export class Python {
           );
       }
     }
+  }
+
+  /**
+   * The packages for which the checkout has other requirements than `other`, although both have the same one installed. A
+   * URL, a prerelease or a marker does not tell whether that is right. Without a `sibling`, `other` is the working tree.
+   */
+  sharedWith(other: Repository, sibling?: Python): string[] {
+    if (this.#sites.length === 0) return [];
+    const checkout = new Repository(this.#relocation.target);
+    const own = packagesIn(this.#sites);
+    const others = packagesIn(
+      sibling ? sibling.#sites : [...this.#originals.flatMap(sitesOf), ...this.#sites],
+    );
+    const changed = differences(checkout, other).flatMap((file) => {
+      const sides = [checkout, other].map(({ top }) => requirementsIn(join(top, file)));
+      return sides.flat().filter(({ text }) => sides.some((all) => all.every((each) => each.text !== text)));
+    });
+    return [...new Set(changed.map(({ name }) => name))]
+      .filter((name) => own.has(name) && isDeepStrictEqual(own.get(name), others.get(name)))
+      .map((name) => `Python package ${name}`);
   }
 
   /**
@@ -231,14 +254,20 @@ function differences(one: Repository, other: Repository): string[] {
   );
 }
 
-/** The version of each installed package. An earlier site hides the later ones. */
-function versionsIn(sites: readonly string[]): ReadonlyMap<string, string> {
-  const found = sites
-    .flatMap((site) => namesIn(site))
-    .map((name) => /^(.+?)-(\d[^-]*)(-.*)?\.(dist|egg)-info$/.exec(name) ?? []);
-  return new Map(
-    found.reverse().flatMap(([, name, version]) => (name && version ? [[packageName(name), version]] : [])),
+/** The version of each installed package, and its origin if that is a URL. An earlier site hides the later ones. */
+function packagesIn(
+  sites: readonly string[],
+): ReadonlyMap<string, { version: string; origin: string | undefined }> {
+  const found = sites.flatMap((site) =>
+    namesIn(site).flatMap((entry) => {
+      const [, name, version] = /^(.+?)-(\d[^-]*)(-.*)?\.(dist|egg)-info$/.exec(entry) ?? [];
+      if (!name || !version) return [];
+      return [
+        [packageName(name), { version, origin: textOf(join(site, entry, "direct_url.json")) }] as const,
+      ];
+    }),
   );
+  return new Map(found.reverse());
 }
 
 function sitesOf(environment: string): string[] {

@@ -13,16 +13,22 @@ export interface Requirement {
 }
 
 const NAME = String.raw`(?<![\w.-])(?<name>[A-Za-z][\w.-]*)(?:\[[\w, -]*\])?`;
-const BOUNDS = String.raw`(?<range>(?:(?:===|[=~!<>]=|[<>])\s*\d[\w.+!*]*[ ,]*)+)[^"'\n#]*`;
+const BOUNDS = String.raw`(?<range>(?:(?:===|[=~!<>]=|[<>])\s*\d[\w.+!*]*[ ,]*)+)[^"'\n#;]*`;
+const MARKER = String.raw`(?:[ \t]*;[^\n#]*)?`;
 const PATTERNS = [
   // A comparison in a program has spaces, and begins neither a line nor a string.
-  String.raw`(?:^[ \t-]*|["'])${NAME}[ (]*(?:${BOUNDS}|@ *\w[\w+]*:\S+)`,
-  `${NAME}${BOUNDS}`,
-  String.raw`^${NAME}\r?$`,
+  String.raw`(?:^[ \t-]*|["'])${NAME}[ (]*(?:${BOUNDS}|@ *\w[\w+]*:\S+)${MARKER}`,
+  `${NAME}${BOUNDS}${MARKER}`,
+  String.raw`^${NAME}${MARKER}\r?$`,
   `^.*#egg=${NAME}`,
+  // A bare URL mostly ends with the name of its package.
+  String.raw`^(?:-e +)?\w+\+\w+://\S*/${NAME}(?<!\.git)(?:\.git)?(?:@[^\s@]+)?(?=\s|$)${MARKER}`,
+  String.raw`^\w+://\S*/${NAME}-\d\S*\.(?:whl|tar\.gz|zip)\S*${MARKER}`,
   // Poetry and Pipenv, lock files, and Conda.
   String.raw`^${NAME} = (?:"(?<range>[\^~<>=*]*[\d*][^"\n]*).*|\{.*\b(?:version|git|url) =.*)`,
   String.raw`^name = "${NAME}"\s+version = "(?<range>.+)"`,
+  String.raw`^name = "${NAME}"\r?\n(?:(?!\[\[)[^\n]*\n)*?(?:source = \{ (?:git|url)|resolved_reference|revision) = .*`,
+  String.raw`^ +"${NAME}": \{[^{}]*"(?:ref|file)": ".+"`,
   String.raw`^ +"${NAME}": \{[^{}]*"version": "(?<range>==.+)"`,
   String.raw`^ *- ${NAME}=\d.*`,
 ].map((pattern) => new RegExp(pattern, "gm"));

@@ -134,11 +134,18 @@ export class WorkingCopy {
       other ? new Repository(other.top) : this.#repository,
       this.#recipe.folder,
     );
+    for (const name of other ? [] : this.#python.sharedWith(this.#repository))
+      this.#warn(
+        `commits with other requirements run the same ${name} as the working tree, so a change of that package is not checked`,
+      );
   }
 
-  /** The programs and images outside the repository that both checkouts run in the same version. */
+  /** The programs, images and packages outside the repository that both checkouts run in the same version. */
   sharedWith(other: WorkingCopy): string[] {
-    return this.#outside.sharedWith(other.#outside);
+    return [
+      ...this.#outside.sharedWith(other.#outside),
+      ...this.#python.sharedWith(new Repository(other.top), other.#python),
+    ];
   }
 
   /** Whether its build makes a program or an image outside the checkout, which another checkout's build replaces. */

@@ -27,7 +27,7 @@ export function project(name = "project"): {
   return { home, history, top: history.top };
 }
 
-/** What the line prints at `revision` and in the working tree, or why a side cannot be tested. */
+/** What the line prints at `revision` and in the working tree, and which Python packages both share, or why a side cannot be tested. */
 export async function outputs(
   top: string,
   revision: string,
@@ -56,7 +56,7 @@ export async function outputs(
     await b.survey([]);
     a.requireOwnCode(b);
     b.requireOwnCode(a);
-    return [await output(a), await output(b)];
+    return [await output(a), await output(b), ...a.sharedWith(b).filter((name) => name.startsWith("Python"))];
   } catch (error) {
     if (!(error instanceof Untestable)) throw error;
     return [`${error.message}. ${error.remedy}`];
