@@ -3,9 +3,11 @@ import type { Checker } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
 import { namesDefect } from "../../core/result/error-kinds.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { NO_LEADER } from "../../core/script/cast.ts";
 import { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
+import { afterSettling } from "./minority.ts";
 import { lastRefusals } from "./unserved.ts";
 
 const NAME = "conditions";
@@ -17,7 +19,7 @@ export const conditions: Checker = {
     const findings = new Findings();
     const unmet = unmetIn(history);
     if (unmet === undefined) return findings.verdict(NAME, 0, "conditions");
-    const { event, step, lack, waited, f, nodes, away, isOwed } = unmet;
+    const { event, step, lack, waited, f, nodes, away, isOwed, rejoining } = unmet;
     const failures = history.client.filter(
       (each) => each.f === f && each.invokeTime >= event.time - waited && each.completeIndex < event.index,
     );
@@ -35,9 +37,14 @@ export const conditions: Checker = {
       hasWorked &&
       last.length === nodes.length &&
       !last.some(({ operation: { error = "" } }) => namesDefect(error));
-    if (telling === undefined || !isProved) {
-      const advice =
-        lack === NO_LEADER ? "; a system's `leads` has to return true, or a term, on its leader" : "";
+    // A node that has just returned may have no vote yet.
+    const mayBeEarly = isProved && rejoining !== undefined && afterSettling(history) !== "invalid";
+    if (telling === undefined || !isProved || mayBeEarly) {
+      const advice = mayBeEarly
+        ? `; a store may leave a node that has returned without a vote for a while, so add the step { wait: ${Math.ceil(waited / SECOND)} } after the return of ${rejoining.join(" or ")}`
+        : lack === NO_LEADER
+          ? "; a system's `leads` has to return true, or a term, on its leader"
+          : "";
       const reason = `the script ended at step ${step + 1} (script.${step}): ${what}${telling ? ` (${telling.error})` : ""}${advice}`;
       return { checker: NAME, validity: "unknown", reason, checked: 0, anomalies: [] };
     }

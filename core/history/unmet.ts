@@ -18,12 +18,14 @@ export type Unmet = {
   readonly away: readonly NodeId[];
   /** Whether the system had promised to serve all that time. */
   readonly isOwed: boolean;
+  /** The nodes that the majority needed, and that had returned so recently that they may have had no vote yet. */
+  readonly rejoining?: readonly NodeId[];
 };
 
 export function unmetIn({ nemesis }: Pick<History, "nemesis">): (Unmet & { readonly event: Op }) | undefined {
   const event = nemesis.find(({ f }) => f === UNMET);
   if (event === undefined) return undefined;
-  const { step, lack, waited, f, nodes, away, isOwed } = fields(event.value);
+  const { step, lack, waited, f, nodes, away, isOwed, rejoining } = fields(event.value);
   return {
     event,
     step: Number(step),
@@ -33,6 +35,7 @@ export function unmetIn({ nemesis }: Pick<History, "nemesis">): (Unmet & { reado
     nodes: strings(nodes),
     away: strings(away),
     isOwed: isOwed === true,
+    ...(rejoining !== undefined && { rejoining: strings(rejoining) }),
   };
 }
 

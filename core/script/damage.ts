@@ -16,6 +16,7 @@ import { type Json, type Nanos, NEMESIS, type NodeId, type Op } from "../history
 import { rosterOf } from "../runner/members.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Feed } from "./feed.ts";
+import { Rejoining } from "./rejoining.ts";
 import type { Scene } from "./scene.ts";
 
 export interface Span {
@@ -53,12 +54,14 @@ export class Damage {
   /** Whether a heal has failed. The runner tries it again only in the recovery. */
   #isUnhealed = false;
   #tolerableSince: Nanos | undefined;
-  /** How many crashes at calls there had been when `#tolerableSince` was last brought up to date. */
-  #crashes = 0;
+  /** How many crashes at calls each span had caused when `#tolerableSince` was last brought up to date. */
+  readonly #crashes = new Map<Span, number>();
+  readonly #rejoining: Rejoining;
 
   constructor(scene: Scene, feed: Feed) {
     this.#scene = scene;
     this.#feed = feed;
+    this.#rejoining = new Rejoining(scene.nodes, scene.bound);
   }
 
   get spans(): readonly Span[] {
@@ -124,7 +127,7 @@ export class Damage {
     if (!span.isOver && span.changesMembers) this.#spans.push(span);
     else this.#isUnhealed ||= !span.isOver;
     this.#noteChange(span);
-    this.#update();
+    this.#update(strings(fields(completion.value).struck));
     return span.isOver;
   }
 
@@ -148,15 +151,24 @@ export class Damage {
     return this.#tolerableSince;
   }
 
-  #update(): void {
-    const crashes = this.#started.reduce(
-      (sum, span) => sum + (span.did.awaits === undefined ? 0 : span.hits()),
-      0,
+  /** The nodes that a majority needs now, and that the store may not have made voters again since their return. */
+  get rejoining(): readonly NodeId[] {
+    this.#update();
+    return this.#scene.mayDemote ? this.#rejoining.needed : [];
+  }
+
+  /** A fault that has just ended has restarted the `struck` nodes. */
+  #update(struck: readonly NodeId[] = []): void {
+    const crashed = this.#started.filter(
+      (span) => span.did.awaits !== undefined && span.hits() > (this.#crashes.get(span) ?? 0),
     );
+    for (const span of crashed) this.#crashes.set(span, span.hits());
+    // Only its heal tells which node a crash at a call has hit.
+    const restarted = crashed.some(({ isOver }) => !isOver) ? this.#members : struck;
+    this.#rejoining.update(this.#members, this.rest, restarted, this.#scene.now());
     if (!this.isTolerable) this.#tolerableSince = undefined;
-    else if (this.#tolerableSince === undefined || crashes > this.#crashes)
+    else if (this.#tolerableSince === undefined || crashed.length > 0)
       this.#tolerableSince = this.#scene.now();
-    this.#crashes = crashes;
   }
 
   /** Whether the system owes service at this moment. */

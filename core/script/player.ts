@@ -336,7 +336,7 @@ export class Player {
     waited: Nanos,
     wasTolerable: boolean,
   ): Promise<void> {
-    const { rest } = this.#damage;
+    const { rest, rejoining } = this.#damage;
     const unmet: Unmet = {
       step,
       lack: message,
@@ -345,6 +345,7 @@ export class Player {
       nodes: rest,
       away: this.#scene.nodes.filter((node) => !rest.includes(node)),
       isOwed: probe !== undefined && this.#clients.hasServed && wasTolerable,
+      ...(rejoining.length > 0 && { rejoining }),
     };
     await this.feed.perform([NEMESIS], { f: UNMET, value: unmet });
   }

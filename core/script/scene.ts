@@ -21,6 +21,8 @@ export interface Scene {
   readonly bound: Nanos;
   /** Whether the system says that any majority serves. */
   readonly servesByMajority: boolean;
+  /** Whether the store may take the vote from a node that is away. Faultline knows that only of its built-in systems. */
+  readonly mayDemote?: boolean;
   /** Whether its leader is known only from what it does. */
   readonly isLeaderInferred: boolean;
   /** The time of the history. */

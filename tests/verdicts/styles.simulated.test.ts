@@ -22,7 +22,9 @@ async function play(mistake, script, { system, ...options }, seed = 1) {
     plant(folder, MISTAKES[mistake]);
     projects.set(mistake, await loadProject({ configFile: join(folder, "faultline.config.mjs") }));
   }
-  const plan = parse(readFileSync(join(folder, `${script}.yaml`), "utf8"));
+  const plan = Array.isArray(script)
+    ? { script }
+    : parse(readFileSync(join(folder, `${script}.yaml`), "utf8"));
   return runInMemory({ ...plan, system, [system]: options, seed }, projects.get(mistake));
 }
 
@@ -68,6 +70,54 @@ describe.each(STYLES.map((style, i) => [Object.values(style).join(" "), style, i
       expect(finals.map(({ type }) => type)).toContain("ok");
       expect(result.verdicts.find(({ checker }) => checker === "minority").checked).toBeGreaterThan(0);
     });
+  },
+);
+
+it.each([
+  ["votes-late", 1, 2, /add the step { wait: 6\d } after the return of n\d/],
+  ["votes-late", 60, 0, /./],
+  ["never-rejoins", 0, 1, /no node served/],
+])(
+  "a store that %s, with a fault %i s after a return, exits with %i",
+  async (mistake, wait, code, summary) => {
+    const script = [
+      { f: "write" },
+      { fault: "kill", target: "follower" },
+      { heal: "kill" },
+      { wait },
+      { fault: "partition", target: "leader" },
+      { until: "writable" },
+    ];
+    const { result } = await play(mistake, script, STYLES[0]);
+    expect([exitCode(result), result.summary]).toEqual([code, expect.stringMatching(summary)]);
+    expect(failures(result).includes("conditions: no failover")).toBe(code === 1);
+  },
+);
+
+it.each([
+  ["votes-late", 0],
+  ["never-rejoins", 1],
+])(
+  "a store that %s, whose recovery needs a node that has just returned, exits with %i",
+  async (mistake, code) => {
+    const script = [
+      { f: "write" },
+      { f: "read" },
+      { fault: "kill", target: "follower" },
+      { heal: "kill" },
+      { wait: 1 },
+    ];
+    // The recovery draws its quorum.
+    for (let seed = 1; seed <= 9; seed++) {
+      const { result, history } = await play(mistake, script, STYLES[0], seed);
+      if (!history.nemesis.some(({ value }) => value?.mayLackVotes)) continue;
+      expect([exitCode(result), failures(result).includes("liveness: no recovery")]).toEqual([
+        code,
+        code === 1,
+      ]);
+      return;
+    }
+    expect.unreachable("no quorum has needed that node");
   },
 );
 

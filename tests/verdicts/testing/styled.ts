@@ -64,6 +64,26 @@ export const MISTAKES = {
   "rejoins-late": [
     [RAFT, FOLLOWS, `    if (this.storage.isRestarted && process.uptime() < 20) return;\n${FOLLOWS}`],
   ],
+  /** No mistake: as in Consul, a node that returns to a leader has no vote for a while. With all nodes present, it may vote. */
+  "votes-late": [
+    [RAFT, "  round = 0;", "  round = 0;\n  bornAt = performance.now();\n  askedAt = {};"],
+    [
+      RAFT,
+      FOLLOWS,
+      `    if (this.storage.isRestarted && this.heardAt < this.bornAt + this.electionMs) this.lacksVote = true;\n    if (process.uptime() > 8) this.lacksVote = false;\n${FOLLOWS}`,
+    ],
+    [
+      RAFT,
+      "  onPreVote(message) {",
+      "  onPreVote(message) {\n    this.askedAt[message.from] = performance.now();\n    if (this.peers.every((peer) => performance.now() - this.askedAt[peer] < 3 * this.electionMs)) this.lacksVote = false;",
+    ],
+    [RAFT, "  stand() {", "  stand() {\n    if (this.lacksVote) return;"],
+    [
+      RAFT,
+      "  onRequestVote(message) {",
+      "  onRequestVote(message) {\n    if (this.lacksVote) return { voteGranted: false };",
+    ],
+  ],
   /** A node that has restarted never stands for election. */
   "no-election": [[RAFT, STANDS, "if (!this.storage.isRestarted)"]],
   "never-forms": [[RAFT, STANDS, "if (false)"]],
