@@ -145,3 +145,19 @@ it("says in the headline that a new test fails on both sides", async () => {
     /not worse.* test "added" fails on both sides/,
   );
 });
+
+it("names a test that never measures a metric which has a limit", async () => {
+  const matrices = [{ name: "elects" }, { name: "never", base: { nodes: 1 } }];
+  const suite = parseSuite({ name: "s", maxSlowdown: { failover: 20 }, matrices }, "test");
+  const { compared } = await compareDrawn(suite, (_, test) => ({
+    figures: { latency: 5, ...(test === "elects" && { failover: 1 }) },
+    cpuSeconds: 0.2,
+  }));
+  expect(compared.scope.notCompared).toEqual([
+    {
+      what: 'the limit on the failover time in the test "never"',
+      why: expect.stringMatching(/^none of \d+ runs has measured that metric$/),
+      isRoutine: true,
+    },
+  ]);
+});

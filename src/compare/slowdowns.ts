@@ -11,6 +11,7 @@ import {
   isIncidental,
   RARE,
 } from "../campaign/suite/limits/decision.ts";
+import { omissionOf } from "../campaign/suite/limits/omission.ts";
 import { hasFigures } from "../campaign/suite/trial.ts";
 import { methodOf } from "../metrics/methods.ts";
 import { isMostlyBounds, isMuchHigher } from "../metrics/metric.ts";
@@ -18,7 +19,14 @@ import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
 import { SEEDS_FOR_RARE_EVENTS } from "../metrics/statistics/rare.ts";
 import { isGeometric, logOf } from "../metrics/statistics/ratio.ts";
-import { COMPARED, type ComparedMetric, isWatched, possible } from "../metrics/table.ts";
+import {
+  COMPARED,
+  type ComparedMetric,
+  isWatched,
+  possible,
+  WATCHED,
+  watchedMetric,
+} from "../metrics/table.ts";
 import type { Assessment, ComparedSuite, ComparedTrial, Rules } from "./assessment.ts";
 import { type Difference, LETTERS, percentOf } from "./comparison.ts";
 import { ruledOutBy } from "./ruled-out.ts";
@@ -38,6 +46,7 @@ interface Test {
   readonly id: string;
   readonly isReal: boolean;
   readonly isFormer: boolean | undefined;
+  readonly hasFaults: boolean;
   readonly a: readonly ComparedTrial[];
   readonly b: readonly ComparedTrial[];
   /** In seconds. */
@@ -55,10 +64,11 @@ interface Series {
 }
 
 export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules): readonly Assessment[] {
-  const backends = groupBy(measuredTests(a, b), ({ isReal }) => isReal);
+  const measured = measuredTests(a, b);
+  const backends = groupBy(measured, ({ isReal }) => isReal);
   const all = [...backends].flatMap(([isReal, tests]) =>
     COMPARED.flatMap((figure): Series[] => {
-      const measuring = tests.filter((test) => valuesOf(figure.name, [...test.a, ...test.b]).size > 0);
+      const measuring = tests.filter((test) => measures(test, figure));
       // The readings of a night, which may stand in for its trials, have only the watched metrics.
       if (!figure.isWatched && measuring.every((test) => paired(figure.name, test.a, test.b).length === 0))
         return [];
@@ -78,7 +88,7 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
   );
   const wholes = all.filter(({ isWhole }) => isWhole).length;
   const isSettled = isUntouched(a, b);
-  return all.map((series) => {
+  const assessments = all.map((series): Assessment => {
     const { figure, isWhole } = series;
     if (methodOf(figure.name, a.summary.methods) !== methodOf(figure.name, b.summary.methods)) {
       const doubt = `different releases of Faultline have measured ${subjectOf(series)} in different ways`;
@@ -93,6 +103,23 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
     const assessment = assessed(series, 2 * (isWhole ? wholes : all.length - wholes), rules);
     const { isStated } = limitsOf(series, rules);
     return isSettled && !series.isReal && !isStated ? { ...assessment, needs: [] } : assessment;
+  });
+  return [...assessments, ...measured.flatMap((test) => unmeasuredLimits(test, rules))];
+}
+
+function measures({ a, b }: Test, { name }: ComparedMetric): boolean {
+  return valuesOf(name, [...a, ...b]).size > 0;
+}
+
+/** The stated limits whose metric no run of the test has measured, although the test might measure it. */
+function unmeasuredLimits(test: Test, { maxSlowdown = {} }: Rules): Assessment[] {
+  const { id, isFormer, hasFaults, a, b } = test;
+  return WATCHED.flatMap((name) => {
+    const figure = watchedMetric(name);
+    const isLimited = maxSlowdown[name] !== undefined && figure.obstacle?.({ hasFaults }) === undefined;
+    if (!isLimited || isFormer || measures(test, figure)) return [];
+    const omission = omissionOf(id, figure, { result: "absent", seeds: Math.min(a.length, b.length) });
+    return omission ? { omission } : [];
   });
 }
 
@@ -112,13 +139,13 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
   const [before, after] = [validIn(a), validIn(b)];
   return b.summary.cells.flatMap(({ id, tested, isFormer }) => {
     const [x, y] = [before.get(id), after.get(id)];
-    const { kind = "plan", place = "simulated" } = tested ?? {};
+    const { kind = "plan", place = "simulated", faults } = tested ?? {};
     const timeouts = {
       a: a.summary.cells.find((each) => each.id === id)?.tested?.timeout,
       b: tested?.timeout,
     };
     return x && y && kind === "plan"
-      ? { id, isReal: place !== "simulated", isFormer, a: x, b: y, timeouts }
+      ? { id, isReal: place !== "simulated", isFormer, hasFaults: faults?.length !== 0, a: x, b: y, timeouts }
       : [];
   });
 }
@@ -213,6 +240,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const isDeclared = isStated
     ? isWorse || (decision && decision.result !== "absent")
     : isWhole || isWorse || doubt;
+  const omission = decision && omissionOf((tests[0] as Test).id, figure, decision);
   const test = tests.length === 1 && { test: (tests[0] as Test).id };
   return {
     ...(isDeclared && { subject: { kind: "limit", name: metric, ...test } }),
@@ -221,13 +249,7 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
       !isSlower &&
       !isStated &&
       !doubt && { omission: { what: subject, why: "too few runs have that figure" } }),
-    ...(decision?.result === "absent" &&
-      decision.why && {
-        omission: {
-          what: `the limit on the ${figure.noun} in the test "${tests[0]?.id}"`,
-          why: decision.why,
-        },
-      }),
+    ...(omission && { omission }),
     // Real time is scarce, so only a doubt gets more of it.
     needs: (isOpen && (!series.isReal || doubt) ? tests : []).map(({ id, a, b }) => ({
       test: id,

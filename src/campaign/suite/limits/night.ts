@@ -2,8 +2,7 @@
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { groupBy } from "../../../../core/history/group.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
-import { type Omission, routine } from "../../../../core/scope.ts";
-import { counted } from "../../../../reports/html/format.ts";
+import type { Omission } from "../../../../core/scope.ts";
 import { isOfOtherBranch } from "../../../findings/ancestry.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
@@ -13,7 +12,6 @@ import { plain } from "../../output/table.ts";
 import { broken, type Declaration, held, notChecked } from "../declarations.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { isMeasured, READINGS, readingsOf } from "../readings.ts";
-import { nameOfTest } from "../scope.ts";
 import { type Cell, isSimulated, NIGHTS } from "../suite.ts";
 import type { Trial } from "../trial.ts";
 import { Unavailable } from "./commits.ts";
@@ -22,6 +20,7 @@ import { type Limit, limitsOn, namedReference } from "./declared.ts";
 import { Evidence } from "./evidence.ts";
 import { outlinesOf } from "./matching.ts";
 import { type Check, Measuring, REFERENCE_FIGURES, type RunCells, SEEDS } from "./measuring.ts";
+import { omissionOf } from "./omission.ts";
 import { lineFor, References, type Source } from "./references.ts";
 import { withoutSecretFlags } from "./selection.ts";
 import { figuresOfNight, writeFigures } from "./stored-figures.ts";
@@ -142,7 +141,9 @@ export async function checkLimits(
   );
   return {
     declarations,
-    omissions: results.flatMap(omissionOf),
+    omissions: results.flatMap(
+      ({ cell, figure, decision }) => omissionOf(cell.id, watchedMetric(figure), decision) ?? [],
+    ),
     failures: measuring.failures,
     trend: {
       nights: Math.min(alike.length, NIGHTS - 1),
@@ -244,15 +245,6 @@ function resultOf(check: Check, limit: Limit, references: References): Result {
   };
   const step = decision.result === "open" ? stepFor(decision) : undefined;
   return { cell, figure: metric.name, decision, source, limit: percent, step };
-}
-
-/** Most suites have tests that never measure a metric, so only a test that sometimes does is worth the reader's time. */
-function omissionOf({ cell, figure, decision }: Result): Omission[] {
-  if (decision.result !== "absent") return [];
-  const what = `the limit on the ${watchedMetric(figure).noun} in ${nameOfTest(cell.id)}`;
-  return decision.why === undefined
-    ? routine([{ what, why: `none of ${counted(decision.seeds, "run")} has measured that metric` }])
-    : [{ what, why: decision.why, remedy: "Change the test, so that more of its runs measure that metric." }];
 }
 
 /** `untried` are the tests that should have made runs, and have made none. */
