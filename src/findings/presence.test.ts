@@ -2,9 +2,11 @@ import { describe, expect, it } from "vitest";
 import { History } from "../../core/history/history.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { presenceAfter, presenceOf, rateOf } from "./presence.ts";
+import { passesSentence } from "./gone-words.ts";
+import { evidenceOf, presenceAfter, presenceOf, rateOf } from "./presence.ts";
 import { passesNeeded } from "./reproducer.ts";
 import { variationOf } from "./timings.ts";
+import { evidenceInWords } from "./words.ts";
 
 const RESULTS = {
   pass: { validity: "valid", vacuous: false, verdicts: [] },
@@ -56,6 +58,19 @@ it.each([
     state: "gone",
     rate: { failed: rare.failed, runs: rare.runs },
   });
+});
+
+it("says that another plan ran, only if the first one has decided nothing", async () => {
+  const wordsAfter = async (outcome) => {
+    const lab = labOf(({ workload }) => (workload === "set" ? "pass" : outcome));
+    const presence = await presenceOf([often, rare], lab);
+    return [evidenceInWords(evidenceOf(presence)), passesSentence(presence)];
+  };
+  expect(await wordsAfter("vacuous")).toEqual([
+    expect.stringMatching(/^its shortest steps decide nothing any more, .* 0 of \d+ runs fail; .*2 of 20/),
+    expect.stringMatching(/^The bug's shortest steps decide nothing any more\. Other steps .* 2 of 20\.$/),
+  ]);
+  expect((await wordsAfter("pass")).join(" ")).not.toContain("shortest");
 });
 
 it.each([

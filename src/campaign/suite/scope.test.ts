@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import { caveatsOf } from "../../../reports/scope/decisive.ts";
+import { scopeText } from "../output/scope.ts";
+import { plain } from "../output/table.ts";
 import { scopeOfCell, scopeOfSuite } from "./scope.ts";
 
 it("only counts the slowed and unwritten runs of a hunt, and names those of another test", () => {
@@ -15,6 +17,21 @@ it("only counts the slowed and unwritten runs of a hunt, and names those of anot
     );
   expect(named([{ id: "a", plan: {} }])).toEqual(["durability"]);
   expect(named([])).toEqual(["writes", "durability", "full speed between n1 and n2"]);
+});
+
+it("names the test of an omission, and does not call a situation a checker", () => {
+  const scope = {
+    checked: [],
+    notCompared: [{ kind: "checker", what: "the expiry of leases", why: "no lease has expired" }],
+    notTried: [{ kind: "fault", what: "kill", why: "it never took effect" }],
+  };
+  const trials = new Map([["a", [{ cell: "a", status: "valid", scope }]]]);
+  const cells = ["a", "b"].map((id) => ({ id, planned: 1, unknown: 0, broken: 0 }));
+  const lines = scopeText(scopeOfSuite(cells, trials, false), { isVerbose: false, rest: "the page" });
+  expect(lines.map(plain)).toEqual([
+    'Not checked: "the expiry of leases" in the test "a" (no lease has expired).',
+    'Not tested: the fault "kill" in the test "a" (it never took effect).',
+  ]);
 });
 
 const searched = (search, more = {}) => ({
