@@ -170,6 +170,8 @@ const OnOneBackend = z.object({
   bisection: Bisection.exactOptional(),
   /** In a suite: true if its matrices list it as `known`. */
   known: z.boolean().exactOptional(),
+  /** In a suite that it keeps from passing: the other suite file that lists it as `known`, and the line to add, in words. */
+  knownElsewhere: z.string().exactOptional(),
   /** In a suite on a real cluster: how often its plans failed, of how many runs. */
   failed: z.object({ times: z.number(), of: z.number() }).readonly().exactOptional(),
   /** On a real backend: whether the simulator has reproduced and shrunk it, and whether real nodes have confirmed that. */

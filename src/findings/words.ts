@@ -162,6 +162,7 @@ export function changesOf(finding: TrackedFinding): string[] {
     finding.acceptanceGaps ?? [],
     raisedLimit ?? [],
     changedOptions ?? [],
+    finding.knownElsewhere ?? [],
     state === "gone" && accepted !== undefined
       ? `remove its entry from ${ACCEPTED}, which would excuse the bug if it came back`
       : [],

@@ -22,7 +22,7 @@ import { byPath } from "../../settings/spellings.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { withCommits } from "./bugs/appeared.ts";
 import { homeOf, settingsFor, type Written } from "./bugs/home.ts";
-import { homesInOtherSuites } from "./bugs/other-suites.ts";
+import { knownElsewhere, otherSuites } from "./bugs/other-suites.ts";
 import { type ScriptPasses, stepFor } from "./bugs/results.ts";
 import { ScriptRuns } from "./bugs/script-runs.ts";
 import { sightingsIn } from "./bugs/sightings.ts";
@@ -131,9 +131,10 @@ class SuiteReview {
       const its = failing.filter((trial) => shownIn(trial)?.some(({ id }) => id === finding.id));
       const isKnown = its.every((trial) => isTolerated(cellOf(trial), trial, shownIn(trial), finding.id));
       const failed = !isDeterministic(part) && { failed: failedIn(its) };
-      this.#tracked.push(inCells({ ...finding, ...failed }, its.map(cellOf), isKnown));
+      const tracked = inCells({ ...finding, ...failed }, its.map(cellOf), isKnown);
+      this.#tracked.push(this.#withOtherSuite(tracked, part));
     }
-    this.#tracked.push(...earlier.map((finding) => this.#placed(finding, part)));
+    this.#tracked.push(...earlier.map((finding) => this.#withOtherSuite(this.#placed(finding, part), part)));
     this.#quiet.push(...quiet.map((finding) => this.#placed(finding, part)));
   }
 
@@ -337,7 +338,20 @@ class SuiteReview {
     const retest = this.#retest(bug.record);
     if (state !== "unconfirmed" && typeof retest === "object" && changedOptionsOf(bug.record, retest.given))
       return false;
-    return homesInOtherSuites(bug.record, this.#directory.origin, this.#session.project).some(lists);
+    return otherSuites(bug.record.system, this.#directory.origin, this.#session.project)
+      .flatMap(({ cells }) => homeOf(bug.record, cells) ?? [])
+      .some(lists);
+  }
+
+  /** Names another suite file that tolerates a finding which keeps this suite from passing. */
+  #withOtherSuite(finding: TrackedFinding, { system }: Part): TrackedFinding {
+    if (!finding.fails && !finding.isUndecided) return finding;
+    const words = knownElsewhere(
+      finding,
+      this.#cells.filter(({ id }) => finding.cells?.includes(id)),
+      otherSuites(system, this.#directory.origin, this.#session.project),
+    );
+    return words === undefined ? finding : { ...finding, knownElsewhere: words };
   }
 }
 

@@ -3,29 +3,57 @@
  * record, which depends on the order of earlier nights.
  */
 import { dirname, resolve } from "node:path";
+import { slashed } from "../../../../cluster/files.ts";
 import { unlessThrown } from "../../../../core/attempt.ts";
-import type { FindingRecord } from "../../../findings/records.ts";
+import { listed } from "../../../../reports/html/format.ts";
+import type { TrackedFinding } from "../../../findings/finding.ts";
+import { isNamed } from "../../../findings/violation.ts";
 import type { Project } from "../../../project/config.ts";
 import { systemOf } from "../../../registry.ts";
 import { settingsFilesIn } from "../../../store/scenario-files.ts";
 import { suiteOf } from "../named.ts";
-import { cellsOf } from "../suite.ts";
-import { homeOf, type Written } from "./home.ts";
+import { type Cell, cellsOf } from "../suite.ts";
+import type { Written } from "./home.ts";
+
+interface OtherSuite {
+  readonly file: string;
+  /** Its tests of one system. */
+  readonly cells: readonly Written[];
+}
 
 /** `origin` is the file of tonight's suite. A file beside it that is no valid suite has no tests. */
-export function homesInOtherSuites(
-  record: FindingRecord,
+export function otherSuites(
+  system: string,
   origin: string | undefined,
   project: Project,
-): readonly Written[] {
+): readonly OtherSuite[] {
   const folder = dirname(origin ?? ".");
-  const homeIn = (file: string): Written | undefined => {
-    const cells = cellsOf(suiteOf(file, {}, project), () => {})
-      .filter(({ plan }) => unlessThrown(() => systemOf(plan, project).name) === record.system)
+  const cellsIn = (file: string): readonly Written[] =>
+    cellsOf(suiteOf(file, {}, project), () => {})
+      .filter(({ plan }) => unlessThrown(() => systemOf(plan, project).name) === system)
       .map((cell) => ({ ...cell, given: cell.plan }));
-    return homeOf(record, cells);
-  };
   return unlessThrown(() => settingsFilesIn(folder), [])
     .filter((file) => resolve(file) !== resolve(origin ?? "."))
-    .flatMap((file) => unlessThrown(() => homeIn(file)) ?? []);
+    .map((file) => ({ file, cells: unlessThrown(() => cellsIn(file), []) }));
+}
+
+/** If one of the `others` lists the finding as known: that file, and the line that tonight's `cells` lack, in words. */
+export function knownElsewhere(
+  finding: TrackedFinding,
+  cells: readonly Cell[],
+  others: readonly OtherSuite[],
+): string | undefined {
+  const lists = ({ known }: Cell): boolean => known.some((name) => isNamed(finding, name));
+  const other = others.find((each) => each.cells.some(lists));
+  if (other === undefined) return undefined;
+  // A run is tolerated only if all its violations are known.
+  const names = [...new Set([finding, ...(finding.also ?? [])].map(({ signature }) => signature))];
+  const lacking = cells.filter(({ known }) => names.some((name) => !known.includes(name)));
+  const matrices = [...new Set(lacking.map(({ matrix }) => matrix))];
+  const where =
+    matrices.length === 0
+      ? "a matrix"
+      : `the ${matrices.length === 1 ? "matrix" : "matrices"} ${listed(matrices)}`;
+  const line = `known: [${names.map((name) => JSON.stringify(name)).join(", ")}]`;
+  return `${slashed(other.file)} lists this signature as known; to tolerate it here too, add to ${where}: ${line}`;
 }
