@@ -25,7 +25,7 @@ export function passesSentence({ counted: passes, rate, explored, isFallback }: 
 /** What the hunt has done, or why none ran, and the other violations. */
 export function huntSentences(answer: Answer): string[] {
   const { state, hunt, whyNoHunt, foundIn, isKept, newFailure, counted: passes } = answer;
-  const others = otherSentences(answer);
+  const others = [...unrepeatedSentences(answer), ...otherSentences(answer)];
   if (newFailure !== undefined)
     return [
       `The steps that showed the bug passed ${counted(passes, "run")}, but a new failure was found: ${newFailure.signature}.`,
@@ -49,6 +49,14 @@ export function huntSentences(answer: Answer): string[] {
     ...(isPass ? [`The fix may be partial: no hunt looked for other ways to fail, since ${whyNoHunt}.`] : []),
     ...others,
   ];
+}
+
+function unrepeatedSentences({ unrepeatedOn }: Answer): string[] {
+  return unrepeatedOn === undefined
+    ? []
+    : [
+        `Nights will not repeat this run on the backend ${unrepeatedOn}, so a night can pass although the failure remains. Test your fix with this command.`,
+      ];
 }
 
 function ofCleanHunt(hunt: HuntEvidence, isPass: boolean): string[] {

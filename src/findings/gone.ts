@@ -57,6 +57,8 @@ export interface Answer extends Rechecked {
   /** The smallest run of what this hunt has found, or its real run, and whether its script is kept for the next time. */
   readonly shrunk?: StoredRun | undefined;
   readonly isKept?: boolean;
+  /** The backend of the run that has failed, if nights cannot repeat that run. */
+  readonly unrepeatedOn?: string;
   /** The violations that were met on the way, and that are not this bug. */
   readonly otherViolations?: readonly OtherViolation[];
   /** Unless the bug is there: the first of those that no finding explains. `failing` is then its plan. */

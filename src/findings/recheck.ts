@@ -55,6 +55,8 @@ export interface Rechecked extends Presence {
   readonly run?: Run | undefined;
   /** Set if the failing plan is not the bug's own script, but one that a hunt of `repro` has found. */
   readonly foundIn?: "this hunt" | "an earlier hunt";
+  /** The value of `--seed` with which `repro` makes the same runs, unless the first run has failed. */
+  readonly seed?: number | undefined;
   /** The violations of its runs that do not look like the finding. */
   readonly otherSightings?: readonly Sighting[];
 }
@@ -83,7 +85,17 @@ export async function recheck(record: FindingRecord, terms: Terms, session: Sess
     presence = { ...presence, why: lab.limit() ?? `its plan cannot be run: ${reasonOf(error)}` };
   }
   const { runs, otherSightings, shown } = lab;
-  return { ...presence, runs, otherSightings, ...(presence.state === "there" && shown) };
+  const failure = presence.state === "there" && { ...shown, ...(runs > 1 && { seed: lab.seed }) };
+  return { ...presence, runs, otherSightings, ...failure };
+}
+
+/** Reports the `runs` so far, and returns why the user allows no further run, if so. */
+export function limitAfter(runs: number, terms: Terms, session: Session): string | undefined {
+  const { trials = Infinity, secondsLeft = () => Infinity } = terms;
+  terms.onRun?.(runs);
+  if (isInterrupted(session)) return "its runs were interrupted";
+  if (runs >= trials) return "the limit of runs is reached; raise --trials";
+  return secondsLeft() <= 0 ? "the budget is used up; raise --budget" : undefined;
 }
 
 /** The stored plan with the settings of `given`. Throws UsageError, also if the gate refuses it. */
@@ -134,6 +146,7 @@ async function decide(shrunk: Plan, reproducers: readonly Reproducer[], lab: Fin
 }
 
 class FindingLab implements Lab {
+  readonly seed: number;
   readonly first: number;
   readonly signatures: readonly string[];
   readonly checkers: readonly string[];
@@ -148,7 +161,8 @@ class FindingLab implements Lab {
   readonly #budget: CpuBudget;
 
   constructor(record: FindingRecord, terms: Terms, session: Session) {
-    this.first = VARIATIONS * (((terms.seed ?? record.misses) % SEEDS) + 1);
+    this.seed = terms.seed ?? record.misses;
+    this.first = VARIATIONS * ((this.seed % SEEDS) + 1);
     this.signatures = record.patterns.map(({ signature }) => signature);
     this.checkers = checkersBehind(this.signatures);
     this.keepsTimings = reproducersIn(record).some((each) => each.keepsTimings);
@@ -167,11 +181,9 @@ class FindingLab implements Lab {
   }
 
   limit(): string | undefined {
-    const { cpuSeconds = Infinity, trials = Infinity, secondsLeft } = this.#terms;
-    this.#terms.onRun?.(this.runs);
-    if (isInterrupted(this.#session)) return "its runs were interrupted";
-    if (this.runs >= trials) return "the limit of runs is reached; raise --trials";
-    if (secondsLeft !== undefined && secondsLeft() <= 0) return "the budget is used up; raise --budget";
+    const { cpuSeconds = Infinity } = this.#terms;
+    const limit = limitAfter(this.runs, this.#terms, this.#session);
+    if (limit !== undefined) return limit;
     return this.#spent() >= cpuSeconds
       ? `its runs have reached the limit of ${cpuSeconds} CPU-seconds`
       : undefined;

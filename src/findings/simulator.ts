@@ -24,7 +24,15 @@ import { LaterScripts, type RealRun } from "./later-scripts.ts";
 import { areApart, type Pattern } from "./pattern.ts";
 import { type Lab, rateOf } from "./presence.ts";
 import { huntedPlanOf, questionOf } from "./question.ts";
-import { type Rechecked, readPlan, recheck, showing, type Terms, withConditions } from "./recheck.ts";
+import {
+  limitAfter,
+  type Rechecked,
+  readPlan,
+  recheck,
+  showing,
+  type Terms,
+  withConditions,
+} from "./recheck.ts";
 import { type FindingRecord, reproducersIn } from "./records.ts";
 import { isTimed, passesNeeded, type Rate, type Reproducer } from "./reproducer.ts";
 import { smallScriptFor } from "./script.ts";
@@ -208,7 +216,7 @@ export class Simulator {
    * they need `runReal`, and wait without it.
    */
   async withFurtherScripts(
-    bug: KnownBug,
+    bug: Pick<KnownBug, "record" | "further">,
     terms: Terms,
     own: Rechecked,
     runReal?: RealRun,
@@ -222,7 +230,7 @@ export class Simulator {
   }
 
   async #further(
-    { record, further }: KnownBug,
+    { record, further }: Pick<KnownBug, "record" | "further">,
     terms: Terms,
     own: Rechecked,
     runReal: RealRun | undefined,
@@ -233,10 +241,15 @@ export class Simulator {
     if (!isDeterministic(hunted) && runReal === undefined) return { ...own, counted: 0 };
     const attribution = new Attribution(question, hunted, session);
     const keepsTimings = reproducersIn(record).some((each) => each.keepsTimings);
-    const { sighting, run, problem } = await new LaterScripts(record.id, session, further, keepsTimings).test(
+    const scripts = new LaterScripts(record.id, session, further, keepsTimings);
+    let limit: string | undefined;
+    const { sighting, run, problem } = await scripts.test(
       hunted,
       attribution,
-      (_, variation) => !isInterrupted(session) && (variation === 0 || !terms.isTimeUp?.()),
+      (made, variation) => {
+        limit ??= limitAfter(own.runs + made, terms, session);
+        return limit === undefined && (variation === 0 || !terms.isTimeUp?.());
+      },
       runReal,
     );
     const under = (each: Sighting): Sighting => ({ ...each, given: terms.given });
@@ -246,12 +259,14 @@ export class Simulator {
         state: "there",
         why: undefined,
         foundIn: "an earlier hunt",
+        failing: sighting.plans[0],
         sighting: under(sighting),
         run,
       };
     const others = attribution.others.map((other) => under(other.sighting));
     const otherSightings = [...(own.otherSightings ?? []), ...others];
-    return { ...own, otherSightings, ...(problem && { state: "unknown", why: problem }) };
+    const why = problem ?? limit;
+    return { ...own, otherSightings, ...(why && { state: "unknown", why: own.why ?? why }) };
   }
 
   /** How often the script of an accepted bug fails now. */

@@ -280,9 +280,37 @@ it.each(["--no-hunt", "--jobs 1"])("runs the seed with which repro %s has seen a
     project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true, seeds: [100_000, 200_000] });
     expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
     await project.command(`repro ${id} ${flags}`, 1);
+    await project.command(`repro ${id} ${flags} --seed 5`, 1);
     expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
     project.writeCode({});
     expectVerdict(await project.night("whole", { first: LUCKY }), "valid");
+    // A limit that leaves no room for the kept plan allows no pass.
+    const { out } = await project.command(`repro ${id} --no-hunt --json`, 0);
+    await project.command(`repro ${id} --no-hunt --trials ${JSON.parse(out).counted}`, 2);
+  }),
+);
+
+it("the repro that a night prints runs the seed with which the night has seen a script fail", () =>
+  NightlyProject.open(async (project) => {
+    const id = await savedBug(project);
+    // Only the seeds that this night draws show what is left of the bug.
+    project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true, seeds: [1e9, 2e9] });
+    const printed = expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
+    const [line] = new RegExp(`repro ${id}.*`).exec(printed) ?? [];
+    await project.command(`${line} --no-hunt`, 1);
+  }));
+
+it.each([
+  ["simulated", "processes", false],
+  ["processes", "processes", false],
+  ["processes", "simulated", true],
+])("a failure that repro sees for a bug of %s on %s fails the night, or repro warns", (place, on, isKept) =>
+  NightlyProject.open(async (project) => {
+    const id = await savedBug(project, { place });
+    project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true, seeds: [100_000, 200_000] });
+    const { out } = await project.command(`repro ${id} --no-hunt --place ${on}`, 1);
+    expect(out.includes(`Nights will not repeat this run on the backend ${on}`), out).toBe(!isKept);
+    expectVerdict(await project.night("whole", { first: LUCKY }), isKept ? "invalid" : "valid");
   }),
 );
 
@@ -297,8 +325,17 @@ it("a bug that another suite file lists as known fails only a suite that has a t
     ] as const) {
       writeFileSync("other.yaml", JSON.stringify({ name: "other", matrices: [{ name: "m", known }] }));
       project.writeSuite({ matrices: [{ name: "quick", base: { workload } }] });
-      expectVerdict(await project.night("whole", { first: LUCKY }), verdict);
+      const printed = expectVerdict(await project.night("whole", { first: LUCKY }), verdict);
+      expect(printed.includes("other.yaml lists"), printed).toBe(workload === "counter");
       rmSync("store", { recursive: true });
+    }
+    // The line that the output gives is enough, whether the script or a trial has failed.
+    for (const first of [LUCKY, UNLUCKY]) {
+      project.writeSuite({ matrices: [{ name: "quick" }] });
+      const printed = expectVerdict(await project.night("whole", { first }), "invalid");
+      const [, line] = /add to the matrix quick: known: (\[.*?\])/.exec(printed.replace(/\s+/g, " ")) ?? [];
+      project.writeSuite({ matrices: [{ name: "quick", known: JSON.parse(line) }] });
+      expectVerdict(await project.night("whole", { first }), "valid");
     }
   }));
 

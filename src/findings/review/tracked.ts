@@ -38,7 +38,9 @@ export function trackedOf(
   const conditions = conditionsOf(record, cases, defaultSettings({ ...given, system, place }, project));
   // A record is data, so only what this campaign was given or has run is allowed.
   const plans = [{ ...givenTo(bug, scope), system, place }, ...(cases[0]?.plans.slice(0, 1) ?? [])];
-  const flags = [...projectFlags(project), ...allowFlags(plans, project)];
+  // With its own seeds, repro may miss what only the seeds of this campaign have shown.
+  const seed = cases.length === 0 && presence?.seed ? [`--seed ${presence.seed}`] : [];
+  const flags = [...seed, ...projectFlags(project), ...allowFlags(plans, project)];
   return {
     id,
     state: why !== undefined ? "unconfirmed" : isGone ? "gone" : isNew ? "new" : "ongoing",

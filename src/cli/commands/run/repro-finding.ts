@@ -1,6 +1,7 @@
 /** `faultline repro F-3fa9c1`: whether a finding can be reproduced in the working tree. */
 import { isDeepStrictEqual } from "node:util";
 import type { Command } from "commander";
+import { unlessThrown } from "../../../../core/attempt.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
@@ -13,7 +14,9 @@ import { evidenceOf } from "../../../findings/presence.ts";
 import { huntedPlanOf, type Question, questionOf } from "../../../findings/question.ts";
 import { type Rechecked, readPlan, recheck, withConditions } from "../../../findings/recheck.ts";
 import { reproducersIn } from "../../../findings/records.ts";
+import type { StoredPlan } from "../../../findings/reproducer.ts";
 import { saveCommand } from "../../../findings/set/save.ts";
+import { Simulator } from "../../../findings/simulator.ts";
 import { type Located, locate } from "../../../flags/located.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
@@ -87,6 +90,11 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     stored = failed ?? stored;
     return finished as Run;
   };
+  const runReal = async (plan: PlanInput): Promise<StoredRun> => {
+    const run = await runAndStore(plan, project(), store, { cutoff });
+    if (run.result.validity === "invalid") stored = run;
+    return run;
+  };
   const status = new Status();
   const session = reproSession(command, status);
   const question = questionFor(located, command);
@@ -101,11 +109,17 @@ export async function reproduceFinding(name: string, command: Command): Promise<
       ...(isDeterministic({ place }) ? !trials && { cpuSeconds: MOST_CPU_SECONDS } : { run: keep }),
     };
     const found = await recheck(record, terms, session);
+    // A hunt begins with the further scripts. Without a hunt, they run as they do in a night.
+    if (!terms.isHunted && !isElsewhere && !record.skipsHunt) {
+      const simulator = new Simulator(session, 0);
+      if (!isShared(place)) return simulator.withFurtherScripts(located, terms, found, runReal);
+      return { ...(await simulator.withFurtherScripts(located, terms, found)), counted: found.counted };
+    }
     const why = `the bug was found on the backend ${record.backend}, so passing runs on ${place} do not prove a fix; run it again without --place`;
     return isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   };
   const answer = await isGone(question, script, allowance, session, record.id).finally(() => status.clear());
-  const presence = { ...answer, isKept: answer.isKept || keepFailure(answer, located, session) };
+  const presence = { ...answer, ...keepFailure(answer, located, session) };
   const { failing, shrunk } = presence;
   const shown =
     failing &&
@@ -130,18 +144,35 @@ export async function reproduceFinding(name: string, command: Command): Promise<
 
 /**
  * Nights run a bug's first scripts as they are, and otherwise draw seeds and timings of their own. So any other plan that
- * has failed becomes a further script. Returns whether it has.
+ * has failed becomes a further script, if nights run such scripts on its backend.
  */
-function keepFailure({ failing, foundIn }: Answer, located: Located, session: Session): boolean {
-  const { record, suite } = located;
-  if (failing === undefined || foundIn !== undefined || record.skipsHunt) return false;
-  const hunted = huntedPlanOf(questionOf(record, located, suite !== undefined, context()), project());
-  const isFirstScript = [record.plans[0], reproducersIn(record)[0]?.plan].some(
-    (plan) => plan && isDeepStrictEqual(readPlan(withConditions(plan, record), located, context()), failing),
+function keepFailure(
+  { failing, foundIn, isKept }: Answer,
+  located: Located,
+  session: Session,
+): Pick<Answer, "isKept" | "unrepeatedOn"> {
+  const { record, suite, source } = located;
+  if (failing === undefined || foundIn !== undefined || isKept || record.skipsHunt) return {};
+  const { place = record.backend } = failing;
+  if (isShared(place)) return { unrepeatedOn: place };
+  const terms = { source, given: { ...located.given, place: record.backend } };
+  // The settings for `--place` may not suit the bug's own backend.
+  const hunted = unlessThrown(() =>
+    huntedPlanOf(questionOf(record, terms, suite !== undefined, context()), project()),
   );
+  const isFirstScript = (plan: StoredPlan | undefined): boolean =>
+    plan !== undefined &&
+    isDeepStrictEqual(readPlan(withConditions(plan, record), terms, context()), failing);
+  if (place === record.backend && [record.plans[0], reproducersIn(record)[0]?.plan].some(isFirstScript))
+    return {};
   // Further scripts run on the backend of the hunt, where a plan of another backend would show nothing.
-  if (isFirstScript || failing.place !== hunted.place) return false;
-  return new LaterScripts(record.id, session).keep(failing, hunted);
+  if (place !== hunted?.place) return { unrepeatedOn: place };
+  return { isKept: new LaterScripts(record.id, session).keep(failing, hunted) };
+}
+
+/** Nights run no stored plan on a cluster of the user's own, who has not confirmed the faults of that plan. */
+function isShared(place: string): boolean {
+  return project().backends.some((each) => each.name === place && each.isShared);
 }
 
 /** What the hunt has to answer, or why none follows the finding's script. Throws UsageError. */
