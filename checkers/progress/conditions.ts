@@ -3,11 +3,9 @@ import type { Checker } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
 import { namesDefect } from "../../core/result/error-kinds.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
 import { NO_LEADER } from "../../core/script/cast.ts";
 import { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
-import { afterSettling } from "./minority.ts";
 import { lastRefusals } from "./unserved.ts";
 
 const NAME = "conditions";
@@ -37,24 +35,23 @@ export const conditions: Checker = {
       hasWorked &&
       last.length === nodes.length &&
       !last.some(({ operation: { error = "" } }) => namesDefect(error));
-    // A node that has just returned may have no vote yet.
-    const mayBeEarly = isProved && rejoining !== undefined && afterSettling(history) !== "invalid";
-    if (telling === undefined || !isProved || mayBeEarly) {
-      const advice = mayBeEarly
-        ? `; a store may leave a node that has returned without a vote for a while, so add the step { wait: ${Math.ceil(waited / SECOND)} } after the return of ${rejoining.join(" or ")}`
-        : lack === NO_LEADER
-          ? "; a system's `leads` has to return true, or a term, on its leader"
-          : "";
+    if (telling === undefined || !isProved) {
+      const advice =
+        lack === NO_LEADER ? "; a system's `leads` has to return true, or a term, on its leader" : "";
       const reason = `the script ended at step ${step + 1} (script.${step}): ${what}${telling ? ` (${telling.error})` : ""}${advice}`;
       return { checker: NAME, validity: "unknown", reason, checked: 0, anomalies: [] };
     }
     const { error } = telling;
     const { askedNode: node, invokeIndex, completeIndex } = telling.operation;
+    const note =
+      rejoining === undefined
+        ? ""
+        : `; ${rejoining.join(" and ")} had only just returned, so if your store leaves such a node without a vote on purpose, add a wait after its return`;
     findings.add(
       away.length > 0 ? "no failover" : "no recovery",
       "liveness",
       [(failures[0] as Operation).invokeIndex, invokeIndex, completeIndex],
-      () => `${what}; on ${node}: ${error}`,
+      () => `${what}; on ${node}: ${error}${note}`,
       { against: undefined, f, replica: node, error, outage, limitNs: waited },
     );
     return findings.verdict(NAME, failures.length, "operations");

@@ -9,7 +9,6 @@
  */
 
 import type { Checker, Verdict } from "../../core/checker.ts";
-import { mayLackVotes } from "../../core/history/early-outage.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields, strings } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
@@ -23,7 +22,6 @@ import { timelineOf } from "../../core/timeline/timeline.ts";
 import { Findings, who } from "../findings.ts";
 import { FINAL, FINAL_TIMEOUT } from "../properties/settling.ts";
 import { type Excused, excusing } from "./excused.ts";
-import { afterSettling, REJOINING } from "./minority.ts";
 import { type Allowances, checkStandstills } from "./standstills.ts";
 
 const HEALS: readonly string[] = ["heal-core", "heal-all"];
@@ -31,9 +29,6 @@ const HEALS: readonly string[] = ["heal-core", "heal-all"];
 /** A system need not have a probe, nor a workload final operations. */
 const ONLY_PROBED =
   "after the healing every node passed the readiness probe, which without one means only that it runs; no operation of a client followed";
-
-const UNCONFIRMED =
-  "a majority did not serve while the other nodes were cut off, but one of its nodes may have had no vote yet, and no minority test has decided that";
 
 type Healed = {
   readonly bound: Nanos;
@@ -65,7 +60,6 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
   let begun = 0;
   let usualBound = Infinity;
   let last: { readonly event: Op; readonly healed: Healed } | undefined;
-  const settled = history.nemesis.some(mayLackVotes) ? afterSettling(history) : undefined;
   for (const event of history.nemesis) {
     if (!HEALS.includes(event.f)) continue;
     if (event.type === "invoke") begun = event.index;
@@ -76,7 +70,7 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
     usualBound = Math.min(usualBound, healed.bound);
     evidence[event.f] = { recovered: healed.recovered };
     if (event.f === "heal-all") last = { event, healed };
-    if (healed.recovered !== null || (mayLackVotes(event) && settled !== "invalid")) continue;
+    if (healed.recovered !== null) continue;
     const what =
       event.f === "heal-core"
         ? "the faults of a quorum of the nodes had been healed"
@@ -172,19 +166,13 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
       { f, limitNs: healed.bound },
     );
   }
-  const unconfirmed = settled === "unknown" ? UNCONFIRMED : undefined;
   const idle = operations > 0 && successes === 0;
   operations += probedIn(history)?.pairs ?? 0;
   const found = findings.verdict("liveness", checked + operations, "heals and final operations", {
-    doubt: idle
-      ? "No operation of the final phase succeeded."
-      : (unprobed ?? unread ?? unconfirmed ?? inLoad.doubt),
+    doubt: idle ? "No operation of the final phase succeeded." : (unprobed ?? unread ?? inLoad.doubt),
     evidence,
   });
-  const verdict = inLoad.excused.reduce(
-    (sum, each) => excusing(sum, each.why, [each]),
-    settled === "valid" ? { ...found, notCompared: [...(found.notCompared ?? []), REJOINING] } : found,
-  );
+  const verdict = inLoad.excused.reduce((sum, each) => excusing(sum, each.why, [each]), found);
   if (verdict.validity === "valid" && operations === 0) return { ...verdict, reason: ONLY_PROBED };
   return excusing(verdict, "they lasted to the end, but look like deliberate refusals", excused);
 }

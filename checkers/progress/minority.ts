@@ -4,8 +4,6 @@
  * store and the minorities of its own nodes.
  */
 import type { Budget, Checker, Verdict } from "../../core/checker.ts";
-import { hasEarlyOutage } from "../../core/history/early-outage.ts";
-import { fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import {
   asIfHealed,
@@ -27,7 +25,7 @@ const GUARANTEE = "availability: a minority may stay broken";
 const STATES: { readonly [fault: string]: string } = { partition: "cut off", pause: "paused" };
 const DECLARE_QUORUM = 'Declare `quorum: "majority"` to make that a violation, or `"all"` to allow it.';
 
-export const REJOINING: Omission = {
+const REJOINING: Omission = {
   what: "serving without a minority right after the faults",
   why: "the store served only after a wait, so a node may still have been rejoining",
 };
@@ -36,10 +34,7 @@ export const REJOINING: Omission = {
 export function minority(properties: readonly Checker[]): Checker {
   return {
     name: NAME,
-    // A failure that confirms an earlier outage is reported as that outage.
-    appliesTo: (history) =>
-      minorityStagesIn(history).length > 0 &&
-      !(hasEarlyOutage(history) && afterSettling(history) === "invalid"),
+    appliesTo: (history) => minorityStagesIn(history).length > 0,
     check(history, budget) {
       const stages = minorityStagesIn(history);
       const stage = stages.findLast(({ isOwn, isRepeated }) => isOwn || !isRepeated) as MinorityStage;
@@ -64,14 +59,6 @@ export function minority(properties: readonly Checker[]): Checker {
       return findings.none ? { ...verdict, reason } : verdict;
     },
   };
-}
-
-/** How a store did when its nodes had time to rejoin: after all faults were healed, and then without each minority. */
-export function afterSettling(history: History): Verdict["validity"] {
-  const recovery = history.nemesis.findLast(({ f, type }) => f === "heal-all" && type === "ok");
-  if (fields(recovery?.value ?? null).recovered === null) return "invalid";
-  const stages = minorityStagesIn(history).filter(({ isOwn }) => isOwn);
-  return stages.length > 0 ? checkStore(history, stages).validity : "unknown";
 }
 
 function operationsIn({ client }: History, { begin, end }: MinorityStage): readonly Operation[] {

@@ -277,8 +277,7 @@ export class OngoingRun {
     if (call.f === PROBE) return this.offRecord((scene) => this.#probe(scene));
     if (call.f === AWAIT_MAJORITY) return this.minority.awaitMajority(call.value as Minority);
     if (call.f === END_MINORITY) return this.minority.end();
-    if (call.f === "heal-core")
-      return this.healer.healCore(this.store?.servesAmong, this.store?.traits.quorum === "majority");
+    if (call.f === "heal-core") return this.healer.healCore(this.store?.servesAmong);
     if (call.f !== "heal-all") return this.recording.injectors.invoke(call);
     this.recording.ownership.clear();
     return { ...(await this.healer.healAll()), ...this.#unconditionalWrites() };

@@ -60,20 +60,15 @@ export class Healer {
 
   /**
    * Heals a quorum and measures how long it takes until each of its members serves a write. A store's followers may count as
-   * ready without a leader, so it also has to pass `serves`. If it `mayDemote` nodes, a failure has yet to be confirmed.
+   * ready without a leader, so it also has to pass `serves`.
    */
-  async healCore(serves?: Serves, mayDemote = false): Promise<Json> {
+  async healCore(serves?: Serves): Promise<Json> {
     const { recovery } = this.#cluster.can;
     if (recovery === undefined) throw new Error("this backend cannot heal a part of a cluster");
     const { core } = await recovery.healCore();
     // No set of nodes is sure to suffice, so none owes anything.
     if (core.length === 0) return { core, bound: this.#bound, recovered: 0 };
-    const wasLate = this.#late;
-    const outcome = await this.#recovery(core, serves);
-    const isPartial = core.length < rosterOf(this.#cluster).members.length;
-    if (!mayDemote || !isPartial || outcome.recovered !== null) return { core, ...outcome };
-    this.#late = wasLate;
-    return { core, ...outcome, mayLackVotes: true };
+    return { core, ...(await this.#recovery(core, serves)) };
   }
 
   /** How long these nodes take to serve; null if they do not within the bound, which is no failure of the run. */

@@ -20,13 +20,6 @@ testCases(projectsOf("styled"), {
     code: 1,
     anomaly: "conditions: no failover",
   },
-  "a follower gets its vote back late": {
-    edits: MISTAKES["votes-late"],
-    args: `${EXPLORE} programs --faults partition,kill --trials 14`,
-    code: 2,
-    reason: "did not run",
-    prints: ["may have had no vote yet"],
-  },
   "the correct store has no finding in the same scripts": {
     args: `${EXPLORE} programs --faults partition,kill --trials 12`,
     code: 2,

@@ -74,52 +74,23 @@ describe.each(STYLES.map((style, i) => [Object.values(style).join(" "), style, i
 );
 
 it.each([
-  ["votes-late", 1, 2, /add the step { wait: 6\d } after the return of n\d/],
+  ["votes-late", 1, 1, /n\d had only just returned.* add a wait/],
   ["votes-late", 60, 0, /./],
   ["never-rejoins", 0, 1, /no node served/],
-])(
-  "a store that %s, with a fault %i s after a return, exits with %i",
-  async (mistake, wait, code, summary) => {
-    const script = [
-      { f: "write" },
-      { fault: "kill", target: "follower" },
-      { heal: "kill" },
-      { wait },
-      { fault: "partition", target: "leader" },
-      { until: "writable" },
-    ];
-    const { result } = await play(mistake, script, STYLES[0]);
-    expect([exitCode(result), result.summary]).toEqual([code, expect.stringMatching(summary)]);
-    expect(failures(result).includes("conditions: no failover")).toBe(code === 1);
-  },
-);
-
-it.each([
-  ["votes-late", 0],
-  ["never-rejoins", 1],
-])(
-  "a store that %s, whose recovery needs a node that has just returned, exits with %i",
-  async (mistake, code) => {
-    const script = [
-      { f: "write" },
-      { f: "read" },
-      { fault: "kill", target: "follower" },
-      { heal: "kill" },
-      { wait: 1 },
-    ];
-    // The recovery draws its quorum.
-    for (let seed = 1; seed <= 9; seed++) {
-      const { result, history } = await play(mistake, script, STYLES[0], seed);
-      if (!history.nemesis.some(({ value }) => value?.mayLackVotes)) continue;
-      expect([exitCode(result), failures(result).includes("liveness: no recovery")]).toEqual([
-        code,
-        code === 1,
-      ]);
-      return;
-    }
-    expect.unreachable("no quorum has needed that node");
-  },
-);
+])("a store that %s, with a fault %i s after a return, exits with %i", async (mistake, wait, code, words) => {
+  const script = [
+    { f: "write" },
+    { fault: "kill", target: "follower" },
+    { heal: "kill" },
+    { wait },
+    { fault: "partition", target: "leader" },
+    { until: "writable" },
+  ];
+  const { result } = await play(mistake, script, STYLES[0]);
+  const verdict = JSON.stringify(result.verdicts.filter(({ checker }) => checker === "conditions"));
+  expect([exitCode(result), verdict]).toEqual([code, expect.stringMatching(words)]);
+  expect(failures(result).includes("conditions: no failover")).toBe(code === 1);
+});
 
 it("dead connections hide no lost write from the final reads", async () => {
   const { result, history } = await play("forgets-log-and-resets", "restart", STYLES[0]);

@@ -1,6 +1,5 @@
 /** Heals a quorum, which must serve while the other nodes stay broken. Then it heals everything, and waits for all nodes. */
 import { clients } from "../../generator/threads.ts";
-import { hasEarlyOutage } from "../../history/early-outage.ts";
 import { faultSpans } from "../../history/fault-spans.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import { endOfBackoff } from "../patience.ts";
@@ -23,8 +22,7 @@ export function recovery(run: OngoingRun): RunStage {
         for (const { name } of faults) await recording.nemesisDoes({ f: `heal-${name}`, value: null });
         await recording.driver.phase(clients(workload.quiet));
       }
-      // After an outage that may have come too early, the minority test tries every quorum.
-      if (cluster.can.recovery !== undefined && faults.length > 0 && !hasEarlyOutage(recording.history()))
+      if (cluster.can.recovery !== undefined && faults.length > 0)
         await recording.nemesisDoes({ f: "heal-core", value: null });
       await recording.nemesisDoes({ f: "heal-all", value: null });
       return healer.isHopeless ? "stop" : "continue";

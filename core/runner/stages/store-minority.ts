@@ -2,7 +2,6 @@
  * A store that has recovered must survive the next fault. So a last round cuts off one minority of its nodes after
  * another. core/history/minority.ts describes what this stage records.
  */
-import { hasEarlyOutage } from "../../history/early-outage.ts";
 import type { History } from "../../history/history.ts";
 import { AWAIT_MAJORITY, END_MINORITY, type Minority } from "../../history/minority.ts";
 import type { NodeId } from "../../history/op.ts";
@@ -26,14 +25,16 @@ export function storeMinority(run: OngoingRun): RunStage {
   const afterwards = sequence(run, [recovery, storeReads]);
   const skipped: Omission[] = [];
   return {
-    // Each minority may take a wait, a write, a read and their control.
-    limit: 4 * recording.nodes.length * minority.bound + 4 * healer.bound + afterwards.limit,
+    // Each minority may take a write, a read and their control.
+    limit: 3 * recording.nodes.length * minority.bound + 4 * healer.bound + afterwards.limit,
     async play() {
       if (run.cut || !isDue(store, recording.history()) || run.nextRound() === "invalid") return "continue";
       run.announce("minority");
       // A node that serves again may still be rejoining, as a learner does. So only a failure after a wait counts.
-      if (hasEarlyOutage(recording.history()) || (await failsWithoutMinority(run, store, false, skipped)))
+      if (await failsWithoutMinority(run, store, false, skipped)) {
+        await wait(run.runtime, minority.bound);
         await failsWithoutMinority(run, store, true, skipped);
+      }
       return afterwards.play();
     },
     omissions: () => ({
@@ -44,8 +45,7 @@ export function storeMinority(run: OngoingRun): RunStage {
 
 /** Whether the store has had a fault, and should serve without a minority. */
 function isDue(store: Store, history: History): boolean {
-  const exemption = hasEarlyOutage(history) ? store.obstacle : store.exemption;
-  if (!store.shouldServeByMajority || exemption !== undefined) return false;
+  if (!store.shouldServeByMajority || store.exemption !== undefined) return false;
   return store.hasWritten && faultStarts(history).length > 0;
 }
 
@@ -79,8 +79,6 @@ async function failsWithoutMinority(
   skip(essential, "no minority that has one of the essentialNodes is cut off");
   const minorities = all.filter((away) => !essential.includes(away));
   for (const [i, away] of minorities.entries()) {
-    // The minority of the previous turn has just returned too.
-    if (isRepeated) await wait(run.runtime, bound);
     const isLeaderAway = (await cluster.leaders()).some((node) => away.includes(node));
     if (hasFailed && isLeaderAway) return skip(minorities.slice(i), ENDED_EARLY);
     const minority: Minority = {

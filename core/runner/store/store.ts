@@ -157,13 +157,10 @@ export class Store {
 
   /** Why its minorities are not cut off at the end, if they are not. */
   get exemption(): string | undefined {
-    return whyNoMinority(this.#test.plan) ?? this.obstacle;
-  }
-
-  /** Why no minority can be cut off, even if the plan allows it. */
-  get obstacle(): string | undefined {
     const { plan, workload } = this.#test;
     const { write, read } = this.probes;
+    const refusal = whyNoMinority(plan);
+    if (refusal !== undefined) return refusal;
     if (plan.place === "attached") return "an attached cluster gets only the faults that you name";
     if (!write || !read) return `workload ${workload.name} has no single write and read`;
     const { nodes, cluster } = this.#setting;

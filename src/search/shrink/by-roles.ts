@@ -101,8 +101,7 @@ class Thinning {
 
   /** If a probe or the end of the run has shown the failure, steps that do the same take its place. */
   async #spellOut(): Promise<void> {
-    const shrinking = this.#shrinking;
-    const { best } = shrinking;
+    const { best } = this.#shrinking;
     if (failingStep(best) !== undefined) return;
     const culprit = proofsIn(best)[0]?.at(-1);
     const position = culprit && stepAt(best.run, culprit.invokeTime);
@@ -117,12 +116,8 @@ class Thinning {
       position === undefined
         ? [...(fault ? ["leader", "follower"].map(turn) : []), [...healed, ...calls()]]
         : [[...this.#steps.slice(0, position), ...calls()]];
-    // An outage gets another name once the fault before it is a step.
-    const { keepsName } = shrinking;
-    if (fault !== undefined && LIVENESS.has(best.failure.checker)) shrinking.keepsName = false;
     for (const steps of scripts)
-      if (await this.#accept(playing(best.plan, [...steps, ...calls("all")]), { isSpelled: true })) break;
-    shrinking.keepsName = keepsName && !shrinking.isRenamed(shrinking.best);
+      if (await this.#accept(playing(best.plan, [...steps, ...calls("all")]), { isSpelled: true })) return;
   }
 
   /**

@@ -1,6 +1,5 @@
 /** The faults that Faultline adds at the end of a run, which are in no plan. */
 
-import { hasEarlyOutage } from "../../../core/history/early-outage.ts";
 import { coreIsolationOf, fields } from "../../../core/history/fault-spans.ts";
 import { minorityStagesIn } from "../../../core/history/minority.ts";
 import type { Nanos } from "../../../core/history/op.ts";
@@ -12,8 +11,6 @@ import type { Found } from "./shrinking.ts";
 
 /** The fault of a store's last stage. That stage is played only if all was well until then. */
 export function lastStageFault({ history }: Pick<Run, "history">): string | undefined {
-  // The stage has then only confirmed an earlier outage.
-  if (hasEarlyOutage(history)) return undefined;
   return minorityStagesIn(history).find(({ isOwn }) => isOwn)?.fault;
 }
 

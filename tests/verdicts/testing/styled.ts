@@ -64,7 +64,7 @@ export const MISTAKES = {
   "rejoins-late": [
     [RAFT, FOLLOWS, `    if (this.storage.isRestarted && process.uptime() < 20) return;\n${FOLLOWS}`],
   ],
-  /** No mistake: as in Consul, a node that returns to a leader has no vote for a while. With all nodes present, it may vote. */
+  /** As in Consul, a node that returns to a leader has no vote for a while. With all nodes present, it may vote. */
   "votes-late": [
     [RAFT, "  round = 0;", "  round = 0;\n  bornAt = performance.now();\n  askedAt = {};"],
     [

@@ -55,7 +55,7 @@ function undecidedAmong(finished: readonly FinishedScript[]): FinishedScript[] {
       job.event === "no fault"
         ? each === calm.get(job.subject)
         : job.event !== undefined && job.event !== "failover";
-    return result.validity === "broken" || (result.validity === "unknown" && isOpen && !result.isEarly);
+    return result.validity === "broken" || (result.validity === "unknown" && isOpen);
   });
 }
 
@@ -65,9 +65,6 @@ export function scopeOfRuns(finished: readonly FinishedScript[], isHunt: boolean
   const unknown = open.filter(({ result }) => result.validity === "unknown");
   const vain = finished.filter(
     ({ job, result }) => job.event && result.validity === "valid" && !result.isHit,
-  );
-  const early = finished.filter(
-    ({ job, result }) => job.event && result.validity === "unknown" && result.isEarly,
   );
   const cases = [...groupBy(checked, ({ job }) => job.event ?? "")].map(
     ([what, { length }]): Checked => ({ kind: "case", what, count: length }),
@@ -80,10 +77,6 @@ export function scopeOfRuns(finished: readonly FinishedScript[], isHunt: boolean
       notCompared: [
         ...wasted(undecided("case", unknown.length, 0, unknown[0]?.result.summary)),
         ...undecided("case", 0, open.length - unknown.length),
-        ...omitted(
-          amount(early.length, "case"),
-          "ended early, since a node that had just returned may have had no vote yet",
-        ),
       ],
       notTried: wasted(
         omitted(amount(vain.length, "case"), "a fault that was meant to happen had no effect"),

@@ -1,11 +1,8 @@
 /** One small script: a plan in, JSON out. */
 
 import { z } from "zod";
-import { conditions } from "../../../../checkers/progress/conditions.ts";
-import { afterSettling } from "../../../../checkers/progress/minority.ts";
 import { onlyWatching } from "../../../../core/cluster/activity.ts";
 import type { SystemCall } from "../../../../core/cluster.ts";
-import { hasEarlyOutage } from "../../../../core/history/early-outage.ts";
 import { fields } from "../../../../core/history/fault-spans.ts";
 import { NEMESIS, type Op } from "../../../../core/history/op.ts";
 import { unmetIn } from "../../../../core/history/unmet.ts";
@@ -48,8 +45,6 @@ export const ScriptObservation = z
     missedSteps: z.array(MissedStep).readonly().optional(),
     /** What the script waited for in vain. */
     lack: z.string().optional(),
-    /** Whether it lacks a verdict only because a node that its majority needed may have had no vote yet. */
-    isEarly: z.boolean().optional(),
     /** The kinds of call that the nodes made while a restart waited for another. */
     calls: Calls.optional(),
     /** The points that the nodes passed while a stall held no thread. */
@@ -99,7 +94,6 @@ async function runScript(
     isHit: !run.result.vacuous,
     ...(run.result.validity === "invalid" && { missedSteps: run.result.missedSteps }),
     lack: unmetIn(run.history)?.lack,
-    ...(isEarly(run) && { isEarly: true }),
     calls: callsIn(run),
     stallPoints: stallPointsIn(run),
     failovers: failoversIn(steps, run),
@@ -118,16 +112,6 @@ async function runScript(
       `two runs of one script differ: only the first was invalid (${seen.summary})`,
     );
   return { ...seen, stored: locationOf(again) };
-}
-
-function isEarly({ history, result: { validity, verdicts } }: Pick<Run, "history" | "result">): boolean {
-  const open = verdicts.filter((each) => each.validity !== "valid").map(({ checker }) => checker);
-  return (
-    validity === "unknown" &&
-    hasEarlyOutage(history) &&
-    afterSettling(history) === "valid" &&
-    open.join() === conditions.name
-  );
 }
 
 /** The plan that a result is kept with. A failure does not need the steps that did not happen, so they become optional. */
