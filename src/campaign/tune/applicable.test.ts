@@ -1,10 +1,13 @@
 import { expect, it } from "vitest";
+import { withAttached } from "../../attached/project.ts";
 import { builtins } from "../../registry.ts";
 import { requireApplicable } from "./applicable.ts";
 import { parseStudy } from "./study.ts";
 
+const project = withAttached(builtins, { attached: { etcd: { endpoints: ["http://127.0.0.1:2379"] } } });
 const check = (fields) => () =>
-  requireApplicable(parseStudy({ name: "s", question: "?", metrics: ["latency"], ...fields }, "s"), builtins);
+  requireApplicable(parseStudy({ name: "s", question: "?", metrics: ["latency"], ...fields }, "s"), project);
+const attached = { system: "etcd", place: "attached" };
 const base = { system: "etcd", place: "processes" };
 
 it.each([
@@ -12,6 +15,7 @@ it.each([
   [{ base, settings: { a: {}, b: { network: { latencyMs: 9 } } } }, /cannot vary it.*networks: /],
   [{ vary: { "etcd.electionMs": [500, 2000] } }, 'add "system: etcd" to base'],
   [{ settings: { a: {}, b: { "etcd.electionMs": 500 } } }, 'add "system: etcd" to base'],
+  [{ base: attached, vary: { "etcd.electionMs": [500, 2000] } }, "does not reach the servers"],
   [{ vary: { electionTick: [5, 10] } }, "did you mean raftkv.electionTicks?"],
   [{ vary: { syncMs: [5, 10] } }, "did you mean disk.syncMs?"],
   [
@@ -23,6 +27,7 @@ it.each([
 it.each([
   { vary: { "disk.syncMs": [1, 200] } },
   { base, vary: { "etcd.electionMs": [500, 2000] } },
+  { base: { ...attached, "etcd.electionMs": 500 }, vary: { rate: [5, 10] } },
   { settings: { simulated: { "disk.syncMs": 5 }, real: base } },
   { settings: { a: {}, b: { "etcd.electionMs": 500, "raftkv.electionTicks": 5 } } },
 ])("accepts %j", (fields) => expect(check(fields)).not.toThrow());

@@ -1,6 +1,7 @@
 /** Refuses a study whose runs would not get the settings that it names. */
 import { fieldsAt, nearNames, PlanFields, type PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { configuresServers } from "../../attached/server-settings.ts";
 import { isDeterministic, type Registry, systemOf, workloadOf } from "../../registry.ts";
 import { schemasOfWorkload } from "../../run/option-groups.ts";
 import { resolve, withDefaults } from "../../run/resolve.ts";
@@ -16,6 +17,9 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["processor", "add the fault cpu-slow and vary cpuLimit, with --place docker"],
   ["simulatedClock", "leave the setting out"],
 ]);
+
+/** The groups of settings that say how Faultline starts nodes. */
+const OF_STARTED_NODES: readonly string[] = ["services", "docker", "ssh"];
 
 const groupOf = (path: string): string => path.replace(/\..*/s, "");
 
@@ -38,6 +42,7 @@ export function requireApplicable(study: Study, project: Registry): void {
     throw new UsageError(
       `${study.name}: ${simulated} describes simulated machines, so the backend ${real[0]?.[1].place} cannot vary it; use --place simulated, or ${ALTERNATIVES.get(groupOf(simulated))}`,
     );
+  requireReachable(study, plans, project);
   if (plans.size < Object.keys(study.settings).length) return;
   const systems = new Set([...plans.values()].map((plan) => systemOf(plan, project).name));
   const isForeign = (path: string): boolean =>
@@ -49,6 +54,24 @@ export function requireApplicable(study: Study, project: Registry): void {
   if (foreign !== undefined)
     throw new UsageError(
       `${study.name}: ${foreign} is an option of ${groupOf(foreign)}, but the study tests ${[...systems].join(" and ")}; add "system: ${groupOf(foreign)}" to base`,
+    );
+}
+
+/** Configurations that differ only in their servers would be one and the same on an attached cluster. */
+function requireReachable(study: Study, plans: ReadonlyMap<string, PlanInput>, project: Registry): void {
+  const attached = [...plans].filter(([, { place }]) => place === "attached");
+  const paths = differingPaths(
+    study,
+    attached.map(([setting]) => setting),
+  );
+  const unreachable = paths.find(
+    (path) =>
+      OF_STARTED_NODES.includes(groupOf(path)) ||
+      attached.some(([, plan]) => configuresServers(path, systemOf(plan, project))),
+  );
+  if (unreachable !== undefined)
+    throw new UsageError(
+      `${study.name}: ${unreachable} does not reach the servers of an attached cluster, so the study cannot vary it; use --place processes or --place docker, or vary what the clients do, such as rate`,
     );
 }
 

@@ -14,6 +14,7 @@ import { confirmed, forecastOf, requireConfirmable } from "../../../campaign/tun
 import { openingOf, summaryOfTuning } from "../../../campaign/tune/output.ts";
 import { requireNetworksKept } from "../../../campaign/tune/overrides.ts";
 import { listStudies } from "../../../catalogue.ts";
+import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { overridesOf, studyWith } from "../../../flags/overrides.ts";
 import { builtins } from "../../../registry.ts";
 import { holdReports } from "../../../run/held-reports.ts";
@@ -26,6 +27,7 @@ import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
 import { context, project } from "../../project.ts";
 import { printItems } from "../project/list.ts";
+import { addAttachOptions } from "../run/attach.ts";
 import {
   addQueueOptions,
   addShardOptions,
@@ -36,7 +38,7 @@ import {
 } from "./campaign.ts";
 import { defaultFile } from "./default-file.ts";
 
-interface TuneFlags extends CampaignFlags, TrialFlags {
+interface TuneFlags extends CampaignFlags, AttachFlags, TrialFlags {
   readonly margin?: string;
   readonly confirm?: string;
   readonly system?: string;
@@ -82,7 +84,7 @@ export function tuneCommand(): Command {
     set: { help: "change one setting in every configuration, such as nodes=5" },
     place: "",
   });
-  addOlderRange(command);
+  addAttachOptions(addOlderRange(command));
   return addShardOptions(addQueueOptions(addPageOptions(addJsonOption(addVerboseOption(command)))))
     .addOption(systemOption())
     .addOption(allowOption())
@@ -108,10 +110,11 @@ export function tuneCommand(): Command {
       const settings = (): TuneSettings => {
         const chosen = tuneSettings(name ?? "", { system, ...range, margin, budget }, project());
         if (confirm !== undefined) requireConfirmable(chosen.study, session);
-        const overrides = overridesOf(flags, chosen.study.base.system, context());
+        const overriding = { set: flags.set, place: placeOf(flags) };
+        const overrides = overridesOf(overriding, chosen.study.base.system, context());
         requireNetworksKept(chosen.study, overrides);
         const changes = Object.keys(overrides).length > 0 && {
-          study: studyWith(chosen.study, flags, context()),
+          study: studyWith(chosen.study, overriding, context()),
           overrides,
         };
         const runnable = runnableSettings({ ...chosen, ...changes }, session);
