@@ -196,6 +196,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       hindrance: ofPods?.hindrance,
       verdicts: cluster.search.verdicts(),
       omissions: {
+        notCompared: ofPods?.notCompared ?? [],
         notTried: [
           ...cluster.search.notTried(plan),
           ...(ofPods?.notTried ?? []),

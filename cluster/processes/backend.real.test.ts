@@ -36,6 +36,22 @@ it.each([true, false])(
   },
 );
 
+it.each([
+  ["process.exit(1)", [], false],
+  ["process.exit(255)", [], true],
+  ["{ throw new Error('closed twice'); }", ["crash"], false],
+  ["process.kill(process.pid, 'SIGABRT')", ["crash"], false],
+])("checks how a node ends that responds to a stop with %s", async (handler, ends, isNamed) => {
+  const serve = `console.error("assertion failed, long before the stop"); process.on("SIGTERM", () => ${handler});
+    http.createServer((_, response) => response.end()).listen(7003, process.argv[1])`;
+  const program = ({ listen }) => ({ command: [process.execPath, "-e", serve, listen] });
+  const stage = await boot({ name: "stopped", ports: [7003], program });
+  onTestFinished(() => stage.close(false));
+  await (stage.cluster.can.processes as Processes).stop("n1");
+  expect(stage.observed().nodeEnds.map(({ kind }) => kind)).toEqual(ends);
+  expect(stage.remarks().some((text) => text.includes("255"))).toBe(isNamed);
+});
+
 it("runs prepare once and init for each cluster, and counts the nodes' CPU time", async () => {
   const uuid = "cat /proc/sys/kernel/random/uuid";
   const serve = `while (process.cpuUsage().user < 1e6);

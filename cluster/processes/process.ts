@@ -133,7 +133,8 @@ export class ProcessMember implements Member {
       return left.length === 0;
     }, SHUTDOWN_MS);
     await this.#end(life);
-    return { pid, signal: ended ? stopSignal : "SIGKILL" };
+    const ends = await Promise.all(life.commands.map(({ exit }) => exit));
+    return { pid, signal: ended ? stopSignal : "SIGKILL", ends };
   }
 
   async pause(): Promise<Json> {

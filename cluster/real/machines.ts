@@ -143,7 +143,7 @@ export interface Member {
   assertions?(): Promise<string>;
   /** Ends it at once. Resolves when all of it is gone, and may say earlier that it runs no more. */
   kill(tookEffect?: TookEffect): Promise<Json>;
-  /** Asks it to end, and kills it if it does not. */
+  /** Asks it to end, and kills it if it does not. The evidence lists the exit code or signal of each command in `ends`. */
   stop(): Promise<Json>;
   /** Resolves when it is frozen. */
   pause(): Promise<Json>;

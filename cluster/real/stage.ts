@@ -156,6 +156,7 @@ class RealStage<Api> implements Stage<Api> {
       ...this.#unreachedData,
       ...(machines.omissions?.() ?? []),
       ...this.#nodes.unreadAssertions.values(),
+      ...this.#nodes.unusualShutdowns.values(),
       ...(wasRelayOverloaded ? [NARROWER_LINK] : []),
       ...[...roundedCpuLimits].map((text) => altered("the CPU limit as it was set", text)),
       ...(machines.remarks?.() ?? []).map((text) => altered("the project's files as they are", text)),

@@ -47,7 +47,12 @@ function linesOfPods({ agent, risks }: StatefulSet, faults: readonly string[]): 
       : [
           `It runs the agent ${agent.image} in namespace ${agent.namespace}, with the powers of root on the pods' machines.`,
         ]),
-    ...(deletes ? ["It deletes pods, and the StatefulSet replaces them.", ...risks] : []),
+    ...(deletes
+      ? [
+          "It deletes pods, which bypasses any PodDisruptionBudget, and the StatefulSet replaces them.",
+          ...risks,
+        ]
+      : []),
   ];
 }
 

@@ -1,10 +1,13 @@
-/** The ends of containers and pods that no fault has caused. */
+/** The ends of containers and pods that no fault has caused, and the failures of stores that a fault stops. */
+import { failedShutdown, isCrash, kindOfShutdown, unusualShutdown } from "../../../core/cluster/shutdown.ts";
+import { groupBy } from "../../../core/history/group.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
 import type { NodeEnd } from "../../../core/result.ts";
+import type { Omission } from "../../../core/scope.ts";
 import type { RealRuntime } from "../../real/runtime.ts";
 import { listed } from "./kubectl.ts";
-import type { PodLogs } from "./logs.ts";
+import type { LastWords, PodLogs } from "./logs.ts";
 import type { Exit, Pod, Pods } from "./pods.ts";
 import type { StatefulSet } from "./stateful-set.ts";
 
@@ -31,7 +34,17 @@ interface Killing {
   readonly involvedObject: { readonly fieldPath?: string };
 }
 
-interface Seen {
+interface Cause extends Pick<NodeEnd, "kind" | "reason"> {
+  /** Set if the exit may have been a crash. */
+  readonly remedy?: string | undefined;
+}
+
+interface Unplanned extends Omit<Cause, "kind"> {
+  /** The pod or container. */
+  readonly subject: string;
+}
+
+interface Seen extends Pick<Cause, "remedy"> {
   readonly end: NodeEnd;
   readonly pod: Pod;
   /** Many programs exit if their peers are away when they start, and rely on the kubelet to try again. */
@@ -43,10 +56,13 @@ const SIGNALLED = [137, 143];
 /** The reasons of a container's end that say nothing about its program, which has not started or was lost from sight. */
 const OF_THE_RUNTIME = ["StartError", "ContainerCannotRun", "ContainerStatusUnknown", "Unknown"];
 const QUOTED = 300;
+/** A program has survived a panic that it has logged longer ago than this when its exit is seen. */
+const PANIC_MS = 10_000;
 
 export class Exits {
-  /** The ends of other containers than the store's, in words. They are no ends of a node. */
-  readonly ofSidecars = new Set<string>();
+  readonly unusualShutdowns = new Map<NodeId, Omission>();
+  /** The ends of other containers than the store's. They are no ends of a node. */
+  readonly #ofSidecars: Unplanned[] = [];
   readonly #witnesses: Witnesses;
   readonly #seen: Seen[] = [];
   /** The containers and pods whose ends have been noted. */
@@ -84,15 +100,53 @@ export class Exits {
     return this.#failed.has(uid);
   }
 
-  /** A failed start is a crash only if the node has never come back, and has also failed without an excuse. */
   ends(): NodeEnd[] {
-    const { isStarting } = this.#witnesses;
     return this.#seen
-      .map(
-        ({ end, pod, wasStarting }): NodeEnd =>
-          wasStarting && !(isStarting(end.node) && this.hasFailed(pod)) ? { ...end, kind: "exit" } : end,
-      )
+      .map((seen): NodeEnd => (this.#isExcusedStart(seen) ? { ...seen.end, kind: "exit" } : seen.end))
       .sort((a, b) => a.time - b.time);
+  }
+
+  /** The ends that count as no crash, each with how often it has happened. An end that is in doubt prevents a pass. */
+  unplanned(): Omission[] {
+    const ofStores = this.#seen
+      .filter((seen) => seen.end.kind === "exit" || this.#isExcusedStart(seen))
+      .map((seen) => ({
+        subject: `pod ${seen.pod.name} (${seen.end.node})`,
+        reason: seen.end.reason,
+        remedy: this.#isExcusedStart(seen) ? undefined : seen.remedy,
+      }));
+    const groups = groupBy([...ofStores, ...this.#ofSidecars], (each) => JSON.stringify(each));
+    return [...groups.values()].map(({ length, 0: { subject, reason, remedy } }) => {
+      const sentence = `${subject} ${reason}${length > 1 ? ` (${length} times)` : ""}`;
+      return {
+        what: `${length} unplanned ${length === 1 ? "restart" : "restarts"} of ${subject}`,
+        why: `it ${reason}`,
+        ...(remedy === undefined
+          ? { remark: `Warning: ${sentence}.` }
+          : { remark: `${sentence}.`, remedy, isRequired: true }),
+      };
+    });
+  }
+
+  /** Examines how a store has ended that a fault has stopped at the time `since` of `performance.now`. */
+  noteStop(node: NodeId, pod: Pod, { exitCode, containerID, reason }: Exit, since: number): void {
+    const { logs, runtime } = this.#witnesses;
+    if (OF_THE_RUNTIME.includes(reason ?? "")) return;
+    const time = runtime.clock.monotonic();
+    const note = ({ words, isExpected, hasPanicked }: LastWords): void => {
+      const kind = isExpected ? "usual" : kindOfShutdown(exitCode, hasPanicked);
+      const quoted = words.slice(0, QUOTED);
+      if (kind === "unusual") this.unusualShutdowns.set(node, unusualShutdown(node, exitCode, quoted));
+      if (kind !== "crash") return;
+      const end = { node, time, kind, reason: `${failedShutdown(exitCode)}: ${quoted}` };
+      this.#seen.push({ end, pod, wasStarting: false });
+    };
+    this.#inquiries.push(logs.lastWords(containerID, since).then(note));
+  }
+
+  /** A failed start counts only if the node has never come back, and has also failed without an excuse. */
+  #isExcusedStart({ end, pod, wasStarting }: Seen): boolean {
+    return wasStarting && !(this.#witnesses.isStarting(end.node) && this.hasFailed(pod));
   }
 
   #look(pod: Pod): void {
@@ -109,8 +163,8 @@ export class Exits {
         .map((each) => pods.get(each))
         .every((each) => each && !each.isDeleted && (each.running ?? each.exit));
       if (hasAll && !hasFault() && !OF_THE_RUNTIME.includes(exit?.reason ?? "")) this.#failed.add(uid);
-      const note = (cause: Pick<NodeEnd, "kind" | "reason">): unknown =>
-        this.#seen.push({ end: { node, time, ...cause }, pod, wasStarting });
+      const note = ({ remedy, ...cause }: Cause): unknown =>
+        this.#seen.push({ end: { node, time, ...cause }, remedy, pod, wasStarting });
       if (isDeleted) note({ kind: "exit", reason: "was deleted or evicted, and not by Faultline" });
       else this.#inquiries.push(this.#causeOf(pod, set.container, exit as Exit).then(note));
     }
@@ -124,13 +178,17 @@ export class Exits {
       this.#noted.add(exit.containerID);
       this.#inquiries.push(
         this.#causeOf(pod, container, exit).then(({ reason }) =>
-          this.ofSidecars.add(`container ${container} of pod ${pod.name} (${node}) ${reason}`),
+          this.#ofSidecars.push({ subject: `container ${container} of pod ${pod.name} (${node})`, reason }),
         ),
       );
     }
   }
 
-  async #causeOf(pod: Pod, container: string, exit: Exit): Promise<Pick<NodeEnd, "kind" | "reason">> {
+  /**
+   * Events are best effort, since the kubelet limits their rate. So only evidence of its own excuses an exit, and an exit
+   * is a crash only if the kubelet cannot have caused it. Any other exit is in doubt.
+   */
+  async #causeOf(pod: Pod, container: string, exit: Exit): Promise<Cause> {
     const { exitCode, reason, containerID } = exit;
     if (reason === "OOMKilled")
       return { kind: "crash", reason: "was killed at its memory limit (OOMKilled)" };
@@ -139,31 +197,43 @@ export class Exits {
     const { set, logs, nodeOf, mayExit } = this.#witnesses;
     const isStore = container === set.container;
     const isAllowed = !isStore || mayExit(nodeOf(pod.name));
+    const last = isStore ? await logs.lastWords(containerID, performance.now() - PANIC_MS) : undefined;
+    const isExcused = isAllowed || last?.isExpected === true;
+    const words = last === undefined ? "" : `: ${last.words.slice(0, QUOTED)}`;
+    const byItself = `ended by itself (${exitCode})${words}`;
+    if (!isExcused && isCrash(exitCode, last?.hasPanicked === true))
+      return { kind: "crash", reason: byItself };
     const killing = await this.#killing(pod, container, exit);
     if (killing !== undefined) return { kind: "exit", reason: `was restarted by the kubelet, ${killing}` };
+    if (!isExcused && set.probed.includes(container))
+      return {
+        kind: "exit",
+        reason: `exited with code ${exitCode}, and no event says whether it had failed a probe or has crashed`,
+        remedy: `See its log and the pod's events, and repeat the run with a liveness or startup probe that outlasts the faults, or with none.`,
+      };
     if (SIGNALLED.includes(exitCode))
-      return { kind: "exit", reason: `was ended by a signal that no fault has sent (${exitCode})` };
-    const last = isStore ? await logs.lastWords(containerID) : undefined;
-    const isExcused = isAllowed || last?.isExpected === true;
+      return {
+        kind: "exit",
+        reason: `was ended by a signal that no fault has sent (${exitCode})`,
+        ...(!isExcused && { remedy: "Repeat the run when nothing else sends signals to the store." }),
+      };
     if (exitCode === 0) return { kind: "exit", reason: reasonOfCleanExit(isExcused) };
-    const words = last === undefined ? "" : `: ${last.words.slice(0, QUOTED)}`;
-    return { kind: isExcused ? "exit" : "crash", reason: `ended by itself (${exitCode})${words}` };
+    return { kind: isExcused ? "exit" : "crash", reason: byItself };
   }
 
-  /** Why the kubelet has stopped the container, if it has. */
+  /**
+   * Why the kubelet has stopped the container, if an event says so. Times are in whole seconds, so an event from the
+   * second of the container's start may be about the container before.
+   */
   async #killing({ uid }: Pod, container: string, exit: Exit): Promise<string | undefined> {
-    const { set } = this.#witnesses;
+    const { startedAt, finishedAt } = exit;
+    if (!startedAt || !finishedAt) return undefined;
     const selector = `--field-selector=involvedObject.uid=${uid},reason=Killing`;
-    const events = await listed<Killing>(set, "events", selector).catch(() => undefined);
-    // An exit with code 0 blames no node, so it needs no benefit of the doubt.
-    if (events === undefined)
-      return exit.exitCode !== 0 && set.probed.includes(container)
-        ? "perhaps since it failed its liveness probe; the events cannot be read"
-        : undefined;
+    const events = await listed<Killing>(this.#witnesses.set, "events", selector).catch(() => []);
     const { message } =
       events.find(
-        ({ involvedObject, lastTimestamp }) =>
-          involvedObject.fieldPath?.endsWith(`{${container}}`) && lastTimestamp >= (exit.startedAt ?? ""),
+        ({ involvedObject, lastTimestamp: time }) =>
+          involvedObject.fieldPath?.endsWith(`{${container}}`) && startedAt < time && time <= finishedAt,
       ) ?? {};
     if (message === undefined) return undefined;
     const [, probe] = /^Container \S+ failed (\w+ probe)/.exec(message) ?? [];

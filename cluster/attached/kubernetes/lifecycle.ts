@@ -8,7 +8,7 @@ import type { Json, NodeId } from "../../../core/history/op.ts";
 import type { RealRuntime } from "../../real/runtime.ts";
 import type { Agent, Agents } from "./agents.ts";
 import { kubectl } from "./kubectl.ts";
-import { type Pod, type Pods, whyDown } from "./pods.ts";
+import { type Exit, type Pod, type Pods, whyDown } from "./pods.ts";
 import type { StatefulSet } from "./stateful-set.ts";
 
 export interface LifecycleParts {
@@ -25,6 +25,8 @@ export interface LifecycleParts {
   obstacle(): string | undefined;
   /** Called just before the pod of this name is deleted. */
   beforeDeletion(name: string): Promise<void>;
+  /** Called when the store has ended after a stop, which began at the time `since` of `performance.now`. */
+  afterStop(node: NodeId, pod: Pod, exit: Exit, since: number): void;
   /** Calls `release` when the replacement of the pod may start. */
   admit(pod: Pod, release: () => Promise<void>): Promise<void>;
 }
@@ -78,14 +80,19 @@ export class PodLifecycle implements Processes {
 
   /** Kubernetes runs the pod's preStop hook, sends SIGTERM, and sends SIGKILL after the grace period. */
   stop(node: NodeId): Promise<Json> {
-    const { set, pods, agents, runtime, patienceMs } = this.#parts;
+    const { set, pods, agents, runtime, patienceMs, afterStop } = this.#parts;
     return this.#takeDown(node, async (pod) => {
       await this.#prepare(pod);
+      const since = performance.now();
+      // The wait begins first, since the pod may be gone before the reply to its deletion arrives.
+      const ending = pods.until(pod.name, ({ uid, isBusy }) => uid !== pod.uid || !isBusy, patienceMs);
       if (agents === undefined) await kubectl(set, ["delete", `pod/${pod.name}`, "--wait=false"]);
       else await (await agents.of(pod)).channel.call("takeDown", pod, null);
       runtime.traceAt(node, "stop", {});
-      const ended = await pods.until(pod.name, ({ uid, isBusy }) => uid !== pod.uid || !isBusy, patienceMs);
-      const exitCode = ended?.exit?.containerID === pod.running ? ended.exit.exitCode : null;
+      const ended = await ending;
+      const { exit } = ended ?? pods.get(pod.name) ?? {};
+      const exitCode = exit?.containerID === pod.running ? exit.exitCode : null;
+      if (exitCode !== null) afterStop(node, pod, exit as Exit, since);
       return { pod: pod.name, exitCode, ...(ended === undefined && { isStillRunning: true }) };
     });
   }

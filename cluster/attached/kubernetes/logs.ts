@@ -2,6 +2,7 @@
 import fs from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOfExit, SEARCHED_LINES } from "../../../core/cluster/logged-errors.ts";
+import { isPanic } from "../../../core/cluster/shutdown.ts";
 import { unlessDiskFull } from "../../full-disk.ts";
 import { NodeLog } from "../../real/nodes/node-log.ts";
 import { LastingKubectl } from "./kubectl.ts";
@@ -26,6 +27,16 @@ interface Tail {
   readonly lines: string[];
   dump?: string;
   hasAnnouncedExit?: boolean;
+  /** When the last panic was read, by `performance.now`. */
+  panickedAt?: number;
+}
+
+export interface LastWords {
+  /** Why a container has ended, in the words of its program. */
+  readonly words: string;
+  /** Whether it has logged its `expectedExit`. */
+  readonly isExpected: boolean;
+  readonly hasPanicked: boolean;
 }
 
 export class PodLogs {
@@ -68,12 +79,16 @@ export class PodLogs {
     pods.subscribe((pod) => this.#follow(pod));
   }
 
-  /** Why a container has ended, in the words of its program, and whether it has logged its `expectedExit`. */
-  async lastWords(container: string): Promise<{ readonly words: string; readonly isExpected: boolean }> {
+  /** A panic counts only if it was read after `since`, which is a time of `performance.now`. */
+  async lastWords(container: string, since: number): Promise<LastWords> {
     const stream = this.#streams.get(container);
     await Promise.race([stream?.command.ended, sleep(PAUSE_MS, undefined, { ref: false })]);
-    const { lines = [], dump, hasAnnouncedExit = false } = stream?.tail ?? {};
-    return { words: dump ?? reasonOfExit(lines), isExpected: hasAnnouncedExit };
+    const { lines = [], dump, hasAnnouncedExit = false, panickedAt = -Infinity } = stream?.tail ?? {};
+    return {
+      words: dump ?? reasonOfExit(lines),
+      isExpected: hasAnnouncedExit,
+      hasPanicked: panickedAt >= since,
+    };
   }
 
   /** Resolves when the log of a container is being read, since the deletion of its pod takes the log away. */
@@ -109,6 +124,7 @@ export class PodLogs {
       const line = this.#redact(text);
       if (tail.lines.push(line) > SEARCHED_LINES) tail.lines.shift();
       if (DUMP.test(line)) tail.dump = line;
+      if (isPanic(line)) tail.panickedAt = performance.now();
       tail.hasAnnouncedExit ||= this.#announcesExit(name, text);
       this.#write(name, line);
     });

@@ -42,6 +42,7 @@ export interface Exit {
   readonly exitCode: number;
   readonly reason?: string;
   readonly startedAt?: string;
+  readonly finishedAt?: string;
 }
 
 interface ContainerState {

@@ -9,7 +9,7 @@ import type { Json, NodeId } from "../../../core/history/op.ts";
 import type { Observed } from "../../../core/place.ts";
 import { CLIENTS } from "../../../core/plan/regions.ts";
 import { asTask } from "../../../core/runner/tasks.ts";
-import { altered, type Omission } from "../../../core/scope.ts";
+import { altered, type Omission, type Omissions } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { tracedClocks } from "../../real/clock/traced.ts";
 import type { RealRuntime } from "../../real/runtime.ts";
@@ -108,6 +108,7 @@ export class KubernetesSession {
         await this.#partitions?.count(name).catch(() => {});
         await this.#logs?.followed(pods.get(name)?.running ?? "");
       },
+      afterStop: (...stop) => this.#exits?.noteStop(...stop),
       admit: (pod, release) => this.#partitions?.admit(pod, release) ?? release(),
     });
     this.fronts = new Fronts(pods, async (pod) =>
@@ -212,7 +213,7 @@ export class KubernetesSession {
     await this.#exits?.settled();
   }
 
-  observed(): Pick<Observed, "nodeEnds" | "hindrance"> & { readonly notTried: readonly Omission[] } {
+  observed(): Pick<Observed, "nodeEnds" | "hindrance"> & Required<Omissions> {
     const { set, needs } = this.#options;
     const { updated, withOtherImage } = this.#revisions;
     // The crash of another revision says nothing about the store under test.
@@ -238,14 +239,7 @@ export class KubernetesSession {
         ? []
         : [{ ...warning("the faults as they were planned", lapse), isRequired: true }]),
       ...[...(this.#partitions?.leaks ?? [])].map((text) => altered("a partition as it was planned", text)),
-      ...[
-        ...new Set(
-          nodeEnds
-            .filter(({ kind }) => kind === "exit")
-            .map(({ node, reason }) => `pod ${this.#nameOf(node)} (${node}) ${reason}`),
-        ),
-        ...(this.#exits?.ofSidecars ?? []),
-      ].map((text) => warning("the store without unplanned restarts", text)),
+      ...(this.#exits?.unusualShutdowns.values() ?? []),
       ...[...withOtherImage].map((name) =>
         warning("the store with one image", `the store of pod ${name} returned with another image`),
       ),
@@ -275,6 +269,7 @@ export class KubernetesSession {
     return {
       nodeEnds,
       notTried,
+      notCompared: this.#exits?.unplanned() ?? [],
       hindrance: lapse ?? stuck ?? intrusion,
     };
   }

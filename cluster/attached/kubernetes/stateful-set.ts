@@ -24,7 +24,7 @@ export interface StatefulSet extends Where {
   readonly agent: AgentSetting | undefined;
   /** True if the pods use the network of their machine, so that a rule for a pod would hit the machine. */
   readonly hasHostNetwork: boolean;
-  /** The names of the containers that have a liveness probe. */
+  /** The names of the containers that the kubelet restarts if a probe fails. */
   readonly probed: readonly string[];
   /** Why no pod may be deleted, if the StatefulSet had a pending update when it was looked up. */
   readonly pendingUpdate: string | undefined;
@@ -47,6 +47,7 @@ export interface Container {
   readonly volumeMounts?: readonly { name: string; mountPath: string; readOnly?: boolean }[];
   readonly readinessProbe?: object;
   readonly livenessProbe?: object;
+  readonly startupProbe?: object;
 }
 
 export interface SetSpec {
@@ -107,7 +108,9 @@ export function findStatefulSet(setting: KubernetesAttachment, doctor = DOCTOR):
     declaredPorts: all.flatMap(({ ports = [] }) => ports.map(({ containerPort }) => containerPort)),
     agent: agent && { context, image: agent.image, namespace: agent.namespace ?? AGENT_NAMESPACE },
     hasHostNetwork: hostNetwork === true,
-    probed: all.filter(({ livenessProbe }) => livenessProbe).map(({ name }) => name),
+    probed: all
+      .filter(({ livenessProbe, startupProbe }) => livenessProbe ?? startupProbe)
+      .map(({ name }) => name),
     risks: risksOf(spec, store),
   };
   // If the pods cannot be listed, a run says so before its first fault.

@@ -38,7 +38,8 @@ interface Life {
   cause?: number;
   /** Set if the daemon has refused to start such a process. */
   refusal?: string;
-  exit: Promise<void>;
+  /** Resolves to the container's exit code. */
+  exit: Promise<number>;
 }
 
 export class ContainerMember {
@@ -51,6 +52,7 @@ export class ContainerMember {
   #incarnations = 0;
   #cpuShare = Infinity;
   #throttled = 0;
+  #unreportedPauses = 0;
   #liftCpuLimit: (() => Promise<number>) | undefined;
   /** The share of a core that the kernel enforced under the latest limit, if that share could be read. */
   enforcedCpu: number | undefined;
@@ -138,9 +140,24 @@ export class ContainerMember {
       const life = this.#life;
       if (life === undefined) return "was not running";
       await this.#unthrottle();
-      if (!life.paused) await unlessOver(life.container, life.container.pause());
+      if (!life.paused) await unlessOver(life.container, this.#freeze(life.container));
       life.paused = (await life.container.inspect()).State.Paused;
       return life.paused ? { ...this.#evidence(), stopped: true } : "was not running";
+    });
+  }
+
+  /** Call it once for each pause that the daemon reports. Returns whether a fault has asked for that pause. */
+  claimPause(): boolean {
+    if (this.#unreportedPauses === 0) return false;
+    this.#unreportedPauses--;
+    return true;
+  }
+
+  async #freeze(container: Docker.Container): Promise<void> {
+    this.#unreportedPauses++;
+    await container.pause().catch((error: unknown) => {
+      this.claimPause();
+      throw error;
     });
   }
 
@@ -196,7 +213,7 @@ export class ContainerMember {
       isOneTree: program.commands.length <= 1,
       paused: false,
       expected: false,
-      exit: Promise.resolve(),
+      exit: Promise.resolve(0),
     };
     this.#life = life;
     life.exit = this.#watch(life, started);
@@ -244,7 +261,7 @@ export class ContainerMember {
     return `could not be started, since ${this.#container.parts.daemon.engine} refused (${reasonOf(error)})`;
   }
 
-  async #watch(life: Life, started: Started): Promise<void> {
+  async #watch(life: Life, started: Started): Promise<number> {
     const own = await started.code;
     life.pid = undefined;
     const code = own === KILLED ? (life.cause ?? own) : own;
@@ -252,6 +269,7 @@ export class ContainerMember {
     this.#life = undefined;
     if (!life.expected)
       this.#options.ended(code === KILLED ? "SIGKILL" : code, own === KILLED ? life.refusal : undefined);
+    return own;
   }
 
   /** Starts one more process of the node, whose end is the node's. */
@@ -282,8 +300,8 @@ export class ContainerMember {
       // Docker thaws what it signals. Podman refuses to stop what is frozen, and may wait forever to kill it.
       if (life.paused && this.#container.parts.daemon.engine === "Podman") await life.container.unpause();
       await unlessOver(life.container, how(life.container));
-      await life.exit;
-      return { ...evidence, signal };
+      const code = await life.exit;
+      return { ...evidence, signal, ...(signal !== "SIGKILL" && { ends: [code] }) };
     });
   }
 

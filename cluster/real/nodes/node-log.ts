@@ -4,6 +4,7 @@ import fs from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { reasonOfExit, stackOfExit } from "../../../core/cluster/logged-errors.ts";
 import type { Stack } from "../../../core/cluster/logged-stacks.ts";
+import { isPanic } from "../../../core/cluster/shutdown.ts";
 import { timesFileOf } from "../../../core/result/finished-run.ts";
 import { unlessDiskFull } from "../../full-disk.ts";
 import { FOLLOWING, match } from "../../services/log-patterns.ts";
@@ -39,7 +40,17 @@ export class NodeLog {
 
   /** Called when the node starts. */
   begin(excused: boolean): void {
-    this.#lives.push({ from: fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0, excused });
+    this.#lives.push({ from: this.size, excused });
+  }
+
+  /** In bytes. */
+  get size(): number {
+    return fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
+  }
+
+  /** Whether the node has logged a panic since the log had this size. */
+  hasPanicked(size: number): boolean {
+    return this.#lines(size).some(isPanic);
   }
 
   /** Nothing that the node logs or does until its next start counts as a failure. */
@@ -58,7 +69,7 @@ export class NodeLog {
 
   /** The lines that were completed since the last call. It records when they were read. */
   newLines(): string[] {
-    const size = fs.statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
+    const { size } = this;
     if (size <= this.#followed) return [];
     const bytes = Buffer.allocUnsafe(size - this.#followed);
     const file = fs.openSync(this.file, "r");

@@ -1,7 +1,14 @@
 /** The nodes of a real cluster and their state, which all faults and probes share. */
 
 import { join } from "node:path";
+import {
+  type Ending,
+  failedShutdown,
+  kindOfShutdown,
+  unusualShutdown,
+} from "../../../core/cluster/shutdown.ts";
 import type { LinkHandle } from "../../../core/cluster.ts";
+import { fields } from "../../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { type Regions, regionsOf } from "../../../core/plan/regions.ts";
 import { nodesOf } from "../../../core/plan/services.ts";
@@ -82,6 +89,7 @@ export class Nodes implements ManagedNodes {
   readonly assertions = new AssertionLog();
   /** The assertions that may have been erased before they were read, by `what`. */
   readonly unreadAssertions = new Map<string, Omission>();
+  readonly unusualShutdowns = new Map<NodeId, Omission>();
   /** Nodes that no fault may touch: those that have to recover. */
   readonly core = new Set<NodeId>();
   /** Whether the packet relay could not keep up with a limit of the bandwidth. */
@@ -135,17 +143,9 @@ export class Nodes implements ManagedNodes {
         const reason =
           refusal ??
           (how === 0 ? reasonOfCleanExit(isExcused) : `ended by itself (${how}): ${log.lastWords()}`);
-        const kind = isExcused || how === 0 || refusal !== undefined ? "exit" : "crash";
-        const signature = log.signature() ?? `ended by itself (${how})`;
-        const { frames: stack, functions } = log.lastStack();
-        this.ends.push({
-          node: name,
-          time: this.now(),
-          kind,
-          reason,
-          ...(kind === "crash" && { signature }),
-          ...(kind === "crash" && stack.length > 0 && { stack, functions: functions.slice(0, 3) }),
-        });
+        if (isExcused || how === 0 || refusal !== undefined)
+          this.ends.push({ node: name, time: this.now(), kind: "exit", reason });
+        else this.#noteCrash(name, reason, `ended by itself (${how})`);
         announce({ node: name, how });
       };
       const listen = machines.listen?.(name) ?? address;
@@ -236,13 +236,17 @@ export class Nodes implements ManagedNodes {
     fault: (member: Member, tookEffect: TookEffect) => Promise<Json>,
   ): Promise<Json> {
     if (this.core.has(node)) return SPARED;
-    const { member, traceStart } = this.get(node);
+    const { member, traceStart, log } = this.get(node);
     // A start that is still under way came first.
     traceStart?.();
-    return this.runtime.traceEffect(node, what, (tookEffect) => {
+    return this.runtime.traceEffect(node, what, async (tookEffect) => {
+      if (what !== "stop") return fault(member, tookEffect);
       // A node may turn clients away as soon as it is asked to stop.
-      if (what === "stop") tookEffect();
-      return fault(member, tookEffect);
+      tookEffect();
+      const { size } = log;
+      const evidence = await fault(member, tookEffect);
+      this.#checkShutdown(node, (fields(evidence).ends ?? []) as readonly Ending[], log.hasPanicked(size));
+      return evidence;
     });
   }
 
@@ -274,6 +278,31 @@ export class Nodes implements ManagedNodes {
       this.runtime.events.findLastIndex(({ kind }) => kind === `phase-${name}`);
     // A new round goes back to the load.
     return last(phase) > (phase === "load" ? -1 : last("round"));
+  }
+
+  #checkShutdown(node: NodeId, ends: readonly Ending[], hasPanicked: boolean): void {
+    const { log } = this.get(node);
+    const [crash, unusual] = ["crash", "unusual"].map((kind) =>
+      ends.find((how) => kindOfShutdown(how, hasPanicked) === kind),
+    );
+    if ((crash ?? unusual) === undefined || log.end()) return;
+    if (crash !== undefined)
+      this.#noteCrash(node, `${failedShutdown(crash)}: ${log.lastWords()}`, failedShutdown(crash));
+    else this.unusualShutdowns.set(node, unusualShutdown(node, unusual as Ending, log.lastWords()));
+  }
+
+  /** `how` is the signature of a crash that has logged no fatal line. */
+  #noteCrash(node: NodeId, reason: string, how: string): void {
+    const { log } = this.get(node);
+    const { frames: stack, functions } = log.lastStack();
+    this.ends.push({
+      node,
+      time: this.now(),
+      kind: "crash",
+      reason,
+      signature: log.signature() ?? how,
+      ...(stack.length > 0 && { stack, functions: functions.slice(0, 3) }),
+    });
   }
 
   /** Whether a node that has ended by itself is going to be started again. */

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { projectOf } from "../../../src/project/config.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
 import { faultline } from "../../../tests/compatibility/testing/command-line.ts";
@@ -154,6 +154,29 @@ it("stops a node's children with it, and waits for them", async () => {
   await command("run", "--seed", "1", "--faults", "stop", "--fault-interval", "0.5s");
   const log = readFileSync(join(home, "store/latest/members/n1.log"), "utf8");
   expect(log).toMatch(/drained false\n.*drained true\n/);
+});
+
+it.each([
+  ["process.exit(1)", 0, false],
+  ["process.exit(255)", 0, true],
+  ['process.exit((console.error("assertion failed"), 1))', 1, false],
+  ['{ throw new Error("closed twice"); }', 1, false],
+])("checks how a node ends that responds to a stop with %s", async (handler, expected, isNamed) => {
+  const { command } = counter("", {
+    "server.cjs": `${SERVER.replace("BODY", "return crypto.randomUUID();")}
+      process.on("SIGTERM", () => ${handler});`,
+    "stop.yaml": "{ duration: 1, faultSchedule: [{ at: 0.2, fault: stop, target: n1, duration: 0.1 }] }",
+  });
+  const { status, stdout } = await command(
+    "run",
+    "--seed",
+    "1",
+    "--plan",
+    "stop.yaml",
+    "--shrink-budget",
+    "0",
+  );
+  expect([status, stdout.includes("a clean shutdown of n1")], stdout).toEqual([expected, isNamed]);
 });
 
 it.each([

@@ -1,6 +1,7 @@
 /** The nodes of a cluster of programs: starts and stops them, and says what their ends mean, as on real machines. */
 import { dirname, normalize } from "node:path/posix";
 import { isLasting } from "../../../core/cluster/lasting-faults.ts";
+import { failedShutdown, isPanic, kindOfShutdown, unusualShutdown } from "../../../core/cluster/shutdown.ts";
 import type { DiskFault } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
@@ -40,6 +41,8 @@ interface GuestNode {
   guests: Guest[];
   /** Called when the node has ended, while it is being stopped. */
   stopped: (() => void) | undefined;
+  /** When it was last asked to stop. */
+  stoppedAt?: Nanos;
   /** Whether it can have met a disk fault: until that is healed ("faulty"), or for good. */
   disk: "sound" | "faulty" | "corrupt";
 }
@@ -190,6 +193,15 @@ export class GuestNodes {
     if (own.stopped === undefined && this.#supervise(node)) life.excused = true;
     if (end.crash !== undefined && !life.excused) return void host.crash(end.crash);
     if (own.stopped !== undefined) {
+      const how = end.signal ?? end.code ?? 0;
+      const hasPanicked = life.recent.some(({ time, line }) => time >= (own.stoppedAt ?? 0) && isPanic(line));
+      const kind = life.excused ? "usual" : kindOfShutdown(how, hasPanicked);
+      if (kind === "crash")
+        return void host.crash(
+          new ProgramCrash(failedShutdown(describeEnd(end)), lastWords(life), end.native ?? lastStack(life)),
+        );
+      if (kind === "unusual")
+        this.guests.surroundings.remarks.omit(unusualShutdown(node, how, lastWords(life)));
       if (this.launcher?.runs(node)) this.launcher.drain(node, () => host.kill());
       else if (!own.guests.some(({ alive }) => alive))
         own.guests[0]?.processes.drain(own.guests, own.launch.stopSignal, () => host.kill());
@@ -274,6 +286,7 @@ export class GuestNodes {
     return new Promise((resolve) => {
       const timer = machines.runtime.timer(SHUTDOWN, () => machines.kill(node));
       const earlier = own.stopped;
+      if (earlier === undefined) own.stoppedAt = machines.world.now;
       own.stopped = () => {
         earlier?.();
         own.stopped = undefined;

@@ -73,6 +73,12 @@ describe("what nothing calls", () => {
     ["simulated", { node: nothing, admin: { state: nothing, rebuild: nothing } }, ["admin.state"]],
     ["processes", { services: { db: { admin: { state: nothing } } } }, ["services.db.admin.state"]],
     ["attached", { admin: { state: nothing, snapshot: nothing } }, ["admin.state"]],
+    ["attached", { logs: { expectedExit: /bye/ } }, ["logs"]],
+    [
+      "attached",
+      { attached: { kubernetes: { statefulSet: "a", port: 1 } }, logs: { fatal: /x/, expectedExit: /bye/ } },
+      ["logs.fatal"],
+    ],
     ["processes", { admin: { state: nothing }, clients: { kv: nothing, set: nothing } }, ["clients.kv"]],
   ])("on %s in %j", (place, fields, names) => {
     expect(unusedIn(defined(fields), parsePlan({ place }), builtins).map(({ what }) => what)).toEqual(names);

@@ -1,4 +1,5 @@
 /** Finds what a definition declares and nothing will ever call. Released definitions have such fields, and still run. */
+
 import { FAILOVER_MS } from "../../../cluster/services/admin/nodes.ts";
 import { simulatedBackend } from "../../../cluster/simulator/backend.ts";
 import { hasOnlyNodePrograms } from "../../../cluster/simulator/programs/launch.ts";
@@ -10,6 +11,7 @@ import { optionsOf } from "../../../core/system.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { ADMIN_HOOKS, entryFor, type Group, OF_SYSTEM } from "../../../systems/hooks/catalogue.ts";
 import { knownMethods, requiredMethods } from "../../../workloads/clients.ts";
+import { attachedIn } from "../../attached/project.ts";
 import { clientOf, type Registry } from "../../registry.ts";
 
 const UNKNOWN = "Faultline knows no such name";
@@ -19,15 +21,16 @@ const MOST_UNKNOWN_METHODS = 6;
 const WHEN_ATTACHED: readonly string[] = ["snapshot", "transfer", "add", "remove", "compact", "defragment"];
 
 export function unusedIn(system: SystemDefinition, plan: Plan, registry: Registry): Omission[] {
+  const hasPods = plan.place === "attached" && attachedIn(registry).hasPods(system);
   const ofServices = Object.entries(system.services ?? {}).flatMap(([name, service]) =>
     // A built-in service declares more than most systems use.
-    service.options === undefined ? idleHooks(service, `services.${name}.`, plan) : [],
+    service.options === undefined ? idleHooks(service, `services.${name}.`, plan, hasPods) : [],
   );
   return [
     ...unknownFields(system, OF_SYSTEM, ""),
     ...unknownClients(system, registry),
     // The same holds for a system that is made from a built-in one.
-    ...(system.tenancy === undefined ? idleHooks(system, "", plan) : []),
+    ...(system.tenancy === undefined ? idleHooks(system, "", plan, hasPods) : []),
     ...ofServices,
     ...idleFailover(system, plan),
   ];
@@ -84,6 +87,7 @@ function idleHooks(
   definition: Pick<SystemDefinition, "admin" | "logs" | "node" | "simulation">,
   prefix: string,
   { place }: Plan,
+  hasPods: boolean,
 ): Omission[] {
   const admin: { readonly [hook: string]: unknown } = Object(definition.admin);
   const groups = ["members", "quota", "backup"].filter((name) => isObject(admin[name]));
@@ -105,14 +109,20 @@ function idleHooks(
     const lacksPart = hook === "backup" && !(admin.progress && admin.members);
     return lacksPart ? "it needs admin.progress and admin.members" : undefined;
   };
+  const idleLogs = hasPods
+    ? (["fatal", "role", "events"] as const).flatMap((name) =>
+        definition.logs?.[name] ? `logs.${name}` : [],
+      )
+    : ["logs"];
   return [
     ...hooks.flatMap((hook) => {
       const why = whyIdle(hook);
       return why === undefined ? [] : { what: `${prefix}admin.${hook}`, why };
     }),
-    ...(definition.logs && (isModel || place === "attached")
-      ? [{ what: `${prefix}logs`, why: onBackend }]
-      : []),
+    ...(definition.logs && (isModel || place === "attached") ? idleLogs : []).map((field) => ({
+      what: prefix + field,
+      why: onBackend,
+    })),
   ];
 }
 

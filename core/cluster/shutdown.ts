@@ -1,0 +1,56 @@
+/**
+ * Tells a crash from the end of a program that was asked to stop. Correct servers exit with many codes then, so only a
+ * fatal signal or a logged panic proves a crash.
+ */
+import type { Omission } from "../scope.ts";
+import { withoutTime } from "./logged-errors.ts";
+
+/** An exit code, or the name of a signal. Shells and containers report a signal as 128 plus its number on Linux. */
+export type Ending = number | string;
+
+const FATAL: readonly Ending[] = [
+  ...["SIGILL", "SIGTRAP", "SIGABRT", "SIGBUS", "SIGFPE", "SIGSEGV", "SIGSYS"],
+  ...[132, 133, 134, 135, 136, 139, 159],
+];
+/** The signals with which programs are stopped. */
+const OBEYED: readonly Ending[] = [
+  ...["SIGHUP", "SIGINT", "SIGQUIT", "SIGKILL", "SIGUSR1", "SIGUSR2", "SIGTERM"],
+  ...[129, 130, 131, 137, 138, 140, 143],
+];
+/** Many programs exit with 1 when they are stopped, and Go exits with 2 if it cannot raise the signal again. */
+const USUAL: readonly Ending[] = [0, 1, 2, ...OBEYED];
+
+/** A panic of Go or Rust, a failed assertion, or the last line that Node prints after an uncaught exception. */
+const PANIC =
+  /^(?:panic|fatal error|SIG(?:ILL|TRAP|ABRT|BUS|FPE|SEGV|SYS)): |^thread .* panicked at |\b[Aa]ssertion(?: [`'].*)? fail(?:ed|ure)\b|\bAssertionError\b|^Node\.js v\d+\.\d+\.\d+$/;
+
+export function isPanic(line: string): boolean {
+  return PANIC.test(withoutTime(line));
+}
+
+/** Whether a program has failed, whoever has asked it to end. A program that ends as it was asked has survived its panic. */
+export function isCrash(how: Ending, hasPanicked: boolean): boolean {
+  return FATAL.includes(how) || (hasPanicked && how !== 0 && !OBEYED.includes(how));
+}
+
+/** `hasPanicked` is true if the program has logged a panic since it was asked to stop. */
+export function kindOfShutdown(how: Ending, hasPanicked: boolean): "crash" | "unusual" | "usual" {
+  if (isCrash(how, hasPanicked)) return "crash";
+  return hasPanicked || !USUAL.includes(how) ? "unusual" : "usual";
+}
+
+/** The beginning of the reason of such a crash. */
+export function failedShutdown(how: Ending): string {
+  return `failed while it was being stopped (${how})`;
+}
+
+/** `words` are the last words of the node's log. */
+export function unusualShutdown(node: string, how: Ending, words: string): Omission {
+  const end = `${node} ended with ${typeof how === "number" ? `exit code ${how}` : how} when it was stopped`;
+  return {
+    what: `a clean shutdown of ${node}`,
+    why: `${end}, and may have failed`,
+    detail: words,
+    remark: `Warning: ${end}, and may have failed: ${words}`,
+  };
+}
