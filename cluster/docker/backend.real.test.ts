@@ -157,6 +157,33 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     expect([status, output]).toEqual([2, expect.stringMatching(reason)]);
   });
 
+  it("a node that is paused from outside is named", async () => {
+    const { status, output } = await meddled("-n1", (container) => container.pause());
+    expect([status, output]).toEqual([2, expect.stringMatching(/UNKNOWN.*of n1 was paused/)]);
+  });
+
+  it.each([
+    ["/data", ["/data"], 0, /healthcheck\S*\s+of\s+db/],
+    ["/etc", ["/data"], 254, /EROFS/],
+    ["/data", [], 254, /EROFS/],
+  ])("a read-only service writes to %s, with the volumes %j", (folder, volumes, expected, pattern) => {
+    const code = fs.readFileSync(example("starter-docker/server.mjs"), "utf8").replaceAll("$", "$$$$");
+    const command = ["node", "--input-type=module", "-e", code, "server", folder, "8470"];
+    const db = {
+      image: local?.name,
+      command,
+      volumes,
+      user: "1001",
+      read_only: true,
+      healthcheck: { test: "true" },
+    };
+    const file = write("locked.yaml", JSON.stringify({ services: { db } }));
+    const fields = `image: undefined, program: undefined, compose: { file: "${file}" }`;
+    const words = "--nodes 1 --faults kill,pause --duration 4 --fault-interval 1".split(" ");
+    const { status, output } = run(variant("locked", fields), words);
+    expect([status, output]).toEqual([expected, expect.stringMatching(pattern)]);
+  });
+
   it("a node that exits with 0 without a fault is named", async () => {
     const { status, output } = await meddled("-n1", (container) => container.stop());
     expect([status, output]).toEqual([2, expect.stringMatching(/UNKNOWN.*n1 exited with code 0/)]);

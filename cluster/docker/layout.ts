@@ -107,7 +107,8 @@ function layoutOfServices(system: ContainerSystem, plan: Plan): Layout {
       });
     });
   const upgraded = plan.upgrade !== undefined && { upgraded: nodes(true) };
-  return { nodes: nodes(false), ...upgraded, helpers: layout?.helpers ?? [], ports: [] };
+  const { helpers = [], unapplied = [] } = layout ?? {};
+  return { nodes: nodes(false), ...upgraded, helpers, unapplied, ports: [] };
 }
 
 /** An image with Node, and with the project at the path that it has on this machine. */

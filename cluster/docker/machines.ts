@@ -59,7 +59,7 @@ export class DockerMachines implements Machines {
   outage?: FirewallLinks;
   clocks?: ContainerClocks;
   disks: ServedDisks | undefined;
-  /** Resolves to a sentence when the first container that is no node is lost. */
+  /** Resolves to a sentence when the first helper container is lost, or a node is paused from outside. */
   readonly lost: Promise<string>;
   /** That sentence, once there is one. */
   loss: string | undefined;
@@ -74,7 +74,7 @@ export class DockerMachines implements Machines {
         `the helper ${what}; see its log, and give it a \`restart\` policy or leave it out of compose.helpers`,
       );
   });
-  /** Watches the helpers of a Compose file. */
+  /** Watches the nodes, and the helpers of a Compose file. */
   readonly #watch = new HelperWatch();
   #images = new Map<Service, Inspected>();
   /** What the `versionCommand` of a service's image has printed. */
@@ -133,7 +133,20 @@ export class DockerMachines implements Machines {
         this.#container(docker, service, this.#images.get(service) as Inspected),
       );
     fs.mkdirSync(logs, { recursive: true });
-    void this.#watch.lost.then((name) => this.#lose(name, "the"));
+    void this.#watch.lost.then((container) => {
+      const node = layout.nodes.find(({ name }) => this.#get(name).name === container);
+      if (node === undefined) this.#lose(container, "the");
+      else
+        this.#end(
+          `the container ${container} of ${node.name} was paused, and not by a fault; let nothing else pause it, and run the test again`,
+        );
+    });
+    for (const { name } of layout.nodes) {
+      // A node's end is reported in any case.
+      const isAllowed = (action: string): boolean =>
+        action !== "pause" || this.#members.get(name)?.claimPause() === true;
+      this.#watch.guard(docker, this.#get(name).name, isAllowed);
+    }
     for (const { name } of layout.helpers) {
       this.#watch.guard(docker, this.#get(name).name);
       this.#startup.addHelper(this.#get(name), logs);
@@ -339,10 +352,16 @@ export class DockerMachines implements Machines {
     const mounts = mountsOf(this.mark, name, volumesOf(service, image), others, disk);
     // Else the faults would hit a disk that nobody writes to.
     const declared = service.volumes.length + Object.keys(image.Config.Volumes ?? {}).length > 0;
-    if (
-      root !== undefined &&
-      (mounts.every(({ shared }) => shared) || (!declared && sample?.commands.length === 0))
-    )
+    if (root !== undefined && mounts.every(({ shared }) => shared)) {
+      const sharers = others.filter(({ volumes }) =>
+        volumes.some(({ name }) => name !== undefined && service.volumes.some((own) => own.name === name)),
+      );
+      const names = [...new Set(sharers.map(({ hostname }) => hostname))].join(", ");
+      throw new UsageError(
+        `faults of disks and power reach only volumes that no other container mounts, but ${service.hostname} shares ${mounts.map(({ path }) => path).join(", ")} with ${names}; remove that mount from ${names} (a run needs no job for chown, since it gives each new volume to the service's user)`,
+      );
+    }
+    if (root !== undefined && !declared && sample?.commands.length === 0)
       throw new UsageError(
         `faults of disks and power need to know where ${service.hostname} keeps its data: ${system.compose === undefined ? "set image.dataDirectory" : "give the service a volume of its own"}`,
       );

@@ -1,5 +1,6 @@
 /** What a container is made of, whether a system gave an image or a compose file. */
 import type Docker from "dockerode";
+import type { UnappliedKey } from "./compose/unapplied.ts";
 import type { Entry } from "./daemon/archive.ts";
 import type { Build } from "./images/obtain.ts";
 import type { Host } from "./network/network.ts";
@@ -24,7 +25,7 @@ export interface Service extends Host {
     readonly name?: string | undefined;
     readonly startsEmpty?: boolean;
   }[];
-  /** The paths that Compose would mount read-only. Here they stay writable. */
+  /** The paths that Compose would mount read-only. */
   readonly readOnly?: readonly string[];
   /** The variables that it names without a value, which removes those of its image. */
   readonly unset?: readonly string[];
@@ -53,6 +54,8 @@ export interface Layout {
   readonly helpers: readonly Service[];
   /** The services that Compose would start, and that `compose.helpers` leaves out. */
   readonly unstarted?: readonly string[];
+  /** The keys of the compose file that not even containers get. */
+  readonly unapplied?: readonly UnappliedKey[];
   /** A file that `docker compose` would merge into the compose file, and that the system does not name. */
   readonly unmerged?: string;
   /** Where they listen, as far as that is declared beside the system's `ports`. */

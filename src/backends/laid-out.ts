@@ -6,7 +6,7 @@ import { omissionsOf } from "../../cluster/docker/compose/omissions.ts";
 import { portsOfService, programOfService } from "../../cluster/docker/compose/programs.ts";
 import { buildStepsOf } from "../../cluster/docker/dockerfile/image.ts";
 import { hasCode } from "../../cluster/docker/dockerfile/local-files.ts";
-import { uniformLayout } from "../../cluster/docker/layout.ts";
+import { layoutOf, uniformLayout } from "../../cluster/docker/layout.ts";
 import type { Layout, Service } from "../../cluster/docker/service.ts";
 import { namesIn } from "../../cluster/files.ts";
 import { PUBLISHED, type PublishingProgram } from "../../cluster/services/layout.ts";
@@ -117,6 +117,15 @@ function alterationsOfCompose(system: SystemDefinition, layout: Layout): Omissio
   ];
 }
 
+/** The keys of a compose file that `withoutContainers` names already. */
+const OF_CONTAINERS = /^(?:healthcheck|extra_hosts|(?:volumes\.)?read_only)\b/;
+
+function unappliedIn({ unapplied = [] }: Layout, { place }: Plan): Omission[] {
+  return unapplied.flatMap(({ key, ...omission }) =>
+    place !== "docker" && OF_CONTAINERS.test(key) ? [] : omission,
+  );
+}
+
 function withoutContainers(system: SystemDefinition, layout: Layout, { place }: Plan): Omission[] {
   const alterations = alterationsOfCompose(system, layout);
   const others = omissionsOf(layout, place === "simulated");
@@ -142,9 +151,12 @@ export function notTriedOfCompose(system: SystemDefinition, plan: Plan): Omissio
         what: `the service ${name}`,
         why: "left out of compose.helpers",
       })),
+      ...unappliedIn(layout, plan),
       ...(plan.place === "docker" ? [] : withoutContainers(system, layout, plan)),
     ];
   };
+  if (plan.place === "docker" && Object.values(system.services ?? {}).some(({ compose }) => compose))
+    return unlessThrown(() => unappliedIn(layoutOf(system, plan), plan), []);
   const isUsed = plan.place === "docker" ? system.compose !== undefined : isComposed(system);
   return isUsed && plan.place !== "attached" ? unlessThrown(omissions, []) : [];
 }

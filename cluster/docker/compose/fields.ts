@@ -1,4 +1,4 @@
-/** The keys of a compose file. Each takes effect, or makes no difference to a test; any other is refused by name. */
+/** The keys of a compose file. Each takes effect, or is marked as unapplied; any other is refused by name. */
 import { z } from "zod";
 import { tcpPortsOf } from "../ports.ts";
 import {
@@ -15,12 +15,16 @@ import {
   Seconds,
   some,
   Text,
+  unapplied,
   Words,
 } from "./values.ts";
 
 const OWN_NETWORK = "faults need each service at an address that Faultline chooses";
 const OWN_MACHINE = "a run must not change this machine";
 const NEW_VOLUMES = "volumes are new and empty for each run";
+
+const NoDns = unapplied("services reach only each other, and their names need no server");
+const NoTerminal = unapplied("a service gets no terminal and no input");
 
 const Cpus = z.coerce.number().min(0);
 
@@ -207,12 +211,10 @@ export const ServiceFields = fields({
   cpuset: Text.optional(),
   pids_limit: Count.optional(),
   oom_score_adj: Count.optional(),
-  // Files are copied into the container, so it stays writable.
-  read_only: Ignored,
-  // Services reach only each other, and their names need no server.
-  dns: Ignored,
-  dns_opt: Ignored,
-  dns_search: Ignored,
+  read_only: Flag.optional(),
+  dns: NoDns,
+  dns_opt: NoDns,
+  dns_search: NoDns,
   pull_policy: Ignored,
   labels: Ignored,
   label_file: Ignored,
@@ -220,8 +222,8 @@ export const ServiceFields = fields({
   logging: Ignored,
   attach: Ignored,
   develop: Ignored,
-  tty: Ignored,
-  stdin_open: Ignored,
+  tty: NoTerminal,
+  stdin_open: NoTerminal,
 });
 export type ComposeService = z.output<typeof ServiceFields>;
 

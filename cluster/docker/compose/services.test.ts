@@ -38,6 +38,19 @@ it("turns services into nodes and helpers", () => {
   expect(ports).toEqual([5432]);
 });
 
+it.each([
+  ["read_only: true, tmpfs: /tmp, volumes: [/data], networks: [default]", []],
+  ["read_only: true, volumes: ['./compose.yaml:/etc/a:ro']", ["read_only", "volumes.read_only"]],
+  ["networks: [other]", ["networks"]],
+  ["healthcheck: { test: x, retries: 1 }", ["healthcheck"]],
+  ["healthcheck: { disable: true }", []],
+  ["extra_hosts: ['host:host-gateway'], restart: always", ["restart", "extra_hosts.host-gateway"]],
+  ["dns: 10.0.0.1, logging: {}, deploy: { placement: {} }", ["deploy.placement", "dns", "logging"]],
+])("names what it does not apply of %s", (keys, expected) => {
+  const { unapplied } = layout(`services: { a: { image: x, ${keys} }, b: { image: x } }`);
+  expect(unapplied.map(({ key }) => key).sort()).toEqual(expected.sort());
+});
+
 /** The environment of a service with this env file, beside this `.env`. */
 function environment(text: string | Buffer, dotenv = "") {
   fs.writeFileSync(join(home, "a.env"), text);

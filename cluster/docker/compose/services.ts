@@ -7,6 +7,7 @@ import type { ComposeService } from "./fields.ts";
 import { type ComposeFile, overrideOf, readCompose } from "./file.ts";
 import { mountsOf } from "./mounts.ts";
 import { filled, settingsOf, sysctlsOf } from "./settings.ts";
+import { unappliedKeys } from "./unapplied.ts";
 
 interface Source {
   /** Absolute. */
@@ -113,12 +114,18 @@ function arrange(file: ComposeFile, source: Source, named: Names | undefined): L
       ];
     }),
   );
-  const convert = (name: string): readonly Service[] => servicesOf(name, { file, used, names });
+  const made = new Map([...names.keys()].map((name) => [name, servicesOf(name, { file, used, names })]));
+  const convert = (name: string): readonly Service[] => made.get(name) ?? [];
+  const declarations = [...used].flatMap(([name, declared]) => {
+    const [service] = convert(name);
+    return service ? { name, declared, service, isUnsupervised: !named && nodes.includes(name) } : [];
+  });
   const ports = [...used.values()].flatMap(portsOf);
   const layout = {
     nodes: nodes.flatMap(convert),
     helpers: helpers.flatMap(convert),
     ports: [...new Set(ports)],
+    unapplied: unappliedKeys(declarations),
     ...(source.helpers && { unstarted: active.filter((name) => !used.has(name)) }),
   };
   requireOwnNames([...layout.nodes, ...layout.helpers]);
@@ -198,6 +205,11 @@ function servicesOf(name: string, { file, used, names }: Surroundings): readonly
   const dependencies = [...dependenciesOf(service)].flatMap(([other, { condition }]) =>
     (names.get(other) ?? []).map((replica) => [replica, condition]),
   );
+  const mounts = mountsOf(name, service, file);
+  // The daemon copies files only into the volumes of a read-only container.
+  const hasOwnFiles =
+    (mounts.files?.length ?? 0) > 0 ||
+    Object.keys(mounts.copy).some((path) => !mounts.volumes.some((volume) => volume.path === path));
   const common = {
     image: {
       name: image,
@@ -209,8 +221,8 @@ function servicesOf(name: string, { file, used, names }: Surroundings): readonly
         target: build.target,
       },
     },
-    ...mountsOf(name, service, file),
-    settings: settingsOf(service, file),
+    ...mounts,
+    settings: settingsOf(hasOwnFiles ? { ...service, read_only: undefined } : service, file),
     unset: Object.entries(service.environment)
       .flatMap(([key, value]) => ((value ?? file.variables[key]) === undefined ? key : []))
       .sort(),

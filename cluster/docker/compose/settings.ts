@@ -20,6 +20,7 @@ export function settingsOf(service: ComposeService, file: ComposeFile): Service[
     StopTimeout: service.stop_grace_period,
     HostConfig: {
       Init: service.init,
+      ReadonlyRootfs: service.read_only,
       CapAdd: service.cap_add,
       CapDrop: service.cap_drop,
       GroupAdd: service.group_add,

@@ -7,7 +7,27 @@ export const Text = z
   .transform(String);
 export const Flag = z.union([z.boolean(), z.stringbool()], "expected true or false");
 export const Count = z.coerce.number().int();
-export const Ignored = z.unknown().optional();
+
+/** Stands for the value of a key that a run does not apply. The scope of the verdict names each such key of a service. */
+export class Unapplied {
+  readonly why: string;
+  /** True if the key can hardly change what a service does. */
+  readonly isRoutine: boolean;
+
+  constructor(why: string, isRoutine = false) {
+    this.why = why;
+    this.isRoutine = isRoutine;
+  }
+}
+
+export function unapplied(why: string, isRoutine = false) {
+  return z
+    .unknown()
+    .transform(() => new Unapplied(why, isRoutine))
+    .optional();
+}
+
+export const Ignored = unapplied("Faultline does not apply these keys of the Compose file", true);
 
 /** In a file, `0440` is a number already; from a variable, it is text. */
 export const Mode = z.union(

@@ -96,7 +96,7 @@ export class ServiceContainer {
     }
     const { container } = this.#made;
     if (this.#initialised) return container;
-    await put(container, filesOf(launch, this.parts.directory), this.#owner);
+    await this.#put(container, options, filesOf(launch, this.parts.directory));
     for (const command of launch.init) {
       const step = await this.#create({ ...options, Entrypoint: command.slice(0, 1), Cmd: command.slice(1) });
       if (await this.#runStep(step, run)) continue;
@@ -138,7 +138,7 @@ export class ServiceContainer {
     await this.wipe();
     const container = await this.#create(options);
     try {
-      await put(container, entriesOf(source, this.parts.directory), this.#owner);
+      await this.#put(container, options, entriesOf(source, this.parts.directory));
     } finally {
       await container.remove({ force: true, v: true });
     }
@@ -200,19 +200,33 @@ export class ServiceContainer {
         : [];
     const inVolume = (path: string): boolean => mounts.some((mount) => mount.path === path);
     const copies = Object.entries(service.copy).filter(([path]) => fresh || !inVolume(path));
-    await put(
-      container,
-      [
-        ...roots,
-        { path: OUTPUT, mode: 0o777 },
-        { path: FILE, mode: 0o666, content: Buffer.from(SEAL) },
-        ...(project?.outside() ?? copies.flatMap(([path, source]) => entriesOf(source, path))),
-        ...((fresh && project?.inside()) || []),
-        ...(service.files ?? []),
-      ],
-      this.#owner,
-    );
+    await this.#put(container, options, [
+      ...roots,
+      { path: OUTPUT, mode: 0o777 },
+      { path: FILE, mode: 0o666, content: Buffer.from(SEAL) },
+      ...(project?.outside() ?? copies.flatMap(([path, source]) => entriesOf(source, path))),
+      ...((fresh && project?.inside()) || []),
+      ...(service.files ?? []),
+    ]);
     return container;
+  }
+
+  /** The daemon refuses to write to a read-only container, so its volumes are filled through a twin that never runs. */
+  async #put(
+    container: Docker.Container,
+    options: Docker.ContainerCreateOptions,
+    entries: readonly Entry[],
+  ): Promise<void> {
+    if (!options.HostConfig?.ReadonlyRootfs || entries.length === 0)
+      return put(container, entries, this.#owner);
+    const Binds = this.parts.mounts.map(({ source, path }) => `${source}:${path}`);
+    const HostConfig = { ...options.HostConfig, ReadonlyRootfs: false, Binds, VolumesFrom: [container.id] };
+    const twin = await this.parts.docker.createContainer({ ...options, name: undefined, HostConfig });
+    try {
+      await put(twin, entries, this.#owner);
+    } finally {
+      await twin.remove({ force: true });
+    }
   }
 
   #options(launch: Launch): Docker.ContainerCreateOptions {
@@ -239,8 +253,13 @@ export class ServiceContainer {
       ...Object.entries(launch.env).map(([name, value]) => `${name}=${value}`),
     ];
     const binds = clock === undefined ? mounts : [...mounts, { source: clock, path: CLOCK_MOUNT }];
+    const isReadOnly = settings.HostConfig?.ReadonlyRootfs === true;
+    // A service without volumes gets a data directory, to which its own command could not write under Compose.
+    const hasVolumes = service.volumes.length + Object.keys(image.Config.Volumes ?? {}).length > 0;
+    const locked = isReadOnly && !hasVolumes && launch.commands.length === 0 ? mounts[0]?.path : undefined;
     return {
       ...settings,
+      ...(isReadOnly && { Volumes: { [OUTPUT]: {} } }),
       Image: image.Id,
       Labels: labelsOf(mark, "service"),
       // Docker takes it from the container that has the network, and refuses it here.
@@ -255,7 +274,7 @@ export class ServiceContainer {
       HostConfig: {
         ...withCpusAsQuota(settings.HostConfig),
         NetworkMode: networkMode,
-        Binds: binds.map(({ source, path }) => `${source}:${path}`),
+        Binds: binds.map(({ source, path }) => `${source}:${path}${path === locked ? ":ro" : ""}`),
       },
     };
   }

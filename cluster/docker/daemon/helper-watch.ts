@@ -1,4 +1,4 @@
-/** Notices when a container that no fault hits is ended or paused, or when a program of Faultline ends in it. */
+/** Notices when somebody else ends or pauses a container, or when a program of Faultline ends in it. */
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import type Docker from "dockerode";
@@ -13,7 +13,8 @@ export class HelperWatch {
   readonly lost: Promise<string>;
   hasLost = false;
   readonly #closed = new AbortController();
-  readonly #guarded = new Set<string>();
+  /** By the name of a container, whether an action on it is the run's own. */
+  readonly #guarded = new Map<string, (action: string) => boolean>();
   #announce = (_name: string): void => {};
 
   constructor() {
@@ -22,11 +23,14 @@ export class HelperWatch {
     });
   }
 
-  /** The container of this name may end by itself, and need not exist yet. It is lost if anybody stops or pauses it. */
-  guard(docker: Docker, name: string): void {
+  /**
+   * The container of this name may end by itself, and need not exist yet. It is lost if anybody stops or pauses it,
+   * unless that action `isAllowed`.
+   */
+  guard(docker: Docker, name: string, isAllowed: (action: string) => boolean = () => false): void {
     // If the daemon is gone, the run learns of that from its next request.
     if (this.#guarded.size === 0) this.#followEvents(docker).catch(() => {});
-    this.#guarded.add(name);
+    this.#guarded.set(name, isAllowed);
   }
 
   /** The container must have been started, and is also lost if it ends by itself. */
@@ -60,7 +64,7 @@ export class HelperWatch {
     for await (const line of createInterface({ input: input.on("error", () => {}) })) {
       const { Action, Actor } = unlessThrown(() => JSON.parse(line), {});
       const name = Actor?.Attributes?.name;
-      if (!this.#guarded.has(name)) continue;
+      if (this.#guarded.get(name)?.(Action) !== false) continue;
       this.lose(name);
       // A request to a paused container would wait forever, whereas one to an ended container fails.
       if (Action === "pause")
