@@ -194,7 +194,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       ...{ messages: [], reached: {}, events: 0, traceHash: "" },
       nodeEnds: ofPods?.nodeEnds ?? [],
       hindrance: ofPods?.hindrance,
-      verdicts: cluster.search.verdicts(),
+      verdicts: [...(ofPods?.verdicts ?? []), ...cluster.search.verdicts()],
       omissions: {
         notCompared: ofPods?.notCompared ?? [],
         notTried: [

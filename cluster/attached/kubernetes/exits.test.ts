@@ -38,8 +38,7 @@ function watched({ events = [], probed = ["store"], mayExit = false, ...last }) 
 async function verdictOf(exits) {
   await exits.settled();
   if (exits.ends().some(({ kind }) => kind === "crash")) return "invalid";
-  const isRequired = exits.unplanned().some((each) => each.isRequired && each.remedy);
-  return isRequired || unexplainedExits(exits.ends()).length > 0 ? "unknown" : "valid";
+  return [...exits.doubts(), ...unexplainedExits(exits.ends())][0]?.validity ?? "valid";
 }
 
 it.each([

@@ -1,8 +1,10 @@
 /** The ends of containers and pods that no fault has caused, and the failures of stores that a fault stops. */
+
+import type { Verdict } from "../../../core/checker.ts";
 import { failedShutdown, isCrash, kindOfShutdown, unusualShutdown } from "../../../core/cluster/shutdown.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { NodeId } from "../../../core/history/op.ts";
-import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
+import { EXITS, reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
 import type { NodeEnd } from "../../../core/result.ts";
 import type { Omission } from "../../../core/scope.ts";
 import type { RealRuntime } from "../../real/runtime.ts";
@@ -106,8 +108,26 @@ export class Exits {
       .sort((a, b) => a.time - b.time);
   }
 
-  /** The ends that count as no crash, each with how often it has happened. An end that is in doubt prevents a pass. */
+  /** The ends that count as no crash, each with how often it has happened. */
   unplanned(): Omission[] {
+    return this.#counted()
+      .filter(({ remedy }) => remedy === undefined)
+      .map(({ subject, reason, count, sentence }) => ({
+        what: `${count} unplanned ${count === 1 ? "restart" : "restarts"} of ${subject}`,
+        why: `it ${reason}`,
+        remark: `Warning: ${sentence}.`,
+      }));
+  }
+
+  /** Returns an unknown verdict if any end is in doubt. */
+  doubts(): Verdict[] {
+    const doubts = this.#counted().filter(({ remedy }) => remedy !== undefined);
+    if (doubts[0] === undefined) return [];
+    const reason = [...doubts.map(({ sentence }) => sentence), doubts[0].remedy].join("; ");
+    return [{ checker: EXITS, validity: "unknown", reason, checked: 0, anomalies: [] }];
+  }
+
+  #counted(): (Unplanned & { readonly count: number; readonly sentence: string })[] {
     const ofStores = this.#seen
       .filter((seen) => seen.end.kind === "exit" || this.#isExcusedStart(seen))
       .map((seen) => ({
@@ -115,17 +135,14 @@ export class Exits {
         reason: seen.end.reason,
         remedy: this.#isExcusedStart(seen) ? undefined : seen.remedy,
       }));
-    const groups = groupBy([...ofStores, ...this.#ofSidecars], (each) => JSON.stringify(each));
-    return [...groups.values()].map(({ length, 0: { subject, reason, remedy } }) => {
-      const sentence = `${subject} ${reason}${length > 1 ? ` (${length} times)` : ""}`;
-      return {
-        what: `${length} unplanned ${length === 1 ? "restart" : "restarts"} of ${subject}`,
-        why: `it ${reason}`,
-        ...(remedy === undefined
-          ? { remark: `Warning: ${sentence}.` }
-          : { remark: `${sentence}.`, remedy, isRequired: true }),
-      };
-    });
+    const groups = groupBy<Unplanned, string>([...ofStores, ...this.#ofSidecars], (each) =>
+      JSON.stringify(each),
+    );
+    return [...groups.values()].map(({ length: count, 0: first }) => ({
+      ...first,
+      count,
+      sentence: `${first.subject} ${first.reason}${count > 1 ? ` (${count} times)` : ""}`,
+    }));
   }
 
   /** Examines how a store has ended that a fault has stopped at the time `since` of `performance.now`. */
@@ -209,13 +226,14 @@ export class Exits {
       return {
         kind: "exit",
         reason: `exited with code ${exitCode}, and no event says whether it had failed a probe or has crashed`,
-        remedy: `See its log and the pod's events, and repeat the run with a liveness or startup probe that outlasts the faults, or with none.`,
+        remedy:
+          "see its log, and repeat the run with a liveness or startup probe that outlasts the faults, or with none",
       };
     if (SIGNALLED.includes(exitCode))
       return {
         kind: "exit",
         reason: `was ended by a signal that no fault has sent (${exitCode})`,
-        ...(!isExcused && { remedy: "Repeat the run when nothing else sends signals to the store." }),
+        ...(!isExcused && { remedy: "repeat the run when nothing else sends signals to the store" }),
       };
     if (exitCode === 0) return { kind: "exit", reason: reasonOfCleanExit(isExcused) };
     return { kind: isExcused ? "exit" : "crash", reason: byItself };

@@ -213,7 +213,7 @@ export class KubernetesSession {
     await this.#exits?.settled();
   }
 
-  observed(): Pick<Observed, "nodeEnds" | "hindrance"> & Required<Omissions> {
+  observed(): Pick<Observed, "nodeEnds" | "hindrance" | "verdicts"> & Required<Omissions> {
     const { set, needs } = this.#options;
     const { updated, withOtherImage } = this.#revisions;
     // The crash of another revision says nothing about the store under test.
@@ -269,6 +269,7 @@ export class KubernetesSession {
     return {
       nodeEnds,
       notTried,
+      verdicts: this.#exits?.doubts() ?? [],
       notCompared: this.#exits?.unplanned() ?? [],
       hindrance: lapse ?? stuck ?? intrusion,
     };

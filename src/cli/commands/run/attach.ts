@@ -68,9 +68,7 @@ export async function confirmFaults(
   const { attaching } = attachedIn(registry);
   if (attaching.isConfirmed) return;
   if (!(stdin.isTTY && stderr.isTTY))
-    throw new UsageError(
-      "there is no terminal to ask on; add --yes to inject these faults, or --faults none",
-    );
+    throw new UsageError("there is no terminal to ask on; add --yes to inject these faults");
   const prompt = createInterface({ input: stdin, output: stderr, terminal: false });
   const closed = new Promise<string>((done) => prompt.once("close", () => done("")));
   const answer = await Promise.race([prompt.question("Go on? [y/N] "), closed]).finally(() => prompt.close());
