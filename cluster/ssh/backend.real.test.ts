@@ -122,6 +122,12 @@ describe("a run", () => {
     expect(JSON.parse(latest("members/n3/settings.json"))).toMatchObject({ takeOver: true });
   });
 
+  it("finds a crash during a stop", async () => {
+    const faults = "--faults stop --fault-interval 1s --seed 1 --shrink-budget 0";
+    const { status, output } = await cli(`run ${REGISTERS} ${faults} --set registers.version=fragile`);
+    expect([status, output]).toEqual([1, expect.stringMatching(/Crash.*being stopped.*closed twice/)]);
+  });
+
   it("resets connections, and upgrades the nodes", async () => {
     const script = [
       { at: 0, thread: 0, f: "read", key: "r0" },

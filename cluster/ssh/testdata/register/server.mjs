@@ -15,3 +15,8 @@ createServer(async ({ url }, response) => {
     return takeOver ? response.end(apply(url)) : response.destroy();
   }
 }).listen(8474, address, () => console.log(pc.reset(`serving as user ${process.getuid()}`)));
+
+if (process.argv[2] === "fragile")
+  process.on("SIGTERM", () => {
+    throw new Error("closed twice");
+  });
