@@ -94,7 +94,7 @@ export class DiskFaults {
     return Object.fromEntries([...this.#effects].filter(([effect]) => isOwn(effect)));
   }
 
-  /** How much longer a request takes. */
+  /** How much longer a request takes that waits for the device. What only reaches the page cache does not wait. */
   slowness(): Nanos {
     let latency = 0;
     for (const fault of this.#inForce) {

@@ -63,6 +63,8 @@ export class FileSystem extends Drive {
   readonly #attributes = new WeakMap<Inode, Attributes>();
   #lastHandle = ROOT;
   readonly #open = new Map<Handle, SyncCaller>();
+  /** By open file, its synchronous writes whose sync is yet to come. Linux sends one after each, which must not wait again. */
+  readonly #awaitedSyncs = new Map<Handle, number>();
   #lastOpened = 0;
   /** Directories are read piece by piece, and shall not change meanwhile. */
   readonly #lists = new WeakMap<Inode, readonly Name[]>();
@@ -108,7 +110,8 @@ export class FileSystem extends Drive {
     }
     if (request.kind === "init") return answer(greeting(request.minor));
     if (request.kind === "close") {
-      if (request.file !== undefined) this.#open.delete(request.file);
+      if (request.file !== undefined)
+        for (const each of [this.#open, this.#awaitedSyncs]) each.delete(request.file);
       return answer();
     }
     if (request.kind === "unknown") return refusal(ENOSYS);
@@ -155,16 +158,18 @@ export class FileSystem extends Drive {
         ? refusal(EIO)
         : answer(file.read(request.offset, request.length));
     if (request.kind !== "write") return this.#answerOfAny(file, request);
-    const { offset, bytes, waitsFor } = request;
+    const { offset, bytes, waitsFor, isDirect } = request;
     if (file.grows(offset, bytes.length) && this.faults.isFull()) return refusal(ENOSPC);
     if (this.faults.fails()) return refusal(EIO);
     file.write(offset, bytes);
     this.journal?.touch(file);
     this.attributesOf(file).modified = this.#options.now();
     const body = written(bytes.length);
-    if (waitsFor === undefined) return this.#cached(body);
+    if (waitsFor === undefined) return { ...answer(body), after: isDirect ? this.faults.slowness() : 0 };
     const synced = this.#sync(file, request.file, waitsFor);
-    return synced.error === 0 ? { ...synced, body } : synced;
+    if (synced.error !== 0) return synced;
+    this.#awaitedSyncs.set(request.file, (this.#awaitedSyncs.get(request.file) ?? 0) + 1);
+    return { ...synced, body };
   }
 
   #answerOfAny(item: Inode, request: Request): Answer {
@@ -183,12 +188,17 @@ export class FileSystem extends Drive {
         own.uid = uid ?? own.uid;
         own.gid = gid ?? own.gid;
         if (size !== undefined || (mode ?? uid ?? gid) === undefined) own.modified = modified;
-        return this.#cached(attributes(this.#stat(item)));
+        return answer(attributes(this.#stat(item)));
       }
       case "open":
         return !this.isSpared(item) && this.faults.fails() ? refusal(EIO) : answer(this.#opened(item));
-      case "sync":
-        return this.#sync(item, request.file, request.waitsFor);
+      case "sync": {
+        const awaited = this.#awaitedSyncs.get(request.file) ?? 0;
+        const synced = this.#sync(item, request.file, request.waitsFor);
+        if (awaited === 0) return synced;
+        this.#awaitedSyncs.set(request.file, awaited - 1);
+        return { ...synced, after: 0 };
+      }
       case "statfs":
         return answer(room());
       default:
@@ -210,7 +220,7 @@ export class FileSystem extends Drive {
   #change(item: Inode, from: string, to: string | undefined): Answer {
     if (this.faults.fails()) return refusal(EIO);
     this.names.changeInOrder(from, to, item);
-    return this.#cached();
+    return answer();
   }
 
   #list(directory: Inode, offset: number): readonly Name[] {
@@ -219,11 +229,6 @@ export class FileSystem extends Drive {
     const list = this.entries(directory).map(([name, item]) => ({ name, ...this.attributesOf(item) }));
     this.#lists.set(directory, list);
     return list;
-  }
-
-  /** What only reaches the page cache takes time on a slow disk alone. */
-  #cached(body?: Uint8Array): Answer {
-    return { ...answer(body), after: this.faults.slowness() };
   }
 
   #opened(item: Inode): Uint8Array {

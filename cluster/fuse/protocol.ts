@@ -3,6 +3,7 @@
  * <linux/fuse.h>, all of it little-endian. Here are the requests that a disk of files and directories has to know.
  * Any other gets ENOSYS, which tells the kernel to do without it.
  */
+import { constants } from "node:fs";
 import { type Metadata, syncOfWrites } from "../disk/journal.ts";
 
 /** An item as the kernel knows it. */
@@ -58,6 +59,8 @@ export type Request =
       readonly file: Handle;
       /** Set if the write has to be durable before the reply. */
       readonly waitsFor?: Metadata | undefined;
+      /** Set if the write bypasses the page cache. */
+      readonly isDirect?: boolean;
     }
   /** `file` is the open file description, by the number that the reply to "open" has given it. */
   | { readonly kind: "sync"; readonly node: Handle; readonly file: Handle; readonly waitsFor: Metadata }
@@ -155,6 +158,7 @@ function requestOf(
         bytes,
         file: long(0),
         waitsFor: syncOfWrites(short(32)),
+        isDirect: (short(32) & constants.O_DIRECT) !== 0,
       };
     }
     case 17:

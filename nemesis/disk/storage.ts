@@ -60,7 +60,7 @@ function diskFault(
 export const diskFaults: readonly Fault[] = [
   diskFault(
     "disk-slow",
-    "slows writes and fsyncs",
+    "slows fsyncs and synchronous writes",
     "#a3b18a",
     ["one", "minority", "leaders", "all"],
     (random) => ({ latencyMs: random.pick([20, 100, 500, 2_000]) }),

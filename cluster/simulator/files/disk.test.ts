@@ -336,7 +336,7 @@ describe("disk", () => {
   });
 
   describe("faults", () => {
-    it("slow: every change takes longer", () => {
+    it("slow: every sync takes longer, and a write to the page cache does not", () => {
       const machine = new Machine();
       const file = machine.create("f");
       machine.host.disk.inject({ kind: "slow", latency: SECOND });
@@ -344,8 +344,8 @@ describe("disk", () => {
       machine.sync(file);
       machine.finish((done) => file.append(letters("x"), done));
       machine.syncDirectory();
-      expect(machine.world.now - start).toBeGreaterThanOrEqual(3 * SECOND);
-      expect(machine.host.disk.heal()).toEqual({ slowed: 3 });
+      expect(machine.world.now - start).toBeGreaterThanOrEqual(2 * SECOND);
+      expect(machine.host.disk.heal()).toEqual({ slowed: 2 });
       const healed = machine.world.now;
       machine.sync(file);
       expect(machine.world.now - healed).toBeLessThan(SECOND);

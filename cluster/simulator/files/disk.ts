@@ -262,7 +262,7 @@ export class SimulatedDisk extends Drive {
     return this.faults.isSlow;
   }
 
-  /** How much longer than usual a request takes. */
+  /** How much longer than usual a write takes that bypasses the page cache. */
   slowness(): Nanos {
     return this.faults.slowness();
   }
@@ -310,7 +310,7 @@ export class SimulatedDisk extends Drive {
   }
 
   #cacheTime(): Nanos {
-    return this.#after(this.#options.cacheLatency + this.faults.slowness());
+    return this.#after(this.#options.cacheLatency);
   }
 
   #syncTime(): Nanos {

@@ -158,13 +158,13 @@ describe("a disk fault", () => {
 
   it("lets a sync lie", () => expect(outcomes("fsync", { kind: "lying-sync" })).toContain("lost"));
 
-  it("slows a write and a sync", () => {
+  it("slows a sync, and not the write before it", () => {
     let seconds = 0;
     cycled([files, "fsync"], 1, {}, (line, machines) => {
       if (line === "ready") machines.disk("n1").inject({ kind: "slow", latency: SECOND });
       seconds = Math.floor(machines.world.now / SECOND);
     });
-    expect(seconds).toBe(2);
+    expect(seconds).toBe(1);
   });
 });
 

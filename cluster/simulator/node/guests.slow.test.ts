@@ -321,7 +321,8 @@ describe("an incarnation", () => {
   });
 
   it.each([
-    ['fs.writeFileSync("file", "x")', 1],
+    ['fs.writeFileSync("file", "x", { flush: true })', 1],
+    ['fs.writeFileSync("file", "x")', 0],
     ['fs.writeSync(1, "x"); fs.writeFile("file", "x", () => {})', 0],
   ])("says if a slow disk cannot delay it: %s", async (call, count) => {
     const { remarks } = await play(`const fs = require("fs"); setTimeout(() => { ${call} }, 2000);`, {

@@ -95,3 +95,26 @@ it("counts etcd's outage from the death of its leader", async () => {
   // No member stands for election before its timeout of a second is nearly over.
   expect(measured.samples(["outage"]).outage.value).toBeGreaterThan(0.5);
 });
+
+const withoutDisks = places.find(({ name }) => name === "processes")?.lacks?.("disks");
+if (withoutDisks !== undefined) console.warn(`SKIPPED: a slow disk on processes, because ${withoutDisks}`);
+
+it.each(withoutDisks ? ["simulated"] : ["simulated", "processes"])(
+  "on %s, a write to a slow disk waits once, for its fsync",
+  async (place) => {
+    const faultSchedule = [{ at: 0, fault: "disk-slow", target: "all", value: { latencyMs: 200 } }];
+    const load = {
+      workload: "set",
+      workloadOptions: { reads: 0 },
+      nodes: 1,
+      concurrency: 1,
+      rate: 2,
+      duration: 4,
+    };
+    const { value } = (await measure({ ...load, system: "raftkv", place, faultSchedule })).samples([
+      "latency",
+    ]).latency;
+    expect(value).toBeGreaterThan(200);
+    expect(value).toBeLessThan(350);
+  },
+);

@@ -14,8 +14,6 @@ import { type FileSystem, type FsProcess, fileSystemOf } from "./system.ts";
 type Exports = { [name: string]: unknown };
 type Callback = (error: unknown, ...results: unknown[]) => void;
 
-/** The operations that the fault `disk-slow` is meant to delay. */
-const WRITES = /^(write|append|fsync|fdatasync)/;
 /** Their callbacks get the data as well as the count, and `promisify` gives both under these names. */
 const TRANSFERS: { readonly [name: string]: readonly [count: string, data: string] } = {
   read: ["bytesRead", "buffer"],
@@ -71,12 +69,6 @@ export function modulesOn(
     );
 
   function now(name: string, given: unknown[]): unknown {
-    // The process cannot block here: what it sends next would leave before the time that its clock shows.
-    if (guest.disk?.isSlow && WRITES.test(name) && given[0] !== 1 && given[0] !== 2)
-      guest.ignore?.(
-        "disk-slow for synchronous writes and syncs",
-        "they took no time; they are delayed only in a Linux program (linuxPrograms)",
-      );
     try {
       return guest.adopt(runNow(stepsOf(name, given), scheduler));
     } catch (error) {

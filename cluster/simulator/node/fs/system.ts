@@ -83,7 +83,7 @@ export function fileSystemOf(guest: FsProcess): FileSystem {
     operations: { ...simple, ...recursiveOperations(simple, path) },
     scheduler: {
       alive: () => guest.alive,
-      latency: () => LATENCY + random.below(LATENCY) + disk.slowness(),
+      latency: () => LATENCY + random.below(LATENCY),
       after: (delay, body) => guest.after(delay, body),
     },
     watchers: watchersOf(guest, tree, path),
@@ -114,6 +114,12 @@ function barrierOf(
   };
   return {
     now() {
+      // The process cannot block here: what it sends next would leave before the time that its clock shows.
+      if (disk.isSlow)
+        guest.ignore?.(
+          "disk-slow for synchronous writes and syncs",
+          "they took no time; they are delayed only in a Linux program (linuxPrograms)",
+        );
       if (key !== undefined) disk.mayFail("change");
       else disk.syncNow(inode, syncCaller);
       commitNames();

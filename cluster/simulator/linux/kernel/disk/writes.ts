@@ -5,7 +5,7 @@ import { callerOf, type SyncCaller } from "../../../../disk/drive.ts";
 import type { Inode } from "../../../../disk/inode.ts";
 import { type Metadata, syncOfWrites } from "../../../../disk/journal.ts";
 import type { SyncRequest } from "../../../files/disk.ts";
-import { AT_FDCWD, E, fail, PAGE } from "../abi.ts";
+import { AT_FDCWD, E, fail, O_DIRECT, PAGE } from "../abi.ts";
 import { lengthOf, type Span, spansAt } from "../calls/io.ts";
 import { Description } from "../files/file.ts";
 import { mappingAt } from "../mappings.ts";
@@ -59,10 +59,10 @@ export function mayFail({ kernel }: Thread, grows: boolean): void {
 }
 
 /** Ends a call that has changed the disk. Other threads run only now, so that the change is atomic. */
-export function* changed({ kernel }: Thread, call: string, path: string): Blocking<void> {
+export function* changed({ kernel }: Thread, call: string, path: string, isDirect = false): Blocking<void> {
   const { mirror } = kernel.computer.storage;
   kernel.computer.called(call, mirror.canonical(path));
-  const delay = mirror.disk.slowness();
+  const delay = isDirect ? mirror.disk.slowness() : 0;
   if (delay > 0 || kernel.hasEnded) yield { deadline: kernel.now + delay };
 }
 
@@ -128,7 +128,7 @@ function* write(
     if (kernel.hasEnded) return cut;
     writePart(address + cut, length - cut);
   }
-  yield* changed(thread, "write", path);
+  yield* changed(thread, "write", path, !waitsFor && (flags & O_DIRECT) !== 0);
   const range = { caller: file.caller, from: start, to: end };
   return (waitsFor && (yield* sync(thread, [inode], path, { waitsFor, ...range }))) || end - start;
 }
