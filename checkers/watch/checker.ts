@@ -11,10 +11,10 @@
 import type { Anomaly, Checker, Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
-import { Delays } from "../delays.ts";
 import { Findings, who } from "../findings.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
+import { type LagFigures, Lags } from "./lags.ts";
 import { EventLog, effects } from "./log.ts";
 import { STOPPED, type WatchSignature } from "./signature.ts";
 import { GUARANTEE, LONGEST_SILENCE, Silences, type Standing, type Written } from "./silence.ts";
@@ -115,11 +115,15 @@ export function delaysWhen(
   history: History<WatchSignature>,
   { notCompared = [] }: Verdict,
   isCounted: (acknowledged: Nanos) => boolean,
-): Delays {
-  const delays = new Delays();
+): LagFigures {
+  const lags = new Lags();
   const isLatestOnly = notCompared.some(({ what }) => what === SKIPPED.what);
-  compared(history, { isLatestOnly }, { add: (delay, time) => isCounted(time) && delays.add(delay) });
-  return delays;
+  compared(
+    history,
+    { isLatestOnly },
+    { add: (lag, isDelivered, time) => isCounted(time) && lags.add(lag, isDelivered) },
+  );
+  return lags.end();
 }
 
 function compared(
@@ -142,13 +146,14 @@ function compared(
       );
     }),
   );
-  for (const watch of watches) watch.end();
+  const resumptions = new Map(history.byFunction("watch").map((each) => [each.input.resumes, each]));
+  for (const watch of watches) watch.end(resumptions);
   return { findings, streams, log, watches };
 }
 
 function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   const { longestSilence = LONGEST_SILENCE } = rules;
-  const measured = new Delays();
+  const measured = new Lags();
   const { findings, streams, log, watches } = compared(history, rules, measured);
   const counts = { watches: 0, events: 0, bookmarks: 0, compacted: 0 };
   let behind: string | undefined;
@@ -163,8 +168,7 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   if (findings.none) log.checkSurvivors();
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
   const silences = silencesOf(history, streams, longestSilence, findings);
-  const { quantiles: delay, histogram: delays } = measured;
-  const evidence = { ...counts, changes: log.entries.length, delay, delays };
+  const evidence = { ...counts, changes: log.entries.length, ...measured.end() };
   const nothing = counts.events === 0 ? "no watch delivered an event" : undefined;
   const verdict = findings.verdict("watch", counts.watches, "watches", {
     doubt: nothing ?? behind,

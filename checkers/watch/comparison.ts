@@ -1,6 +1,7 @@
 /** Compares the events that one watch received with those that it should have received, by the log of all changes. */
 
 import type { Facts } from "../../core/checker.ts";
+import type { OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
@@ -18,6 +19,7 @@ import {
   STOPPED,
   type WatchOperation,
   type WatchRequest,
+  type WatchSignature,
 } from "./signature.ts";
 import type { WatchStream } from "./stream.ts";
 
@@ -25,12 +27,14 @@ import type { WatchStream } from "./stream.ts";
 export interface Reference {
   readonly log: EventLog;
   readonly compactions: Compactions;
-  /** Takes the delay of each event, and the time at which its write was acknowledged. */
-  readonly delays: { add(delay: Nanos, acknowledged: Nanos): void };
+  /** Takes the delay of each event, or its wait if it never came, and the time at which its write was acknowledged. */
+  readonly delays: { add(delay: Nanos, isDelivered: boolean, acknowledged: Nanos): void };
   readonly findings: Findings;
   /** True if a watch may skip and repeat values, as long as it does not go back. */
   readonly isLatestOnly: boolean;
 }
+
+type Attempt = OperationOf<WatchSignature, "watch">;
 
 /** An event that did not come in its place in the log; compared when its revision is over. */
 interface Displaced {
@@ -132,11 +136,12 @@ export class CheckedWatch {
     }
   }
 
-  /** To be called once it has heard everything. */
-  end(): void {
+  /** To be called once it has heard everything. `resumptions` has the last operation with each value of `resumes`. */
+  end(resumptions: ReadonlyMap<number | undefined, Attempt>): void {
     this.#finishRevision(this.#lastEvent <= this.reached);
     if (this.#from === undefined && this.#first !== undefined) this.#startFrom(this.#first);
     if (this.#from !== undefined) this.#passOver(this.reached + 1, false);
+    if (this.#from !== undefined) this.#countOwed(resumptions.get(this.#opened));
     if (this.#reference.isLatestOnly) return;
     for (const missed of this.#missed.values()) this.#checkMissed(missed);
   }
@@ -477,11 +482,33 @@ export class CheckedWatch {
     this.#checkDelay(entry, time);
   }
 
-  #checkDelay({ write }: Entry, time: Nanos): void {
+  /** Counts the changes that the watch still lacked when its client gave up, unless a later watch has taken them over. */
+  #countOwed(resumption: Attempt | undefined): void {
+    const { opening, last } = this.#stream;
+    const retry = resumption && resumption.invokeIndex > opening.invokeIndex ? resumption : undefined;
+    if (last === undefined || retry?.type === "ok") return;
+    const { operation, ended, endedAt } = last;
+    const lastSeen = ended === "" || ended === STOPPED ? operation.completeTime : this.#time;
+    const end = endedAt === undefined ? lastSeen : operation.invokeTime + endedAt;
+    const until = retry && Number.isFinite(retry.completeTime) ? retry.completeTime : end;
+    for (let at = this.#next; at < this.#changes.length; at++) {
+      const entry = this.#changes[at] as Entry;
+      const { write } = entry;
+      if (write !== undefined && write.invokeTime > until) return;
+      if (write?.type === "ok" && write.completeTime < until && this.#wants(entry))
+        this.#checkDelay(entry, until, false, retry);
+    }
+  }
+
+  #checkDelay({ write }: Entry, time: Nanos, isDelivered = true, by: Attempt = this.#stream.opening): void {
     if (write === undefined || write.invokeIndex <= this.#opened) return;
-    const { input, invokeTime } = this.#stream.opening;
+    const { input, invokeTime } = by;
     const waited = Math.min(input.waited ?? 0, Math.max(0, invokeTime - write.completeTime));
-    this.#reference.delays.add(Math.max(0, time - write.completeTime - waited), write.completeTime);
+    this.#reference.delays.add(
+      Math.max(0, time - write.completeTime - waited),
+      isDelivered,
+      write.completeTime,
+    );
   }
 
   /** Writes nobody saw must have come before this change, which was delivered. */

@@ -1,5 +1,6 @@
 /** A run as metrics look at it: its load, its faults, its requests and its leaders. */
 
+import { takesNodesOut } from "../../core/fault.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
@@ -147,6 +148,26 @@ export class Measured {
     if (this.timeline.longestOutage === undefined) return [];
     const elections = this.#leadersUntil(this.run.history.end).map(({ from }) => from);
     return this.timeline.failovers(elections).map(({ length }) => length);
+  }
+
+  /**
+   * How long the failovers have lasted that a fault of the leader called for, and that had not ended with the load. Only
+   * the load of a study waits for an outage to end, so in any other run they say nothing.
+   */
+  get unfinishedFailovers(): readonly Nanos[] {
+    const { timeline, faults, options } = this;
+    if (options.duration === undefined) return [];
+    const hasLostLeader = (outage: Outage): boolean =>
+      faults.some(
+        ({ from, until, effect, nodes }) =>
+          takesNodesOut(effect) &&
+          from <= outage.inner.until &&
+          until > outage.inner.from &&
+          nodes.includes(this.#leadersUntil(from).at(-1)?.node ?? ""),
+      );
+    return timeline.outages
+      .filter((outage) => outage.isOpen && timeline.unavoidable(outage) === 0 && hasLostLeader(outage))
+      .map(({ length }) => length);
   }
 
   #leadersUntil(end: Nanos): readonly Leadership[] {

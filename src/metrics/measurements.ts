@@ -4,6 +4,7 @@ import { etcdChecker } from "../../checkers/etcd/checker.ts";
 import type { EtcdSignature } from "../../checkers/etcd/signature.ts";
 import { translated } from "../../checkers/etcd/watches.ts";
 import { delaysWhen } from "../../checkers/watch/checker.ts";
+import type { LagFigures } from "../../checkers/watch/lags.ts";
 import type { WatchSignature } from "../../checkers/watch/signature.ts";
 import { notesIn } from "../../core/cluster/client-notes.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
@@ -19,14 +20,15 @@ import { type Percentile, percentileOf, ranked, type Timed } from "../../core/ti
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { lengthOf, type Period, periodAt } from "../../core/timeline/periods.ts";
 import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
+import { limitedBy } from "./blind-spots.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
-import { byLatency, initialLatency, type Request } from "./requests.ts";
+import { byLatency, fallsBehind, initialLatency, type Request } from "./requests.ts";
 
 const HOUR: Nanos = 3_600 * SECOND;
 /** How long after a fault an outage, an election or a suspicion is attributed to that fault. */
 export const AFTERMATH: Nanos = 20 * SECOND;
-/** A system that serves this share of the offered load in time has kept up. */
+/** A system that serves this share of the offered load in time has kept up, unless its queue keeps growing. */
 const KEPT_UP = 0.9;
 /** In a shorter part of the load, the throughput depends on where a single request falls. */
 const FEWEST_SECONDS = 0.5;
@@ -207,7 +209,12 @@ export function throughput(
       )
     : requests;
   const inTime = responses.filter((each) => each.outcome === "served" && isInTime(each)).length;
-  if (run.arrivals !== undefined && inTime > 0 && inTime >= KEPT_UP * offered)
+  if (
+    run.arrivals !== undefined &&
+    inTime > 0 &&
+    inTime >= KEPT_UP * offered &&
+    !fallsBehind(measured.requests)
+  )
     return { value: inTime / seconds, isLowerBound: true };
   // Clients that never pause are meant to show a capacity. At a fixed rate, the figure is what users get of that rate.
   const congestion = isCongested(measured, kinds) && {
@@ -252,10 +259,7 @@ function timeToFirstSuccess({ operations, from, until, faults }: Measured): Nano
 }
 
 /** The lags of the watch events, or of those whose writes were acknowledged in these periods, as the checker gives them. */
-export function watchDelays(
-  measured: Measured,
-  periods?: readonly Period[],
-): { readonly delay?: Json; readonly delays?: Json } {
+export function watchDelays(measured: Measured, periods?: readonly Period[]): Partial<LagFigures> {
   const { history, result } = measured.run;
   const [verdict, evidence = {}] = [
     result.verdicts.find(({ checker }) => checker === "watch"),
@@ -268,22 +272,27 @@ export function watchDelays(
   const watched = isOfEtcd
     ? translated(history as unknown as History<EtcdSignature>)
     : (history as unknown as History<WatchSignature>);
-  const { quantiles, histogram } = delaysWhen(watched, verdict, isCounted);
-  return { delay: quantiles, delays: histogram };
+  return delaysWhen(watched, verdict, isCounted);
+}
+
+const UNDELIVERED =
+  "watches ended while events were overdue, so their full lag is unknown; keep the watches open with workloadOptions.kept=1, and end the faults before the load ends";
+
+/** Whether a percentile of the lag falls among the events that never came. */
+export function isLagOpen(share: number, overdue: number, events: number): boolean {
+  return overdue > (1 - share) * events;
 }
 
 /** Milliseconds from the acknowledgement of a write until a watch delivered it. */
 export function watchLag(
   measured: Measured,
-  percentile: "p50" | "p99",
+  percent: 50 | 99,
   periods?: readonly Period[],
 ): Sample | undefined {
-  const delay = watchDelays(measured, periods).delay as
-    | { readonly [quantile: string]: number }
-    | null
-    | undefined;
-  const value = delay?.[percentile];
-  return value === undefined ? undefined : { value };
+  const { delay, overdue = 0 } = watchDelays(measured, periods);
+  const { [`p${percent}`]: value, count = 0 }: { readonly [quantile: string]: number } = Object(delay);
+  if (value === undefined) return undefined;
+  return limitedBy(isLagOpen(percent / 100, overdue, count) ? UNDELIVERED : undefined, { value });
 }
 
 /** How many watches per hour the store ended, because it had compacted the revisions that they needed. */
@@ -323,8 +332,30 @@ export function watchesCompacted(
 /** The functions that grant or renew a lease, and return its TTL in seconds. */
 const LEASING = ["grant", "acquire", "register", "keepalive"];
 
-/** For each lease that expired although its owner had always renewed it in time, the time since its last renewal. */
-export function leasesLost(operations: readonly Operation[]): readonly Period[] {
+const UNCONFIRMED =
+  "renewals failed for longer than the TTL, and no later renewal showed whether the lease had survived; end the faults earlier, or raise the duration";
+
+const RENEWED_LATE =
+  "the load gave many owners no turn to renew within the TTL; raise the rate, or lower the concurrency";
+/** So many of a registry's leases may lapse for lack of a turn, and leave the count about right. */
+const MOST_LAPSED = 0.1;
+
+/** How many leases per hour expired although their owners had always tried to renew them in time. */
+export function leasesLost(measured: Measured, _: unknown, periods?: readonly Period[]): Sample | undefined {
+  if (!measured.operations.some(({ f }) => f === "keepalive")) return undefined;
+  const { lost, unconfirmed, lapsed } = fatesOfLeases(measured.operations);
+  const sample = rateOf(measured, lost, periods);
+  if (rateOf(measured, unconfirmed, periods)?.value) return limitedBy(UNCONFIRMED, sample);
+  // Other workloads let leases lapse on purpose, but an instance of a registry always means to renew in time.
+  const { length } = measured.operations.filter(({ f, type }) => f === "register" && type === "ok");
+  return limitedBy(length > 0 && lapsed.length > MOST_LAPSED * length ? RENEWED_LATE : undefined, sample);
+}
+
+/** A lease is "unconfirmed" if it may have been lost, and has "lapsed" if its owner slept for longer than the TTL. */
+type Fate = "lost" | "unconfirmed" | "lapsed";
+
+/** For each lease that had such a fate, the time from its last renewal until its last attempt. */
+function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly Period[]> {
   /** The lease of a client, or one of several, which has a name. */
   const leaseOf = ({ f, process, input, output }: Operation): Json => {
     const { lease, id } = Object(f === "grant" ? output : input);
@@ -337,8 +368,8 @@ export function leasesLost(operations: readonly Operation[]): readonly Period[] 
     ),
   );
   const revoked = new Set(operations.filter(({ f }) => f === "revoke").map(leaseOf));
-  const kept = new Map<Json, { readonly renewed: Nanos; readonly asked: Nanos; readonly ttl: Nanos }>();
-  const lost: Period[] = [];
+  const kept = new Map<Json, Period & { readonly ttl: Nanos; readonly hasFailed?: boolean }>();
+  const [lost, lapsed]: [Period[], Period[]] = [[], []];
   for (const operation of operations) {
     const { f, type, output, invokeTime, completeTime } = operation;
     if (!LEASING.includes(f)) continue;
@@ -347,15 +378,19 @@ export function leasesLost(operations: readonly Operation[]): readonly Period[] 
     const before = kept.get(lease);
     if (seconds > 0) {
       // A client that waits for a lock keeps its lease alive meanwhile.
-      const asked = f === "acquire" ? completeTime : invokeTime;
-      kept.set(lease, { renewed: asked, asked, ttl: seconds * SECOND });
+      const from = f === "acquire" ? completeTime : invokeTime;
+      kept.set(lease, { from, until: completeTime, ttl: seconds * SECOND });
     } else if (f === "keepalive" && before !== undefined) {
-      const slept = invokeTime - before.asked > before.ttl;
-      if (type === "ok" && !slept && !revoked.has(lease))
-        lost.push({ from: before.renewed, until: completeTime });
-      if (type === "ok" || slept) kept.delete(lease);
-      else kept.set(lease, { ...before, asked: invokeTime });
+      // An owner that waits for a response is not asleep.
+      const isGivenUp = invokeTime - before.until > before.ttl || revoked.has(lease);
+      if (type === "ok" && !isGivenUp) lost.push({ from: before.from, until: completeTime });
+      if (isGivenUp && !revoked.has(lease)) lapsed.push({ from: before.from, until: completeTime });
+      if (type === "ok" || isGivenUp) kept.delete(lease);
+      else kept.set(lease, { ...before, until: Math.max(before.until, completeTime), hasFailed: true });
     }
   }
-  return lost;
+  const unconfirmed = [...kept.values()].filter(
+    ({ from, until, ttl, hasFailed }) => hasFailed && until - from > ttl,
+  );
+  return { lost, unconfirmed, lapsed };
 }

@@ -191,3 +191,28 @@ export function initialLatency(requests: readonly Request[], firstFault: Nanos =
   );
   return atRank(byLatency(served), 0.5)?.latency ?? 0;
 }
+
+/**
+ * The last `parts` of the load, out of `of`, show a trend. From each to the next, the latency has to grow by this `share`
+ * of the time between them, as it does if the load is that much above the capacity.
+ */
+const GROWTH = { parts: 4, of: 6, share: 0.005, fewestRequests: 5, factor: 2 };
+
+/** Whether the queue of some kind of request kept growing until the load ended. The requests are due at a steady rate. */
+export function fallsBehind(requests: readonly Request[]): boolean {
+  return [...groupBy(requests, ({ f }) => f).values()].some((own) => {
+    const size = Math.floor(own.length / GROWTH.of);
+    if (size < GROWTH.fewestRequests) return false;
+    const parts = Array.from({ length: GROWTH.parts }, (_, i) => {
+      const part = own.slice(own.length - (i + 1) * size, own.length - i * size);
+      // A stall, or a request that takes long by its nature, leaves the fastest requests as they were.
+      return { due: (part[0] as Request).due, latency: byLatency(part)[0]?.latency ?? Number.NaN };
+    });
+    const grows = parts.every(({ due, latency }, i) => {
+      const earlier = parts[i + 1];
+      if (earlier === undefined) return true;
+      return latency - earlier.latency > GROWTH.share * (due - earlier.due);
+    });
+    return grows && (parts[0]?.latency ?? 0) > GROWTH.factor * initialLatency(own);
+  });
+}

@@ -263,6 +263,7 @@ describe("operations", () => {
       "4s 0 invoke keepalive\n5s 0 fail keepalive ! UNAVAILABLE\n8s",
       36,
     ],
+    ["waits for a renewal that hangs", "2s 0 invoke keepalive\n8s 0 fail keepalive ! UNAVAILABLE\n8s", 36],
     ["sleeps longer than its lease lives", "7s", 0],
   ])("count a lease as lost if its owner %s", (_, later, lost) => {
     const history = `1s 0 invoke acquire\n1s 0 ok acquire {"ttl":5}

@@ -18,13 +18,12 @@ import {
   meanOutage,
   meanRecovery,
   outagePerFault,
-  rateOf,
   rateWithoutFaults,
   throughput,
   watchesCompacted,
   watchLag,
 } from "./measurements.ts";
-import { type Compared, MARGIN, type Metric, type Planned } from "./metric.ts";
+import { type Compared, isMostlyBounds, MARGIN, type Metric, type Planned } from "./metric.ts";
 
 /** A record has the usual margin unless it gives another. */
 type Definition = Omit<Metric, "name" | "margin"> &
@@ -110,7 +109,13 @@ const TABLE = {
       isOfFaults: false,
     },
     obstacle: withoutFaults,
-    measure: ({ failovers }) => (failovers.length === 0 ? undefined : { value: median(failovers) / SECOND }),
+    measure({ failovers, unfinishedFailovers }) {
+      const all = [...failovers, ...unfinishedFailovers];
+      const isLowerBound = isMostlyBounds(unfinishedFailovers.length, all.length);
+      return all.length === 0
+        ? undefined
+        : { value: median(all) / SECOND, ...(isLowerBound && { isLowerBound }) };
+    },
   },
   outage: {
     unit: "s",
@@ -259,7 +264,7 @@ const TABLE = {
     isDiluted: true,
     method: 2,
     lagPercentile: 0.5,
-    measure: (measured, _, periods) => watchLag(measured, "p50", periods),
+    measure: (measured, _, periods) => watchLag(measured, 50, periods),
   },
   "watch-lag-p99": {
     unit: "ms",
@@ -269,7 +274,7 @@ const TABLE = {
     isDiluted: true,
     method: 2,
     lagPercentile: 0.99,
-    measure: (measured, _, periods) => watchLag(measured, "p99", periods),
+    measure: (measured, _, periods) => watchLag(measured, 99, periods),
   },
   "watch-errors": {
     unit: "/M",
@@ -307,10 +312,7 @@ const TABLE = {
     isDiluted: true,
     method: 2,
     obstacle: withoutOperation("keepalive"),
-    measure: (measured, _, periods) =>
-      measured.operations.some(({ f }) => f === "keepalive")
-        ? rateOf(measured, leasesLost(measured.operations), periods)
-        : undefined,
+    measure: leasesLost,
   },
   "lease-overstay": {
     unit: "s",

@@ -2,6 +2,7 @@
 
 import type { Interval } from "../../../core/statistics.ts";
 import { sumOf } from "../../../core/statistics.ts";
+import { isLagOpen } from "../../metrics/measurements.ts";
 import { isMostlyBounds } from "../../metrics/metric.ts";
 import { interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
@@ -104,7 +105,8 @@ function lagOf(metric: string, readings: readonly Reading[]): Estimate | undefin
   const { lagPercentile } = metricOf(metric);
   const all = readings.flatMap(({ watchLags }) => (watchLags?.event?.length ? [watchLags] : []));
   if (lagPercentile === undefined || all.length < readings.length) return undefined;
-  return [new PooledLatencies(all).interval(lagPercentile), false];
+  const [events, overdue] = [new PooledLatencies(all, "event"), new PooledLatencies(all, "overdue")];
+  return [events.interval(lagPercentile), isLagOpen(lagPercentile, overdue.requests, events.requests)];
 }
 
 /** Undefined if an earlier release made some of the runs, and kept only their percentiles. */

@@ -26,8 +26,10 @@ export function latenciesByKind(requests: readonly Request[]): Latencies {
   );
 }
 
+/** `overdue` counts those of the events that never came, and whose lag is therefore only their wait. */
 export function watchLagsOf(measured: Measured, periods?: readonly Period[]): Latencies {
-  return { event: (watchDelays(measured, periods).delays ?? []) as [number, number][] };
+  const { delays = [], overdue = 0 } = watchDelays(measured, periods);
+  return { event: delays as [number, number][], ...(overdue > 0 && { overdue: [[null, overdue]] }) };
 }
 
 /** A percentile is Infinity if it falls among the requests without a response. */
