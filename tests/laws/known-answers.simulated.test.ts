@@ -278,6 +278,96 @@ it.each(Object.entries(INCIDENTS))(
   },
 );
 
+it.each([1, 3, 20])(
+  "a freeze that outlasts the TTL loses every lease, with a timeout of %d s",
+  async (timeout) => {
+    const load = { duration: 14, rate: 20, timeout, concurrency: 6 };
+    const fields = { metrics: ["leases-lost"], limits: { "leases-lost": 0 }, seeds: 2 };
+    const frozenFor = async (duration: number) => {
+      const faultSchedule = [{ at: 2, fault: "pause", target: "all", duration }];
+      const experiment = { program: { latencyMs: 5 }, plan: { ...LEASES, faultSchedule } } as Experiment;
+      return (await study(experiment, [load], fields))[0];
+    };
+    const { readings } = await frozenFor(8);
+    const counts = readings.map(({ samples: { "leases-lost": own } }) =>
+      Math.round(own.value * own.exposure),
+    );
+    // Every second client holds a lease.
+    expect(counts).toEqual([3, 3]);
+    // No renewal shows what became of the leases.
+    expect((await frozenFor(60)).standing).toBeOneOf(["bad", "doubtful"]);
+  },
+);
+
+it("a load that is too slow to renew the leases keeps no limit on their loss", async () => {
+  const experiment = { program: { latencyMs: 5 }, plan: LEASES } as Experiment;
+  const fields = { metrics: ["leases-lost"], limits: { "leases-lost": 0 }, seeds: 2 };
+  const [{ reason }] = await study(
+    experiment,
+    [{ duration: 20, rate: 3, timeout: 3, concurrency: 12 }],
+    fields,
+  );
+  expect(reason).toContain("raise the rate");
+});
+
+it.each([0, 1])("events that never come keep no limit on the lag, with kept: %d", async (kept) => {
+  const faultSchedule = [{ at: 2, fault: "kill", target: "follower" }];
+  const plan = { workload: "watch", workloadOptions: { compactions: 0, kept }, faultSchedule };
+  const experiment = { program: { latencyMs: 5, whileDown: { watchLagMs: 15_000 } }, plan } as Experiment;
+  for (const limit of [100, 10_000]) {
+    const fields = { metrics: ["watch-lag-p99"], limits: { "watch-lag-p99": limit }, seeds: 4 };
+    const [{ standing, lowerBounds, reason }] = await study(
+      experiment,
+      [{ duration: 6, rate: 20, timeout: 3 }],
+      fields,
+    );
+    // A watch that is closed early shows only how long it has waited.
+    expect(standing, reason).toBe(limit === 100 || kept === 1 ? "bad" : "doubtful");
+    if (kept === 0) expect(lowerBounds).toContain("watch-lag-p99");
+  }
+});
+
+it("a failover that never ends keeps no limit on the failover", async () => {
+  const program = { latencyMs: 5, failoversMs: [500], withOddSeeds: { failoversMs: [1e7] } };
+  const { rated } = await studyOfStores([program], [1], { metrics: ["failover"], seeds: 4 });
+  expect(rated[0].lowerBounds).toContain("failover");
+  expect(rated[0].figures.failover.value).toBeGreaterThan(2);
+});
+
+it("a load just above the capacity keeps no limit on the latency, however short the run is", () =>
+  forStories(cases({ quick: 2, long: 6 }), "overloads", async (dice) => {
+    const program = { latencyMs: dice.oneOf([5, 20]), capacity: 100 };
+    const [duration, rate] = [dice.oneOf([3, 6]), dice.oneOf([103, 110])];
+    const loads = [95, rate].map((each) => ({ duration, rate: each, timeout: 3, concurrency: 90 }));
+    const fields = { metrics: ["throughput", "latency"], limits: { latency: 1_000 }, seeds: 7 };
+    const rated = await study({ program, hasOwnClient: true } as Experiment, loads, fields);
+    expect(rated.map(({ keepsLimits }) => keepsLimits)).toEqual([true, undefined]);
+    expect(rated.map(({ lowerBounds = [] }) => lowerBounds.includes("throughput"))).toEqual([true, false]);
+    expect(errorOf("throughput", rated[1].figures.throughput.value, [program.capacity])).toEqual([]);
+    expect(remarksOn(fields, rated, [])[0]).toContain(`With ${rated[1].setting}, the system fell behind`);
+  }));
+
+it("no load counts as a capacity if it breaks a limit", async () => {
+  const experiment = { program: { latencyMs: 40 }, hasOwnClient: true, rate: "open" } as Experiment;
+  const fields = { metrics: ["throughput", "latency"], limits: { latency: 20 }, seeds: 2 };
+  const [{ figures }] = await study(experiment, [{ duration: 2, rate: 20, timeout: 3 }], fields);
+  expect(figures.throughput.value).toBe(0);
+});
+
+it("a setting that makes a difference is not vacuous, although no event shows its mechanism", async () => {
+  const faultSchedule = [{ at: 1, fault: "partition", target: "follower" }];
+  const workloadOptions = { compactions: 0, kept: 1 };
+  const base = { workload: "watch", workloadOptions, nodes: 3, rate: 20, duration: 6, faultSchedule };
+  const vary = { "raftkv.electionTicks": [5, 30] };
+  const { vacuous, answer, rated } = await tune(
+    { name: "known", question: "?", base, vary, metrics: ["watch-lag-p99"], seeds: 6 },
+    { store, jobs: 1, onEvent() {} },
+  );
+  expect(rated.flatMap(({ mechanisms }) => mechanisms).some(({ hasRun }) => hasRun)).toBe(false);
+  expect(vacuous).toBeUndefined();
+  expect(answer).not.toContain("not tested");
+});
+
 it("an outage that its own limit allows breaks no other limit on the requests", async () => {
   const plan = { faultSchedule: [{ at: 2, fault: "kill", target: "leader", duration: 2 }] };
   const experiment = { program: { latencyMs: 5, failoversMs: [1_500] }, plan } as Experiment;

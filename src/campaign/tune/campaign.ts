@@ -420,7 +420,8 @@ export class Tuning
         own.findIndex(({ scope }) => requiredIn(scope).length > 0),
       ]);
       const late = own.filter((_, at) => at >= readings.length && firsts.has(at)).map(withoutFigures);
-      return { ...candidate, readings: [...readings, ...late], ...(isSearching && { planned: 0 }) };
+      const spare = own.length - readings.length - late.length;
+      return { ...candidate, readings: [...readings, ...late], spare, ...(isSearching && { planned: 0 }) };
     });
     if (isUnrated && (this.#session === undefined || isInterrupted(this.#session))) {
       const violations = measured.flatMap((each) => {

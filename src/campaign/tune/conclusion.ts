@@ -13,8 +13,8 @@ import { fullAnswerIn, inFull, vacuousAnswer, warningOf } from "./answer/answer.
 import { groupsIn, missedEvents, systemsOf } from "./answer/observations.ts";
 import { OutOfTime, UNRATED } from "./answer/out-of-time.ts";
 import { compactedWatchesIn } from "./compacted-watches.ts";
-import { ineffectiveSettings } from "./effect.ts";
-import { weakerGuaranteesIn, withCommonGuarantees } from "./guarantees.ts";
+import { ineffectiveSettings, provenSettings } from "./effect.ts";
+import { weakerGuaranteesIn, withCommonGuarantees, withLosses } from "./guarantees.ts";
 import { overriddenNetworks } from "./idle.ts";
 import { isAlone, Skipped } from "./impossible.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
@@ -54,6 +54,8 @@ const ConclusionFields = z.object({
     .exactOptional(),
   /** Set if the budget ran out before the study had made all of its runs. Missing before release 0.9. */
   outOfTime: OutOfTime.exactOptional(),
+  /** The finished runs that `rated` leaves out, because the study ended before all configurations had run their seeds. */
+  spareRuns: z.number().exactOptional(),
   /** Sentences on how the load went, such as how many requests failed. */
   remarks: z.array(z.string()).readonly().exactOptional(),
   rated: z.array(Rated).readonly(),
@@ -119,7 +121,10 @@ export function conclude(
   const asked = isAlone(study, skipped) ? { ...study, goal: undefined } : study;
   const rated = study.networks.flatMap((network) => {
     const all = measured.filter((each) => each.network === network);
-    return isUnrated ? all.map((each) => unrated(study, each)) : rate(asked, all, ineffective !== undefined);
+    const own = isUnrated
+      ? all.map((each) => unrated(study, each))
+      : rate(asked, all, ineffective !== undefined);
+    return own.map((each) => withLosses(each, study, measured));
   });
   const isUnexplained = ineffective?.length && untestedAmong(ineffective, rated).length === 0;
   const reason =
@@ -130,7 +135,10 @@ export function conclude(
     ...weakerGuaranteesIn(study, measured, rated),
     ...(ineffective || isUnrated
       ? []
-      : [...untestedSentences(untestedIn(rated)), ...compactedWatchesIn(rated)]),
+      : [
+          ...untestedSentences(untestedIn(rated, provenSettings(study, measured))),
+          ...compactedWatchesIn(rated),
+        ]),
   ];
   const remarks = [
     ...overriddenNetworks(study).map((each) => `The setting ${each}.`),
@@ -147,6 +155,7 @@ export function conclude(
           ...missedEvents(rated),
         ];
   const systems = systemsOf(rated);
+  const spareRuns = sumOf(measured.map(({ spare = 0 }) => spare));
   return {
     study,
     ...(overrides && { overrides }),
@@ -162,6 +171,7 @@ export function conclude(
     ]
       .flat()
       .join(" "),
+    ...(spareRuns > 0 && { spareRuns }),
     ...(skipped.length > 0 && { skipped }),
     ...(ineffective && { vacuous: { settings: ineffective } }),
     ...(reason && { beyondSimulator: { reason, ...(command && { command }) } }),
@@ -221,7 +231,9 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
       notTried: cutShort(
         amount(
           sumOf(
-            measured.map(({ readings, planned = study.seeds }) => Math.max(0, planned - readings.length)),
+            measured.map(({ readings, planned = study.seeds, spare = 0 }) =>
+              Math.max(0, planned - readings.length - spare),
+            ),
           ),
           "run",
         ),

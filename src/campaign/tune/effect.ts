@@ -6,11 +6,15 @@
 import { createHash } from "node:crypto";
 import type { Json } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { compareFigures, testsAmong } from "../../metrics/statistics/ratio.ts";
+import { metricOf } from "../../metrics/table.ts";
 import { isInSchedule } from "../../settings/scheduled-faults.ts";
 import { byPath } from "../../settings/spellings.ts";
+import { figuresOf } from "./figures.ts";
 import { type Exercise, MECHANISMS, mergeExercises } from "./mechanisms.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
+import type { Figures } from "./words.ts";
 
 export interface Runs {
   readonly network: string;
@@ -100,9 +104,32 @@ export function isExercised(setting: string, readings: readonly Reading[]): bool
  *
  * A setting is suspected if two configurations that differ in it ran alike. It is cleared if two others ran differently,
  * and no setting that is known to have an effect explains that. Two configurations also count as alike if they differ only
- * in settings whose mechanisms never ran, whatever noise or random draws have made of their runs.
+ * in settings whose mechanisms never ran, unless their figures differ by more than noise or random draws explain.
  */
 export function ineffectiveSettings(study: Study, all: readonly Runs[]): readonly string[] | undefined {
+  const pairs = pairsIn(study, all);
+  const alike = pairs.filter(({ isAlike }) => isAlike);
+  const suspects = new Set(alike.flatMap(({ paths }) => paths));
+  const different = pairs.filter(({ isAlike }) => !isAlike).sort((a, b) => a.paths.length - b.paths.length);
+  for (const { paths } of different)
+    if (paths.every((path) => suspects.has(path))) for (const path of paths) suspects.delete(path);
+  return suspects.size > 0 || (alike.length > 0 && different.length === 0) ? [...suspects] : undefined;
+}
+
+/** The settings that made a difference, although no run showed the events of their mechanisms. */
+export function provenSettings(study: Study, all: readonly Runs[]): readonly string[] {
+  return pairsIn(study, all).flatMap(({ paths, isProof }) => (isProof ? paths : []));
+}
+
+interface Pair {
+  /** The settings in which two configurations differ. */
+  readonly paths: readonly string[];
+  readonly isAlike: boolean;
+  /** Set if the mechanisms of these settings seem not to have run, and the figures differ all the same. */
+  readonly isProof: boolean;
+}
+
+function pairsIn(study: Study, all: readonly Runs[]): Pair[] {
   const readings = all.flatMap((each) => each.readings);
   const exercises = exercisesOf(study, readings);
   const isIdle = (path: string): boolean => {
@@ -112,7 +139,7 @@ export function ineffectiveSettings(study: Study, all: readonly Runs[]): readonl
   const counted = readings[0]?.mechanisms
     ?.filter((each) => isCounted(study, each))
     .map(({ setting }) => setting);
-  const pairs = all.flatMap((a, i) =>
+  return all.flatMap((a, i) =>
     all
       .slice(i + 1)
       .filter(({ network }) => network === a.network)
@@ -120,13 +147,34 @@ export function ineffectiveSettings(study: Study, all: readonly Runs[]): readonl
         const paths = differingPaths(study, [a.setting, b.setting]);
         const isSame = seedsAlike(a, b) === Math.min(a.readings.length, b.readings.length);
         const isAnswer = paths.some((path) => counted?.includes(path));
-        return { paths, isAlike: (isSame && !isAnswer) || (paths.length > 0 && paths.every(isIdle)) };
+        const seemsIdle = paths.length > 0 && paths.every(isIdle);
+        const isProof = seemsIdle && !isSame && figuresDiffer(study, a, b, all.length);
+        return { paths, isAlike: (isSame && !isAnswer) || (seemsIdle && !isProof), isProof };
       }),
   );
-  const alike = pairs.filter(({ isAlike }) => isAlike);
-  const suspects = new Set(alike.flatMap(({ paths }) => paths));
-  const different = pairs.filter(({ isAlike }) => !isAlike).sort((a, b) => a.paths.length - b.paths.length);
-  for (const { paths } of different)
-    if (paths.every((path) => suspects.has(path))) for (const path of paths) suspects.delete(path);
-  return suspects.size > 0 || (alike.length > 0 && different.length === 0) ? [...suspects] : undefined;
+}
+
+/** Whether some metric differs significantly, or by more than the margin between the ends of its two intervals. */
+function figuresDiffer({ metrics, margin, addsSeeds }: Study, a: Runs, b: Runs, count: number): boolean {
+  const figured = (runs: Runs): Runs & Figures => ({
+    ...runs,
+    ...figuresOf(metrics, runs.readings, () => true),
+  });
+  const [own, other] = [figured(a), figured(b)];
+  const criteria = {
+    margin,
+    configurations: count,
+    tests: testsAmong(count, metrics.length),
+    ignoresSmallDifferences: true,
+    looksOnce: !addsSeeds,
+  };
+  return metrics.some((name) => {
+    const [metric, mine, theirs] = [metricOf(name), own.figures[name], other.figures[name]];
+    if (mine === undefined || theirs === undefined) return false;
+    const { verdict } = compareFigures(metric, own, other, { ...criteria, better: metric.better });
+    if (verdict === "better" || verdict === "worse") return true;
+    // The interval of a maximum begins at a single run.
+    const isApart = Math.max(mine.low, theirs.low) > (1 + margin / 100) * Math.min(mine.high, theirs.high);
+    return isApart && !metric.isMaximum;
+  });
 }

@@ -27,6 +27,11 @@ function lossesOf(setting: string, study: Study, measured: readonly Measurement[
   return losses.filter((loss, i) => losses.findIndex(({ guarantee }) => guarantee === loss.guarantee) === i);
 }
 
+export function withLosses(own: Rated, study: Study, measured: readonly Measurement[]): Rated {
+  const givesUp = lossesOf(own.setting, study, measured).map(({ guarantee }) => guarantee);
+  return givesUp.length > 0 ? { ...own, givesUp } : own;
+}
+
 /** For each configuration with a valid run, the guarantees that its runs were checked for. */
 function checkedFor(measured: readonly Measurement[]): (readonly [setting: string, names: string[]])[] {
   return [...groupBy(measured, ({ setting }) => setting)].flatMap(([setting, own]) => {

@@ -64,6 +64,8 @@ const RatedFields = z.object({
   groups: z.record(z.string(), Groups).readonly().exactOptional(),
   /** An event that none of its runs has shown may still hit up to this share of all runs. Missing before release 0.9. */
   missedShare: z.number().exactOptional(),
+  /** The guarantees that its own settings give up. Missing if there are none, and before release 0.9. */
+  givesUp: z.array(z.string()).readonly().exactOptional(),
   /** The kinds of fault that took effect in its runs. */
   faults: z.array(z.string()).readonly().exactOptional(),
   /** The typical and the longest outage of each scheduled fault, and of each kind of random fault. */
@@ -96,6 +98,8 @@ export type Measurement = Runs & {
   readonly plan: PlanInput;
   /** How many seeds it was to run; by default the study's. */
   readonly planned?: number;
+  /** How many more of its runs have finished, whose seeds the other configurations had no time for. */
+  readonly spare?: number;
 };
 type Figured = Measurement & Figures;
 type Rating = Pick<Rated, "standing" | "reason" | "comparison" | "obstacle" | "keepsLimits">;
@@ -463,8 +467,17 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
     else if (least > bound || (bound === 0 && most > 0))
       return { standing: "bad", reason: against, keepsLimits: false };
     else if (most > bound) doubt ??= { standing: "doubtful", reason: `${against}, but not significantly` };
+    else if (better === "less" && metricOf(metric).ofRequests && isBehind(candidate))
+      doubt ??= {
+        standing: "doubtful",
+        reason: `${named(metric, candidate)}, but it fell behind the load, so a longer run may break the limit of ${limitText(metric, limit)}`,
+      };
   }
   return doubt;
+}
+
+function isBehind({ readings }: Measurement): boolean {
+  return meanLoad(readings.flatMap(({ load }) => load ?? []))?.isBehind === true;
 }
 
 const MEASURED: Rating = { standing: "measured", reason: "" };
@@ -484,9 +497,11 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
   const duration = own.duringFaults?.includes(open) ? "duration of the faults" : "duration";
   const doubt = lack
     ? `${lack.made} requests are too few for that percentile, which takes ${lack.needed}; raise the rate, the ${duration} or the seeds`
-    : own.figures[open]?.value === 0
+    : restsOnAbsence(study, open, own)
       ? "the runs cannot rule out rare events"
-      : "not significantly";
+      : own.figures[open]?.value === 0
+        ? `${own.readings.length} runs are too few to show that`
+        : "not significantly";
   return { standing: "undecided", reason: `${within(open)}, but ${doubt}` };
 }
 
@@ -520,7 +535,17 @@ export function isUnseen(study: Study, own: Rated): boolean {
     !["bad", "doubtful"].includes(own.standing) &&
     own.obstacle !== FREE_BYTES &&
     open.length > 0 &&
-    open.every((metric) => own.figures[metric]?.value === 0 && metricOf(metric).better === "less")
+    open.every((metric) => restsOnAbsence(study, metric, own))
+  );
+}
+
+/** Whether no run has shown an event, and the limit is 0 or a rate of such events. Any other limit just needs more runs. */
+function restsOnAbsence({ limits }: Study, metric: string, { figures }: Figures): boolean {
+  const { better, unit } = metricOf(metric);
+  return (
+    figures[metric]?.value === 0 &&
+    better === "less" &&
+    (limits[metric] === 0 || unit === "/h" || unit === "/M")
   );
 }
 

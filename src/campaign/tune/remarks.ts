@@ -99,7 +99,10 @@ export function remarksOn(study: Study, rated: readonly Rated[], readings: reado
   if (!study.metrics.some((name) => metricOf(name).ofRequests)) return [];
   const old = readings.filter(({ load, isLate }) => load === undefined && !isLate).length;
   const hasLatency = study.metrics.some((name) => metricOf(name).ofRequests && metricOf(name).unit === "ms");
+  const behind = [...new Set(rated.flatMap(({ load, setting }) => (load?.isBehind ? setting : [])))];
   return [
+    behind.length > 0 &&
+      `With ${listed(few(behind, ""))}, the system fell behind the load. Its queue kept growing, so the latency grows with the length of the run.`,
     old > 0 &&
       `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
     ...(study.metrics.some(isThroughput) ? Object.values(onThroughput(study, rated)).flat() : []),
@@ -119,7 +122,9 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Rema
   const ramped = rated.filter(({ readings }) => readings.some(({ capacity }) => capacity));
   const ratesOf = (some: readonly Rated[]): string =>
     listed([...new Set(some.map(({ load }) => figure(load?.rate ?? 0)))]);
-  const fixed = rated.filter((each) => !ramped.includes(each) && (each.load?.rate ?? 0) > 0);
+  const fixed = rated.filter(
+    (each) => !ramped.includes(each) && (each.load?.rate ?? 0) > 0 && !each.load?.isBehind,
+  );
   const advice = fixed.some(({ plan }) => plan.place === "attached")
     ? "A study does not overload an attached cluster by itself, so vary the rate to find the capacity."
     : "Leave the rate out to find the capacity.";
@@ -155,7 +160,13 @@ function onThroughput({ metrics, limits }: Study, rated: readonly Rated[]): Rema
       capacity && capacity.load.duration < (plan.duration ?? Infinity) ? capacity.load.duration : [],
     ),
   );
+  const overLimit = ramped.filter(({ readings }) =>
+    readings.some(({ samples }) => metrics.some((name) => isThroughput(name) && samples[name]?.value === 0)),
+  );
   const warnings = [
+    isLimited &&
+      overLimit.length > 0 &&
+      `With ${listed(few([...new Set(overLimit.map(({ setting }) => setting))], ""))}, some runs served nothing within the limits even at the first step, with ${ratesOf(overLimit)} requests a second. Their throughput counts as 0, and no lower load was tried.`,
     ...ceilings,
     shortened.length > 0 &&
       `The capacity was measured in runs as short as ${figure(Math.min(...shortened))} s, which miss rare work such as a large compaction. To include that work, set a rate just below the capacity, and a long duration.`,

@@ -103,7 +103,10 @@ async function withCapacity(
   const withThroughputs = <Part extends Pick<Reading, "samples">>(part: Part, ofBest: Part): Part => {
     const throughputs = Object.entries(ofBest.samples)
       .filter(([metric]) => isThroughput(metric))
-      .map(([metric, { value }]) => [metric, { value, ...(ceiling && { isLowerBound: true }) }]);
+      .map(([metric, { value }]) => [
+        metric,
+        { value: best.keepsLimits ? value : 0, ...(ceiling && { isLowerBound: true }) },
+      ]);
     return { ...part, samples: { ...part.samples, ...Object.fromEntries(throughputs) } };
   };
   const [incident, incidentOfBest] = [first.reading.duringFaults, best.reading.duringFaults];

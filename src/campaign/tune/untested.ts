@@ -15,10 +15,10 @@ export interface Untested {
   readonly only: readonly string[];
 }
 
-/** By mechanism, the varied settings that no run has tested, or that some configurations were too short to reach. */
-export function untestedIn(rated: readonly Rated[]): Untested[] {
+/** By mechanism, the varied settings that no run has tested, or that some configurations were too short to reach. `proven` settings have had an effect. */
+export function untestedIn(rated: readonly Rated[], proven: readonly string[] = []): Untested[] {
   const all = rated.flatMap(({ setting: name, mechanisms = [] }) =>
-    mechanisms.map((each) => ({ ...each, name })),
+    mechanisms.flatMap((each) => (proven.includes(each.setting) ? [] : { ...each, name })),
   );
   return [...groupBy(all, ({ mechanism }) => mechanism)].flatMap(([mechanism, own]) => {
     const { absence, remedy, isPeriodic } = MECHANISMS[mechanism];

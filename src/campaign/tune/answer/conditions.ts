@@ -17,9 +17,10 @@ export function isCondition(path: string): boolean {
   return CONDITIONS.includes(field) || isInSchedule(`${field}.`);
 }
 
-/** Whether the configurations differ in a condition, so that the answer must not advise the reader to use one of them. */
+/** Whether the configurations differ in a condition, or the only one sets a condition, so that the answer must not advise the reader to use one of them. */
 export function variesConditions(study: Study): boolean {
-  return variedFields(study).some(isCondition);
+  const [only = {}, ...others] = Object.values(study.settings);
+  return (others.length > 0 ? variedFields(study) : Object.keys(only)).some(isCondition);
 }
 
 /** What a configuration and the study's base set, by path. Each field of a scheduled fault has a path of its own. */

@@ -66,6 +66,34 @@ it("advises more runs only together with a budget that covers them", () => {
   expect(advice({ times, outOfTime: { done: 6, needed: 9, secondsPerRun: 1 } })).not.toContain("--trials");
 });
 
+it("advises no fault, even if the study has only one value of it", () => {
+  const fields = { base: { faultSchedule: slowDisk(1) }, vary: { "faultSchedule.0.value.latencyMs": [10] } };
+  expect(printed({ ...fields, limits }, [1])).not.toMatch(/Use |--set/);
+});
+
+it("names a delay once", () => {
+  const base = { faultSchedule: [{ at: 0, fault: "delay", value: { delayMs: 1 } }] };
+  const fields = { base, vary: { "faultSchedule.0.value.delayMs": [20, 200] }, limits };
+  expect(printed(fields, [1, 3])).toContain("at a delay of 20 ms");
+});
+
+it("says in the headline what the advised configuration gives up", () => {
+  const fields = { vary: { "raftkv.readMode": ["safe", "lease"] }, goal };
+  const conclusion = concluded(fields, [3, 1], (plan) => ({ givenUp: givenUpBy(parsePlan(plan), builtins) }));
+  expect(summaryOfTuning(conclusion).headline).toMatch(/^Use \S*lease: .*lease gives up linearizability$/);
+});
+
+it("does not take a limit above 0 for a limit of 0", () => {
+  const text = printed({ vary, metrics: ["unserved"], limits: { unserved: 1 }, seeds: 3 }, [0, 0, 0]);
+  expect(text).toContain("within the limit of 1 %, but 3 runs are too few");
+  expect(text).not.toContain("rules out");
+});
+
+it("counts the runs that ended too late to be compared", () => {
+  const text = lines({ ...concluded({ vary, goal }, [3, 1, 5]), spareRuns: 2 }).join("\n");
+  expect(text).toContain("122 runs (120 compared, all valid)");
+});
+
 describe("a study of a condition", () => {
   const byPath = {
     base: { faultSchedule: slowDisk(1) },

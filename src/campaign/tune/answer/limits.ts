@@ -129,7 +129,8 @@ function conditionInWords(study: Study, path: string, { setting }: Rated): strin
     .replace(/.*\.at$/, "fault.start")
     .replace(/-slow(?=\.(?!duration))|Ms$/g, "")
     .replace(/\.|(?=[A-Z])/g, " ")
-    .toLowerCase();
+    .toLowerCase()
+    .replace(/^(\S+) \1$/, "$1");
   return `${/^[aeiou]/.test(words) ? "an" : "a"} ${words}`;
 }
 

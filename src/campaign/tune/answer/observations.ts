@@ -38,9 +38,12 @@ export function inServerTerms(
   const settings = own && ownSettings(own, rated);
   if (own === undefined || !settings) return [];
   const system = own.server?.system;
-  return [
-    choice ? `Run ${system} with ${settings}.` : `For ${system}, ${mentionOf(study, own)} means ${settings}.`,
-  ];
+  if (choice) return [`Run ${system} with ${settings}.`];
+  const name = mentionOf(study, own);
+  const meaning = settings.replace(/ \((\S+)\)/g, (whole, setting) =>
+    words(name).includes(words(setting)) ? "" : whole,
+  );
+  return [`For ${system}, ${name} means ${meaning}.`];
 }
 
 /** A figure describes none of the runs if those fall into two groups. Only metrics that decide the answer count. */

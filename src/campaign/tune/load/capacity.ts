@@ -41,7 +41,7 @@ export interface Search {
 }
 
 export interface Capacity<Made extends Step> {
-  /** The step with the most throughput within the limits. */
+  /** The step with the most throughput within the limits, or the first step if that breaks them. */
   readonly best: Made;
   /** In the order of their rates. */
   readonly steps: readonly Made[];

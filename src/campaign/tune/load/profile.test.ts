@@ -17,3 +17,14 @@ it.each([2, 4, 5, 9, 30])("plots the requests served until an outage has ended a
   expect(seconds).toBeGreaterThan(back - 1.1);
   expect(served).toBeGreaterThanOrEqual(19);
 });
+
+it.each([7, 15, 50])("plots a steady load as a level line in a run of %d s", (duration) => {
+  const requests = Array.from({ length: 20 * duration }, (_, i) => ({
+    outcome: "served",
+    due: (i * SECOND) / 20,
+    latency: SECOND / 100,
+  }));
+  const plan = { duration, rate: 20, faultSchedule: [] };
+  const { servedAroundFault } = curvesOf({ requests, faults: [{ from: SECOND }] }, plan);
+  expect(new Set(servedAroundFault.map(([, served]) => Math.round(served)))).toEqual(new Set([20]));
+});

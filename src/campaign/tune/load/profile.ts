@@ -8,7 +8,7 @@ import { playOf } from "../../../../core/script/play.ts";
 import { atRank } from "../../../../core/statistics/rank.ts";
 import { meanOf, median } from "../../../../core/statistics.ts";
 import type { Measured } from "../../../metrics/measured.ts";
-import { byLatency, shareOf } from "../../../metrics/requests.ts";
+import { byLatency, fallsBehind, shareOf } from "../../../metrics/requests.ts";
 
 const share = z.number().min(0).max(1);
 const curve = z.array(z.tuple([z.number(), z.number()]));
@@ -33,6 +33,8 @@ export const LoadFigures = z.object({
   lateMs: z.number().optional(),
   /** The share of the offered load for which the workload had no request. */
   heldBack: share,
+  /** Set if the system fell behind the load, so that its latency kept growing. For several runs, most of them did. */
+  isBehind: z.boolean().optional(),
 });
 export type LoadFigures = z.infer<typeof LoadFigures>;
 
@@ -71,6 +73,7 @@ export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
     waited: requests.filter(({ waited, isLate }) => waited > 0 && !isLate).length / count,
     ...(delays.length > 0 && { late: delays.length / count, lateMs: meanOf(delays) }),
     heldBack: heldBack / (heldBack + count),
+    ...(run.arrivals && fallsBehind(requests) && { isBehind: true }),
   };
 }
 
@@ -91,7 +94,10 @@ function timelineOf({ requests, faults: [fault] }: Measured, plan: Plan): Curves
     hasSchedule(plan) ? Infinity : plan.faultInterval,
     LONGEST_TIMELINE_SECONDS,
   );
-  const width = Math.max(span / INTERVALS.after, plan.rate > 0 ? REQUESTS_PER_INTERVAL / plan.rate : 0);
+  const least = Math.max(span / INTERVALS.after, plan.rate > 0 ? REQUESTS_PER_INTERVAL / plan.rate : 0);
+  // Unless equally many requests are due in each interval, a steady load looks like a sawtooth.
+  const period = plan.rate > 0 ? (plan.burstSize ?? 1) / plan.rate : least;
+  const width = period * Math.ceil(rounded(least / period));
   const intervalOf = (time: number): number => Math.floor((time - fault.from) / SECOND / width);
   const served = groupBy(
     requests.filter(({ outcome }) => outcome === "served"),
@@ -140,18 +146,19 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
     rounded(meanOf(all.map((each) => each[name])) ?? 0);
   const late = meanOf(all.map(({ late = 0 }) => late)) ?? 0;
   const delay = meanOf(all.map(({ late = 0, lateMs = 0 }) => late * lateMs)) ?? 0;
-  return (
-    all[0] && {
-      ...all[0],
-      requests: mean("requests"),
-      lost: mean("lost"),
-      rejected: mean("rejected"),
-      misdirected: mean("misdirected"),
-      waited: mean("waited"),
-      ...(late > 0 && { late: rounded(late), lateMs: rounded(delay / late) }),
-      heldBack: mean("heldBack"),
-    }
-  );
+  if (all[0] === undefined) return undefined;
+  const { isBehind: _, ...first } = all[0];
+  return {
+    ...first,
+    ...(2 * all.filter(({ isBehind }) => isBehind).length >= all.length && { isBehind: true }),
+    requests: mean("requests"),
+    lost: mean("lost"),
+    rejected: mean("rejected"),
+    misdirected: mean("misdirected"),
+    waited: mean("waited"),
+    ...(late > 0 && { late: rounded(late), lateMs: rounded(delay / late) }),
+    heldBack: mean("heldBack"),
+  };
 }
 
 function rounded(value: number): number {

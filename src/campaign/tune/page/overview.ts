@@ -12,7 +12,7 @@ import { shortageOf, UNRATED } from "../answer/out-of-time.ts";
 import { outageTables, worstOutage } from "../answer/outages.ts";
 import type { Answer } from "../answer/phrases.ts";
 import type { Conclusion } from "../conclusion.ts";
-import { fullNameOf, nameOf, withShortNames } from "../labels.ts";
+import { fullNameOf, mentionOf, nameOf, withShortNames } from "../labels.ts";
 import { networkOfPlans, networksOf } from "../networks.ts";
 import { flagsOf, overridesNote } from "../overrides.ts";
 import { isUnchecked, type Rated, violationIn } from "../rating.ts";
@@ -82,7 +82,7 @@ export function overviewOf(conclusion: Conclusion): Overview {
       ...warningOf([...rated, ...brokenOnRealNodes]),
       isRefuted
         ? `${nameOf(study, choice)} is best in the study, but is ruled out on ${confirmation?.place}`
-        : qualified(whole.headline, conclusion),
+        : `${qualified(whole.headline, conclusion)}${priceOf(study, whole.chosen ?? answers.flatMap(({ chosen = [] }) => chosen))}`,
     ].join(" "),
     command: isRefuted ? undefined : flagsFor(choicesOf(whole)),
     origin: originOf(conclusion),
@@ -112,6 +112,14 @@ export function overviewOf(conclusion: Conclusion): Overview {
   };
 }
 
+/** The sentences that follow a headline which advises a configuration with weaker guarantees. */
+function priceOf(study: Study, chosen: readonly Rated[]): string {
+  const clauses = chosen.flatMap((each) =>
+    each.givesUp ? `${mentionOf(study, each)} gives up ${listed(each.givesUp)}` : [],
+  );
+  return clauses.length > 0 ? `. But ${listed(few([...new Set(clauses)], " give up a guarantee"))}` : "";
+}
+
 /** An answer that may not hold on real nodes says so first. */
 function qualified(headline: string, { beyondSimulator, confirmation, vacuous }: Conclusion): string {
   if (
@@ -136,14 +144,17 @@ function isConfirmed({ confirmation }: Conclusion): boolean {
   return !confirmation?.isIncomplete && pairs.every(([first]) => first.standing === "best");
 }
 
-function originOf({ study, rated }: Conclusion): string[] {
+function originOf({ study, rated, spareRuns = 0 }: Conclusion): string[] {
   const places = new Set(rated.map(({ plan }) => (isDeterministic(plan) ? "simulated" : `on ${plan.place}`)));
   const readings = rated.flatMap((each) => each.readings);
   const isSafe = readings.length > 0 && readings.every(({ validity }) => validity === "valid");
+  const validity = isSafe ? ", all valid" : "";
   const [systems, where, faults] = [systemsOf(rated), listed([...places]), faultsOf(rated)];
   return [
     ...(systems === "" ? [capital(where)] : [systems, where]),
-    `${counted(readings.length, "run")}${isSafe ? ", all valid" : ""}`,
+    spareRuns > 0
+      ? `${counted(readings.length + spareRuns, "run")} (${readings.length} compared${validity})`
+      : `${counted(readings.length, "run")}${validity}`,
     ...study.networks.map(
       (name, _, { length }) => `${length > 1 ? `${name}: ` : ""}${networkWords(study, rated, name)}`,
     ),
