@@ -303,6 +303,17 @@ sys.meta_path.append(Finder)`,
     expect(await outputs(top, "HEAD", IMPORT, build)).toEqual(OWN);
   });
 
+  it.each([
+    ["git+ssh://git@example.invalid/team/repo.git@v#", "ssh://git@example.invalid/team/repo.git"],
+    ["https://example.invalid/repo/archive/v#.zip", "https://example.invalid/repo/archive/v2.zip"],
+  ])("recognizes the package of the bare URL %s by its origin", async (text, url) => {
+    const top = bumped("project/.venv", "deps.txt", text);
+    const [info] = fs.readdirSync(top, { recursive: true }).filter((name) => /my_dep-[^/]*$/.test(name));
+    fs.writeFileSync(join(top, info, "direct_url.json"), JSON.stringify({ url }));
+    expect(await outputs(top, "HEAD", IMPORT)).toEqual(refusal("deps.txt declares other.*--build"));
+    expect(await outputs(top, "HEAD", IMPORT, "true")).toEqual([...OWN, "Python package my-dep"]);
+  });
+
   it("accepts a build that installs the code and the versions of each side", async () => {
     const top = bumped("project/.venv", "deps.txt", "my-dep==#.0");
     const build = `s=$(echo .venv/lib/*/site-packages); cp src/notes.py $s; rm -r $s/my_dep-*; mkdir $s/my_dep-$(cut -d= -f3 deps.txt).dist-info`;

@@ -11,7 +11,7 @@ import { groupBy } from "../../core/history/group.ts";
 import { excludes } from "../project/versions.ts";
 import { pathsIn, type Relocation } from "./relocation.ts";
 import { Repository } from "./repository.ts";
-import { packageName, type Requirement, requirementsIn } from "./requirements.ts";
+import { locationOf, packageName, type Requirement, requirementsIn } from "./requirements.ts";
 import { Untestable } from "./scratch.ts";
 
 /** The usual files that say which packages a project needs. */
@@ -174,8 +174,8 @@ export class Python {
       const sides = [checkout, other].map(({ top }) => requirementsIn(join(top, file)));
       return sides.flat().filter(({ text }) => sides.some((all) => all.every((each) => each.text !== text)));
     });
-    return [...new Set(changed.map(({ name }) => name))]
-      .filter((name) => own.has(name) && isDeepStrictEqual(own.get(name), others.get(name)))
+    return [...new Set(changed.flatMap(({ name }) => own.get(name)?.name ?? []))]
+      .filter((name) => isDeepStrictEqual(own.get(name), others.get(name)))
       .map((name) => `Python package ${name}`);
   }
 
@@ -254,17 +254,23 @@ function differences(one: Repository, other: Repository): string[] {
   );
 }
 
-/** The version of each installed package, and its origin if that is a URL. An earlier site hides the later ones. */
-function packagesIn(
-  sites: readonly string[],
-): ReadonlyMap<string, { version: string; origin: string | undefined }> {
+interface Installed {
+  readonly name: string;
+  readonly version: string;
+  /** The installer's record of the URL that the package came from. */
+  readonly origin: string | undefined;
+}
+
+/** Each installed package, by its name and by the location that it came from. An earlier site hides the later ones. */
+function packagesIn(sites: readonly string[]): ReadonlyMap<string, Installed> {
   const found = sites.flatMap((site) =>
     namesIn(site).flatMap((entry) => {
-      const [, name, version] = /^(.+?)-(\d[^-]*)(-.*)?\.(dist|egg)-info$/.exec(entry) ?? [];
-      if (!name || !version) return [];
-      return [
-        [packageName(name), { version, origin: textOf(join(site, entry, "direct_url.json")) }] as const,
-      ];
+      const [, written, version] = /^(.+?)-(\d[^-]*)(-.*)?\.(dist|egg)-info$/.exec(entry) ?? [];
+      if (!written || !version) return [];
+      const [name, origin] = [packageName(written), textOf(join(site, entry, "direct_url.json"))];
+      const { url } = Object(unlessThrown(() => JSON.parse(origin ?? "")));
+      const keys = typeof url === "string" ? [name, locationOf(url)] : [name];
+      return keys.map((key) => [key, { name, version, origin }] as const);
     }),
   );
   return new Map(found.reverse());

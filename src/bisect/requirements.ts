@@ -5,7 +5,7 @@ import { digestOf } from "../../cluster/digest.ts";
 import { isFile, plainTextOf } from "../../cluster/files.ts";
 
 export interface Requirement {
-  /** As {@link packageName} spells it. */
+  /** As {@link packageName} spells it. For a bare URL, it may be the {@link locationOf} that URL instead. */
   readonly name: string;
   readonly text: string;
   /** The versions that it allows. Empty if it names none, or holds only on some platforms. */
@@ -32,6 +32,7 @@ const PATTERNS = [
   String.raw`^ +"${NAME}": \{[^{}]*"version": "(?<range>==.+)"`,
   String.raw`^ *- ${NAME}=\d.*`,
 ].map((pattern) => new RegExp(pattern, "gm"));
+const BARE_URL = /^(?:-e +)?(\w[\w+]*:\/\/\S+).*/gm;
 const DOCUMENT = /\.(md|rst|adoc)$/;
 const ARCHIVE = /^(.+?)-\d.*\.(whl|tar\.gz|zip)$/;
 
@@ -40,17 +41,31 @@ export function packageName(written: string): string {
   return written.toLowerCase().replace(/[-_.]+/g, "-");
 }
 
+/** The part of a package's URL that stays the same from one version to the next: its repository, or its archive's folder. */
+export function locationOf(url: string): string {
+  return url
+    .replace(/^[\w+]+:\/\/(?:[^/@]*@)?/, "//")
+    .replace(/[@#?].*/, "")
+    .replace(/\.git$|\/[^/]*\.(?:whl|tar\.gz|zip)$/, "");
+}
+
 /** The archive of a package counts as a requirement of that package. */
 export function requirementsIn(file: string): Requirement[] {
   const archived = ARCHIVE.exec(basename(file))?.[1];
   if (archived !== undefined && isFile(file))
     return [{ name: packageName(archived), text: digestOf(readFileSync(file)), range: "" }];
   const text = (!DOCUMENT.test(file) && plainTextOf(file)) || "";
-  return PATTERNS.flatMap((pattern) =>
+  const named = PATTERNS.flatMap((pattern) =>
     [...text.matchAll(pattern)].map(({ 0: found, groups }) => ({
       name: packageName(groups?.name ?? ""),
       text: found.trim(),
       range: /;|markers/.test(found) ? "" : (groups?.range ?? "").replace(/[ ,]+$/, ""),
     })),
   );
+  const located = [...text.matchAll(BARE_URL)].map(([found, url = ""]) => ({
+    name: locationOf(url),
+    text: found.trim(),
+    range: "",
+  }));
+  return [...named, ...located];
 }
