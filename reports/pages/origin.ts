@@ -62,6 +62,8 @@ interface Source {
   readonly name: string;
   /** How it was read, and what was left out. */
   readonly notes: readonly string[];
+  /** By process, the name of its client, if the recording has such names. */
+  readonly clients?: { readonly [process: string]: string } | undefined;
 }
 
 export type Tone = "valid" | "invalid" | "unknown";

@@ -26,6 +26,7 @@ import { VIEWER_STYLE } from "../viewer/style.ts";
 import { viewer } from "../viewer/viewer.ts";
 import { causePanel } from "./cause.ts";
 import { checkersPanel, verdictTable } from "./checkers.ts";
+import { dataWithNames, markupWithNames } from "./client-names.ts";
 import { coveragePanel } from "./coverage-panel.ts";
 import { faultsPanel } from "./faults.ts";
 import { operationsPanel } from "./figures.ts";
@@ -100,7 +101,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
     title: `${verdict}: ${source?.name ?? `${run.plan.system}, ${run.plan.workload}, seed ${run.plan.seed}`}`,
     style: styleSheet(details?.colours ?? []) + PICTURE_STYLE + VIEWER_STYLE,
     bar: { ...barOf(run.plan, source, options.campaign), ...options.bar },
-    body: html`${parts}`,
+    body: new Html(markupWithNames(html`${parts}`.text, source?.clients)),
     script: new Html(pageScript()),
   });
 }
@@ -159,7 +160,10 @@ async function detailsOf(
     ),
     tested: part("what was tested", () => testedSummary(run, options, colourOf)),
     data: part("the lanes", () =>
-      viewerData({ run, scene, story, faults, orders, style: explainer?.diagram, around }, part),
+      dataWithNames(
+        viewerData({ run, scene, story, faults, orders, style: explainer?.diagram, around }, part),
+        source?.clients,
+      ),
     ),
     panels: [
       story?.form === "table" ? undefined : await part("the cause", () => causePanel(run, scene)),

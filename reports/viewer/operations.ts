@@ -11,6 +11,8 @@ import type { Selection } from "./selection.ts";
 /** All columns of `operations` have one length; row i is the i-th operation by invocation. */
 export interface OperationsData {
   readonly concurrency: number;
+  /** By process, the name of its client, if the recording has such names. */
+  readonly clients?: { readonly [process: string]: string };
   readonly nodes: readonly string[];
   readonly functions: readonly string[];
   readonly keys: readonly string[];

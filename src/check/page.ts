@@ -33,7 +33,7 @@ const NO_TIMES = "The history has no times. Those on this page only show the ord
 /** The page of a history that has no plan, no trace and no messages. */
 export function historyPage(
   path: string,
-  { name, history, about, checkers }: Case,
+  { name, history, about, checkers, origin }: Case,
   { validity, verdicts, scope, hints }: Checked,
   flags: CheckRequest,
   around?: Nanos,
@@ -68,7 +68,7 @@ export function historyPage(
     { plan, history: withFaultNames(history), torn: false, trace: [], messages: [], result },
     {
       repeat: ["npx faultline check", quote(basename(resolve(path))), ...given].join(" "),
-      source: { name: basename(name), notes: notes.map(withoutDirectory) },
+      source: { name: basename(name), notes: notes.map(withoutDirectory), clients: origin?.clients },
       checkers,
       onOmission: flags.warn,
       ...(around !== undefined && { around }),

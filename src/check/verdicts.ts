@@ -117,7 +117,6 @@ async function checkWithin(
   };
 }
 
-/** A stored run also knows its faults, and what its workload and its backend left out. */
 function withNamedClients(verdict: Verdict, origin: Origin = {}): Verdict {
   const named = (text: string): string => withClientNames(text, origin);
   const notCompared = verdict.notCompared?.map((each) =>
@@ -131,6 +130,7 @@ function withNamedClients(verdict: Verdict, origin: Origin = {}): Verdict {
   };
 }
 
+/** A stored run also knows its faults, and what its workload and its backend left out. */
 function scopeOfCheck({ history, run }: Case, verdicts: readonly Verdict[], ignore = ""): Scope {
   const ignored = ignore.split(",").filter(Boolean);
   const { checked = [], notCompared = [], notTried = [] } = run?.result ? scopeOfResult(run.result) : {};

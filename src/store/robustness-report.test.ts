@@ -1,10 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { specifications } from "../../checkers/catalogue/catalogue.ts";
 import { guess } from "../../checkers/catalogue/recognition.ts";
 import { Budget } from "../../core/checker.ts";
+import { extracted } from "../../reports/html/html.ts";
 import { faultline } from "../cli/testing/history-commands.ts";
 import { readHistory } from "./history-file.ts";
 
@@ -202,4 +203,21 @@ it("calls the streams and watches of a finding by the folders of their clients",
   write(1, "watch.json", watch([{ Events: events, Revision: 4, Time: 50 }]));
   const { text } = await faultline("check", directory);
   expect(text).toMatch(/a watch of client-1 \(process 8\).*acknowledged to client-3 \(process 7\)/);
+});
+
+it("names only the clients that the report has on its page", async () => {
+  write(
+    3,
+    "operations.json",
+    ...[2, 3, 4].map((n) => operation(7, 10 * n, 10 * n + 5, put("k", `${n}`), done(n))),
+  );
+  const events = [2, 4].map((n) => event("put", "k", { Value: `${n}` }, n, { IsCreate: n === 2 }));
+  write(1, "watch.json", watch([{ Events: events, Revision: 4, Time: 50 }]));
+  const file = join(directory, "page.html");
+  await faultline("check", directory, "--page", file);
+  const page = readFileSync(file, "utf8");
+  const data = extracted(page, "viewer-data", 1e6);
+  expect(page).toContain("client-1: watch");
+  expect(data).toMatchObject({ clients: { 7: "client-3", 8: "client-1" } });
+  expect(page + JSON.stringify(data)).not.toMatch(/client [78]/i);
 });

@@ -8,6 +8,7 @@ import { addressOf } from "./address.ts";
 import { keyLists } from "./keys.ts";
 import { described } from "./list.ts";
 import {
+  clientName,
   distanceOf,
   fieldsOf,
   isSpan,
@@ -48,7 +49,7 @@ export function detailsOf(page: Page, model: Model, view: View, selection: Selec
     id < 0
       ? `${seconds(time)}${node === undefined ? "" : ` on ${node}`}`
       : row === undefined
-        ? `${operationName(fieldsOf(model, id).f)} of client ${fieldsOf(model, id).process}`
+        ? `${operationName(fieldsOf(model, id).f)} of ${clientName(model, fieldsOf(model, id).process)}`
         : [...new Set([row.kind, wordsOf(model, id).where])].join(": ");
   const button = (action: string, text: string, label: string): Element => {
     const element = made(page, "button", text);

@@ -3,7 +3,7 @@
 import { lowerBound } from "../../../checkers/bisect.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { Hit } from "../../viewer/hits.ts";
-import { isSpan, type Model, rowOf } from "./model.ts";
+import { clientName, isSpan, type Model, rowOf } from "./model.ts";
 import type { View } from "./view.ts";
 
 /** The heights of the axis and of a lane of faults. */
@@ -151,6 +151,7 @@ export function nameOf(
   const all = [
     ...new Set((seen.includes(selected) ? [selected] : seen).map((id) => model.data.operations.process[id])),
   ];
+  if (model.data.clients) return all.map((process) => clientName(model, process as number)).join(", ");
   return `client ${all.length > 2 ? `${all[0]}…${all.at(-1)}` : all.join(", ")}`;
 }
 

@@ -141,13 +141,19 @@ export function fieldsOf({ data }: Model, id: number) {
   };
 }
 
+export function clientName({ data: { clients } }: Model, process: number | string): string {
+  return clients === undefined ? `client ${process}` : (clients[process] ?? `process ${process}`);
+}
+
 /** An event in one line: who or where, and what. */
 export function wordsOf(model: Model, id: number): { readonly where: string; readonly said: string } {
   const row = rowOf(model, id);
   const start = (text: string): string => (text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text);
   if (row !== undefined) {
     const where =
-      row.process === undefined ? nodesOf(model, id).join(" → ") : `client ${row.process} @ ${row.from}`;
+      row.process === undefined
+        ? nodesOf(model, id).join(" → ")
+        : `${clientName(model, row.process)} @ ${row.from}`;
     return {
       where: where || row.kind,
       said: row.kind === "event" ? withoutJson(start(row.text)) : start(row.text),
@@ -157,7 +163,7 @@ export function wordsOf(model: Model, id: number): { readonly where: string; rea
   const outcome =
     type === "ok" ? result || type : `${OUTCOME_WORDS[type as "fail" | "info"]}${result && `: ${result}`}`;
   return {
-    where: `client ${process}${node && ` @ ${node}`}`,
+    where: `${clientName(model, process)}${node && ` @ ${node}`}`,
     said: [f, key, withoutJson(start(input)), "→", withoutJson(start(outcome))].filter(Boolean).join(" "),
   };
 }

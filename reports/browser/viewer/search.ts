@@ -58,6 +58,9 @@ export function describeMatches({ data }: Model, matches: number): string {
 function testOf(model: Model, term: string): Test {
   const { data, count } = model;
   const { operations } = data;
+  const { clients = {} } = data;
+  if (Object.values(clients).includes(term))
+    return (id) => id < count && clients[operations.process[id] as number] === term;
   const [, field, wanted = term] = FIELD.exec(term) ?? [];
   const fits = (text = ""): boolean =>
     field === undefined ? text.toLowerCase().includes(wanted) : text.toLowerCase() === wanted;

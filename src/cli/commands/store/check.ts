@@ -4,6 +4,7 @@ import { stdout } from "node:process";
 import { Command } from "commander";
 import type { Verdict } from "../../../../core/checker.ts";
 import { withFaultNames } from "../../../../core/history/formats/jepsen-faults.ts";
+import { withClientNames } from "../../../../core/history/formats/origin.ts";
 import { exitCode } from "../../../../core/result.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import { declareSecret } from "../../../../core/secrets/declared.ts";
@@ -95,7 +96,7 @@ async function check(path: string, asked: Flags): Promise<void> {
 /** For a stored run, the headline uses all that its report knows, such as which node was leader. */
 function headlineOf(
   input: HistoryInput,
-  { history, run }: Case,
+  { history, run, origin = {} }: Case,
   verdicts: readonly Verdict[],
 ): string | undefined {
   if (input.run !== undefined && run?.result !== undefined)
@@ -103,5 +104,9 @@ function headlineOf(
       ...stored,
       result: stored.result && { ...stored.result, verdicts },
     }))?.headline;
-  return bestEffort("the headline", () => storyOfHistory(withFaultNames(history), verdicts)?.headline);
+  const headline = bestEffort(
+    "the headline",
+    () => storyOfHistory(withFaultNames(history), verdicts)?.headline,
+  );
+  return headline && withClientNames(headline, origin);
 }
