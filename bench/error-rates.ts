@@ -4,13 +4,21 @@
  *
  *   npm run bench -- error-rates [EXPERIMENTS [DECIDER]]
  */
-import { DECIDERS, KINDS, questionsFor, shareOf } from "../src/against/testing/error-rates.ts";
+import {
+  DECIDERS,
+  KINDS,
+  questionsFor,
+  REPEATED_LOOKS,
+  shareOf,
+} from "../src/against/testing/error-rates.ts";
 
 const [times = "1000", only] = process.argv.slice(2);
 const line = (first: string, cells: readonly string[]): string =>
   `${first.padEnd(28)}${cells.map((cell, i) => cell.padStart((Object.keys(KINDS)[i]?.length ?? 0) + 2)).join("")}`;
 
-for (const [name, decide] of Object.entries(DECIDERS).filter(([name]) => name === (only ?? name))) {
+for (const [name, decide] of Object.entries({ ...DECIDERS, ...REPEATED_LOOKS }).filter(
+  ([name]) => name === (only ?? name),
+)) {
   console.log(line(name, Object.keys(KINDS)));
   for (const [title, question] of questionsFor(name)) {
     const [least, most] = question.required;

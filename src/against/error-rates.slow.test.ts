@@ -1,6 +1,14 @@
 /** A quick version of `npm run bench -- error-rates`, for the kind of figure that misleads a plain t-test most. */
 import { describe, expect, it } from "vitest";
-import { DECIDERS, KINDS, QUESTIONS, questionsFor, shareOf } from "./testing/error-rates.ts";
+import {
+  DECIDERS,
+  KINDS,
+  QUESTIONS,
+  questionsFor,
+  REPEATED_LOOKS,
+  shareOf,
+  studyOfLimit,
+} from "./testing/error-rates.ts";
 
 describe.each(Object.entries(DECIDERS))("%s, if a tenth of the runs are six times slower", (name, decide) => {
   // Of 30 experiments with a true error rate of 3%, more than four go wrong less than once in 500 times.
@@ -15,4 +23,24 @@ it("a night seldom passes a log-normal slowdown that is just over its limit", as
   // Of 200 nights with a true rate of 4.5%, more than 17 pass less than once in 200 times.
   const share = await shareOf(DECIDERS.night, QUESTIONS["just over it, not worse"], KINDS["log-normal"], 200);
   expect(share).toBeLessThan(17.5 / 200);
+});
+
+describe("with repeated looks", () => {
+  const justOver = QUESTIONS["just over it, not worse"];
+  const onRealNodes = REPEATED_LOOKS["night on real nodes"];
+
+  it("a study seldom passes a maximum that is just over its limit", async () => {
+    const share = await shareOf(studyOfLimit("longest-outage"), justOver, (random) => random.next(), 300);
+    expect(share).toBeLessThan(0.06);
+  });
+
+  it("a night on real nodes seldom passes a slowdown that is just over its limit", async () => {
+    expect(await shareOf(onRealNodes, justOver, KINDS.exponential, 200)).toBeLessThan(0.05);
+  });
+
+  it("a night on real nodes passes equal code whose runs differ by up to 30%", async () => {
+    const equal = { ...QUESTIONS["equal means, not worse"], limit: justOver.limit };
+    const share = await shareOf(onRealNodes, equal, (random) => 0.7 + 0.6 * random.next(), 50);
+    expect(share).toBeGreaterThan(0.95);
+  });
 });

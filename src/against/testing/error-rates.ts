@@ -86,9 +86,39 @@ export const QUESTIONS = {
   },
 } satisfies { readonly [name: string]: Question };
 
-function suiteOf(outage: number): Suite {
-  return parseSuite({ name: "s", maxSlowdown: { outage }, matrices: [{ name: "m", seeds: 2 }] }, "s");
+function suiteOf(outage: number, base = {}): Suite {
+  return parseSuite({ name: "s", maxSlowdown: { outage }, matrices: [{ name: "m", seeds: 2, base }] }, "s");
 }
+
+/** Whether a study finds that B keeps a limit which is so many percent above 1. */
+export function studyOfLimit(metric: string): Decider {
+  return async (outages, limit) => {
+    const [given, measured] = race(1, (_, __, seed) => ({ [metric]: outages(seed)[1] }), {
+      goal: undefined,
+      metrics: [metric],
+      limits: { [metric]: 1 + limit / 100 },
+    });
+    return rate(given, measured, false)[0]?.keepsLimits ? "not worse" : "undecided";
+  };
+}
+
+function night(base = {}): Decider {
+  return async (outages, limit) => {
+    const suite = suiteOf(limit, base);
+    // Two real runs never have the same figures.
+    const version = (side: 0 | 1) => (seed: number) => ({
+      figures: { outage: outages(seed)[side], ...("place" in base && { latency: 1 + side }) },
+    });
+    const { result } = await drawnNight(suite, version(0), version(1));
+    return result === "broken" ? "worse" : result === "held" ? "not worse" : "undecided";
+  };
+}
+
+/** These deciders look at one interval again and again, and are only asked about a truth that is just over the limit. */
+export const REPEATED_LOOKS = {
+  "limit of a study": studyOfLimit("mean-outage"),
+  "night on real nodes": night({ place: "processes" }),
+} satisfies { readonly [name: string]: Decider };
 
 function study(goal: string | undefined): Decider {
   return async (outages, margin) => {
@@ -112,11 +142,7 @@ function study(goal: string | undefined): Decider {
 export const DECIDERS = {
   study: study("outage"),
   "study without a goal": study(undefined),
-  async night(outages, limit) {
-    const version = (side: 0 | 1) => (seed: number) => ({ figures: { outage: outages(seed)[side] } });
-    const { result } = await drawnNight(suiteOf(limit), version(0), version(1));
-    return result === "broken" ? "worse" : result === "held" ? "not worse" : "undecided";
-  },
+  night: night(),
   async "--against"(outages, limit) {
     const { compared } = await compareDrawn(suiteOf(limit), (side, _, seed) => ({
       figures: { outage: outages(seed)[side === "a" ? 0 : 1] },
@@ -128,8 +154,10 @@ export const DECIDERS = {
 } satisfies { readonly [name: string]: Decider };
 
 export function questionsFor(decider: string): [title: string, question: Question][] {
-  return Object.entries<Question>(QUESTIONS).filter(
-    ([, { sparesStudies }]) => !(sparesStudies && decider.startsWith("study")),
+  return Object.entries<Question>(QUESTIONS).filter(([title, { sparesStudies }]) =>
+    decider in REPEATED_LOOKS
+      ? title.startsWith("just over")
+      : !(sparesStudies && decider.startsWith("study")),
   );
 }
 

@@ -5,10 +5,12 @@ import { sumOf } from "../../../core/statistics.ts";
 import { isLagOpen } from "../../metrics/measurements.ts";
 import { isMostlyBounds } from "../../metrics/metric.ts";
 import { interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
+import { SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
 import { PooledLatencies } from "./load/latencies.ts";
 import { type Curve, type Curves, meanCurves } from "./load/profile.ts";
 import type { Reading } from "./reading.ts";
+import type { Study } from "./study.ts";
 import type { Figures } from "./words.ts";
 
 /** The metrics, and the changes of leader, which every study measures. */
@@ -41,6 +43,29 @@ export function figuresOf(
     if (isLowerBound) lowerBounds.push(metric);
   }
   return { figures, lowerBounds };
+}
+
+/**
+ * How many times as far an interval reaches if a study looks at it after each round. With these factors, a log-normal
+ * mean or a uniform maximum that is just over its limit passes in under 5% of the studies, and without them in 9% and 13%.
+ */
+const REACH = { early: 2, maximum: 1.5, other: 1.3 };
+
+/** Widens the intervals that decide limits. Looking again adds no risk to the bound for events that no run has shown. */
+export function forRepeatedLooks({ addsSeeds, limits }: Study, own: Figures, seeds: number): Figures {
+  if (!addsSeeds) return own;
+  const figures = { ...own.figures };
+  for (const [metric, { value, low, high }] of Object.entries(figures)) {
+    if (!(metric in limits) || value === 0) continue;
+    const late = metricOf(metric).isMaximum ? REACH.maximum : REACH.other;
+    const reach = seeds < SEEDS_FOR_RARE_EVENTS ? REACH.early : late;
+    figures[metric] = possible(metric, {
+      value,
+      low: value - reach * (value - low),
+      high: value + reach * (high - value),
+    });
+  }
+  return { ...own, figures };
 }
 
 export function curvesOfAll(readings: readonly Reading[]): Curves {

@@ -7,7 +7,7 @@ import type { Interval } from "../../../core/statistics.ts";
 import { type Period, union } from "../../../core/timeline/periods.ts";
 import type { Measured } from "../../metrics/measured.ts";
 import { metricOf } from "../../metrics/table.ts";
-import { figuresOf } from "./figures.ts";
+import { figuresOf, forRepeatedLooks } from "./figures.ts";
 import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
@@ -72,7 +72,11 @@ export function withIncident(
   let known = whole;
   for (const [metric, limit] of Object.entries(study.limits)) {
     const parts = readings.map((reading) => duringFaults(study, metric, reading));
-    const own = figuresOf([metric], parts, (name) => name === metric && needsInterval(name));
+    const own = forRepeatedLooks(
+      study,
+      figuresOf([metric], parts, (name) => name === metric && needsInterval(name)),
+      parts.length,
+    );
     const [ofLoad, during] = [whole.figures[metric], own.figures[metric]];
     const severity = ({ low, value, high }: Interval, { lowerBounds }: Figures): number => {
       if (metricOf(metric).better === "less") return [low, value, high].filter((each) => each > limit).length;

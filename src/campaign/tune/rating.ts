@@ -22,7 +22,7 @@ import { findMetric, isThroughput, kindOf, metricOf, noDataFor } from "../../met
 import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
-import { curvesOfAll, figuresOf, withLeaderChanges } from "./figures.ts";
+import { curvesOfAll, figuresOf, forRepeatedLooks, withLeaderChanges } from "./figures.ts";
 import { readingsBehind, withIncident } from "./incident.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { PooledLatencies } from "./load/latencies.ts";
@@ -115,7 +115,7 @@ export function rate(
     ...each,
     ...withIncident(
       study,
-      figuresOf(study.metrics, each.readings, needsInterval),
+      forRepeatedLooks(study, figuresOf(study.metrics, each.readings, needsInterval), each.readings.length),
       each.readings,
       needsInterval,
     ),

@@ -22,6 +22,8 @@ export interface Criteria {
   readonly looksOnce: boolean;
   /** Whether no further runs can be made. */
   readonly isFinal: boolean;
+  /** Set if the caller looks after every run, and will look again. A limit then holds only by an interval that allows for that. */
+  readonly looksAgain?: boolean;
 }
 
 export type Decision =
@@ -67,7 +69,7 @@ const LIKELY = { tests: 1, looksOnce: true, provesLimit: true };
 export function changeIn(
   metric: ComparedMetric,
   pairs: readonly Paired[],
-  { margin, rivals, looksOnce }: Pick<Criteria, "margin" | "rivals" | "looksOnce">,
+  { margin, rivals, looksOnce, looksAgain }: Pick<Criteria, "margin" | "rivals" | "looksOnce" | "looksAgain">,
 ) {
   const { least } = metric;
   const compareMeans = (some: readonly Paired[], test: { tests: number; looksOnce: boolean }) => {
@@ -80,14 +82,15 @@ export function changeIn(
     );
   };
   const { verdict, ratio, confidence } = compareMeans(pairs, { tests: rivals, looksOnce });
-  const likely = compareMeans(pairs, LIKELY).ratio;
+  const ofLimit = { ...LIKELY, looksOnce: !looksAgain };
+  const likely = compareMeans(pairs, ofLimit).ratio;
   const [before, after] = [meanIn(metric, pairs, "a"), meanIn(metric, pairs, "b")];
   const isLarge = pairs.length === 0 || Math.abs(after - before) >= least;
   const isNegligible = (): boolean =>
     !isLarge &&
     compareMeans(
       pairs.map((pair) => ({ ...pair, a: pair.a + least })),
-      LIKELY,
+      ofLimit,
     ).ratio.high <= 1;
   return {
     seeds: bySeed(metric, pairs),

@@ -251,14 +251,16 @@ export class Measuring {
     return { a: source.runs?.filter(({ seed }) => !isSimulated(cell) || wanted.has(seed)) ?? b, b };
   }
 
-  #decision({ cell, source }: Check, { metric, percent }: Limit, runs: Runs, isFinal: boolean): Decision {
+  #decision(check: Check, { metric, percent }: Limit, runs: Runs, isFinal: boolean): Decision {
+    const { cell, source, isOutOfTime } = check;
     if (!source.checkout && !isComparable(source, metric.name)) {
       const why = "another release of Faultline has measured the reference, and in another way";
       return { result: "open", obstacle: "other method", side: "a", why, wantsRuns: false };
     }
     const margin = Math.min(percent, metric.margin[isSimulated(cell) ? "simulated" : "real"]);
     const criteria = { margin, limit: percent, rivals: this.#rivals, looksOnce: false, isFinal };
-    return decide(metric, runs, criteria, SIDES);
+    const looksAgain = !isSimulated(cell) && source.checkout !== undefined && !isFinal && !isOutOfTime;
+    return decide(metric, runs, { ...criteria, looksAgain }, SIDES);
   }
 
   async #runCheckout(

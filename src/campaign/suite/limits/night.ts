@@ -1,10 +1,12 @@
 /** Checks each limit of a night on each test that can measure it. */
+
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { groupBy } from "../../../../core/history/group.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import type { Omission } from "../../../../core/scope.ts";
 import { isOfOtherBranch } from "../../../findings/ancestry.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
+import { missedInWords, SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import { otherVariables } from "../../../run/outside/variables.ts";
 import { isInterrupted, type Session } from "../../../run/session.ts";
@@ -141,9 +143,12 @@ export async function checkLimits(
   );
   return {
     declarations,
-    omissions: results.flatMap(
-      ({ cell, figure, decision }) => omissionOf(cell.id, watchedMetric(figure), decision) ?? [],
-    ),
+    omissions: [
+      ...results.flatMap(
+        ({ cell, figure, decision }) => omissionOf(cell.id, watchedMetric(figure), decision) ?? [],
+      ),
+      ...rareRunsIn(results),
+    ],
     failures: measuring.failures,
     trend: {
       nights: Math.min(alike.length, NIGHTS - 1),
@@ -245,6 +250,19 @@ function resultOf(check: Check, limit: Limit, references: References): Result {
   };
   const step = decision.result === "open" ? stepFor(decision) : undefined;
   return { cell, figure: metric.name, decision, source, limit: percent, step };
+}
+
+/** Real nodes stop at the first runs that keep a limit, and no interval can allow for slow runs that have not occurred. */
+function rareRunsIn(results: readonly Result[]): Omission[] {
+  const seeds = results.flatMap(({ cell, decision, source }) =>
+    decision.result === "held" && !isSimulated(cell) && (source?.checkout || source?.runs)
+      ? decision.seeds
+      : [],
+  );
+  const fewest = Math.min(...seeds);
+  return fewest < SEEDS_FOR_RARE_EVENTS
+    ? [{ what: "slowdowns of only some runs on real nodes", why: missedInWords(fewest) }]
+    : [];
 }
 
 /** `untried` are the tests that should have made runs, and have made none. */

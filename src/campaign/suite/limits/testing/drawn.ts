@@ -4,7 +4,7 @@ import { METHODS } from "../../../../metrics/methods.ts";
 import { builtins } from "../../../../registry.ts";
 import type { Session } from "../../../../run/session.ts";
 import type { CampaignFiles } from "../../../../store/campaign-files.ts";
-import { type Cell, cellsOf, type Suite } from "../../suite.ts";
+import { type Cell, cellsOf, isSimulated, type Suite } from "../../suite.ts";
 import type { Trial } from "../../trial.ts";
 import type { Checkout } from "../commits.ts";
 import type { Decision } from "../decision.ts";
@@ -33,11 +33,12 @@ export async function drawnNight(
     );
   const checkout = {
     keyOf: () => "key",
-    async run(_: string, [{ first, seeds }]: [{ first: number; seeds: number }], left: number) {
+    runsTonight: !isSimulated(cell),
+    async run(side: "a" | "b", [{ first, seeds }]: [{ first: number; seeds: number }], left: number) {
       const count = Math.min(seeds, left);
-      runs.reference += count;
+      runs[side === "a" ? "reference" : "tonight"] += count;
       return {
-        trials: trialsOf(reference, first, count),
+        trials: trialsOf(side === "a" ? reference : tonight, first, count),
         methods: METHODS,
         refused: new Map(),
         seconds: count,
