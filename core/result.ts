@@ -213,6 +213,8 @@ export const RunResultFields = z.object({
   livelocks: z.array(Livelock).readonly().exactOptional(),
   /** The longest time for which no node served some kind of operation; null if there was none. Missing in runs of earlier releases. */
   longestOutage: OutageSummary.nullable().exactOptional(),
+  /** Set if the clients only read a mock's record of the system, so that their requests measure nothing of the system. */
+  onlyObserves: z.literal(true).exactOptional(),
   /** Coverage points and protocol events, with how often they were reached. */
   reached: z.record(z.string(), z.number()).readonly(),
   /** What the nodes asserted; missing if they asserted nothing. */

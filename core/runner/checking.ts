@@ -144,7 +144,7 @@ export function checkedRun(
     ...(missedSteps.length > 0 && { missedSteps }),
     nodeEnds,
     ...(livelocks.length > 0 && { livelocks: withoutSecrets(livelocks, booted) }),
-    ...(!workload.onlyObserves && { longestOutage: longestOutageIn(history) }),
+    ...(workload.onlyObserves ? { onlyObserves: true } : { longestOutage: longestOutageIn(history) }),
     reached: { ...observed.reached, ...assertionPoints(assertions) },
     ...(summaries.length > 0 && { assertions: summaries }),
     counts: {

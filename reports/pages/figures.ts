@@ -1,6 +1,5 @@
 /** The figures of a run: the tiles of its first screen, and the panel "Operations". The counts cover the whole history. */
 
-import { oneLeader } from "../../checkers/effects/one-leader.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
@@ -33,9 +32,7 @@ const OF_OTHER_LOAD =
 export function runTiles(run: FinishedRun, scene: Scene, isOwn: boolean): Html {
   const { history, result } = run;
   const faults = result?.faults.reduce((sum, each) => sum + (hitsOf(each) > 0 ? injectionsOf(each) : 0), 0);
-  // The clients of an election only read a mock, whose latency and outages say nothing about the system.
-  const isOfMock = result?.verdicts.some(({ checker }) => checker === oneLeader.name);
-  const isTimed = history.succeeded > 0 && hasTimes(history) && !isOfMock;
+  const isTimed = history.succeeded > 0 && hasTimes(history) && !result?.onlyObserves;
   return tiles([
     operationsTile(history),
     isOwn && faults !== undefined ? countTile(faults, "fault", " took effect") : undefined,

@@ -46,6 +46,7 @@ export interface Observed {
 }
 
 export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference[] {
+  if (a.result?.onlyObserves || b.result?.onlyObserves) return [];
   const [before, after] = [observedIn(a), observedIn(b)];
   return COMPARED.flatMap((figure) => {
     const [x, y] = [before(figure), after(figure)];

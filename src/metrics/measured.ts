@@ -2,7 +2,7 @@
 
 import { takesNodesOut } from "../../core/fault.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
-import type { Operation } from "../../core/history/history.ts";
+import { History, type Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { endOfLoad } from "../../core/result/finished-run.ts";
 import type { Run } from "../../core/runner/run.ts";
@@ -14,7 +14,7 @@ import { LIMITS } from "../../nemesis/limits.ts";
 import { type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
 import { hiddenOutages, limitedBy } from "./blind-spots.ts";
 import { AFTERMATH } from "./measurements.ts";
-import type { Sample } from "./metric.ts";
+import { isOfClients, type Sample } from "./metric.ts";
 import { type Request, requestsOf } from "./requests.ts";
 import { findMetric, kindOf } from "./table.ts";
 
@@ -59,10 +59,10 @@ export class Measured {
   constructor(run: MeasuredRun, options: Options = {}) {
     this.options = options;
     const { load = 0, end = 0 } = run.result.phases;
-    this.run = run;
+    this.run = measurablePartOf(run);
     this.from = load;
     this.until = endOfLoad(run) ?? end;
-    this.operations = run.history.client.filter(({ invokeTime }) => this.during(invokeTime));
+    this.operations = this.run.history.client.filter(({ invokeTime }) => this.during(invokeTime));
     this.attemptedFaults = faultsInForce(run);
     this.faults = this.attemptedFaults.filter(
       ({ fault, from, refused }) =>
@@ -194,7 +194,8 @@ export class Measured {
         ? this.requestsIn(periods).filter(({ f }) => f === (kind ?? f))
         : [];
       const sample =
-        kind !== undefined && !this.kinds.includes(kind)
+        (kind !== undefined && !this.kinds.includes(kind)) ||
+        (this.run.result.onlyObserves && metric && isOfClients(metric))
           ? undefined
           : metric?.measure(this, requests, periods);
       const known = limitedBy(metric?.awaits && this.blindSpotOfOutages, sample);
@@ -208,6 +209,13 @@ export class Measured {
     const verdict = this.run.result.verdicts.find((each) => each.checker === checker);
     return verdict?.evidence as { readonly [field: string]: Json } | undefined;
   }
+}
+
+/** Requests to a mock say nothing about the system, so no metric, plot or table gets to see them. */
+function measurablePartOf(run: MeasuredRun): MeasuredRun {
+  return run.result.onlyObserves
+    ? { ...run, history: new History(run.history, new Int32Array()), arrivals: [] }
+    : run;
 }
 
 export function isLimitFault(name: string): boolean {

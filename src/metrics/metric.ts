@@ -84,6 +84,11 @@ export interface Metric {
   obstacle?(planned: Planned): string | undefined;
 }
 
+/** Whether the metric is measured on the requests that clients send to the system. */
+export function isOfClients({ ofRequests, awaits }: Metric): boolean {
+  return ofRequests === true || awaits !== undefined;
+}
+
 /** How nights and comparisons treat a metric. */
 export interface Compared {
   /** What a sentence calls the metric, and what a narrow column calls it. */

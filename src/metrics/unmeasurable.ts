@@ -6,10 +6,12 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { playOf } from "../../core/script/play.ts";
 import { isLimitFault } from "./measured.ts";
 import { AFTERMATH } from "./measurements.ts";
-import type { Planned } from "./metric.ts";
+import { isOfClients, type Planned } from "./metric.ts";
 import { metricOf } from "./table.ts";
 
 interface Context extends Pick<Planned, "operations"> {
+  /** Set if the workload's clients only read a mock. */
+  readonly onlyObserves?: boolean | undefined;
   readonly networkFaults?: readonly string[];
   readonly faults?: readonly Pick<Fault, "name" | "effect">[];
 }
@@ -21,8 +23,10 @@ interface Context extends Pick<Planned, "operations"> {
 export function whyUnmeasurable(
   name: string,
   plan: Plan,
-  { networkFaults = [], operations, faults = [] }: Context = {},
+  { networkFaults = [], operations, faults = [], onlyObserves }: Context = {},
 ): string | undefined {
+  if (onlyObserves && isOfClients(metricOf(name)))
+    return `${name} is measured on requests, and the workload ${plan.workload} sends none to your system; use another workload`;
   const hasFaults =
     plan.faults.some((fault) => !networkFaults.includes(fault)) ||
     statedSteps(plan).some(({ step }) => step.fault !== undefined) ||

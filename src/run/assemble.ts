@@ -313,6 +313,11 @@ export function operationsOfPlan(plan: Plan, registry = builtins): readonly stri
   );
 }
 
+/** Whether the clients of a plan only read a mock. Throws UsageError. */
+export function onlyObserves(plan: Plan, registry = builtins): boolean {
+  return createWorkload(workloadOf(plan, registry), plan, registry).onlyObserves === true;
+}
+
 /**
  * The checkers beside the workload's. A scripted run gets fewer: it chooses its own operations, and need not heal its
  * faults.

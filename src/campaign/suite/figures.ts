@@ -47,8 +47,7 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
   const measured = new Measured(run);
   const { timeline, failovers } = measured;
   const longest = timeline.longestOutage;
-  const isMeasured = run.result.longestOutage !== undefined;
-  const hasOutage = isMeasured && (longest !== undefined || measured.faults.length > 0);
+  const hasOutage = !run.result.onlyObserves && (longest !== undefined || measured.faults.length > 0);
   const samples = Object.entries(
     measured.samples([...COMPARED.map(({ name }) => name), ...(hasOutage ? ["longest-outage"] : [])]),
   );

@@ -6,11 +6,12 @@ import { requiredIn } from "../../../core/scope.ts";
 import { sumOf } from "../../../core/statistics.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { listed } from "../../../reports/html/format.ts";
+import { isOfClients } from "../../metrics/metric.ts";
 import { fewestSeeds } from "../../metrics/statistics/ratio.ts";
 import { kindOf, metricOf } from "../../metrics/table.ts";
 import { whyUnmeasurable } from "../../metrics/unmeasurable.ts";
 import { builtins, isDeterministic, type Registry, systemOf } from "../../registry.ts";
-import { operationsOfPlan } from "../../run/assemble.ts";
+import { onlyObserves, operationsOfPlan } from "../../run/assemble.ts";
 import { requireRunnable, resolve, withDefaults, withSystem } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Shard } from "../../settings/shard.ts";
@@ -195,9 +196,18 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
 function requireData(study: Study, candidates: readonly Candidate[], project: Registry): void {
   const planned = candidates.map(({ plan: given, weather: networkFaults }) => {
     const plan = resolve(given, project);
-    return { plan, networkFaults, faults: project.faults, operations: operationsOfPlan(plan, project) };
+    return {
+      plan,
+      networkFaults,
+      faults: project.faults,
+      operations: operationsOfPlan(plan, project),
+      onlyObserves: onlyObserves(plan, project),
+    };
   });
-  for (const metric of decisive(study)) {
+  const ofMock = planned.every((each) => each.onlyObserves)
+    ? study.metrics.filter((name) => isOfClients(metricOf(name)))
+    : [];
+  for (const metric of new Set([...decisive(study), ...ofMock])) {
     const reasons = planned.map(({ plan, ...context }) => whyUnmeasurable(metric, plan, context));
     if (reasons.every(Boolean)) throw withoutData(study, metric, reasons[0] as string);
   }
@@ -212,8 +222,13 @@ function requireData(study: Study, candidates: readonly Candidate[], project: Re
   );
 }
 
-function withoutData({ name, goal }: Study, metric: string, why: string): UsageError {
-  const [field, remedy] = metric === goal ? ["goal", "choose another goal"] : ["limits", "remove the limit"];
+function withoutData({ name, goal, limits }: Study, metric: string, why: string): UsageError {
+  const [field, remedy] =
+    metric === goal
+      ? ["goal", "choose another goal"]
+      : metric in limits
+        ? ["limits", "remove the limit"]
+        : ["metrics", "remove the metric"];
   return new UsageError(`${name}: ${field}: ${why}, or ${remedy}`);
 }
 
