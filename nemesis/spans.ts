@@ -15,6 +15,7 @@ import {
 } from "../core/fault.ts";
 import type { Fields } from "../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../core/history/op.ts";
+import { withoutObserver } from "../core/plan/services.ts";
 import { describeError } from "../core/runner/worker.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { type Runtime, SECOND } from "../core/runtime/runtime.ts";
@@ -119,7 +120,7 @@ export function spanFault(spec: SpanFault | SpanFaultWithBites): Fault {
     isGraceful: spec.isGraceful,
     provokedBy: spec.provokedBy,
     awaits: spec.awaits,
-    schedule: (options) => spanSchedule(spec, options),
+    schedule: (options) => spanSchedule(spec, withoutObserver(options, options.target)),
     open: (cluster, runtime, calls) => new SpanInjector(spec, cluster, runtime, calls),
   };
 }
@@ -152,7 +153,8 @@ class SpanInjector implements Injector {
     if (after !== undefined)
       await awaitMoment(after as unknown as Moment, this.#cluster, this.#runtime, this.#calls);
     const random = this.#runtime.random.fork(this.#spec.name).fork(Number(fields.round ?? 0));
-    this.#damage = await this.#spec.begin(this.#cluster, fields, random, this.#runtime, this.#calls);
+    const cluster = withoutObserver(this.#cluster, JSON.stringify(Object.values(fields)));
+    this.#damage = await this.#spec.begin(cluster, fields, random, this.#runtime, this.#calls);
     this.#runtime.trace("fault-start", { fault: this.#spec.name, ...this.#damage.evidence });
     return this.#damage.evidence;
   }

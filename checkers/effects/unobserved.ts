@@ -8,6 +8,8 @@ import type { ServiceNodes } from "../../core/plan/services.ts";
 import { seconds } from "../../core/runtime/runtime.ts";
 import type { Omission } from "../../core/scope.ts";
 
+export const HIDDEN_LEADERS = "leaders that could not reach the effects service";
+
 export interface Unobserved {
   readonly omission: Omission;
   /** Set if this time is all the evidence under some kind of cut, or under all faults. */
@@ -16,7 +18,9 @@ export interface Unobserved {
 
 /** Without `services` that say who calls the effects service, any node may lead. */
 export function unobservedIn(history: History, services: readonly ServiceNodes[]): Unobserved | undefined {
-  const recorder = history.client.find(({ type }) => type === "ok")?.node;
+  const recorder =
+    services.find(({ isObserver }) => isObserver)?.nodes[0] ??
+    history.client.find(({ type }) => type === "ok")?.node;
   if (recorder === undefined) return undefined;
   const name = services.find(({ nodes }) => nodes.includes(recorder))?.name ?? "";
   const callers = services.flatMap((service) =>
@@ -49,7 +53,7 @@ export function unobservedIn(history: History, services: readonly ServiceNodes[]
     : `Aim the fault at another service than that of ${recorder}.`;
   return {
     omission: {
-      what: "leaders that could not reach the effects service",
+      what: HIDDEN_LEADERS,
       why: "only their effects show that they lead",
       detail: `${blind.length} of ${spans.length} faults; ${hidden}`,
       remedy,

@@ -46,6 +46,12 @@ export interface ServiceSettings<Options = unknown> {
    * managed service" }`.
    */
   readonly lacks?: ServiceNodes["lacks"];
+  /**
+   * Whether the plan uses the service, which it calls `name`, only to see what the other services do.
+   *
+   * @hidden
+   */
+  observesIn?(plan: Plan, name: string): boolean;
   /** Returns the service that replaces this one in the simulator, at the same ports. */
   simulatedAs?(options: Options): ServiceBase;
   /** In a service that `simulatedAs` returns, this tells the report which program replaces which. */

@@ -198,6 +198,7 @@ function serviceOf(name: string, given: ServiceBase, system: SystemOfServices, w
     abilities: providedAbilities(service, plan).filter((ability) => ability !== "events" || !hasOwnEvents),
     isEntry: false,
     standIn: standIn?.standIn,
+    ...(given.observesIn?.(whole, name) && { isObserver: true }),
   };
 }
 

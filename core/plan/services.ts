@@ -1,6 +1,7 @@
 /** The services of a plan, and the names of their nodes. The plan alone determines them, so a stored run needs no code. */
 
 import { z } from "zod";
+import { viewOf } from "../cluster/views.ts";
 import type { Ability } from "../cluster.ts";
 import type { NodeId } from "../history/op.ts";
 import type { PlanInput } from "../plan.ts";
@@ -31,6 +32,12 @@ export interface ServiceNodes {
    */
   readonly abilities?: readonly Ability[];
   readonly standIn?: StandIn | undefined;
+  /**
+   * True for a mock that only shows the workload what the other services do.
+   *
+   * @hidden
+   */
+  readonly isObserver?: boolean;
 }
 
 export const StandInFields = z.object({ by: z.string(), of: z.string() });
@@ -118,6 +125,26 @@ export function servicesFor(
       needs.every((ability) => lacks?.[ability] === undefined) &&
       own.every((ability) => abilities?.includes(ability)),
   );
+}
+
+/** The nodes and services that a fault may hit. A fault that hides the system tests nothing, so `aim` has to name an observer. */
+export function withoutObserver<
+  Whole extends {
+    readonly nodes: readonly NodeId[];
+    readonly services?: readonly ServiceNodes[] | undefined;
+  },
+>(whole: Whole, aim = ""): Whole {
+  const { nodes, services = [] } = whole;
+  const observer = services.find(({ isObserver }) => isObserver);
+  if (observer === undefined || services.length === 1) return whole;
+  if (aim.split(/[^\w.-]+/).some((word) => word === observer.name || observer.nodes.includes(word)))
+    return whole;
+  return viewOf(whole, {
+    nodes: nodes.filter((node) => !observer.nodes.includes(node)),
+    services: services
+      .filter((each) => each !== observer)
+      .map((each) => ({ ...each, dependsOn: each.dependsOn.filter((name) => name !== observer.name) })),
+  } as unknown as Partial<Whole>);
 }
 
 /** Those of `needs` that single services provide, and not the backend. */

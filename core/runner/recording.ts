@@ -59,6 +59,7 @@ export class Recording<Api> {
     this.#test = test;
     this.#stage = stage;
     const { plan, workload } = test;
+    const observer = stage.cluster.services?.find(({ isObserver }) => isObserver)?.nodes[0];
     const nodes = stage.cluster.entry ?? stage.cluster.nodes;
     this.nodes = nodes;
     const calls = new CallEvents(this.events);
@@ -71,7 +72,8 @@ export class Recording<Api> {
     this.#mover = test.mover?.(nodes, (node) => stage.cluster.api(node), stage.runtime);
     this.driver = new Driver({
       ...this.#clientsOf(
-        (process) => nodes[((process % plan.concurrency) + this.#firstNode) % nodes.length] as NodeId,
+        (process) =>
+          observer ?? (nodes[((process % plan.concurrency) + this.#firstNode) % nodes.length] as NodeId),
         this.#mover,
       ),
       concurrency: plan.concurrency,

@@ -1,6 +1,8 @@
 /** Who has which role, and the conditions that a script waits for. */
+
 import type { Nanos, NodeId } from "../history/op.ts";
 import { unservedWords } from "../history/unmet.ts";
+import { withoutObserver } from "../plan/services.ts";
 import { rosterOf } from "../runner/members.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import type { Probe } from "../workload.ts";
@@ -91,7 +93,7 @@ export class Cast {
   async #nodesOf(word: string, taken: ReadonlySet<NodeId>, isSide: boolean): Promise<readonly NodeId[]> {
     const { nodes, cluster } = this.#scene;
     if (word === "leader" || word === "leaders") return [await this.#awaitLeader()];
-    if (word === "rest") return isSide ? cluster.nodes : this.#damage.rest;
+    if (word === "rest") return isSide ? withoutObserver(cluster).nodes : this.#damage.rest;
     if (word === "all") return nodes;
     if (word !== "follower" && word !== "followers") return this.#names.get(word) ?? [word];
     const isVacant = this.#leader !== undefined && !this.#damage.rest.includes(this.#leader);

@@ -9,6 +9,7 @@ import { type Fields, fields, strings } from "../history/fault-spans.ts";
 import { isObject } from "../history/json.ts";
 import { IDLE, type Json, type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
 import { UNMET, type Unmet } from "../history/unmet.ts";
+import { withoutObserver } from "../plan/services.ts";
 import { CONCLUDE, type Plan, type ScriptedCall, statedSteps } from "../plan.ts";
 import type { MissedStep } from "../result.ts";
 import { SECOND, type Timer } from "../runtime/runtime.ts";
@@ -313,7 +314,11 @@ export class Player {
     const { cluster } = this.#scene;
     const isCut = takesShape(fault.effect);
     const shape = isCut && cluster.services === undefined ? SHAPES[target ?? ""] : undefined;
-    const named = groups ? (isCut ? sidesOf(groups, cluster.nodes) : groups.flat().join(",")) : shape;
+    const named = groups
+      ? isCut
+        ? sidesOf(groups, withoutObserver(cluster).nodes)
+        : groups.flat().join(",")
+      : shape;
     const aim = (text: string | undefined): Fields => (text ? { [isCut ? "shape" : "target"]: text } : {});
     if (value !== undefined && fault.needs.includes("requests"))
       return { round, ...(isObject(value) ? fields(value) : { value }), ...aim(named ?? target) };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { HIDDEN_LEADERS } from "../../checkers/effects/unobserved.ts";
 import { History } from "../../core/history/history.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -11,6 +12,7 @@ import { evidenceInWords } from "./words.ts";
 const RESULTS = {
   pass: { validity: "valid", vacuous: false, verdicts: [] },
   bug: { validity: "invalid", summary: "the bug" },
+  hidden: { validity: "valid", verdicts: [{ notCompared: [{ what: HIDDEN_LEADERS }] }] },
   other: { validity: "invalid", summary: "another bug" },
   vacuous: { validity: "valid", vacuous: true, faults: [{ starts: 1 }] },
   faultless: { validity: "valid", vacuous: true, faults: [{ starts: 0 }] },
@@ -43,6 +45,7 @@ it("is there after one failure", async () => {
 });
 
 it.each([
+  ["hidden", /could have missed a second leader/],
   ["other", /fails in another way: another bug/],
   ["vacuous", /has no effect any more/],
   ["faultless", /give it faults: \[\]/],

@@ -4,6 +4,7 @@
  */
 
 import { z } from "zod";
+import { HIDDEN_LEADERS } from "../../checkers/effects/unobserved.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
@@ -198,11 +199,17 @@ function whyNoPass(
     return "the messages of its runs cannot be checked for the rule that it broke";
   if (checkers.length > 0 && result.verdicts.every(({ checker }) => !checkers.includes(checker)))
     return `the checker "${checkers[0]}", which caught it, no longer runs`;
-  if (!result.vacuous) return undefined;
+  if (!result.vacuous) return whyUnobserved(result);
   if (result.missedSteps) return `a step of its script does not happen any more: ${result.summary}`;
   return result.faults.some(({ starts }) => starts > 0)
     ? "a fault that its run injects has no effect any more"
     : "none of its plan's faults starts; if it needs none, give it faults: []";
+}
+
+function whyUnobserved({ verdicts }: Run["result"]): string | undefined {
+  const omissions = verdicts.flatMap(({ notCompared = [] }) => notCompared);
+  const hidden = omissions.find(({ what }) => what === HIDDEN_LEADERS);
+  return hidden && `its run could have missed a second leader: ${hidden.detail}`;
 }
 
 /** A change of data that the system no longer offers. Any other refusal may be the fix, as when a deposed leader refuses a write. */

@@ -77,6 +77,7 @@ const OF_SERVICE: Rules<ServiceDefinition> = {
   ready: [z.union([z.string().startsWith("/"), Callback]), '"/health"'],
   url: [Callback, '({ address }) => "redis://" + address'],
   lacks: [some(), '{ disks: "it is a managed service" }'],
+  observesIn: [Callback, "(plan, name) => false"],
   simulatedAs: [Callback, "() => service"],
 };
 

@@ -36,6 +36,7 @@ const FIELDS: readonly (keyof ServiceDefinition)[] = [
     "simulation",
     "simulatedAs",
     "lacks",
+    "observesIn",
     "quorum",
     "failoverMs",
     "bootTimeoutMs",

@@ -25,7 +25,7 @@ export interface EffectsOptions {
 
 /**
  * A mock of an external API. It records every `POST`, `PUT`, `PATCH` and `DELETE` to its `url` as an {@link Effect},
- * and responds with `{ id }`. Faults hit it like any other service, but its record survives them. A workload reads the
+ * and responds with `{ id }`. Its record survives all faults. A workload reads the
  * record with `effects()` of its {@link OperationContext}.
  *
  * @example
@@ -40,6 +40,8 @@ export function effects(settings: EffectsOptions = {}): SharedService {
     url: ({ address, port }) => `http://${address}:${port}`,
     syncsDirectories: true,
     lacks: { disks: "an effects service never loses its record" },
+    observesIn: ({ workload, workloadOptions }, name) =>
+      workload === "leader" && (workloadOptions.effects || name) === name,
     image: () => ({
       copy: { [IN_CONTAINER]: program(SERVER) },
       entrypoint: [],

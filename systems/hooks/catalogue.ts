@@ -128,6 +128,7 @@ export const OF_SERVICE: Group = {
   standIn: "data",
   url: "setting",
   simulatedAs: "setting",
+  observesIn: "setting",
 } satisfies Fields<ServiceDefinition>;
 
 export const OF_SYSTEM: Group = {
