@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { isPanic, kindOfShutdown } from "./shutdown.ts";
 
 it.each([
-  [[0, 1, 2, 130, 137, 143, "SIGTERM", "SIGINT", "SIGKILL"], false, "usual"],
-  [[3, 101, 255, "SIGPIPE"], false, "unusual"],
+  [[0, 2, 130, 137, 143, "SIGTERM", "SIGINT", "SIGKILL"], false, "usual"],
+  [[1, 3, 101, 255, "SIGPIPE"], false, "unusual"],
   [[0, 143, "SIGTERM"], true, "unusual"],
   [[1, 2, 101, 255], true, "crash"],
   [[134, 139, "SIGABRT", "SIGSEGV"], false, "crash"],

@@ -17,8 +17,8 @@ const OBEYED: readonly Ending[] = [
   ...["SIGHUP", "SIGINT", "SIGQUIT", "SIGKILL", "SIGUSR1", "SIGUSR2", "SIGTERM"],
   ...[129, 130, 131, 137, 138, 140, 143],
 ];
-/** Many programs exit with 1 when they are stopped, and Go exits with 2 if it cannot raise the signal again. */
-const USUAL: readonly Ending[] = [0, 1, 2, ...OBEYED];
+/** Go exits with 2 if it cannot raise the signal again. The code 1 is missing, since an uncaught exception gives it too. */
+const USUAL: readonly Ending[] = [0, 2, ...OBEYED];
 
 /** A panic of Go or Rust, a failed assertion, or the last line that Node prints after an uncaught exception. */
 const PANIC =
