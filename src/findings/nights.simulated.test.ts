@@ -73,7 +73,8 @@ it("is clean, finds a bug, finds it again, has it accepted, and sees it fixed", 
   expect(again).toMatchObject({ status: 1, heading: "1 ongoing finding", tracked, isShrunk: true });
 
   const [{ accept, shrunk }] = again.tracked;
-  const { name, path } = step("upload-artifact").with;
+  const { name, path: patterns } = step("upload-artifact").with;
+  const [path] = patterns.split("\n");
   const laptop = checkout("laptop");
   for (const { stderr } of [again, await paste(accept, laptop)])
     expect(stderr).toContain(`artifact "${name}" into ${path}/`);

@@ -212,3 +212,9 @@ systemTest.each([
   const left = readdirSync(cwd, { recursive: true }).filter((path) => /^(?!temp).*\./.test(path));
   expect(left.sort()).toEqual(files);
 });
+
+it("uploads no copy of the latest run, which a download would write over the user's own latest run", () => {
+  const steps = Object.values(parse(workflow({})).jobs).flatMap(({ steps }) => steps);
+  const uploads = steps.filter(({ uses }) => uses?.includes("upload-artifact"));
+  expect(uploads.map((step) => step.with.path)).toEqual(Array(2).fill("store\n!store/latest"));
+});

@@ -32,6 +32,8 @@ export interface WorkflowParts {
 // biome-ignore lint/suspicious/noTemplateCurlyInString: GitHub and the shell expand these expressions.
 const SUITE = "suite suite.yaml --budget ${BUDGET_MINUTES:-60}m --seed ${{ github.run_number }}000000000";
 const AGAINST = "suite suite.yaml --against HEAD~1";
+/** An upload makes a folder of the link `latest`. Unpacking that folder would write through a user's own link, over a run. */
+const UPLOADED = JSON.stringify("store\n!store/latest");
 
 /** An expression of GitHub cannot add, and the timeout of a job can use only the outputs of another job. */
 const LIMITS = `{
@@ -163,7 +165,7 @@ ${checkout(folder, true)}${setup}      # The results of earlier nights hold the 
       # To repeat or save a finding on your machine, download this artifact into store/.
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: store, path: store, retention-days: 30, overwrite: true }
+        with: { name: store, path: ${UPLOADED}, retention-days: 30, overwrite: true }
   # This job fails if a pull request brings a new bug or a slowdown, or if that cannot be decided. Its summary has the result.
   pull-request:
     if: github.event_name == 'pull_request'
@@ -176,6 +178,6 @@ ${checkout(folder, false)}${setup}      - run: ${build ? JSON.stringify(faultlin
         ${timeout("step")}
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: store, path: store, retention-days: 7, overwrite: true }
+        with: { name: store, path: ${UPLOADED}, retention-days: 7, overwrite: true }
 `;
 }

@@ -20,6 +20,7 @@ import { overridesOf, suiteWith } from "../../../flags/overrides.ts";
 import { assignment } from "../../../flags/plan.ts";
 import { findConfig } from "../../../project/load.ts";
 import { seconds } from "../../../settings/spellings.ts";
+import { hideLatestFromArtifact } from "../../../store/latest-link.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import { allowOption, storeOption, systemOption, warnIfGiven } from "../../options/options.ts";
 import { addOlderRange, addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
@@ -129,7 +130,7 @@ export function suiteCommand(): Command {
       await finishing(
         runSuite({ ...session, notify }, suite, seconds("--budget", flags.budget), overridesIn(flags), name),
         finishSuite,
-      );
+      ).finally(() => hideLatestFromArtifact(session.store, env));
     });
 }
 
