@@ -145,8 +145,9 @@ function commitAdvice(): string {
   const advice = "Commit all these files, because CI installs Faultline from your repository.";
   if (!folder) return advice;
   return `${advice}
-GitHub reads workflows only at the top of a repository. Move .github there, give the job
-"defaults: { run: { working-directory: ${folder} } }", and put ${folder} before its paths.`;
+GitHub reads workflows only at the top of a repository. Move .github there. Then give the jobs
+nightly and pull-request "defaults: { run: { working-directory: ${folder} } }", and put ${folder}
+before each path of their caches and artifacts, as in "!${folder}store/latest".`;
 }
 
 async function projectHere(kind: Kind | undefined): Promise<Application | undefined> {
