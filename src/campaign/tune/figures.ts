@@ -4,7 +4,7 @@ import type { Interval } from "../../../core/statistics.ts";
 import { sumOf } from "../../../core/statistics.ts";
 import { isLagOpen } from "../../metrics/measurements.ts";
 import { isMostlyBounds } from "../../metrics/metric.ts";
-import { interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
+import { fewestPairs, interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
 import { SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
 import { PooledLatencies } from "./load/latencies.ts";
@@ -87,23 +87,36 @@ function estimatedMean(metric: string, readings: readonly Reading[], hasBounds: 
   const values = samples.map(({ value }) => value);
   const mean = hasBounds ? possible(metric, interval(values)) : unbounded(sumOf(values) / values.length);
   const exposure = sumOf(samples.map(({ exposure = 0 }) => exposure));
+  const ofNothing = exposure > 0 ? rateOfNothing(exposure) : boundOfNothing(values.length);
+  const isUnseen = mean.value === 0 && metricOf(metric).better === "less";
   return [
-    exposure > 0 && mean.value === 0 ? { ...mean, high: rateOfNothing(exposure) } : mean,
+    isUnseen ? possible(metric, { ...mean, high: ofNothing }) : mean,
     isMostlyBounds(samples.filter(({ isLowerBound }) => isLowerBound).length, samples.length),
   ];
 }
 
+/** Runs without an event say nothing about its size. They bound a figure only if they would have shown a rare event. */
+function boundOfNothing(runs: number): number {
+  return runs < SEEDS_FOR_RARE_EVENTS ? Infinity : 0;
+}
+
+/** The 95% confidence bound for the end of a uniform distribution, such as that of election timeouts. */
+function endOfUniform(values: readonly number[]): number {
+  const [least, most] = [Math.min(...values), Math.max(...values)];
+  if (least === most) return values.length < fewestPairs(1) ? Infinity : most;
+  return least + (most - least) * Math.exp(-Math.log(0.05) / (values.length - 1));
+}
+
 /**
- * One run beyond a limit breaks that limit, so the interval begins at the maximum. It ends at the 95% confidence bound for
- * the end of a uniform distribution, such as that of election timeouts. Rarer events may exceed that bound.
+ * One run beyond a limit breaks that limit, so the interval begins at the maximum. Its end must also hold for the runs
+ * with an event alone, since the other runs do not show how large an event can be. Rarer events may exceed that end.
  */
 function maximumOf(metric: string, readings: readonly Reading[]): Estimate | undefined {
   if (!metricOf(metric).isMaximum) return undefined;
   const samples = readings.flatMap(({ samples }) => samples[metric] ?? []);
   const values = samples.map(({ value }) => value);
-  const [least, most] = [Math.min(...values), Math.max(...values)];
-  const high =
-    values.length < 2 ? Infinity : least + (most - least) * Math.exp(-Math.log(0.05) / (values.length - 1));
+  const [most, events] = [Math.max(...values), values.filter((value) => value > 0)];
+  const high = most === 0 ? boundOfNothing(values.length) : Math.max(...[values, events].map(endOfUniform));
   return [{ value: most, low: most, high }, samples.some(({ isLowerBound }) => isLowerBound)];
 }
 

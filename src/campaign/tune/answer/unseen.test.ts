@@ -43,3 +43,22 @@ it("a study that only looks for unseen events has its answer, wherever the budge
   expect(isSettled(...raced("false-elections", 0))).toBe(true);
   expect(isSettled(...raced("false-elections", 1))).toBe(false);
 });
+
+const keeps = (metric, seeds, draw) => {
+  const fields = { goal: undefined, metrics: [metric], limits: { [metric]: 0.5 }, seeds };
+  const raced = race(2, (i, _, seed) => ({ [metric]: i === 0 ? 1 + seed : draw(seed) }), fields);
+  return conclude(...raced).rated[1].keepsLimits;
+};
+
+it.each(["longest-outage", "lease-overstay", "mean-outage", "recovery", "unserved", "leader-changes"])(
+  "a few runs without an event prove no limit on %s",
+  (metric) => {
+    const nothing = (seeds) => keeps(metric, seeds, () => 0);
+    expect([3, 8, 35, 36].map(nothing)).toEqual([undefined, undefined, undefined, true]);
+  },
+);
+
+it("bounds a maximum neither by one event nor by a few equal events", () => {
+  expect(keeps("longest-outage", 8, (seed) => (seed === 3 ? 0.2 : 0))).toBeUndefined();
+  expect([3, 8].map((seeds) => keeps("longest-outage", seeds, () => 0.2))).toEqual([undefined, true]);
+});
