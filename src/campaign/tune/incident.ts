@@ -6,9 +6,9 @@ import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { Interval } from "../../../core/statistics.ts";
 import { type Period, union } from "../../../core/timeline/periods.ts";
 import type { Measured } from "../../metrics/measured.ts";
-import { metricOf } from "../../metrics/table.ts";
+import { kindOf, metricOf } from "../../metrics/table.ts";
 import { figuresOf, forRepeatedLooks } from "./figures.ts";
-import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
+import { type Latencies, latenciesByKind, PooledLatencies, watchLagsOf } from "./load/latencies.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 import type { Figures } from "./words.ts";
@@ -48,18 +48,41 @@ function without(periods: readonly Period[], gap: Period): Period[] {
 }
 
 /**
- * The run as if its load had only the time of the scheduled faults, if it has any. A goal or a limit on the outage or on
- * unserved requests accepts that there are outages, so these do not count against a limit on requests or on their events.
+ * The run as if its load had only the time of the scheduled faults, if it has any. A goal or a limit on the outage accepts
+ * that there are outages, so these do not count against a limit on requests or on their events. One on unserved requests
+ * excuses only what it counts itself, and so no request that was served late.
  */
 export function duringFaults({ limits, goal }: Demands, metric: string, reading: Reading): Reading {
-  const { ofRequests, lagPercentile } = metricOf(metric);
-  const isUnserved = (name: string): boolean => name.startsWith("unserved");
-  const allowsOutages =
+  const { ofRequests, lagPercentile, percentile } = metricOf(metric);
+  const { duringFaults: incident } = reading;
+  if (incident === undefined) return { ...reading, samples: {} };
+  const demands = [...Object.keys(limits), ...(goal === undefined ? [] : [goal])];
+  if (
     (ofRequests || lagPercentile !== undefined) &&
-    [...Object.keys(limits), ...(goal === undefined ? [] : [goal])].some(
-      (name) => metricOf(name).awaits === "outage" || (isUnserved(name) && !isUnserved(metric)),
-    );
-  return { ...reading, samples: {}, ...reading.duringFaults?.[allowsOutages ? "outsideOutages" : "all"] };
+    demands.some((name) => metricOf(name).awaits === "outage")
+  )
+    return { ...reading, ...incident.outsideOutages };
+  const whole = { ...reading, ...incident.all };
+  const counting = demands.filter((name) => name.startsWith("unserved"));
+  if (percentile === undefined || counting.length === 0) return whole;
+  const latencies = withoutLostInOutages(incident, (f) => counting.some((name) => f === (kindOf(name) ?? f)));
+  const value = new PooledLatencies([latencies], kindOf(metric)).percentile(percentile);
+  // The percentile is not a number if no request is left, and infinite if it still lies among the lost requests.
+  const samples = Number.isNaN(value) ? {} : value === Infinity ? whole.samples : { [metric]: { value } };
+  return { ...whole, latencies, samples };
+}
+
+/** The latencies during the faults, without the requests of the excused kinds that got no response in an outage. */
+function withoutLostInOutages(
+  { all, outsideOutages }: Incident,
+  isExcused: (f: string) => boolean,
+): Latencies {
+  return Object.fromEntries(
+    Object.entries(all.latencies).map(([f, buckets]) => {
+      const lost = (isExcused(f) ? outsideOutages : all).latencies[f]?.filter(([ms]) => ms === null) ?? [];
+      return [f, [...buckets.filter(([ms]) => ms !== null), ...lost]];
+    }),
+  );
 }
 
 /** Replaces the figure of the whole load wherever the figure during the faults does worse against its limit. */
