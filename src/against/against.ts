@@ -97,7 +97,12 @@ async function compareSides(
   const runner = new CheckoutRunner(sides, directory, request);
   const rounds = new Rounds(
     tests,
-    { maxSlowdown: suite.maxSlowdown, looksOnce: isFixed, sides: SIDES },
+    {
+      maxSlowdown: suite.maxSlowdown,
+      looksOnce: isFixed,
+      sides: SIDES,
+      isSameCode: commits.a === commits.b && !isDirty,
+    },
     runner,
     budget,
   );

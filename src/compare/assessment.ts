@@ -33,6 +33,8 @@ export interface Rules extends Pick<Suite, "maxSlowdown"> {
   readonly sides?: Sides;
   /** Whether the number of trials was fixed before they ran. */
   readonly looksOnce: boolean;
+  /** Set if both sides are known to have the same code and options, so that equal figures need no further seeds. */
+  readonly isSameCode?: boolean;
   /** Set if nobody will read the means of the figures, whose intervals take long to compute. */
   readonly isInterim?: boolean;
 }

@@ -263,15 +263,32 @@ describe("two suites", () => {
       expect(of(before, before)).toEqual([fine, `same: ${slow}`]);
     });
 
-    it("cannot tell from a few trials, unless those are the same on both sides", () => {
+    it("cannot tell from a few trials, even if those are the same on both sides", () => {
       const doubtOf = (after: readonly Trial[]) =>
         named(compare(suite(0), suite(0), trials({}, 2), after), "median latency, ms")?.doubt;
       expect(doubtOf(trials({ one: 1.01 }, 2))).toContain("2 seeds cannot show");
-      expect(doubtOf(trials({}, 2))).toBeUndefined();
+      expect(doubtOf(trials({}, 2))).toContain("2 seeds cannot show");
     });
 
-    it("say why a few identical trials are enough", () => {
-      const compared = compare(suite(0), suite(0), trials({}, 2), trials({}, 2));
+    it.each([{}, { latency: 20 }])(
+      "need many identical trials or the same code, with the limits %j",
+      (maxSlowdown) => {
+        const hasDoubt = (seeds: number, isSameCode = false): boolean => {
+          const side = { summary: suite(0), trials: trials({}, seeds) };
+          const { assessments } = compareSuites(side, side, { looksOnce: true, maxSlowdown, isSameCode });
+          return assessments.some(({ row, subject }) => subject?.name === "latency" && row?.doubt);
+        };
+        expect([hasDoubt(1), hasDoubt(5), hasDoubt(10), hasDoubt(1, true)]).toEqual([
+          true,
+          true,
+          false,
+          false,
+        ]);
+      },
+    );
+
+    it("say why identical trials are enough", () => {
+      const compared = compare(suite(0), suite(0), trials({}, 10), trials({}, 10));
       const shown = JSON.stringify(
         summaryOfComparison({ ...compared, scope: scopeOfBoth("cell", ["one"], ["one"]) }),
       );

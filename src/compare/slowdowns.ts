@@ -10,6 +10,7 @@ import {
   decide,
   isIncidental,
   RARE,
+  sharedSeeds,
 } from "../campaign/suite/limits/decision.ts";
 import { omissionOf } from "../campaign/suite/limits/omission.ts";
 import { hasFigures } from "../campaign/suite/trial.ts";
@@ -100,7 +101,7 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
         : {};
     }
     // The whole suite gets one half of the level of significance, and its single tests share the other half.
-    const assessment = assessed(series, 2 * (isWhole ? wholes : all.length - wholes), rules);
+    const assessment = assessed(series, 2 * (isWhole ? wholes : all.length - wholes), rules, isSettled);
     const { isStated } = limitsOf(series, rules);
     return isSettled && !series.isReal && !isStated ? { ...assessment, needs: [] } : assessment;
   });
@@ -150,14 +151,14 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
   });
 }
 
-/** `rivals` is the number of comparisons that share the level of significance. */
-function assessed(series: Series, rivals: number, rules: Rules): Assessment {
+/** `rivals` is the number of comparisons that share the level of significance. `isSettled` is what `isUntouched` says. */
+function assessed(series: Series, rivals: number, rules: Rules, isSettled: boolean): Assessment {
   const { figure, tests, isWhole, isSecondary } = series;
   const metric = figure.name;
   const pairs = tests.flatMap(({ a, b }) => paired(metric, a, b));
   const { margin, limit, isStated, toRuleOut } = limitsOf(series, rules);
-  const { sides = LETTERS, looksOnce, isInterim = false } = rules;
-  const criteria = { margin, limit, rivals, looksOnce, isFinal: !isInterim };
+  const { sides = LETTERS, looksOnce, isInterim = false, isSameCode } = rules;
+  const criteria = { margin, limit, rivals, looksOnce, isFinal: !isInterim, isSameCode };
   // The interval `likely` raises doubts and steers further trials, but never makes B worse.
   const {
     seeds: bySeed,
@@ -177,7 +178,11 @@ function assessed(series: Series, rivals: number, rules: Rules): Assessment {
   const isSuspect = isLarge && likely.low > 1 && ratio.value > 1 + margin / 100;
   const isFew = bySeed.length < fewestPairs(rivals);
   const isUnchanged = pairs.length > 0 && tests.every(behavesAlike);
-  const isThin = isWhole && !isUnchanged && !isBetter && (isFew || !staysWithin(toRuleOut));
+  // A change may act only in some runs, so equal figures need as many seeds as any other figures, or many tests.
+  const shared = tests.flatMap(sharedSeeds);
+  const isProvenEqual =
+    isUnchanged && (isSameCode || isSettled || new Set(shared).size >= fewestPairs(rivals));
+  const isThin = isWhole && !isProvenEqual && !isBetter && (isFew || !staysWithin(toRuleOut));
   const [inA, inB] = [
     countIn(
       figure,

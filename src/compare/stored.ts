@@ -1,6 +1,6 @@
 /** Compares what is stored at two paths: runs, suites or tunings. */
 
-import { existsSync, statSync } from "node:fs";
+import { existsSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Scope } from "../../core/scope.ts";
@@ -66,10 +66,12 @@ function compareNights(a: string, b: string): Comparison {
   const {
     sections,
     scope,
+    needs,
     remarks: unlike,
   } = compareSuites(withNamesOf(nights.B, nights.A), nights.B, {
     maxSlowdown: nights.B.suite.maxSlowdown,
     looksOnce: true,
+    isSameCode: realpathSync(a) === realpathSync(b),
   });
   const partial = Object.entries(nights).filter(([, { summary, recorded }]) => recorded < summary.done);
   const remarks = partial.map(
@@ -78,6 +80,11 @@ function compareNights(a: string, b: string): Comparison {
   );
   remarks.push(...editsBetween(nights.A, nights.B), ...unlike);
   if (unreachedIn(sections) > 0) remarks.push("To compare every test, run the suite with a larger --budget.");
+  const isWorse = sections.some(({ differences }) =>
+    differences.some(({ standing }) => standing === "worse"),
+  );
+  if (!isWorse && needs.some(({ reason }) => reason === "doubt"))
+    remarks.push("To decide, run the suite on both sides with the same --seed and more --trials.");
   const [before, after] = [nights.A.summary.findings, nights.B.summary.findings];
   const old = new Set(before.flatMap(({ tracked = [] }) => tracked.map(({ id }) => id)));
   const compared = withFindings(comparison("suites", a, b, sections, scope), ({ name, isNew }) => {

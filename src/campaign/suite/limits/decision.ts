@@ -24,6 +24,8 @@ export interface Criteria {
   readonly isFinal: boolean;
   /** Set if the caller looks after every run, and will look again. A limit then holds only by an interval that allows for that. */
   readonly looksAgain?: boolean;
+  /** Set if both sides are known to have the same code and options. */
+  readonly isSameCode?: boolean | undefined;
 }
 
 export type Decision =
@@ -139,10 +141,11 @@ export function decide(
   // A failover that outlasts its fault is not measured at all.
   const isRarer = 2 * count.b.times * count.a.tries < count.a.times * count.b.tries;
   const hasVanished = isRarer && pValue(count.b, count.a) < RARE;
+  // A change may act only in some runs, so equal figures need as many seeds as any other figures.
+  const isUnchanged =
+    behavesAlike(runs) && (criteria.isSameCode || sharedSeeds(runs).length >= fewestPairs(1));
   const hasHeld =
-    !isCutInB &&
-    pairs.length > 0 &&
-    ((pairs.length >= fewestPairs(1) && staysWithin(bound)) || behavesAlike(runs));
+    !isCutInB && pairs.length > 0 && ((pairs.length >= fewestPairs(1) && staysWithin(bound)) || isUnchanged);
   const measured = `${count.a.times} of ${counted(count.a.tries, "run")} of ${sides.a}, and in ${count.b.times} of ${counted(count.b.tries, "run")} of ${sides.b}`;
   const looksTooHigh = isLarge && ratio.value > bound;
   if (isSeldom && !hasHeld && !hasVanished && !isSlower && !(looksTooHigh && likely.low > 1)) {
@@ -169,7 +172,12 @@ export function decide(
   return open("too few runs", why, true);
 }
 
-/** In the simulator, equal figures for every seed mean that the change has not touched what the test runs. */
+export function sharedSeeds({ a, b }: Runs): number[] {
+  const before = new Set(a.map(({ seed }) => seed));
+  return b.map(({ seed }) => seed).filter((seed) => before.has(seed));
+}
+
+/** In the simulator, equal figures for every seed mean that the change has not touched these runs. */
 export function behavesAlike({ a, b }: Runs): boolean {
   const before = new Map(a.map(({ seed, figures }) => [seed, figures]));
   const shared = b.filter(({ seed }) => before.has(seed));

@@ -260,7 +260,8 @@ export class Measuring {
     const margin = Math.min(percent, metric.margin[isSimulated(cell) ? "simulated" : "real"]);
     const criteria = { margin, limit: percent, rivals: this.#rivals, looksOnce: false, isFinal };
     const looksAgain = !isSimulated(cell) && source.checkout !== undefined && !isFinal && !isOutOfTime;
-    return decide(metric, runs, { ...criteria, looksAgain }, SIDES);
+    const isSameCode = !source.checkout && !source.runs;
+    return decide(metric, runs, { ...criteria, looksAgain, isSameCode }, SIDES);
   }
 
   async #runCheckout(
