@@ -59,7 +59,7 @@ export const UNSYNCED_WRITES: Weakening = {
 };
 export const RENEWED_LEASES: Weakening = {
   guarantee: "lease expiry",
-  risk: "each new leader restarts the TTL of every lease",
+  risk: "each new leader restarts the TTL of every lease, and checkpoints prevent that only for a TTL above their interval, which is five minutes by default",
 };
 
 /** The parsed options of a system, a service or a workload. `prefix` begins their paths in a plan, as `etcd.` does. */

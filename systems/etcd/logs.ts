@@ -62,6 +62,7 @@ export const logs: LogPatterns = {
     "snapshot-sent": /"msg":"sending merged snapshot"/,
     "snapshot-received": /"msg":"received and saved database snapshot"/,
     "snapshot-restored": /"msg":"(?:applying snapshot|restoring mvcc store)"/,
+    "auto-compaction-begun": /"msg":"starting auto (?:periodic|revision) compaction"/,
     "compaction-begun": /"msg":"compact tree index"/,
     "compaction-resumed": /"msg":"resume scheduled compaction"/,
     "compaction-finished": /"msg":"finished scheduled compaction"/,

@@ -10,7 +10,8 @@ const FLAGS: readonly (readonly [RegExp, MechanismName])[] = [
   [/^--pre-vote\b/, "campaigns"],
   [/^--(?:snapshot-count|max-snapshots|max-wals)\b/, "snapshots"],
   [/^--(?:experimental-)?snapshot-catchup-entries\b/, "snapshot transfers"],
-  [/^--(?:auto-|experimental-)?compaction-/, "compactions"],
+  [/^--auto-compaction-/, "automatic compactions"],
+  [/^--(?:experimental-)?compaction-/, "compactions"],
   [/^--quota-backend-bytes\b/, "quota"],
 ];
 
@@ -34,7 +35,10 @@ export const EtcdOptions = z.strictObject({
     "compactions",
     int(1).default(1_000).describe("revisions compacted in one transaction"),
   ),
-  watchProgressMs: through("watches", int(1).default(600_000).describe("interval of progress notifications")),
+  watchProgressMs: through(
+    "progress notifications",
+    int(1).default(600_000).describe("interval of progress notifications"),
+  ),
   catchUpEntries: through(
     "snapshot transfers",
     int(1)

@@ -83,7 +83,10 @@ export const RaftKvOptions = z.strictObject({
     .enum(["stream", "datagram"])
     .default("stream")
     .describe("transport between simulated nodes"),
-  watchMaxEvents: through("watches", int(1).default(1_000).describe("events in one watch response")),
+  watchMaxEvents: through(
+    "full watch responses",
+    int(1).default(1_000).describe("events in one watch response"),
+  ),
   watchBuffer: through(
     "slow watchers",
     int(1).default(64).describe("responses buffered for a slow client before its watches pause"),

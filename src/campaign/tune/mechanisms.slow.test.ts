@@ -5,6 +5,7 @@ import { afterAll, expect, it } from "vitest";
 import { mechanismsOf } from "../../../core/plan/mechanisms.ts";
 import { EtcdOptions } from "../../../systems/etcd/options.ts";
 import { tune } from "../from-code.ts";
+import { MECHANISMS } from "./mechanisms.ts";
 
 const store = mkdtempSync(join(tmpdir(), "faultline-mechanisms-"));
 afterAll(() => rmSync(store, { recursive: true }));
@@ -50,5 +51,30 @@ it("counts the watches that compactions have ended, although the study has not a
 it("knows the mechanisms of etcd's flags", () => {
   const flags = ["--auto-compaction-retention", "1m", "--snapshot-count=5", "--max-txn-ops=9"];
   const own = mechanismsOf(EtcdOptions, { flags }).filter(({ option }) => option === "flags");
-  expect(own.map(({ mechanism }) => mechanism)).toEqual(["compactions", "snapshots", "unknown"]);
+  expect(own.map(({ mechanism }) => mechanism)).toEqual(["automatic compactions", "snapshots", "unknown"]);
+});
+
+const LEASES = {
+  workload: "lease",
+  duration: 6,
+  faults: ["kill"],
+  faultSchedule: [{ at: 2, fault: "kill", target: "leaders", duration: 3 }],
+};
+
+it.each([
+  ["raftkv.leaseCheckpointMs", [1_000, 300_000], LEASES],
+  ["raftkv.watchMaxEvents", [1, 1_000], { workload: "watch" }],
+])("takes only the mechanism of %s itself as evidence", async (setting, values, base) => {
+  const { rated } = await studied({ [setting]: values }, base);
+  expect(rated.map(({ mechanisms }) => mechanisms[0].hasRun)).toEqual([true, false]);
+});
+
+it("takes no progress notification that a client has requested for a periodic one", () => {
+  const output = { watches: [{ responses: [{ kind: "progress" }] }] };
+  const shows = (ask) =>
+    MECHANISMS["progress notifications"].shows(
+      { until: 5e9, kinds: ["watch"], operations: [{ f: "watch", input: { ask }, output }] },
+      1_000,
+    );
+  expect([shows([]), shows([0])]).toEqual([true, false]);
 });

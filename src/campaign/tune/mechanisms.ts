@@ -1,5 +1,6 @@
 /** Whether the mechanisms behind a system's options ran in a run, and what to change in a study if they did not. */
 import { z } from "zod";
+import type { ObservedResponse, WatchSignature } from "../../../checkers/watch/signature.ts";
 import { TRACE_DROPPED } from "../../../cluster/simulator/trace-limit.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import { MECHANISM_NAMES, type MechanismName, mechanismsOf } from "../../../core/plan/mechanisms.ts";
@@ -24,8 +25,8 @@ interface Mechanism {
   readonly remedy: string;
   /** The events of nodes under load, of which any shows that it ran. */
   readonly events?: readonly string[];
-  /** What else must hold. `value` is that of the setting. */
-  shows?(run: Measured, value: unknown): boolean;
+  /** What else must hold; undefined if the run cannot show that. `value` is that of the setting, among these `options`. */
+  shows?(run: Measured, value: unknown, options: unknown): boolean | undefined;
   /** Set if it runs sooner or later with every value, so that a value which a short run does not reach looks too good. */
   readonly isPeriodic?: boolean;
   /** The metrics that count it. To a study that asks only for those, its absence is an answer. */
@@ -40,6 +41,9 @@ const ELECTION = {
 };
 const KILL_LEADERS = "Kill the leader, with faults: [kill] and target: leaders";
 const MORE_WRITES = "Compare values that the writes of one run exceed, or raise the duration or the rate";
+
+/** No flag of etcd changes this interval. */
+const ETCD_CHECKPOINT_MS = 300_000;
 
 export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
   timers: NEVER_MISSED,
@@ -76,6 +80,12 @@ export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
     events: ["compaction-begun", "compaction-finished"],
     isPeriodic: true,
   },
+  "automatic compactions": {
+    absence: "no automatic compaction ran",
+    remedy: "Compare shorter periods, or run for longer than the period",
+    events: ["auto-compaction-begun"],
+    isPeriodic: true,
+  },
   quota: {
     absence: "the store never reached its quota",
     remedy: "Compare smaller quotas, or raise valueSize, the duration or the rate",
@@ -86,10 +96,22 @@ export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
     remedy: "Compare smaller values, or raise the rate",
     events: ["proposal-dropped"],
   },
-  watches: {
-    absence: "no client watched",
-    remedy: "Use the workload watch",
-    shows: ({ kinds }) => ["watch", "follow", "look"].some((f) => kinds.includes(f)),
+  "full watch responses": {
+    absence: "no response of a watch was full",
+    remedy: "Use the workload watch, and compare smaller values",
+    shows: (run, most) =>
+      someWatch(run, (responses) => responses.some(({ events }) => events.length >= Number(most))),
+  },
+  "progress notifications": {
+    absence: "no watch got a periodic progress notification",
+    remedy: "Use the workload watch, and compare intervals of about a second",
+    shows: (run, ms) =>
+      Number(ms) * MILLISECOND <= run.until &&
+      someWatch(
+        run,
+        (responses, requested) => responses.filter(({ kind }) => kind === "progress").length > requested,
+      ),
+    isPeriodic: true,
   },
   "slow watchers": {
     absence: "no watcher fell behind",
@@ -97,10 +119,11 @@ export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
     events: ["watch-paused"],
   },
   "inherited leases": {
-    absence: "no new leader took over a lease",
-    remedy: `${KILL_LEADERS}, under the workload lease or registry`,
+    absence: "no new leader took over a lease that had a checkpoint",
+    remedy: `${KILL_LEADERS}, under the workload lease or registry. Make the duration and workloadOptions.minTtl longer than the interval of checkpoints, which is five minutes by default`,
     events: ["become-leader"],
-    shows: ({ kinds }) => ["grant", "register", "acquire", "campaign"].some((f) => kinds.includes(f)),
+    shows: (run, _, options) =>
+      outlastsInterval(run, Object(options).leaseCheckpointMs ?? ETCD_CHECKPOINT_MS),
   },
   "periodic work": {
     absence: "the load ended before the first interval had passed",
@@ -110,9 +133,36 @@ export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
   },
 };
 
+/** Undefined if only a client's cache has watched, since the history does not have the responses of such a watch. */
+function someWatch(
+  { operations, kinds }: Measured,
+  test: (responses: readonly ObservedResponse[], progressRequests: number) => boolean,
+): boolean | undefined {
+  const isShown = operations.some(
+    ({ f, input, output }) =>
+      f === "watch" &&
+      (output as Partial<WatchSignature["watch"]["out"]> | undefined)?.watches?.some(({ responses }) =>
+        test(responses, Object(input).ask?.length ?? 0),
+      ),
+  );
+  return isShown || (kinds.includes("follow") || kinds.includes("look") ? undefined : false);
+}
+
+/** A leader checkpoints a lease only after the interval, and only if the lease has a longer TTL. */
+function outlastsInterval({ operations, until }: Measured, ms: number): boolean {
+  return operations.some(
+    ({ f, type, input, output, completeTime }) =>
+      ["grant", "register", "acquire", "campaign"].includes(f) &&
+      type === "ok" &&
+      1_000 * (Object(output).ttl ?? Object(input).ttl ?? Infinity) >= ms &&
+      completeTime + ms * MILLISECOND < until,
+  );
+}
+
 /** Leaves out each mechanism of which the run's backend shows no event, since its absence would prove nothing. */
 export function exercisesIn(measured: Measured, plan: Plan, system: SystemDefinition): Exercise[] {
-  const declared = mechanismsOf(system.options, optionsOf(system, plan));
+  const options = optionsOf(system, plan);
+  const declared = mechanismsOf(system.options, options);
   const { trace } = measured.run;
   const simulated = (isDeterministic(plan) && system.simulation?.events) || [];
   const isBlind = plan.place === "attached" || trace[0]?.kind === TRACE_DROPPED;
@@ -132,11 +182,8 @@ export function exercisesIn(measured: Measured, plan: Plan, system: SystemDefini
     const { events, shows, isPeriodic } = MECHANISMS[mechanism];
     if (events && (isBlind || !events.some((kind) => visible.has(kind)))) return [];
     const hasEvent = events?.some((kind) => (isPeriodic ? sinceBoot : underLoad)?.has(kind)) ?? true;
-    return {
-      setting: `${system.name}.${option}`,
-      mechanism,
-      hasRun: hasEvent && (shows?.(measured, value) ?? true),
-    };
+    const hasRun = hasEvent && (shows === undefined || shows(measured, value, options));
+    return hasRun === undefined ? [] : { setting: `${system.name}.${option}`, mechanism, hasRun };
   });
 }
 
