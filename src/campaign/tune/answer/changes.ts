@@ -35,13 +35,14 @@ export function answerByBaseline(context: Context): Answer {
   };
   const [open, unmeasured] = [having("undecided"), having("unmeasured")];
   const far = open.filter(isOutOfReach);
-  const needed = Math.max(
-    0,
-    ...open.filter((each) => !far.includes(each)).map(({ seedsNeeded = Infinity }) => seedsNeeded),
-  );
+  const near = open.filter((each) => !far.includes(each));
+  const needed = Math.max(...near.map(({ seedsNeeded = Infinity }) => seedsNeeded));
+  // The effort follows only the comparisons that it would decide.
+  const doubt = (some: readonly Change[]): string =>
+    `The runs cannot rule out that ${namesOf(study, owners(some), "or")} is over ${study.margin}% worse in ${nouns(some)}.`;
   const caveats = [
-    open.length > 0 &&
-      `The runs cannot rule out that ${namesOf(study, owners(open), "or")} is over ${study.margin}% worse in ${nouns(open)}.${needed > 0 ? effortToDecide(context, needed) : ""}`,
+    near.length > 0 && `${doubt(near)}${effortToDecide(context, needed)}`,
+    far.length > 0 && doubt(far),
     ...few(
       far.map((each) => knownRatio(study, each.metric, each, each.own, baseline)),
       " comparisons would take as many runs.",

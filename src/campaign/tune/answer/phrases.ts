@@ -78,7 +78,7 @@ export function knownRatio(
 ): string {
   const size =
     Math.max(ratio.high, 1 / ratio.low) < SMALL_RATIO ? "small" : "small beside the variation between runs";
-  return `Any difference is ${size}: with ${mentionOf(study, own)}, the ${subjectOf(metric)} is ${figure(ratio.low)} to ${figure(ratio.high)} times that with ${mentionOf(study, other, own)}. A decision would take over ${MOST_ADVISED_SEEDS} runs each.`;
+  return `Any difference is ${size}: with ${mentionOf(study, own)}, the ${subjectOf(metric)} is ${figure(ratio.low)} to ${figure(ratio.high)} times that with ${mentionOf(study, other, own)}. A decision on the ${subjectOf(metric)} would take over ${MOST_ADVISED_SEEDS} runs each.`;
 }
 
 /** A sentence with a leading space, or nothing if no number of `seeds` would decide. A study that ran out of time first needs the budget that it names. */
