@@ -23,7 +23,7 @@ import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
 import { limitedBy } from "./blind-spots.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
-import { byLatency, fallsBehind, initialLatency, type Request } from "./requests.ts";
+import { byLatency, fallsBehind, hasResult, initialLatency, type Request } from "./requests.ts";
 
 const HOUR: Nanos = 3_600 * SECOND;
 /** How long after a fault an outage, an election or a suspicion is attributed to that fault. */
@@ -222,14 +222,15 @@ export function throughput(
     ...(run.arrivals === undefined && { isLowerBound: true }),
   };
   if (!options.countsEveryAttempt) return { value: inTime / seconds, ...congestion };
-  const attempts = operations.filter(
-    ({ type, f, invokeTime, completeTime }) =>
-      type === "ok" &&
-      kinds.has(f) &&
-      loads.some(
-        (load) => invokeTime >= load.from && invokeTime < load.until && completeTime <= load.until + lead,
-      ),
-  );
+  const attempts = operations
+    .filter(hasResult)
+    .filter(
+      ({ f, invokeTime, completeTime }) =>
+        kinds.has(f) &&
+        loads.some(
+          (load) => invokeTime >= load.from && invokeTime < load.until && completeTime <= load.until + lead,
+        ),
+    );
   return { value: attempts.length / seconds };
 }
 

@@ -53,6 +53,14 @@ const TIMER_SLACK: Nanos = 2 * MILLISECOND;
 const REFUSALS_IN_A_ROW = { ordinary: 20, other: 3 };
 const FIRST_REQUESTS = 7;
 
+/** With these statuses of gRPC, the store says what its data are: a lease is gone or exists, or a revision is compacted. */
+const ABOUT_DATA = /^(?:NOT_FOUND|ALREADY_EXISTS|OUT_OF_RANGE)\b/;
+
+/** Whether the operation has succeeded, or has an error that is the result of the request, as "no such key" would be. */
+export function hasResult({ type, error = "" }: Operation): boolean {
+  return type === "ok" || (type === "fail" && ABOUT_DATA.test(error));
+}
+
 /** The requests in the order in which they were due. Without arrivals, each request was due when it was sent. */
 export function requestsOf(
   operations: readonly Operation[],
@@ -62,7 +70,7 @@ export function requestsOf(
   const refused = refusedAmong(operations, timeout, isOrdinary);
   const misdirected = misdirectedAmong(operations, refused);
   const outcomeOf = (operation: Operation): Request["outcome"] => {
-    if (operation.type === "ok") return "served";
+    if (hasResult(operation)) return "served";
     if (misdirected.has(operation)) return "misdirected";
     return isOrdinary(operation) && !refused.has(operation) ? "rejected" : "lost";
   };
@@ -74,8 +82,7 @@ export function requestsOf(
   ): Request => {
     const { f, invokeTime } = operation;
     const attempts = [operation, ...retries].sort((a, b) => a.completeTime - b.completeTime);
-    const response =
-      attempts.find(({ type }) => type === "ok") ?? attempts.find((each) => outcomeOf(each) === "rejected");
+    const response = attempts.find(hasResult) ?? attempts.find((each) => outcomeOf(each) === "rejected");
     const { completeTime, error } = response ?? (attempts.at(-1) as Operation);
     const due = isReal && invokeTime - planned < TIMER_SLACK ? invokeTime : planned;
     const elapsed = Number.isFinite(completeTime) ? completeTime - due : 0;
@@ -140,8 +147,9 @@ function refusedAmong(
   const refusedIn = (own: readonly Operation[]): Operation[] => {
     const rows: Operation[][] = [[]];
     for (const operation of own) {
-      const { type, invokeTime, completeTime } = operation;
-      if (type !== "ok" && !hasTimedOut(completeTime - invokeTime, timeout)) rows.at(-1)?.push(operation);
+      const { invokeTime, completeTime } = operation;
+      if (!hasResult(operation) && !hasTimedOut(completeTime - invokeTime, timeout))
+        rows.at(-1)?.push(operation);
       else if (rows.at(-1)?.length) rows.push([]);
     }
     return rows.flatMap((row) => {
@@ -164,8 +172,7 @@ function misdirectedAmong(
     const next = new Map(ofKind.map((operation) => [nodeOf(operation), operation]));
     for (const operation of ofKind.toReversed()) {
       next.set(nodeOf(operation), operation);
-      if (refused.has(operation) && [...next.values()].some(({ type }) => type === "ok"))
-        misdirected.add(operation);
+      if (refused.has(operation) && [...next.values()].some(hasResult)) misdirected.add(operation);
     }
   }
   return misdirected;

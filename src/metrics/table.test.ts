@@ -243,6 +243,16 @@ describe("operations", () => {
     expect(measured("latency-p99", { history })).toEqual({ value: 3_000, isLowerBound: true });
   });
 
+  it.each([
+    ["NOT_FOUND: etcdserver: requested lease not found", 0],
+    ["OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted", 0],
+    ["ABORTED: conflict", 50],
+    ["UNAVAILABLE: etcdserver: no leader", 50],
+  ])("with the error %s in one of two are %d%% unserved", (error, value) => {
+    const history = `1s 0 invoke revoke\n2s 0 ok revoke\n3s 0 invoke revoke\n4s 0 fail revoke ! ${error}`;
+    expect(measured("unserved", { history })).toEqual({ value });
+  });
+
   it("count twice where a counter holds more than was ever added", () => {
     expect(measured("duplicates", { history })).toEqual({ value: 40 });
     expect(measured("duplicates", { history: history.replace("14", "10") })).toEqual({ value: 0 });
@@ -283,7 +293,11 @@ it("takes the longest overstay of a lease from whichever checker has measured it
     checker: "registry",
     evidence: { overstay: { longestNs: 21 * SECOND, isLowerBound: true } },
   };
-  expect(measured("lease-overstay", { evidence })).toEqual({ value: 21, isLowerBound: true });
+  expect(measured("lease-overstay", { evidence })).toEqual({
+    value: 21,
+    isLowerBound: true,
+    blindSpot: expect.stringContaining("raise the duration"),
+  });
   expect(measured("lease-overstay", {})).toBeUndefined();
 });
 

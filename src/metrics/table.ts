@@ -188,7 +188,7 @@ const TABLE = {
     better: "less",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 1,
+    method: 2,
     most: 100,
     ofRequests: true,
     compared: {
@@ -337,9 +337,11 @@ const TABLE = {
         : undefined,
     measure({ run }) {
       const { longestNs, isLowerBound } = overstayIn(run.result.verdicts) ?? {};
-      return longestNs === undefined
-        ? undefined
-        : { value: longestNs / SECOND, ...(isLowerBound && { isLowerBound }) };
+      if (longestNs === undefined) return undefined;
+      const blindSpot = isLowerBound
+        ? "a lease was still alive when the load ended; raise the duration"
+        : undefined;
+      return limitedBy(blindSpot, { value: longestNs / SECOND });
     },
   },
   duplicates: {
