@@ -9,7 +9,7 @@ import { label, type Rated } from "../campaign/tune/rating.ts";
 import { isTimedOut } from "../campaign/tune/words.ts";
 import { type Methods, methodOf } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
-import { interval } from "../metrics/statistics/paired.ts";
+import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
 import { compare, criteriaFor, type Pair, shownRatio } from "../metrics/statistics/ratio.ts";
 import { COMPARED, findMetric, kindOf, possible } from "../metrics/table.ts";
@@ -168,7 +168,8 @@ function differences(
     .filter((name) => kindOf(name) === undefined || isNamed(name))
     .map((name): Difference => {
       const [before, after] = [figureOf(a, name), figureOf(b, name)];
-      const standing = before && after && areApart(before, after) ? "other" : "same";
+      const pairs = a && b ? pairsOf(name, a, b) : [];
+      const standing = before && after && areApart(before, after, pairs) ? "other" : "same";
       const metric = findMetric(name);
       const assessment = isSound && metric ? assessed(metric, a, b, yardstick) : {};
       const beside = isSound && before && after ? besideGoal(name, [a, b], before, after, yardstick) : {};
@@ -223,7 +224,7 @@ function besideGoal(
   };
   const isLarge = figure ? isMuchHigher(figure, low, high) : high > LARGE * low;
   const isConsistent = pairs.every(([own, other]) => (better === "less" ? own > other : own < other));
-  const isPlain = isLarge && isConsistent && pairs.length >= FEWEST_APART && areApart(before, after);
+  const isPlain = isLarge && isConsistent && pairs.length >= FEWEST_APART && areApart(before, after, pairs);
   if (isPlain || compare(pairs, criteria, shownRatio({ percentile }, after, before)).verdict === "worse")
     return { standing: "worse" };
   return isLarge ? { doubt: unproven(name, unit, before, after, pairs) } : {};
@@ -279,8 +280,11 @@ function guarantees(a: string, b: string): Difference {
   return { ...row, standing: b === "invalid" ? "worse" : "better" };
 }
 
-function areApart(a: Interval, b: Interval): boolean {
-  return a.high < b.low || b.high < a.low;
+/** The interval of a figure of 0 allows for events that no run has shown. Those cannot explain a change in many seeds. */
+function areApart(a: Interval, b: Interval, pairs: readonly Pair[]): boolean {
+  const changed = pairs.filter(([own, other]) => own !== other).length;
+  const highOf = ({ value, high }: Interval): number => (value === 0 && changed >= fewestPairs(1) ? 0 : high);
+  return highOf(a) < b.low || highOf(b) < a.low;
 }
 
 type Assessment = Partial<Pick<Difference, "standing" | "change" | "doubt" | "limit">>;
@@ -349,7 +353,7 @@ function changeOf(
   const isOpposed = isMaximum
     ? ratio.low <= 1 && ratio.high >= 1
     : downtime !== undefined && downtime > 1 !== after.value > before.value;
-  if (areApart(before, after) && !isOpposed) return { standing, ...change };
+  if (areApart(before, after, pairs) && !isOpposed) return { standing, ...change };
   return {
     standing: "same",
     ...change,

@@ -15,6 +15,7 @@ import type { Rated } from "../../src/campaign/tune/rating.ts";
 import { remarksOn } from "../../src/campaign/tune/remarks.ts";
 import type { StudyInput } from "../../src/campaign/tune/study.ts";
 import { Measured } from "../../src/metrics/measured.ts";
+import { metricOf } from "../../src/metrics/table.ts";
 import { measureOf } from "../../src/metrics/words.ts";
 import { builtins } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
@@ -236,6 +237,7 @@ it.each([
         // Without healthy requests, nothing shows how long an outage was.
         const isOpen = metric === "outage" && flushEveryMs > 10 && keepsLimits === undefined;
         if (isOpen && times.at === 0) expect(reason).toContain("start the first fault later");
+        else if (metric === "outage" && flushEveryMs === 10) expect(reason).toMatch(/ 0 s, .* rare events/);
         else expect(keepsLimits, `${reason}: ${story}`).toBe(flushEveryMs === 10);
       }
   }),
@@ -272,7 +274,9 @@ it.each(Object.entries(INCIDENTS))(
       } as Experiment;
       const load = { duration: 15, rate: 20, timeout: 3 };
       const [{ standing, keepsLimits, reason }] = await study(experiment, [load], { ...fields, seeds: 6 });
-      if (whileDown !== incident) expect(keepsLimits, reason).toBe(true);
+      // Six runs without an event prove no limit on a share.
+      const healthy = ["best", metricOf(metric).unit === "%" ? undefined : true];
+      if (whileDown !== incident) expect([standing, keepsLimits], reason).toEqual(healthy);
       else expect(`${standing}: ${reason}`).toMatch(/^bad: (invalid|.* during the faults)/);
     }
   },
@@ -371,12 +375,8 @@ it("a setting that makes a difference is not vacuous, although no event shows it
 it("an outage that its own limit allows breaks no other limit on the requests", async () => {
   const plan = { faultSchedule: [{ at: 2, fault: "kill", target: "leader", duration: 2 }] };
   const experiment = { program: { latencyMs: 5, failoversMs: [1_500] }, plan } as Experiment;
-  for (const allowance of [
-    { outage: 3 },
-    { unserved: 90 },
-    { outage: 3, unserved: 30, throughput: 12 },
-    {},
-  ]) {
+  // The clients retry, so their requests are served late, and a limit on unserved requests does not count them.
+  for (const allowance of [{ outage: 3 }, { unserved: 90 }, { outage: 3, throughput: 12 }, {}]) {
     const limits = { latency: 50, ...allowance };
     const fields = { metrics: Object.keys(limits), limits, seeds: 7 };
     const [{ keepsLimits, reason }] = await study(
@@ -384,7 +384,7 @@ it("an outage that its own limit allows breaks no other limit on the requests", 
       [{ duration: 10, rate: 20, timeout: 3 }],
       fields,
     );
-    expect(keepsLimits, reason).toBe(fields.metrics.length > 1);
+    expect(keepsLimits, reason).toBe("outage" in allowance);
     expect(reason.includes("during the faults"), reason).toBe(!keepsLimits);
   }
 });
