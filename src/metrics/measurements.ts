@@ -139,7 +139,7 @@ export function meanRecovery({ run, timeline, incidents, from, until }: Measured
  * How many events there are per hour of the load, or of these `periods`. A client may learn of an event only after the
  * heal, so each event is the time in which it may have occurred, and counts if that time overlaps a period.
  */
-export function rateOf(
+function rateOf(
   { from, sentUntil }: Measured,
   events: readonly Period[],
   periods?: readonly Period[],

@@ -135,7 +135,7 @@ it.each(["in memory", "in a file"].slice(0, cases({ quick: 1, long: 2 })))(
 );
 
 it.each([50, 9, 6, 3])(
-  "a limit is judged on the runs that measure its metric, if %i in 100 do",
+  "a limit is checked on the runs that measure its metric, if %i in 100 do",
   async (share) => {
     const suite = parseSuite({ name: "s", maxSlowdown: { failover: 20 }, matrices: [{ name: "m" }] }, "test");
     for (let i = 0; i < cases({ quick: 10, long: 50 }); i++) {

@@ -127,7 +127,7 @@ function percentileOf(metric: string, readings: readonly Reading[]): Estimate | 
 }
 
 /** A percentile among the requests without a response is at least the timeout. */
-export function pooledPercentile(
+function pooledPercentile(
   pool: PooledLatencies,
   percentile: number,
   readings: readonly Reading[],
