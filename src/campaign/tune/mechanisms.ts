@@ -74,10 +74,11 @@ export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
     isPeriodic: true,
   },
   compactions: {
-    absence: "no compaction ran",
+    absence: "no compaction was seen to need a second batch",
     remedy:
-      "Use a workload that compacts, such as kv or watch, or run for longer than the period of automatic compactions",
+      "Use a workload that compacts, such as kv or watch, and a compactionBatchLimit below the number of writes between two compactions",
     events: ["compaction-begun", "compaction-finished"],
+    shows: (run, _, options) => exceedsBatch(run, batchLimitOf(options)),
     isPeriodic: true,
   },
   "automatic compactions": {
@@ -146,6 +147,25 @@ function someWatch(
       ),
   );
   return isShown || (kinds.includes("follow") || kinds.includes("look") ? undefined : false);
+}
+
+/** The revisions that etcd compacts in one transaction. The last flag wins over the option. */
+function batchLimitOf(options: unknown): number {
+  const { flags = [], compactionBatchLimit } = Object(options);
+  return Number(/.*compaction-batch-limit[= ](\d+)/.exec(flags.join(" "))?.[1] ?? compactionBatchLimit);
+}
+
+/** Undefined unless the history has all compactions, since etcd's log does not count their batches. */
+function exceedsBatch({ operations, run }: Measured, limit: number): boolean | undefined {
+  const compactions = operations
+    .filter(({ f, type }) => f === "compact" && type !== "fail")
+    .map(({ type, input }) => ({ type, revision: Number(Object(input).revision ?? input) }))
+    .sort((a, b) => a.revision - b.revision);
+  if (compactions.length === 0 || run.trace.some((event) => nameOf(event) === "auto-compaction-begun"))
+    return undefined;
+  return compactions.some(
+    ({ type, revision }, i) => type === "ok" && revision - (compactions[i - 1]?.revision ?? 1) > limit,
+  );
 }
 
 /** A leader checkpoints a lease only after the interval, and only if the lease has a longer TTL. */
