@@ -145,16 +145,20 @@ export class Measured {
 
   /** The length of each failover. */
   get failovers(): readonly Nanos[] {
+    return this.finishedFailovers.map(({ length }) => length);
+  }
+
+  get finishedFailovers(): readonly Outage[] {
     if (this.timeline.longestOutage === undefined) return [];
     const elections = this.#leadersUntil(this.run.history.end).map(({ from }) => from);
-    return this.timeline.failovers(elections).map(({ length }) => length);
+    return this.timeline.failovers(elections);
   }
 
   /**
-   * How long the failovers have lasted that a fault of the leader called for, and that had not ended with the load. Only
+   * The failovers that a fault of the leader called for, and that had not ended with the load. Only
    * the load of a study waits for an outage to end, so in any other run they say nothing.
    */
-  get unfinishedFailovers(): readonly Nanos[] {
+  get unfinishedFailovers(): readonly Outage[] {
     const { timeline, faults, options } = this;
     if (options.duration === undefined) return [];
     const hasLostLeader = (outage: Outage): boolean =>
@@ -165,9 +169,9 @@ export class Measured {
           until > outage.inner.from &&
           nodes.includes(this.#leadersUntil(from).at(-1)?.node ?? ""),
       );
-    return timeline.outages
-      .filter((outage) => outage.isOpen && timeline.unavoidable(outage) === 0 && hasLostLeader(outage))
-      .map(({ length }) => length);
+    return timeline.outages.filter(
+      (outage) => outage.isOpen && timeline.unavoidable(outage) === 0 && hasLostLeader(outage),
+    );
   }
 
   #leadersUntil(end: Nanos): readonly Leadership[] {

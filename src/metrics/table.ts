@@ -110,7 +110,7 @@ const TABLE = {
     },
     obstacle: withoutFaults,
     measure({ failovers, unfinishedFailovers }) {
-      const all = [...failovers, ...unfinishedFailovers];
+      const all = [...failovers, ...unfinishedFailovers.map(({ length }) => length)];
       const isLowerBound = isMostlyBounds(unfinishedFailovers.length, all.length);
       return all.length === 0
         ? undefined

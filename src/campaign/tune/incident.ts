@@ -35,7 +35,14 @@ export function incidentOf(measured: Measured, wanted: readonly string[]): Incid
       until: Math.min(sentUntil, Math.max(until, from + SHORTEST_INCIDENT)),
     })),
   );
-  return { all: partOf(all), outsideOutages: partOf(timeline.outages.reduce(without, all)) };
+  const outside = (gaps: readonly Period[]): Incident["all"] => partOf(gaps.reduce(without, all));
+  return {
+    all: partOf(all),
+    outsideOutages: outside(timeline.outages),
+    ...(wanted.includes("failover") && {
+      outsideFailovers: outside([...measured.finishedFailovers, ...measured.unfinishedFailovers]),
+    }),
+  };
 }
 
 function without(periods: readonly Period[], gap: Period): Period[] {
@@ -49,23 +56,25 @@ function without(periods: readonly Period[], gap: Period): Period[] {
 
 /**
  * The run as if its load had only the time of the scheduled faults, if it has any. A goal or a limit on the outage accepts
- * that there are outages, so these do not count against a limit on requests or on their events. One on unserved requests
- * excuses only what it counts itself, and so no request that was served late.
+ * that there are outages, so these do not count against a limit on requests or on their events. One on the failover or on
+ * unserved requests excuses only what it counts itself: no outage without an election, and no request that was served late.
  */
 export function duringFaults({ limits, goal }: Demands, metric: string, reading: Reading): Reading {
   const { ofRequests, lagPercentile, percentile } = metricOf(metric);
   const { duringFaults: incident } = reading;
   if (incident === undefined) return { ...reading, samples: {} };
   const demands = [...Object.keys(limits), ...(goal === undefined ? [] : [goal])];
-  if (
-    (ofRequests || lagPercentile !== undefined) &&
-    demands.some((name) => metricOf(name).awaits === "outage")
-  )
-    return { ...reading, ...incident.outsideOutages };
-  const whole = { ...reading, ...incident.all };
+  const accepted = demands.filter(
+    (name) => (ofRequests || lagPercentile !== undefined) && metricOf(name).awaits === "outage",
+  );
+  if (accepted.some((name) => name !== "failover")) return { ...reading, ...incident.outsideOutages };
+  const all = (accepted.length > 0 && incident.outsideFailovers) || incident.all;
+  const whole = { ...reading, ...all };
   const counting = demands.filter((name) => name.startsWith("unserved"));
   if (percentile === undefined || counting.length === 0) return whole;
-  const latencies = withoutLostInOutages(incident, (f) => counting.some((name) => f === (kindOf(name) ?? f)));
+  const latencies = withoutLostInOutages({ ...incident, all }, (f) =>
+    counting.some((name) => f === (kindOf(name) ?? f)),
+  );
   const value = new PooledLatencies([latencies], kindOf(metric)).percentile(percentile);
   // The percentile is not a number if no request is left, and infinite if it still lies among the lost requests.
   const samples = Number.isNaN(value) ? {} : value === Infinity ? whole.samples : { [metric]: { value } };

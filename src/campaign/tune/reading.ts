@@ -56,8 +56,11 @@ export const Reading = z
     /** Both are missing in the runs of earlier releases. */
     latencies: Latencies.exactOptional(),
     errors: z.array(ErrorCount).readonly().exactOptional(),
-    /** The time of the scheduled faults, with and without its outages. Missing before release 0.9. */
-    duringFaults: z.object({ all: Part, outsideOutages: Part }).readonly().exactOptional(),
+    /** The time of the scheduled faults, with and without its outages or, if it measures those, its failovers. Missing before release 0.9. */
+    duringFaults: z
+      .object({ all: Part, outsideOutages: Part, outsideFailovers: Part.exactOptional() })
+      .readonly()
+      .exactOptional(),
     /** The lags of the run's watch events. Missing before release 0.9, and if the study does not ask for them. */
     watchLags: Latencies.exactOptional(),
     curves: Curves.exactOptional(),

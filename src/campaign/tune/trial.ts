@@ -121,6 +121,10 @@ async function withCapacity(
         duringFaults: {
           all: withThroughputs(incident.all, incidentOfBest.all),
           outsideOutages: withThroughputs(incident.outsideOutages, incidentOfBest.outsideOutages),
+          ...(incident.outsideFailovers &&
+            incidentOfBest.outsideFailovers && {
+              outsideFailovers: withThroughputs(incident.outsideFailovers, incidentOfBest.outsideFailovers),
+            }),
         },
       }),
     scope: mergeScopes(steps.map(({ reading }) => scopeOfTrial(reading))),
