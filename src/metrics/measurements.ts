@@ -333,8 +333,11 @@ export function watchesCompacted(
 /** The functions that grant or renew a lease, and return its TTL in seconds. */
 const LEASING = ["grant", "acquire", "register", "keepalive"];
 
+/** The functions that a holder calls between its renewals. It cannot renew while such a call hangs. */
+const HOLDING = ["increment", "proclaim"];
+
 const UNCONFIRMED =
-  "renewals failed for longer than the TTL, and no later renewal showed whether the lease had survived; end the faults earlier, or raise the duration";
+  "an owner's requests failed or hung for longer than the TTL, and no later renewal showed whether the lease had survived; end the faults earlier, raise the duration, or use the workload lease";
 
 const RENEWED_LATE =
   "the load gave many owners no turn to renew within the TTL; raise the rate, or lower the concurrency";
@@ -355,6 +358,9 @@ export function leasesLost(measured: Measured, _: unknown, periods?: readonly Pe
 /** A lease is "unconfirmed" if it may have been lost, and has "lapsed" if its owner slept for longer than the TTL. */
 type Fate = "lost" | "unconfirmed" | "lapsed";
 
+/** The period begins with the last renewal. Its owner counts as asleep only from the end of the period. */
+type KeptLease = Period & { readonly ttl: Nanos; readonly hasFailed?: boolean };
+
 /** For each lease that had such a fate, the time from its last renewal until its last attempt. */
 function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly Period[]> {
   /** The lease of a client, or one of several, which has a name. */
@@ -369,10 +375,21 @@ function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly 
     ),
   );
   const revoked = new Set(operations.filter(({ f }) => f === "revoke").map(leaseOf));
-  const kept = new Map<Json, Period & { readonly ttl: Nanos; readonly hasFailed?: boolean }>();
+  const kept = new Map<Json, KeptLease>();
+  const replaced: KeptLease[] = [];
   const [lost, lapsed]: [Period[], Period[]] = [[], []];
   for (const operation of operations) {
-    const { f, type, output, invokeTime, completeTime } = operation;
+    const { f, type, process, input, output, invokeTime, completeTime } = operation;
+    const held = HOLDING.includes(f) && kept.get(process);
+    if (held) {
+      // The time to think is a pause that the holder makes on purpose.
+      const waited = Math.max(0, completeTime - invokeTime - (Object(input).think ?? 0));
+      kept.set(process, {
+        ...held,
+        until: held.until + waited,
+        ...(waited > held.ttl && { hasFailed: true }),
+      });
+    }
     if (!LEASING.includes(f)) continue;
     const lease = leaseOf(operation);
     const seconds = type === "ok" ? (output as { readonly ttl: number }).ttl : 0;
@@ -380,6 +397,7 @@ function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly 
     if (seconds > 0) {
       // A client that waits for a lock keeps its lease alive meanwhile.
       const from = f === "acquire" ? completeTime : invokeTime;
+      if (f === "acquire" && before !== undefined) replaced.push(before);
       kept.set(lease, { from, until: completeTime, ttl: seconds * SECOND });
     } else if (f === "keepalive" && before !== undefined) {
       // An owner that waits for a response is not asleep.
@@ -390,7 +408,7 @@ function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly 
       else kept.set(lease, { ...before, until: Math.max(before.until, completeTime), hasFailed: true });
     }
   }
-  const unconfirmed = [...kept.values()].filter(
+  const unconfirmed = [...replaced, ...kept.values()].filter(
     ({ from, until, ttl, hasFailed }) => hasFailed && until - from > ttl,
   );
   return { lost, unconfirmed, lapsed };

@@ -281,6 +281,29 @@ describe("operations", () => {
     expect(measured("leases-lost", { history })?.value).toBeCloseTo(lost);
   });
 
+  const holding = (think: number, ...lines: string[]) => ({
+    history: [
+      `1s 0 invoke acquire\n1s 0 ok acquire {"ttl":5}\n3s 0 invoke increment {"think":${think * SECOND}}`,
+      ...lines,
+    ].join("\n"),
+  });
+
+  it.each([
+    ["hangs", 0, 36],
+    ["pauses on purpose", 4, 0],
+  ])("count the lease of a holder whose other request %s", (_, think, lost) => {
+    const told = holding(think, "7s 0 ok increment", "7s 0 invoke keepalive", '7s 0 ok keepalive {"ttl":0}');
+    expect(measured("leases-lost", told)?.value).toBeCloseTo(lost);
+  });
+
+  it("give a lower bound of lost leases if a holder hung for longer than the TTL, and never renewed", () => {
+    const next =
+      '9s 0 invoke acquire\n9s 0 ok acquire {"ttl":5}\n9s 0 invoke keepalive\n9s 0 ok keepalive {"ttl":5}';
+    const isBound = (end: string) =>
+      measured("leases-lost", holding(0, `${end} 0 ok increment`, next))?.isLowerBound;
+    expect([isBound("4s"), isBound("9s")]).toEqual([undefined, true]);
+  });
+
   it("do not count a lease as lost that somebody revoked", () => {
     const history = `1s 0 invoke grant\n1s 0 ok grant {"lease":"7","ttl":5}\n2s 1 invoke revoke {"lease":"7"}
       2s 1 ok revoke\n3s 0 invoke keepalive {"lease":"7"}\n3s 0 ok keepalive {"ttl":0}`;
