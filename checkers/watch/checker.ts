@@ -9,6 +9,7 @@
  */
 
 import type { Anomaly, Checker, Verdict } from "../../core/checker.ts";
+import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
@@ -16,7 +17,7 @@ import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
 import { type LagFigures, Lags } from "./lags.ts";
 import { EventLog, effects } from "./log.ts";
-import { STOPPED, type WatchSignature } from "./signature.ts";
+import { STOPPED, type WatchOperation, type WatchSignature } from "./signature.ts";
 import { GUARANTEE, LONGEST_SILENCE, Silences, type Standing, type Written } from "./silence.ts";
 import { readAbreast, WatchStream } from "./stream.ts";
 
@@ -146,8 +147,9 @@ function compared(
       );
     }),
   );
-  const resumptions = new Map(history.byFunction("watch").map((each) => [each.input.resumes, each]));
+  const resumptions = groupBy(history.byFunction("watch"), ({ input }) => input.resumes);
   for (const watch of watches) watch.end(resumptions);
+  for (const stream of unansweredIn(history)) new CheckedWatch(stream, reference).end(resumptions);
   return { findings, streams, log, watches };
 }
 
@@ -218,6 +220,21 @@ function streamsOf(history: History<WatchSignature>): readonly WatchStream[] {
     for (const [i, heard] of output.watches.entries()) current[i]?.add(heard, operation);
   }
   return streams.sort(byNode);
+}
+
+/** The watches that got no response in their first attempt. They vouch for nothing, but their clients have waited for events. */
+function unansweredIn(history: History<WatchSignature>): WatchStream[] {
+  return history.byFunction("watch").flatMap((attempt) => {
+    const { type, input, completeTime } = attempt;
+    const isFirst = !input.continues && input.resumes === undefined;
+    if (type === "ok" || !isFirst || !Number.isFinite(completeTime)) return [];
+    const opening = attempt as unknown as WatchOperation;
+    return input.watches.map((request) => {
+      const stream = new WatchStream(request, opening);
+      stream.add({ responses: [], ended: "" }, opening);
+      return stream;
+    });
+  });
 }
 
 /** Those that follow one member, which may share what it sent, are read one after another. */

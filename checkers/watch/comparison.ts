@@ -136,12 +136,12 @@ export class CheckedWatch {
     }
   }
 
-  /** To be called once it has heard everything. `resumptions` has the last operation with each value of `resumes`. */
-  end(resumptions: ReadonlyMap<number | undefined, Attempt>): void {
+  /** To be called once it has heard everything. `resumptions` has the operations with each value of `resumes`. */
+  end(resumptions: ReadonlyMap<number | undefined, readonly Attempt[]>): void {
     this.#finishRevision(this.#lastEvent <= this.reached);
     if (this.#from === undefined && this.#first !== undefined) this.#startFrom(this.#first);
     if (this.#from !== undefined) this.#passOver(this.reached + 1, false);
-    if (this.#from !== undefined) this.#countOwed(resumptions.get(this.#opened));
+    this.#countOwed(resumptions.get(this.#opened) ?? []);
     if (this.#reference.isLatestOnly) return;
     for (const missed of this.#missed.values()) this.#checkMissed(missed);
   }
@@ -483,15 +483,22 @@ export class CheckedWatch {
   }
 
   /** Counts the changes that the watch still lacked when its client gave up, unless a later watch has taken them over. */
-  #countOwed(resumption: Attempt | undefined): void {
+  #countOwed(resumptions: readonly Attempt[]): void {
     const { opening, last } = this.#stream;
-    const retry = resumption && resumption.invokeIndex > opening.invokeIndex ? resumption : undefined;
+    const isLater = ({ invokeIndex }: Attempt): boolean => invokeIndex > opening.invokeIndex;
+    const retry =
+      resumptions.find((each) => isLater(each) && each.type === "ok") ?? resumptions.findLast(isLater);
     if (last === undefined || retry?.type === "ok") return;
     const { operation, ended, endedAt } = last;
     const lastSeen = ended === "" || ended === STOPPED ? operation.completeTime : this.#time;
     const end = endedAt === undefined ? lastSeen : operation.invokeTime + endedAt;
     const until = retry && Number.isFinite(retry.completeTime) ? retry.completeTime : end;
-    for (let at = this.#next; at < this.#changes.length; at++) {
+    // No write that began after the watch comes before a write that had ended by then.
+    const first = lowerBound(
+      this.#changes,
+      ({ write }) => write?.type === "ok" && write.completeIndex < this.#opened,
+    );
+    for (let at = Math.max(this.#next, first); at < this.#changes.length; at++) {
       const entry = this.#changes[at] as Entry;
       const { write } = entry;
       if (write !== undefined && write.invokeTime > until) return;
