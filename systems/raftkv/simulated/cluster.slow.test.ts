@@ -132,7 +132,8 @@ describe("the core that has to recover", () => {
 
   it.each(SEEDS)("can decide before its members have heard of a voter who is new (seed %i)", async (seed) => {
     const core = await coreAfter(5, seed, async ({ members, events }) => {
-      await members.remove("n3");
+      // If the first member's response is lost, the next member no longer knows n3.
+      await members.remove("n3").catch(({ message }) => expect(message).toMatch(/member not found/));
       const promoted = new Promise<void>((resolve) => {
         const changes = new Map<string, number>();
         // Added as a learner, then promoted: whoever leads is the first to apply both.

@@ -8,7 +8,7 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { isAlarm } from "../../etcd/errors.ts";
 import { type Connected, type ConnectOptions, connect } from "../node/client.ts";
-import type { Member } from "../node/membership.ts";
+import { ErrMemberNotLearner, type Member } from "../node/membership.ts";
 import type { MemberRequest, MemberResponse } from "../node/protocol.ts";
 import type { RaftKvOptions } from "../options.ts";
 import type { MemberId } from "../raft/message.ts";
@@ -207,6 +207,8 @@ export class Operator {
         await this.#ask({ kind: "member-promote", id: member }, this.#byRank());
         return;
       } catch (error) {
+        // An earlier request has gone through without an answer.
+        if (error instanceof Error && error.message === ErrMemberNotLearner.message) return;
         if (attempt === PROMOTIONS) throw error;
         await wait(this.#simulation.runtime, 500 * MILLISECOND);
       }
