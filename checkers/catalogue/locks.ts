@@ -141,20 +141,18 @@ function byKindOfLock(verdict: Verdict, history: History, conventions: Conventio
       `the verdict depends on the kind of lock. If ${question}, the history is ${other}${advise(other, { model })}, and otherwise it is ${verdict.validity}${advise(verdict.validity, { model: "mutex" })}`,
     );
   const { depth, hasForeignRelease } = nestingIn(history);
-  const onlyHolder = "only its holder may release the lock";
   if (verdict.validity === "invalid") {
-    if (validityAs(ownedMutex) === "valid") return depends(onlyHolder, "valid", "owned-mutex");
+    if (validityAs(ownedMutex) === "valid")
+      return depends("only its holder may release the lock", "valid", "owned-mutex");
     return depth > 1 && validityAs(reentrantMutex(depth)) === "valid"
       ? depends("its holder may acquire the lock again", "valid", "reentrant-mutex")
       : verdict;
   }
-  // A process that follows a crashed process may be the same client, and release that client's lock.
-  if (history.client.every(({ type }) => type !== "info"))
-    return validityAs(ownedMutex) === "invalid" ? depends(onlyHolder, "invalid", "owned-mutex") : verdict;
+  // Anybody may release a plain mutex, such as a process that follows a crashed process of the same client.
   if (!hasForeignRelease) return verdict;
   const omission = {
     what: "who releases the lock",
-    why: "a process released the lock without acquiring it, perhaps for a crashed process",
+    why: "a process released the lock without acquiring it",
     remedy: "If only its holder may release the lock, use --model owned-mutex.",
   };
   return { ...verdict, notCompared: [...(verdict.notCompared ?? []), omission] };

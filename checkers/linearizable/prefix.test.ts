@@ -14,7 +14,9 @@ import { longestPrefix } from "./prefix.ts";
 import { search } from "./search.ts";
 
 function anomalyOf(model: string, text: string, init = null) {
-  const checker = specifications.find(({ name }) => name === model).checker({ nilIsUnknown: false, init });
+  const checker = specifications
+    .find(({ name }) => name === model)
+    .checker({ nilIsUnknown: false, isNamed: true, init });
   const [anomaly] = checker.check(parseHistory(text), new Budget(10_000)).anomalies;
   return anomaly;
 }

@@ -98,7 +98,7 @@ it.each([
   [`${TWICE}; 0 release nil; 0 release nil; 1 acquire nil -> 7`, "", 2, "valid (--model reentrant-mutex)"],
   [`${TWICE}; 0 acquire nil -> 5`, "", 2, "may acquire the lock again"],
   [`${TWICE}; 0 release nil; 1 acquire nil -> 7`, "", 1, "two holders"],
-  ["0 acquire nil; 1 release nil; 2 acquire nil", "", 2, "invalid (--model owned-mutex)"],
+  ["0 acquire nil; 1 release nil; 2 acquire nil", "", 0, "use --model owned-mutex"],
   ["0 acquire nil; 1 release nil -> false", "", 2, "is valid (--model owned-mutex)"],
   [
     "0 acquire nil -> {:uid 1, :fence 5}; 0 release nil; 1 acquire nil -> {:uid 2, :fence 3}",
