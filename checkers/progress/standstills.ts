@@ -11,6 +11,7 @@ import { operationAt } from "../../core/history/operation.ts";
 import { DECLARED } from "../../core/result/error-kinds.ts";
 import { backoffAfter } from "../../core/runner/patience.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { patienceFor } from "../../core/timeline/hang.ts";
 import { serviceOf } from "../../core/timeline/majority.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
 import { plannedCauseOf } from "../../core/timeline/planned.ts";
@@ -23,7 +24,6 @@ import {
   latestOf,
   type Miss,
   nodeGapsOf,
-  patienceFor,
   patternOf,
   type Track,
 } from "../../core/timeline/tracks.ts";

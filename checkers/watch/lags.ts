@@ -4,7 +4,7 @@
  */
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import { patienceFor } from "../../core/timeline/tracks.ts";
+import { patienceFor } from "../../core/timeline/hang.ts";
 import { Delays } from "../delays.ts";
 
 /** `overdue` is the number of events that never came, and had waited far longer than is usual. */

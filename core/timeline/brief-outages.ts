@@ -5,20 +5,12 @@
  */
 import type { Nanos } from "../history/op.ts";
 import { sumOf } from "../statistics.ts";
+import { HANG, patienceFor } from "./hang.ts";
 import type { Outage, Setting } from "./outages.ts";
 import { type Period, partitionPoint, periodAt } from "./periods.ts";
 import { ofWitnesses } from "./proof.ts";
 import { isPlain } from "./symptoms.ts";
-import {
-  HANG,
-  isAnyServed,
-  isSlow,
-  type Miss,
-  patienceFor,
-  TAIL,
-  type Track,
-  workingAmong,
-} from "./tracks.ts";
+import { isAnyServed, isSlow, type Miss, TAIL, type Track, workingAmong } from "./tracks.ts";
 
 /** How many requests must have been due in a gap, so that it may have been an outage, and so that it was one. */
 interface Witnesses {

@@ -5,8 +5,8 @@
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { lowerMedian } from "../statistics.ts";
+import { patienceFor } from "./hang.ts";
 import { partitionPoint } from "./periods.ts";
-import { patienceFor } from "./tracks.ts";
 
 /** How many later requests of its kind a request is compared with. */
 const LATER = { least: 3, most: 10 };

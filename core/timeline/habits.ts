@@ -4,6 +4,7 @@
  */
 import { groupBy } from "../history/group.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { patienceFor } from "./hang.ts";
 import { type Period, periodAt } from "./periods.ts";
 import { isPlain } from "./symptoms.ts";
 import {
@@ -13,7 +14,6 @@ import {
   latestOf,
   type Miss,
   nodeGapsOf,
-  patienceFor,
   patternOf,
   type Track,
 } from "./tracks.ts";

@@ -6,9 +6,9 @@ import { type Columns, NONE } from "../history/columns.ts";
 import { listIn } from "../history/group.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
-import { MILLISECOND } from "../runtime/runtime.ts";
 import { atRank } from "../statistics/rank.ts";
 import { lowerMedian } from "../statistics.ts";
+import { HANG, patienceFor } from "./hang.ts";
 import { Moments, type Period, periodAt } from "./periods.ts";
 import { type Symptom, symptomOf } from "./symptoms.ts";
 
@@ -62,8 +62,6 @@ export interface Gap extends Period {
 
 /** A request that is served takes up to so many times the median latency. */
 export const JITTER = 2;
-/** A request has hung if it took longer than both of these. */
-export const HANG = { medians: 5, least: 100 * MILLISECOND };
 /** The share of the requests that a kind's `tail` covers. */
 export const TAIL = 0.9;
 const LATENCY_SAMPLES = { least: 10, most: 1_000 };
@@ -145,11 +143,6 @@ function trackOf(
     misses: misses.sort((a, b) => a.seen - b.seen),
     late: late.sort((a, b) => a.sent - b.sent),
   };
-}
-
-/** After how long a request of a kind with this usual latency has hung. */
-export function patienceFor(latency: Nanos): Nanos {
-  return Math.max(HANG.medians * latency, HANG.least);
 }
 
 /** Whether an outage can pass without any hanging request, although it would count in a faster system. */

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../core/history/group.ts";
 import { lowerMedian } from "../../core/statistics.ts";
-import { patienceFor } from "../../core/timeline/tracks.ts";
+import { patienceFor } from "../../core/timeline/hang.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
 

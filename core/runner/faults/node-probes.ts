@@ -5,8 +5,9 @@
  */
 import type { Nanos, NodeId } from "../../history/op.ts";
 import { MILLISECOND, type Runtime, type Timer } from "../../runtime/runtime.ts";
+import { patienceFor } from "../../timeline/hang.ts";
 import { PROBE_GAP, PROBE_PERIOD, PROBES_BEGIN } from "../../timeline/probe-gaps.ts";
-import { JITTER, patienceFor } from "../../timeline/tracks.ts";
+import { JITTER } from "../../timeline/tracks.ts";
 
 /** The connection of a probe to one node. */
 export interface NodeReader {

@@ -1,0 +1,11 @@
+/** When a request counts as having hung. */
+import type { Nanos } from "../history/op.ts";
+import { MILLISECOND } from "../runtime/runtime.ts";
+
+/** A request has hung if it took longer than both of these. */
+export const HANG = { medians: 5, least: 100 * MILLISECOND };
+
+/** After how long a request of a kind with this usual latency has hung. */
+export function patienceFor(latency: Nanos): Nanos {
+  return Math.max(HANG.medians * latency, HANG.least);
+}
