@@ -178,10 +178,10 @@ function assessed(series: Series, rivals: number, rules: Rules, isSettled: boole
   const isSuspect = isLarge && likely.low > 1 && ratio.value > 1 + margin / 100;
   const isFew = bySeed.length < fewestPairs(rivals);
   const isUnchanged = pairs.length > 0 && tests.every(behavesAlike);
-  // A change may act only in some runs, so equal figures need as many seeds as any other figures, or many tests.
+  // A change may act only in some runs, so equal figures need several seeds, or many tests. All figures are
+  // equal at once, so that is a single comparison.
   const shared = tests.flatMap(sharedSeeds);
-  const isProvenEqual =
-    isUnchanged && (isSameCode || isSettled || new Set(shared).size >= fewestPairs(rivals));
+  const isProvenEqual = isUnchanged && (isSameCode || isSettled || new Set(shared).size >= fewestPairs(1));
   const isThin = isWhole && !isProvenEqual && !isBetter && (isFew || !staysWithin(toRuleOut));
   const [inA, inB] = [
     countIn(
