@@ -25,7 +25,8 @@ function expectAsCompose(files: Record<string, string>, nodes?: string[]): void 
   const [ours, theirs] = ["compose.yaml", "normal.yaml"].map((name) => {
     const layout = composeLayout({ file: join(home, name), nodes, env });
     for (const { settings } of [...layout.nodes, ...layout.helpers]) settings.Env.sort();
-    return layout;
+    // Compose writes out defaults that change nothing, such as `bind.create_host_path`.
+    return { ...layout, unapplied: layout.unapplied.filter(({ isRoutine }) => !isRoutine) };
   });
   expect(ours).toEqual(theirs);
 }
