@@ -111,8 +111,9 @@ export class CheckedWatch {
     const { operation = this.#operation, ended = "" } = this.#stream.last ?? {};
     const { until, continues, keep } = operation.input;
     if (until === 0 || this.compacted || this.reached >= until) return undefined;
-    // A store may end a watch that it has served for a while.
-    if (ended !== "" && ended !== STOPPED && continues && keep) return undefined;
+    // A store may end a watch that it has served for a while. A watch that was opened to reach a revision has to reach it.
+    const wasServed = continues && keep && this.#stream.opening.input.until === 0;
+    if (ended !== "" && ended !== STOPPED && wasServed) return undefined;
     return `a watch of ${who(operation)} was to reach revision ${until} and reached only ${this.reached}`;
   }
 
