@@ -220,6 +220,7 @@ class ElectionCheck {
           `${who(campaign)} created its key at revision ${term}, and then found itself the leader at revision ${revision}.`,
         { revision, earlierRevision: term },
       );
+    this.#signs.push({ term, revision: term, by: campaign, how: "had created its key" });
     this.#place(campaign, term - 1, revision);
     this.#accept(term, { revision: term, value: campaign.input.value, by: campaign });
     return tenure;
