@@ -15,7 +15,7 @@ describe.each([
     "send-first",
     "Effect without commit",
   ],
-  ["one-leader", "--system cron", "outlived", "Two leaders"],
+  ["one-leader", "--system cron --target worker --duration 20", "outlived", "Two leaders"],
 ])("%s with %s", (_checker, flags, bug, heading) => {
   it("passes a correct system", async () => {
     expect(await run(flags)).toMatchObject({ status: 0 });
