@@ -48,7 +48,7 @@ describe.each(
   oneIn(3, [
     ["watch", "watch", ["compact", "delete", "put", "read", "scan", "txn", "watch"]],
     ["lock", "mutual-exclusion", ["acquire", "increment", "keepalive", "read", "release"]],
-    ["lease", "lease", ["grant", "inspect", "keepalive", "put", "read", "revoke"]],
+    ["lease", "lease", ["grant", "inspect", "keepalive", "put", "read", "recall", "revoke"]],
     ["set", "set", ["add", "read"]],
     ["bank", "bank", ["read", "transfer"]],
     ["append", "list-append", ["txn"]],

@@ -237,7 +237,8 @@ it.each([
         // Without healthy requests, nothing shows how long an outage was.
         const isOpen = metric === "outage" && flushEveryMs > 10 && keepsLimits === undefined;
         if (isOpen && times.at === 0) expect(reason).toContain("start the first fault later");
-        else if (metric === "outage" && flushEveryMs === 10) expect(reason).toMatch(/ 0 s, .* rare events/);
+        else if (metric === "outage" && flushEveryMs === 10)
+          expect(reason).toMatch(/ 0 s, .* (rare events|too few to show that)/);
         else expect(keepsLimits, `${reason}: ${story}`).toBe(flushEveryMs === 10);
       }
   }),

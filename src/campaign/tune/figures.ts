@@ -127,11 +127,7 @@ function percentileOf(metric: string, readings: readonly Reading[]): Estimate | 
 }
 
 /** A percentile among the requests without a response is at least the timeout. */
-function pooledPercentile(
-  pool: PooledLatencies,
-  percentile: number,
-  readings: readonly Reading[],
-): Estimate {
+function pooledPercentile(pool: PooledLatencies, percentile: number, readings: readonly Reading[]): Estimate {
   const known = pool.interval(percentile);
   const { value, low, high } = known;
   if (Number.isFinite(value)) return [known, false];
