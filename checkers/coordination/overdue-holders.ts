@@ -14,6 +14,8 @@ import type { LockSignature } from "./mutual-exclusion.ts";
 export const GAVE_UP = "gave up waiting";
 /** Follows that error, with an id, if the client has seen the lease at the head of the line shortly before. */
 export const BEHIND = " behind lease ";
+/** Follows that error if the client has seen a key ahead of its own, and has not looked at that key's lease. */
+export const BEHIND_ANOTHER = " behind another client";
 /** Follows that error if the client itself was at the head of the line. */
 export const AT_HEAD = " at the head of the line";
 

@@ -13,7 +13,7 @@ import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline
 import { commonestErrorOf, gapsOf, JITTER, latestOf } from "../../core/timeline/tracks.ts";
 import { waitsIn } from "../../core/timeline/waits.ts";
 import { Findings, who } from "../findings.ts";
-import { CLARIFY_ERROR, excusing } from "./excused.ts";
+import { excusing, remedyForUnclear } from "./excused.ts";
 
 /** What is too long; without a bound, anything is allowed. */
 export interface Bounds {
@@ -245,7 +245,7 @@ function unclearErrors({ tracks, calm }: Timeline, outage: Nanos, recovery: Nano
           Math.min(period.until, sent + length) - Math.max(period.from, sent) > recovery,
       );
       if ((length > outage || outlastsRecovery) && served.size > 0)
-        return `from ${seconds(sent, 1)} on, every ${f} failed for ${seconds(length, 1)} with an error that may be a refusal or an outage (${error}); ${CLARIFY_ERROR}`;
+        return `from ${seconds(sent, 1)} on, every ${f} failed for ${seconds(length, 1)} with an error that may be a refusal or an outage (${error}); ${remedyForUnclear(error)}`;
     }
   return undefined;
 }

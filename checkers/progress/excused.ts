@@ -1,9 +1,18 @@
 /** A history has only the text of an error. Where a checker lets an error pass because of that text, it says so. */
+
 import type { Verdict } from "../../core/checker.ts";
+import { gaveUp } from "../coordination/overdue-holders.ts";
 
 /** What to do about an error that may mean an outage or a refusal. */
-export const CLARIFY_ERROR =
+const CLARIFY_ERROR =
   "if the error means an outage, begin its text with UNAVAILABLE; if it is a normal response, let the client return a value instead of throwing";
+
+/** What to do about an error that may be a refusal or an outage. A user cannot change the errors of the built-in clients. */
+export function remedyForUnclear(error: string): string {
+  return gaveUp({ error })
+    ? "raise workloadOptions.patienceMs, so that a waiting client has time to see who holds the lock"
+    : CLARIFY_ERROR;
+}
 
 export interface Excused {
   readonly f: string;

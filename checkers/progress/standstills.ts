@@ -29,7 +29,7 @@ import {
 } from "../../core/timeline/tracks.ts";
 import type { Findings } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
-import { CLARIFY_ERROR, type Excused } from "./excused.ts";
+import { type Excused, remedyForUnclear } from "./excused.ts";
 
 /** What a run's plan allows its system. */
 export interface Allowances {
@@ -97,7 +97,8 @@ export function checkStandstills(
         error,
         why: `they lasted for ${seconds(until - from)} without a fault, but ${excuse}`,
       });
-    else if (mayRefuse && mayBeDeliberate(standstill, timeline)) doubt ??= `${outcome}; ${CLARIFY_ERROR}`;
+    else if (mayRefuse && mayBeDeliberate(standstill, timeline))
+      doubt ??= `${outcome}; ${remedyForUnclear(standstill.error)}`;
     else {
       reported.push(standstill);
       const first = operationAt(history.columns, misses[0].row);

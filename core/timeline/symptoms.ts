@@ -20,6 +20,8 @@ const UNAVAILABLE =
   /^(?:CANCELLED|RESOURCE_EXHAUSTED|DATA_LOSS)\b|\b(?:unavailable|no leader|not (?:the )?leader|no quorum|read-?only|CLUSTERDOWN)\b/i;
 const REFUSED =
   /^(?:INVALID_ARGUMENT|NOT_FOUND|ALREADY_EXISTS|PERMISSION_DENIED|FAILED_PRECONDITION|ABORTED|OUT_OF_RANGE|UNAUTHENTICATED)\b|\b(?:conflict|deadlock|denied|forbidden|unauthorized|could not serialize)\b/i;
+/** How Faultline's own clients of locks and elections say that the store has shown them another holder. */
+const HELD_BY_ANOTHER = /^(?:gave up waiting behind |the lock is taken)/;
 
 /** Undefined if the error is the client's own, and so says nothing about the system. */
 export function symptomOf(type: "fail" | "info", error: string): Symptom | undefined {
@@ -28,7 +30,7 @@ export function symptomOf(type: "fail" | "info", error: string): Symptom | undef
   if (status !== undefined) return kind === "refusal" ? "refused" : "unavailable";
   if (!isResponse({ type, error }) || NO_CONNECTION.test(error)) return "silent";
   if (UNAVAILABLE.test(error) || lacksSpace(error)) return "unavailable";
-  if (REFUSED.test(error)) return "refused";
+  if (REFUSED.test(error) || HELD_BY_ANOTHER.test(error)) return "refused";
   return type === "info" ? "unavailable" : "unclear";
 }
 

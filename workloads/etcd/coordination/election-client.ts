@@ -1,6 +1,6 @@
 /** The client of the election workload, after etcd's client/v3/concurrency/election.go. */
 import type { ElectionSignature, Leader, View } from "../../../checkers/coordination/election.ts";
-import { GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
+import { BEHIND_ANOTHER, GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
 import type { Client } from "../../../core/client.ts";
 import type { Nanos, Outcome } from "../../../core/history/op.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
@@ -85,7 +85,7 @@ export class ElectionClient
       if (revision === undefined) {
         // The lease takes the place in the queue with it; only its revocation makes the failure definite.
         await api.request({ kind: "lease-revoke", id: lease.id });
-        return { type: "fail", error: GAVE_UP };
+        return { type: "fail", error: GAVE_UP + BEHIND_ANOTHER };
       }
       this.#leadership = { lease: lease.id, key, term };
       return ok({ term, revision, ttl: lease.ttl, renewed: lease.renewed });

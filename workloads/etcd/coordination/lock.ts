@@ -10,7 +10,7 @@ import {
   type LockSignature,
   mutualExclusionChecker,
 } from "../../../checkers/coordination/mutual-exclusion.ts";
-import { AT_HEAD, BEHIND, GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
+import { AT_HEAD, BEHIND, BEHIND_ANOTHER, GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
 import { requiring, rival } from "../../../checkers/preconditions.ts";
 import type { Client } from "../../../core/client.ts";
 import { concurrencyLimit, once, phases, repeat, untilOk } from "../../../core/generator/combinators.ts";
@@ -255,7 +255,7 @@ class LockClient
       this.#held = { lease: undefined, ownership: OWNER, fence: header.revision };
       return ok({ lease: "0", ownership: OWNER, fence: header.revision, ttl, renewed: 0 });
     }
-    return { type: "fail", error: GAVE_UP };
+    return { type: "fail", error: GAVE_UP + BEHIND_ANOTHER };
   }
 
   async #release({ lease, ownership: key, fence }: Held): Promise<void> {
