@@ -2,6 +2,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
+import net from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -17,6 +18,7 @@ import { lacksDocker } from "./abilities.ts";
 import { connect } from "./daemon/engine.ts";
 import { importImage, localImage, withLibraries } from "./images/local.ts";
 import { find } from "./images/obtain.ts";
+import { daemonSocket } from "./testing/outsider.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-backend-"));
 afterAll(() => fs.rmSync(home, { recursive: true }));
@@ -45,6 +47,7 @@ async function meddled(
   suffix: string,
   meddle: (container: Docker.Container) => Promise<unknown>,
   system = example("starter-docker/system.ts"),
+  env = process.env,
 ) {
   const cwd = fs.mkdtempSync(join(home, "meddled-"));
   const plan = write(
@@ -54,7 +57,11 @@ async function meddled(
       { at: 8s, fault: kill, target: n1, duration: 1s } ] }`,
   );
   const words = ["run", "--system", system, "--plan", plan, "--shrink-budget", "0"];
-  const child = spawn(process.execPath, [...MAIN, ...words], { cwd, stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, [...MAIN, ...words], {
+    cwd,
+    env,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   onTestFinished(() => void child.kill());
   const ended = Promise.all([once(child, "exit"), text(child.stdout)]);
   const hasJumped = () =>
@@ -157,9 +164,30 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     expect([status, output]).toEqual([2, expect.stringMatching(reason)]);
   });
 
-  it("a node that is paused from outside is named", async () => {
-    const { status, output } = await meddled("-n1", (container) => container.pause());
-    expect([status, output]).toEqual([2, expect.stringMatching(/UNKNOWN.*of n1 was paused/)]);
+  it.each([
+    ["pause", /UNKNOWN.*of n1 was paused/],
+    ["kill", /UNKNOWN.*of n1 was killed/],
+    ["stop", /UNKNOWN.*of n1 was killed, stopped/],
+    ["restart", /UNKNOWN.*of n1 was killed, stopped or restarted/],
+  ])("a %s of a node from outside is named", async (action, reason) => {
+    const { status, output } = await meddled("-n1", (container) => container[action]({ t: 0 }));
+    expect([status, output]).toEqual([2, expect.stringMatching(reason)]);
+  });
+
+  it("a run whose streams of events break off does not pass", async () => {
+    const [path, streams] = [join(home, "socket"), new Set<net.Socket>()];
+    const proxy = net.createServer({ allowHalfOpen: true }, (near) => {
+      const far = net.connect({ path: daemonSocket(), allowHalfOpen: true });
+      near.on("data", (bytes) => /^GET \S*\/events/.test(String(bytes)) && streams.add(near));
+      near.on("error", () => far.destroy()).pipe(far);
+      far.on("error", () => near.destroy()).pipe(near);
+    });
+    await once(proxy.listen(path), "listening");
+    onTestFinished(() => void proxy.close());
+    const cut = async () => [...streams].map((stream) => stream.destroy());
+    const env = { ...process.env, DOCKER_HOST: `unix://${path}` };
+    const { status, output } = await meddled("-n1", cut, undefined, env);
+    expect([status, output]).toEqual([2, expect.stringMatching(/UNKNOWN.*stream of events/)]);
   });
 
   it.each([
@@ -185,7 +213,9 @@ describe.skipIf(missing !== undefined)("in containers", () => {
   });
 
   it("a node that exits with 0 without a fault is named", async () => {
-    const { status, output } = await meddled("-n1", (container) => container.stop());
+    const { status, output } = await meddled("-n1", async (container) =>
+      (await container.exec({ Cmd: ["node", "-e", "process.kill(1)"] })).start({ Detach: true }),
+    );
     expect([status, output]).toEqual([2, expect.stringMatching(/UNKNOWN.*n1 exited with code 0/)]);
   });
 

@@ -119,6 +119,7 @@ async function boot<Api>(
     machines.booted();
     endAtLoss(stage, machines.lost, async (isLost) => {
       if (isLost) await stage.cluster.stop();
+      else await machines.catchUp(stage.cluster.can.recovery?.hasCrashed?.() === true);
     });
     const [drive, close] = [stage.drive.bind(stage), stage.close.bind(stage)];
     stage.drive = (work, limit) => drive(work, limit).catch(explainLoss);

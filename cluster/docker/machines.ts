@@ -12,6 +12,7 @@ import type { Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import { mayRunNode } from "../real/clock/preloaded.ts";
+import { until } from "../real/host/process-set.ts";
 import type { RunResources } from "../real/host/resources.ts";
 import type { Machines, Member, MemberOptions, Storage } from "../real/machines.ts";
 import { FirewallLinks } from "../real/network/firewall-links.ts";
@@ -21,6 +22,7 @@ import type { MemberSpec } from "../services/launch.ts";
 import { type Launch, launchOf } from "../services/launch.ts";
 import { hasOrder } from "../services/layout.ts";
 import { portsOf, servicesOf } from "../services/services.ts";
+import { within } from "../within.ts";
 import { ContainerClocks } from "./clock/clocks.ts";
 import { ContainerMember } from "./containers/member.ts";
 import { projectCopy } from "./containers/project.ts";
@@ -28,7 +30,7 @@ import { ServiceContainer } from "./containers/service-container.ts";
 import { Startup } from "./containers/startup.ts";
 import { type Mount, mountsOf, volumesOf } from "./containers/volumes.ts";
 import { connect } from "./daemon/engine.ts";
-import { HelperWatch } from "./daemon/helper-watch.ts";
+import { HelperWatch, type Loss, lossInWords } from "./daemon/helper-watch.ts";
 import { nameOf } from "./daemon/labels.ts";
 import { removeAbandoned, removeRun } from "./daemon/removal.ts";
 import type { Daemon } from "./daemon/survey.ts";
@@ -41,6 +43,9 @@ import { commandsOfNodes, sampleSpec, serviceOf } from "./layout.ts";
 import { leaseNetwork, type NetworkLease } from "./network/lease.ts";
 import type { RunNetwork } from "./network/network.ts";
 import type { Layout, Service } from "./service.ts";
+
+/** How long the event of a kill may come after the end that it has caused. */
+const LAG_MS = 1_000;
 
 export interface Order {
   readonly plan: Plan;
@@ -59,7 +64,7 @@ export class DockerMachines implements Machines {
   outage?: FirewallLinks;
   clocks?: ContainerClocks;
   disks: ServedDisks | undefined;
-  /** Resolves to a sentence when the first helper container is lost, or a node is paused from outside. */
+  /** Resolves to a sentence when a helper is lost, somebody else acts on a node, or neither can be seen any more. */
   readonly lost: Promise<string>;
   /** That sentence, once there is one. */
   loss: string | undefined;
@@ -96,6 +101,9 @@ export class DockerMachines implements Machines {
     const { plan, system, layout, needs, resources, logs } = this.#order;
     const docker = await connect();
     await removeAbandoned(docker);
+    void this.#watch.lost.then((loss) => this.#end(this.#inWords(loss)));
+    await this.#watch.open(docker);
+    if (this.#watch.hasLost) throw new UsageError(this.#inWords(await this.#watch.lost));
     const services = [...layout.nodes, ...layout.helpers];
     const helper = await asTask("preparing the helper image", () =>
       helperImage(docker, plan.docker.baseImage),
@@ -112,7 +120,7 @@ export class DockerMachines implements Machines {
       const ports = [...new Set([...portsOf(servicesOf(system, plan)), ...layout.ports])];
       this.#lease = await leaseNetwork({ docker, mark: this.mark, image: helper.Id, services, ports });
       this.#network = this.#lease.network;
-      this.#network.onLoss((name) => this.#lose(name));
+      this.#network.onLoss((loss) => this.#end(lossInWords(loss)));
       return this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));
     });
     const wanted = (...abilities: Ability[]): boolean => abilities.some((ability) => needs.has(ability));
@@ -133,22 +141,11 @@ export class DockerMachines implements Machines {
         this.#container(docker, service, this.#images.get(service) as Inspected),
       );
     fs.mkdirSync(logs, { recursive: true });
-    void this.#watch.lost.then((container) => {
-      const node = layout.nodes.find(({ name }) => this.#get(name).name === container);
-      if (node === undefined) this.#lose(container, "the");
-      else
-        this.#end(
-          `the container ${container} of ${node.name} was paused, and not by a fault; let nothing else pause it, and run the test again`,
-        );
-    });
-    for (const { name } of layout.nodes) {
-      // A node's end is reported in any case.
-      const isAllowed = (action: string): boolean =>
-        action !== "pause" || this.#members.get(name)?.claimPause() === true;
-      this.#watch.guard(docker, this.#get(name).name, isAllowed);
-    }
+    for (const { name } of layout.nodes)
+      for (const container of this.#containersOf(name))
+        this.#watch.guard(container, (action) => this.#members.get(name)?.actions.claim(action) === true);
     for (const { name } of layout.helpers) {
-      this.#watch.guard(docker, this.#get(name).name);
+      this.#watch.guard(this.#get(name).name);
       this.#startup.addHelper(this.#get(name), logs);
     }
   }
@@ -161,6 +158,14 @@ export class DockerMachines implements Machines {
   /** From now on, the failure of a helper is a loss, and no mistake in the set-up. */
   booted(): void {
     this.#booting = false;
+  }
+
+  /** Waits for the daemon's events about the run so far. A stream that stays silent is a loss. */
+  async catchUp(hasCrash: boolean): Promise<void> {
+    if (hasCrash) await within(LAG_MS, this.lost);
+    const isReported = (): boolean => [...this.#members.values()].every(({ actions }) => actions.isReported);
+    if (!(await until(() => this.loss !== undefined || isReported())))
+      this.#end(lossInWords({ blindness: "has not shown the start of a node" }));
   }
 
   get mark(): string {
@@ -283,16 +288,26 @@ export class DockerMachines implements Machines {
       nodes: nodesOf(plan),
       isRunning: (node) => this.#members.get(node)?.state === "running",
     });
-    void this.clocks.lost.then((name) => this.#lose(name));
+    void this.clocks.lost.then((loss) => this.#end(lossInWords(loss)));
     const why = await this.clocks.open();
     if (why !== undefined && !commandsOfNodes(system, plan).some(mayRunNode))
       throw new UsageError(`backend docker cannot move the clocks of ${system.name}: ${why}`);
   }
 
-  #lose(container: string, whose = "Faultline's"): void {
-    this.#end(
-      `${whose} helper container ${container} was lost or paused; let nothing stop, pause or remove it, and run the test again`,
-    );
+  #containersOf(node: NodeId): string[] {
+    const { name, stepName } = this.#get(node);
+    return [name, stepName];
+  }
+
+  /** The sentence for a loss among the nodes and the helpers of a Compose file. */
+  #inWords(loss: Loss): string {
+    if ("blindness" in loss) return lossInWords(loss);
+    const { container, action } = loss;
+    const node = this.#order.layout.nodes.find(({ name }) => this.#containersOf(name).includes(container));
+    if (node === undefined) return lossInWords(loss, "the");
+    const what =
+      action === "pause" ? "paused" : action === "start" ? "started" : "killed, stopped or restarted";
+    return `the container ${container} of ${node.name} was ${what}, and not by a fault; let nothing else act on it, and run the test again`;
   }
 
   #end(loss: string): void {

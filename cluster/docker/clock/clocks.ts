@@ -8,7 +8,7 @@ import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import { Channel } from "../../real/channel.ts";
 import type { NodeClocks } from "../../real/machines.ts";
 import { reasonOf, statusOf } from "../daemon/engine.ts";
-import { HelperWatch } from "../daemon/helper-watch.ts";
+import { HelperWatch, type Loss } from "../daemon/helper-watch.ts";
 import { labelsOf, nameOf } from "../daemon/labels.ts";
 import { runScript } from "../network/scripts.ts";
 import { ALL_CLOCKS, type ClockCalls } from "./protocol.ts";
@@ -33,8 +33,8 @@ interface Order {
 
 export class ContainerClocks implements NodeClocks {
   readonly #watch = new HelperWatch();
-  /** Resolves to the name of the helper container if it is lost. */
-  readonly lost: Promise<string> = this.#watch.lost;
+  /** Resolves if the helper container is lost. */
+  readonly lost: Promise<Loss> = this.#watch.lost;
   readonly #order: Order;
   #streams: Duplex | undefined;
   #channel!: Channel<ClockCalls>;

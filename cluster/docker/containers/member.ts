@@ -17,6 +17,7 @@ import { turns } from "../../turns.ts";
 import { within } from "../../within.ts";
 import { Collected, launch, reasonOf, type Started, startAttached, statusOf } from "../daemon/engine.ts";
 import { throttle } from "./cpu.ts";
+import { OwnActions } from "./own-actions.ts";
 import type { ServiceContainer } from "./service-container.ts";
 
 /** Seconds that a container may take to end when it is asked to. */
@@ -43,6 +44,7 @@ interface Life {
 }
 
 export class ContainerMember {
+  readonly actions: OwnActions = new OwnActions();
   readonly #container: ServiceContainer;
   readonly #docker: Docker;
   readonly #options: MemberOptions;
@@ -52,7 +54,6 @@ export class ContainerMember {
   #incarnations = 0;
   #cpuShare = Infinity;
   #throttled = 0;
-  #unreportedPauses = 0;
   #liftCpuLimit: (() => Promise<number>) | undefined;
   /** The share of a core that the kernel enforced under the latest limit, if that share could be read. */
   enforcedCpu: number | undefined;
@@ -120,7 +121,7 @@ export class ContainerMember {
   kill(tookEffect?: TookEffect): Promise<Json> {
     const step = this.#step;
     this.#step = undefined;
-    step?.kill().catch(() => undefined);
+    if (step !== undefined) this.actions.end(() => step.kill()).catch(() => undefined);
     return this.#end((container) => {
       // The daemon answers only when it has cleaned up, some tenths of a second after the end.
       const { pid } = this;
@@ -140,24 +141,13 @@ export class ContainerMember {
       const life = this.#life;
       if (life === undefined) return "was not running";
       await this.#unthrottle();
-      if (!life.paused) await unlessOver(life.container, this.#freeze(life.container));
+      if (!life.paused)
+        await unlessOver(
+          life.container,
+          this.actions.pause(() => life.container.pause()),
+        );
       life.paused = (await life.container.inspect()).State.Paused;
       return life.paused ? { ...this.#evidence(), stopped: true } : "was not running";
-    });
-  }
-
-  /** Call it once for each pause that the daemon reports. Returns whether a fault has asked for that pause. */
-  claimPause(): boolean {
-    if (this.#unreportedPauses === 0) return false;
-    this.#unreportedPauses--;
-    return true;
-  }
-
-  async #freeze(container: Docker.Container): Promise<void> {
-    this.#unreportedPauses++;
-    await container.pause().catch((error: unknown) => {
-      this.claimPause();
-      throw error;
     });
   }
 
@@ -245,7 +235,9 @@ export class ContainerMember {
   /** If the daemon refuses a restart, which a disk fault can cause, this reports the end and returns undefined. */
   async #run(container: Docker.Container): Promise<Started | undefined> {
     try {
-      const { code, silence } = await startAttached(this.#docker, container, this.#log());
+      const { code, silence } = await this.actions.start(() =>
+        startAttached(this.#docker, container, this.#log()),
+      );
       // A container that is removed, or whose daemon goes, is as good as killed.
       return { code: code.catch(() => KILLED), silence };
     } catch (error) {
@@ -278,7 +270,9 @@ export class ContainerMember {
       if (life.expected || life.pid === undefined) return;
       life.cause ??= code;
       // The action is queued, so that it cannot hit the next incarnation.
-      void this.#next(async () => life.pid === undefined || life.container.kill()).catch(() => undefined);
+      const kill = async (): Promise<unknown> =>
+        life.pid === undefined || this.actions.end(() => life.container.kill());
+      void this.#next(kill).catch(() => undefined);
     };
     try {
       const { exit } = await launch(this.#docker, life.container, command, this.#log());
@@ -299,7 +293,10 @@ export class ContainerMember {
       countServerCpu(cpuSeconds(this.pids()));
       // Docker thaws what it signals. Podman refuses to stop what is frozen, and may wait forever to kill it.
       if (life.paused && this.#container.parts.daemon.engine === "Podman") await life.container.unpause();
-      await unlessOver(life.container, how(life.container));
+      await unlessOver(
+        life.container,
+        this.actions.end(() => how(life.container)),
+      );
       const code = await life.exit;
       return { ...evidence, signal, ...(signal !== "SIGKILL" && { ends: [code] }) };
     });

@@ -77,6 +77,11 @@ export class ServiceContainer {
     return `${nameOf(this.parts.mark)}-${this.parts.service.name}`;
   }
 
+  /** The name of the container in which a step of the program's `init` runs. */
+  get stepName(): string {
+    return `${this.name}.init`;
+  }
+
   /** The next container is another version of the service, on the same volumes. The present one must have ended. */
   async become(service: Service, image: Inspected): Promise<void> {
     if (service === this.parts.service) return;
@@ -98,7 +103,12 @@ export class ServiceContainer {
     if (this.#initialised) return container;
     await this.#put(container, options, filesOf(launch, this.parts.directory));
     for (const command of launch.init) {
-      const step = await this.#create({ ...options, Entrypoint: command.slice(0, 1), Cmd: command.slice(1) });
+      const step = await this.#create({
+        ...options,
+        name: this.stepName,
+        Entrypoint: command.slice(0, 1),
+        Cmd: command.slice(1),
+      });
       if (await this.#runStep(step, run)) continue;
       await this.wipe();
       return undefined;

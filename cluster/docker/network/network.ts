@@ -18,7 +18,7 @@ import { Tunnel } from "../../real/network/tunnel/tunnel.ts";
 import { quoted } from "../../shell.ts";
 import { within } from "../../within.ts";
 import { reasonOf, startWithInput } from "../daemon/engine.ts";
-import { HelperWatch } from "../daemon/helper-watch.ts";
+import { HelperWatch, type Loss } from "../daemon/helper-watch.ts";
 import { labelsOf, nameOf } from "../daemon/labels.ts";
 import type { Daemon } from "../daemon/survey.ts";
 import { runScript } from "./scripts.ts";
@@ -64,8 +64,8 @@ export class RunNetwork implements Switch {
   readonly firewall: Firewall;
   readonly detour: TunnelDetour = new TunnelDetour(() => this.#junction());
   readonly #watch = new HelperWatch();
-  #lost: string | undefined;
-  #listener = (_container: string): void => {};
+  #lost: Loss | undefined;
+  #listener = (_loss: Loss): void => {};
   readonly #docker: Docker;
   readonly #mark: string;
   readonly #image: string;
@@ -90,19 +90,19 @@ export class RunNetwork implements Switch {
     this.#image = image;
     this.#hosts = hosts;
     this.firewall = new Firewall(nameOf(mark));
-    void this.#watch.lost.then(async (name) => {
+    void this.#watch.lost.then(async (loss) => {
       // The anchors end with the switch, which is then the one to name.
       const blamed = this.#switch.shell.run("true").then(
-        () => name,
-        () => this.#switch.name,
+        () => loss,
+        (): Loss => ({ container: this.#switch.name }),
       );
-      this.#lost = (await within(SWITCH_MS, blamed)) ?? name;
+      this.#lost = (await within(SWITCH_MS, blamed)) ?? loss;
       this.#listener(this.#lost);
     });
   }
 
-  /** Calls `listener` with the name of the first container that is lost. It replaces the listener of an earlier run. */
-  onLoss(listener: (container: string) => void): void {
+  /** Calls `listener` with the first loss. It replaces the listener of an earlier run. */
+  onLoss(listener: (loss: Loss) => void): void {
     this.#listener = listener;
     if (this.#lost !== undefined) listener(this.#lost);
   }
