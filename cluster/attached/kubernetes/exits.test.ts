@@ -2,10 +2,14 @@ import { expect, it, vi } from "vitest";
 import { unexplainedExits } from "../../../core/result/clean-exit.ts";
 import { Exits } from "./exits.ts";
 import { listed } from "./kubectl.ts";
+import { podOf } from "./pods.ts";
 
 vi.mock("./kubectl.ts");
 
 const POD = { name: "store-0", uid: "a", running: "first", otherExits: [] };
+const sandbox = (status, lastTransitionTime) => [
+  { type: "PodReadyToStartContainers", status, lastTransitionTime },
+];
 
 /** The containers run from second 1 to second 3. */
 const killing = (container, message, lastTimestamp = "2") => ({
@@ -15,7 +19,13 @@ const killing = (container, message, lastTimestamp = "2") => ({
 });
 const probe = (time) => [killing("store", "Container store failed liveness probe", time)];
 
-function watched({ events = [], probed = ["store"], mayExit = false, ...last }) {
+function watched({
+  events = [],
+  probed = ["store"],
+  mayExit = false,
+  conditions = sandbox("True", "2"),
+  ...last
+}) {
   vi.mocked(listed).mockImplementation(async () => events ?? Promise.reject(new Error("forbidden")));
   const subscribe = vi.fn();
   const exits = new Exits({
@@ -28,8 +38,7 @@ function watched({ events = [], probed = ["store"], mayExit = false, ...last }) 
   });
   const end = (exitCode, containerID = "first") =>
     subscribe.mock.calls[0][0]({
-      ...POD,
-      running: undefined,
+      ...podOf({ metadata: POD, spec: {}, status: { conditions } }, "store"),
       exit: { containerID, exitCode, startedAt: "1", finishedAt: "3" },
     });
   return { exits, end };
@@ -54,6 +63,10 @@ it.each([
   [2, "without the event of its probe", "unknown", {}],
   [2, "when the events cannot be read", "unknown", { events: null }],
   [2, "without a probe", "invalid", { probed: [] }],
+  [2, "while its sandbox is gone", "unknown", { probed: [], conditions: sandbox("False", "2") }],
+  [2, "before its sandbox is replaced", "unknown", { probed: [], conditions: sandbox("True", "3") }],
+  [2, "where no sandbox is reported", "unknown", { probed: [], conditions: [] }],
+  [139, "while its sandbox is gone", "invalid", { probed: [], conditions: sandbox("False", "2") }],
   [2, "after a panic, whatever the kubelet did", "invalid", { events: probe("2"), hasPanicked: true }],
   [255, "after an event in the second of its start", "unknown", { events: probe("1") }],
   [255, "after that event and a panic", "invalid", { events: probe("1"), hasPanicked: true }],

@@ -236,7 +236,16 @@ export class Exits {
         ...(!isExcused && { remedy: "repeat the run when nothing else sends signals to the store" }),
       };
     if (exitCode === 0) return { kind: "exit", reason: reasonOfCleanExit(isExcused) };
-    return { kind: isExcused ? "exit" : "crash", reason: byItself };
+    if (isExcused) return { kind: "exit", reason: byItself };
+    // The kubelet stops every container of a pod before it replaces the sandbox.
+    if (pod.sandboxSince !== undefined && pod.sandboxSince < (exit.finishedAt ?? ""))
+      return { kind: "crash", reason: byItself };
+    return {
+      kind: "exit",
+      reason: `exited with code ${exitCode} when its sandbox may have been replaced, and no event says whether the kubelet had stopped it${words}`,
+      remedy:
+        "see its log, and repeat the run; only Kubernetes 1.29 and later report that a sandbox has stayed",
+    };
   }
 
   /**

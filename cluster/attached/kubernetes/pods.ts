@@ -22,6 +22,8 @@ export interface Pod {
   readonly running: string | undefined;
   /** How the store's container has last ended. */
   readonly exit: Exit | undefined;
+  /** Since when its sandbox has been ready. Undefined if it is not ready, or if Kubernetes is older than 1.29. */
+  readonly sandboxSince: string | undefined;
   /** Why the container does not run, such as "ImagePullBackOff". */
   readonly waiting: { readonly reason: string; readonly message?: string } | undefined;
   /** How its other containers have last ended, except for init containers that have done their work. */
@@ -59,6 +61,14 @@ interface ContainerStatus {
   readonly lastState?: ContainerState;
 }
 
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason: string;
+  readonly message?: string;
+  readonly lastTransitionTime?: string;
+}
+
 export interface PodObject {
   readonly metadata: {
     readonly name: string;
@@ -77,7 +87,7 @@ export interface PodObject {
     readonly phase?: string;
     readonly reason?: string;
     readonly podIPs?: readonly { readonly ip: string }[];
-    readonly conditions?: readonly { type: string; status: string; reason: string; message?: string }[];
+    readonly conditions?: readonly Condition[];
     readonly initContainerStatuses?: readonly ContainerStatus[];
     readonly containerStatuses?: readonly ContainerStatus[];
   };
@@ -190,9 +200,8 @@ export function podOf({ metadata, spec, status }: PodObject, container: string, 
   const unstarted = all.find((each) => each.state.waiting && exitOf(each) === undefined);
   const runsOnce = (name: string): boolean =>
     spec.initContainers?.some((each) => each.name === name && each.restartPolicy !== "Always") === true;
-  const unscheduled = status.conditions?.find(
-    ({ type, status }) => type === "PodScheduled" && status === "False",
-  );
+  const condition = (type: string, value: "True" | "False"): Condition | undefined =>
+    status.conditions?.find((each) => each.type === type && each.status === value);
   return {
     name: metadata.name,
     uid: metadata.uid,
@@ -202,9 +211,10 @@ export function podOf({ metadata, spec, status }: PodObject, container: string, 
     addresses: isOver ? [] : (status.podIPs ?? []).map(({ ip }) => ip),
     running: own?.state.running && !isOver ? bare(own.containerID) : undefined,
     exit: own && exitOf(own),
+    sandboxSince: condition("PodReadyToStartContainers", "True")?.lastTransitionTime,
     waiting: own?.state.terminated
       ? { reason: own.state.terminated.reason ?? "Terminated" }
-      : (own?.state.waiting ?? unscheduled),
+      : (own?.state.waiting ?? condition("PodScheduled", "False")),
     otherExits: all.flatMap((each) => {
       const exit = each === own ? undefined : exitOf(each);
       return exit && !(exit.exitCode === 0 && runsOnce(each.name)) ? { container: each.name, exit } : [];
@@ -214,7 +224,7 @@ export function podOf({ metadata, spec, status }: PodObject, container: string, 
       reason: unstarted.state.waiting?.reason ?? "Pending",
     },
     isBusy: !isOver && all.some(({ state }) => state.running),
-    isReady: status.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true,
+    isReady: condition("Ready", "True") !== undefined,
     isDeleted: isOver || metadata.deletionTimestamp !== undefined,
     finalizers: isGone ? [] : (metadata.finalizers ?? []),
     mayHaveFaults: metadata.annotations?.[IN_REACH] !== undefined,
