@@ -3,10 +3,12 @@
 import { join } from "node:path";
 import type { Backend } from "../../core/backend.ts";
 import type { Ability } from "../../core/cluster.ts";
+import type { Nanos } from "../../core/history/op.ts";
 import type { Place, Stage, Watching } from "../../core/place.ts";
 import { withRegions } from "../../core/plan/regions.ts";
 import { nodesOf } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { type ClientContext, optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { mayRunNode } from "../real/clock/preloaded.ts";
@@ -92,7 +94,7 @@ async function boot<Api>(
   needs: ReadonlySet<Ability>,
 ): Promise<Stage<Api>> {
   const { bootCluster } = await import("../real/stage.ts");
-  const { DockerMachines } = await import("./machines.ts");
+  const { DockerMachines, LAG_MS } = await import("./machines.ts");
   const layout = examine(system, plan);
   const daemon = requireDaemon(await survey());
   const resources = new RunResources(REAPER);
@@ -117,6 +119,7 @@ async function boot<Api>(
       },
     });
     machines.booted();
+    withholdEnds(stage, LAG_MS * MILLISECOND);
     endAtLoss(stage, machines.lost, async (isLost) => {
       if (isLost) await stage.cluster.stop();
       else await machines.catchUp(stage.cluster.can.recovery?.hasCrashed?.() === true);
@@ -130,6 +133,17 @@ async function boot<Api>(
     if (machines.failure === undefined && statusOf(error) === undefined) return explainLoss(error);
     throw machines.failure ?? refusal(daemon.engine, error);
   }
+}
+
+/** Keeps a node's end from the checks in mid-run until the daemon has had `lag` to report a kill from outside. */
+function withholdEnds<Api>(stage: Stage<Api>, lag: Nanos): void {
+  const [observed, soFar] = [stage.observed.bind(stage), stage.observedSoFar?.bind(stage)];
+  if (soFar === undefined) return;
+  stage.observedSoFar = () => {
+    const [all, now] = [soFar(), stage.runtime.clock.monotonic()];
+    return { ...all, nodeEnds: all.nodeEnds.filter(({ time }) => time + lag <= now) };
+  };
+  stage.observed = () => ({ ...observed(), nodeEnds: soFar().nodeEnds });
 }
 
 /** Rethrows the error; as UsageError if the daemon is gone, since every request then fails. */

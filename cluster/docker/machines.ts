@@ -45,7 +45,7 @@ import type { RunNetwork } from "./network/network.ts";
 import type { Layout, Service } from "./service.ts";
 
 /** How long the event of a kill may come after the end that it has caused. */
-const LAG_MS = 1_000;
+export const LAG_MS = 1_000;
 
 export interface Order {
   readonly plan: Plan;
