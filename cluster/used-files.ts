@@ -10,11 +10,17 @@ export const WATCHING = {
 } as const;
 /** The modules with which interpreters on this machine report the files that they open. */
 export const HOOKS = { node: "watch.cjs", python: "sitecustomize.py" } as const;
-/**
- * Two files beside the `HOOKS`. The first is an fstab that covers the changed files of the working tree with those of the
- * checkout. The second gets the name of each program that has run without that cover, and without a hook.
- */
-export const COVER = { mounts: "fstab", uncovered: "uncovered" } as const;
+/** Files beside the `HOOKS`. */
+export const COVER = {
+  /** An fstab that covers the changed files of the working tree with those of the checkout. */
+  mounts: "fstab",
+  /** Gets the name of each program that has run without that cover, and without a hook. */
+  uncovered: "uncovered",
+  /** The same fstab without the files that only the working tree has, which a build may need as tools. */
+  buildMounts: "build-fstab",
+  /** Gets a line for each build, which is "true" if the build has had that cover. */
+  builds: "builds",
+} as const;
 const HOOKED = /^(node|python[\d.]*)$/;
 
 const [folder, log] = [process.env[WATCHING.folder], process.env[WATCHING.log]];

@@ -180,6 +180,7 @@ async function compareSides(
   const unexplained = state === "unknown" && !isUnknown(rows) ? uncheckedIn(declarations)[0] : undefined;
   const compared = { ...rows, ...(unexplained && { doubt: unexplained.why }) };
   const shared = compared.worse ? [] : sides.a.copy.sharedWith(sides.b.copy);
+  const ofBuild = compared.worse ? undefined : sides.a.copy.doubtOfBuild();
   const failing = rounds.newFailingTests(accepted);
   const unreached = doubt ? 0 : unreachedIn(sections);
   return {
@@ -200,6 +201,7 @@ async function compareSides(
             `Both sides have run the same ${shared.join(" and the same ")}, whose code was therefore not compared.`,
           ]
         : []),
+      ...(ofBuild ? [`Not checked: ${ofBuild}.`] : []),
       ...sides.lent.map(
         (name) => `The commit has no ${name}, so both sides have used the file of the working tree.`,
       ),

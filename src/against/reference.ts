@@ -250,6 +250,8 @@ class ReferenceCheckout implements Checkout {
     this.#scratch = new Scratch(this.#signal, Infinity);
     const subject = { ...this.#subject, plans: this.#plans };
     const sides = await prepareSides(subject, this.#commits, this.#scratch, this.#needsBothSides);
+    const doubt = sides.a.copy.doubtOfBuild();
+    if (doubt !== undefined) subject.warn(`not checked for the reference: ${doubt}`);
     const runner = new CheckoutRunner(sides, this.#directory, { ...this.#subject, onProgress() {} });
     return { runner, tops: { a: sides.a.copy.top, b: sides.b.copy.top } };
   }

@@ -28,6 +28,8 @@ export class Changes {
   readonly #store: string;
   /** Relative to the top of the repository. */
   readonly #names: readonly string[];
+  /** The lines of `COVER.builds` so far. */
+  readonly #builds: string[] = [];
 
   /** `checkout` must have its files as they were checked out. `store` is an absolute path. */
   constructor(repository: Repository, commit: string, checkout: string, store: string) {
@@ -64,8 +66,8 @@ export class Changes {
   /**
    * Adds to the `variables` of a command, and passes them to `run`. Rejects with ForeignCode if it has used code of the
    * working tree. Faultline notes the files that it hands to nodes, Node and Python note those that they open, and Linux
-   * shows those of running processes. A brief read by another program would go unseen, so real nodes find the checkout's
-   * content in the changed files. `warn` is told about the programs for which the machine does not allow that.
+   * shows those of running processes. A brief read by another program would go unseen, so real nodes and builds find the
+   * checkout's content in the changed files. `warn` is told about the nodes for which the machine does not allow that.
    */
   async watch(
     purpose: Purpose,
@@ -78,14 +80,18 @@ export class Changes {
     const opened = writeHooks(hooks, top, this.#repository.filesNamed(["*.py"]).length > 0);
     const hooked = {
       ...variables,
-      ...(purpose === "build" ? hookVariables(variables, true, hooks) : { [WATCHING.hooks]: hooks }),
+      ...(purpose === "build" && hookVariables(variables, true, hooks)),
+      [WATCHING.hooks]: hooks,
     };
     // The hooks cost a little time, which must not favor one side of a comparison.
     if (this.#names.length === 0) return run(hooked);
     const log = `${this.#checkout}-used`;
     const uncovered = join(hooks, COVER.uncovered);
-    for (const file of [log, uncovered]) rmSync(file, { force: true });
-    writeFileSync(join(hooks, COVER.mounts), this.#cover());
+    const builds = join(hooks, COVER.builds);
+    for (const file of [log, uncovered, builds]) rmSync(file, { force: true });
+    const replaceable = this.#names.filter((name) => this.#isReplaceable(name));
+    writeFileSync(join(hooks, COVER.mounts), this.#cover(this.#names));
+    writeFileSync(join(hooks, COVER.buildMounts), this.#cover(replaceable));
     const seen = new Set<string>();
     const timer = setInterval(() => {
       for (const file of treeOf(process.pid).slice(1).flatMap(filesOfProcess)) seen.add(file);
@@ -95,6 +101,7 @@ export class Changes {
     ]);
     clearInterval(timer);
     const pathsIn = (file: string): string[] => textOf(file)?.split("\n").filter(Boolean) ?? [];
+    this.#builds.push(...pathsIn(builds));
     const foreign = [
       ...pathsIn(log),
       ...pathsIn(opened).filter((path) => path.endsWith(sep) || isFile(path)),
@@ -112,13 +119,24 @@ export class Changes {
       );
   }
 
+  /** The changed files that a build so far may have read in the working tree without Faultline's knowledge. */
+  openToBuilds(): string[] {
+    if (this.#builds.length === 0) return [];
+    return this.#names.filter((name) => this.#builds.includes("false") || !this.#isReplaceable(name));
+  }
+
+  /** Whether a mount can put the checkout's version of a file in the place of the working tree's. */
+  #isReplaceable(name: string): boolean {
+    return isPlainFile(join(this.#repository.top, name)) && isFile(join(this.#checkout, name));
+  }
+
   /** The lines of an fstab. A file that only the working tree has becomes empty. */
-  #cover(): string {
+  #cover(names: readonly string[]): string {
     const escaped = (path: string): string =>
       path.replace(/[ \t\n\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
-    return this.#names
+    return names
       .map((name) => [join(this.#checkout, name), join(this.#repository.top, name)] as const)
-      .filter(([, changed]) => isFile(changed) && targetOf(changed) === undefined)
+      .filter(([, changed]) => isPlainFile(changed))
       .map(([own, changed]) => `${isFile(own) ? escaped(own) : devNull} ${escaped(changed)} none bind\n`)
       .join("");
   }
@@ -149,6 +167,10 @@ export class Changes {
       );
     return !isTool && isFile(path) && hasCode(path) && !this.#repository.tracks(path);
   }
+}
+
+function isPlainFile(path: string): boolean {
+  return isFile(path) && targetOf(path) === undefined;
 }
 
 /** Git has compared a submodule by its content. */

@@ -501,6 +501,57 @@ it("refuses a build that computes a path into the working tree, but not a tool t
   );
 });
 
+describe("a shell command of a build that computes a path into the working tree", {
+  timeout: 120_000,
+}, () => {
+  const commandLine = new CommandLine();
+  afterAll(() => commandLine.close());
+  const COPY = 'cat "$OUTSIDE"/project/*.part >server.cjs; cat server.cjs >>"$OUTSIDE/built"';
+  const part = (word) =>
+    `require("node:http").createServer((_, r) => r.end(crypto.randomUUID())).listen(80); // ${word}\n`;
+
+  /** `where` is the place of the build's command. */
+  async function against(where, edits, mayMount = true) {
+    const { top, home, history } = project();
+    history.commit("Begin", {
+      [CONFIG]: `import { defineConfig, defineSystem } from "faultline";
+export default defineConfig({ systems: [defineSystem({
+  name: "own",
+  defaults: { place: "simulated", nodes: 1, duration: 1, rate: 10, faults: [] },
+  ports: [80],
+  ${where === "definition" ? `build: ${JSON.stringify(["sh", "-c", COPY])},` : ""}
+  clients: { "unique-ids": ({ http }) => ({ generate: () => http.get("/") }) },
+  program: () => ({ command: ["node", "server.cjs"] }),
+})] });`,
+      "suite.yaml": "name: s\nmatrices: [{ name: m, seeds: 1 }]",
+      ".gitignore": "server.cjs",
+      "main.part": part("old"),
+    });
+    history.write(edits);
+    if (!mayMount) script(join(home, "bin/unshare"), "#!/bin/sh\nexit 1");
+    const env = { OUTSIDE: home, PATH: `${home}/bin:${process.env.PATH}` };
+    const flags = where === "flag" ? ["--build", COPY] : [];
+    const words = ["suite", "--jobs=1", "--trials=1", "--against=HEAD", ...flags];
+    const { out, err } = await commandLine.run(words, { cwd: top, env });
+    return { built: fs.readFileSync(join(home, "built"), "utf8"), said: (out + err).replace(/\s+/g, " ") };
+  }
+
+  it.each(["flag", "definition"])("of the %s gets the checkout's content", async (where) => {
+    const { built, said } = await against(where, { "main.part": part("new"), "README.md": "" });
+    expect([built.includes("old"), built.includes("new")], said).toEqual([true, true]);
+    expect(said).not.toContain("computes");
+  });
+
+  it.each([
+    ["flag", "added.part", true],
+    ["flag", "main.part", false],
+    ["definition", "main.part", false],
+  ])("of the %s is not checked for %s, if mounts are allowed: %s", async (where, name, mayMount) => {
+    const { said } = await against(where, { [name]: name === "main.part" ? part("new") : "0;" }, mayMount);
+    expect(said).toMatch(new RegExp(`whether the build .* ${name} .*computes`));
+  });
+});
+
 it("refuses a package of the working tree that the commit has in another version", async () => {
   const { top, home, history } = project();
   history.commit("Begin", { ".gitignore": "node_modules" });

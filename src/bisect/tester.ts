@@ -49,6 +49,7 @@ export class Tester {
   #reproducers: readonly StoredReproducer[];
   /** The commit that is checked out and built. */
   #ready: string | undefined;
+  #hasDoubted = false;
   /** Each question gets other seeds. */
   #asked = 0;
   /** Whether the best reproducer is a sure script, which has also failed at once at each commit with the bug so far. */
@@ -111,6 +112,9 @@ export class Tester {
     await this.#copy.prepare(commit);
     await this.#copy.survey(this.#setup.plans);
     this.#copy.requireOwnCode();
+    const doubt = this.#hasDoubted ? undefined : this.#copy.doubtOfBuild();
+    if (doubt !== undefined) this.#setup.warn(`not checked: ${doubt}`);
+    this.#hasDoubted ||= doubt !== undefined;
     this.#ready = commit;
   }
 

@@ -11,6 +11,8 @@ import {
 import { delimiter, join } from "node:path";
 import { isFile, isInside, plainTextOf, statsOf } from "../../cluster/files.ts";
 import { onPath, program } from "../../cluster/installation.ts";
+import { coverOfBuild } from "../../cluster/processes/build-cover.ts";
+import { quoted } from "../../cluster/shell.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { buildIn, loaderIn, placesOf, splitLoader } from "../project/package-manager.ts";
@@ -41,6 +43,8 @@ export interface Recipe extends Layout {
 
 const MAIN = "src/cli/main";
 const UNBUILT = "it does not build";
+/** With such a line of `--build`, the user says that there is nothing to build. */
+const NO_BUILD = /^\s*(true|:)\s*$/;
 
 export class WorkingCopy {
   readonly top: string;
@@ -148,6 +152,20 @@ export class WorkingCopy {
     ];
   }
 
+  /** A clause that says which files its build may have taken from the working tree unseen, if there are any. */
+  doubtOfBuild(): string | undefined {
+    const changes = this.#changes as Changes;
+    const open = changes.openToBuilds();
+    if (open.length === 0) return undefined;
+    const sources = changes.sources(this.#recipe.ownFiles);
+    const [first, ...others] = open.filter((name) => sources.has(name));
+    const more = others.length > 0 ? " or other changed files" : "";
+    return (
+      first &&
+      `whether the build of the commit reads ${first}${more} in your working tree by a path that it computes, which would hide the change; a build that uses only relative paths is safe`
+    );
+  }
+
   /** Whether its build makes a program or an image outside the checkout, which another checkout's build replaces. */
   get buildsOutside(): boolean {
     return this.#buildsOutside;
@@ -185,7 +203,7 @@ export class WorkingCopy {
     writeFileSync(file, JSON.stringify(survey));
     const line = [process.execPath, join(this.#main(), "../../bisect/survey.js"), file];
     try {
-      await this.#runBuild(line, this.#variables);
+      await this.#runBuild(this.#variables, () => line);
     } catch (error) {
       if (error instanceof Untestable && !(error instanceof ForeignCode)) return outsiders;
       throw error;
@@ -207,11 +225,19 @@ export class WorkingCopy {
     // The line may name sources by their paths in the working tree, but also tools that only the working tree has.
     const given = build && this.#relocation.text(build, (_, moved) => existsSync(moved));
     const line = given ?? (hasScript && !isBuilt ? buildIn(this.cwd) : undefined);
-    if (line) await this.#runBuild(line, this.#variablesFor("build"));
+    if (!line || NO_BUILD.test(String(line))) return;
+    await this.#runBuild(this.#variablesFor("build"), (all) => {
+      const cover = coverOfBuild(all);
+      if (typeof line !== "string") return [...cover, ...line];
+      return cover.length === 0 ? line : `exec ${quoted([...cover, "/bin/sh", "-c", line])}`;
+    });
   }
 
-  #runBuild(line: Line, variables: NodeJS.ProcessEnv): Promise<void> {
-    return this.#watched("build", variables, (all) => this.#scratch.run(UNBUILT, line, this.cwd, [0], all));
+  /** `lineFor` gets the variables of the watched command. */
+  #runBuild(variables: NodeJS.ProcessEnv, lineFor: (all: NodeJS.ProcessEnv) => Line): Promise<void> {
+    return this.#watched("build", variables, (all) =>
+      this.#scratch.run(UNBUILT, lineFor(all), this.cwd, [0], all),
+    );
   }
 
   #watched(
