@@ -4,6 +4,7 @@ import tls from "node:tls";
 import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import type { Abilities, Cluster } from "../../core/cluster.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
+import { patienceOf } from "../../core/plan/patience.ts";
 import type { ServiceAddresses, ServiceNodes } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -71,9 +72,16 @@ export class AttachedCluster<Api> implements Cluster<Api> {
     return connect({ ...context, ...(servedBy && { servedBy }) });
   }
 
-  leaders(): Promise<readonly NodeId[]> {
+  /** Only a second attempt allows for a slow system, since it waits as long for a node that hangs. */
+  async leaders(): Promise<readonly NodeId[]> {
+    const longest = patienceOf(this.#parts.plan, LEADER_TIMEOUT);
+    const leading = await this.#leading(LEADER_TIMEOUT);
+    return leading.length === 0 && longest > LEADER_TIMEOUT ? this.#leading(longest) : leading;
+  }
+
+  #leading(timeout: Nanos): Promise<readonly NodeId[]> {
     return this.search.among(this.entry, async (node) => {
-      const term = termOf(await this.send(node, this.#hooks.leads, LEADER_TIMEOUT));
+      const term = termOf(await this.send(node, this.#hooks.leads, timeout));
       if (term !== undefined) this.#parts.runtime.traceAt(node, "seen-leading", { term });
       return term;
     });
@@ -114,7 +122,7 @@ export class AttachedCluster<Api> implements Cluster<Api> {
   }
 
   async setUp(): Promise<void> {
-    await this.send(this.entry[0] as NodeId, this.#hooks.setup, SETUP_TIMEOUT);
+    await this.send(this.entry[0] as NodeId, this.#hooks.setup, patienceOf(this.#parts.plan, SETUP_TIMEOUT));
   }
 
   async stop(): Promise<void> {

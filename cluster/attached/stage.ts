@@ -5,6 +5,7 @@ import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import type { Abilities, Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Stage } from "../../core/place.ts";
+import { patienceOf } from "../../core/plan/patience.ts";
 import type { Plan } from "../../core/plan.ts";
 import { SetupAssertion, usersAssertion } from "../../core/result/assertions/stray.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
@@ -83,7 +84,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     running: () => cluster.nodes.filter((node) => can.processes?.state(node) === "running"),
     leaders: () => cluster.leaders(),
     endpoint: (node) => direct.get(node) as Endpoint,
-    send: (node, request, timeout) => cluster.send(node, request, timeout),
+    send: (node, request, timeout) => cluster.send(node, request, timeout && patienceOf(plan, timeout)),
     accepts: (node) => cluster.accepts(node),
     noteAbsent: (nodes) => reaper.send({ kind: "absent", nodes }),
     insist: (attempt) =>

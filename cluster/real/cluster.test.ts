@@ -2,8 +2,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import type { Disks, LinkHandle } from "../../core/cluster.ts";
+import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { wait } from "../../core/runtime/wait.ts";
 import { completePlan } from "../../core/system.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import type { MembershipOperations, RealSystem } from "../services/program.ts";
@@ -39,6 +41,7 @@ async function clusterOn(
   nodes: readonly string[] = ["n1"],
   logs: string = tmpdir(),
   more: Partial<RealSystem> = {},
+  settings: object = {},
 ) {
   const member = new IdleMember();
   const machines: Partial<Machines> = {
@@ -56,7 +59,7 @@ async function clusterOn(
     ...more,
   };
   const runtime = new RealRuntime(1);
-  const plan = completePlan({ nodes: nodes.length }, system);
+  const plan = completePlan({ nodes: nodes.length, ...settings }, system);
   const real = new Nodes({
     plan,
     system,
@@ -75,6 +78,47 @@ async function clusterOn(
   await cluster.boot();
   return { cluster, member, runtime, real };
 }
+
+/** Boots a node whose functions respond after `ms`, and returns the error of the boot or of `use`. The time is faked. */
+async function slowly(ms, names, settings, use = async (_cluster) => {}) {
+  const clock = vi.spyOn(process.hrtime, "bigint").mockImplementation(() => BigInt(Date.now()) * 1_000_000n);
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date"] });
+  onTestFinished(() => {
+    vi.useRealTimers();
+    clock.mockRestore();
+  });
+  const request = async ({ runtime, timeoutMs }) => {
+    await wait(runtime, Math.min(ms, timeoutMs) * MILLISECOND);
+    if (timeoutMs < ms) throw new Error("timed out");
+    return true;
+  };
+  const own = Object.fromEntries(names.map((name) => [name, request]));
+  const more = { ...own, admin: { compact: own.compact } };
+  let outcome: string | undefined = "no end";
+  void clusterOn({}, undefined, ["n1"], tmpdir(), more, settings)
+    .then(({ cluster }) => use(cluster))
+    .then(() => undefined, String)
+    .then((error) => (outcome = error));
+  await vi.advanceTimersByTimeAsync(200_000);
+  return outcome;
+}
+
+const compact = ({ can }) => can.admin.compact(0);
+const findLeader = async (cluster) => expect(await cluster.leaders()).toEqual(["n1"]);
+
+it.each([
+  ["setup", 40_000, { timeout: 45 }],
+  ["ready", 4_000, {}],
+  ["ready", 20_000, { timeout: 25 }],
+  ["compact", 8_000, { timeout: 10 }, compact],
+  ["leads", 8_000, { timeout: 10 }, findLeader],
+])("lets %s take %i ms with %j", async (name, ms, settings, use = undefined) => {
+  expect(await slowly(ms, [name], settings, use)).toBeUndefined();
+});
+
+it.each([{}, { timeout: 10, script: [] }])("keeps the timing of stored plans with %j", async (settings) => {
+  expect(await slowly(3_000, ["compact"], settings, compact)).toContain("timed out");
+});
 
 it("starts nobody after its end, and wakes nobody who sleeps", async () => {
   const { cluster, member, runtime } = await clusterOn({});

@@ -10,6 +10,7 @@ import type { ClientContext } from "../../core/system.ts";
 import { administrationOf } from "../services/admin/abilities.ts";
 import { compareStates } from "../services/admin/final-state.ts";
 import { type LeaderSearch, newestClaim } from "../services/admin/leaders.ts";
+import { TIMEOUT } from "../services/admin/requests.ts";
 import { durablyBooted, entryOf } from "../services/services.ts";
 import { machineAbilities } from "./machine-faults.ts";
 import { delayLinks } from "./network/regions.ts";
@@ -97,7 +98,7 @@ export class RealCluster<Api> implements Cluster<Api> {
     return newestClaim(this.#nodes.running(), async (node) => {
       const { definition } = this.#nodes.get(node).service;
       if (claims.has(node) || definition.leads === undefined) return claims.get(node) ?? node === elected;
-      return this.#probes.send(node, definition.leads.bind(definition));
+      return this.#probes.sendWithin(node, definition.leads.bind(definition), TIMEOUT);
     });
   }
 

@@ -3,6 +3,7 @@
 import type { Abilities, Cluster, NodeRequests } from "../../core/cluster.ts";
 import { FOUND_LEADING } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
+import { patienceOf } from "../../core/plan/patience.ts";
 import type { ServiceAddresses, ServiceNodes } from "../../core/plan/services.ts";
 import type { Tally } from "../../core/result/livelock/tally.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -90,7 +91,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
     );
     const requests: NodeRequests = {
       send: (node, request, timeout) =>
-        bounded(machines.runtime, timeout, () =>
+        bounded(machines.runtime, patienceOf(machines.plan, timeout), () =>
           request(withTimeout(this.#context(node, undefined, machines.service(node)), timeout)),
         ),
     };

@@ -86,6 +86,11 @@ testCases(open, {
     code: 2,
     reason: /fault compact failed \(.*POST \/compact: 404/,
   },
+  "a setup and a request that are slow get as long as --timeout": {
+    args: `run --system slow --faults compact --timeout 45s ${QUICK}`,
+    code: 0,
+    prints: ["compact x"],
+  },
   "a hunt draws a request by default, and does not pass if that has a defect": {
     args: `hunt --system defective --trials 10 --duration 1.5s --rate 5 --jobs 1 --no-corpus ${QUICK}`,
     edits: [["store.mjs", ", faults: []", ', faults: ["pause"]']],

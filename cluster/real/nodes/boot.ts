@@ -4,6 +4,7 @@
  * command that forms the cluster.
  */
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { patienceOf } from "../../../core/plan/patience.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { statsOf } from "../../files.ts";
@@ -76,7 +77,9 @@ export async function boot(nodes: Nodes, probes: Probes): Promise<void> {
     await Promise.all(names.map(opened));
     for (const node of names)
       for (const command of nodes.launch(node).setup)
-        await until(node, "fails its setup", () => probes.exec(node, command, SETUP_TIMEOUT));
+        await until(node, "fails its setup", () =>
+          probes.exec(node, command, patienceOf(nodes.plan, SETUP_TIMEOUT)),
+        );
     const first = names[0] as NodeId;
     const setup = definition.setup?.bind(definition);
     if (setup !== undefined)

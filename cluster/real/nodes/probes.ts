@@ -2,7 +2,7 @@
 import net from "node:net";
 import type { Nanos, NodeId, Process } from "../../../core/history/op.ts";
 import type { ServiceAddresses } from "../../../core/plan/services.ts";
-import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { PROBE_PAUSE, Requests, TIMEOUT, TIMEOUTS_PER_PROBE } from "../../services/admin/requests.ts";
@@ -15,6 +15,8 @@ const STAYS_OPEN_MS = 50;
 export class Probes extends Requests {
   readonly #nodes: Nodes;
   #addresses: ServiceAddresses | undefined;
+  /** For each node, the timeout of its next probe. */
+  readonly #timeouts = new Map<NodeId, Nanos>();
 
   constructor(nodes: Nodes) {
     super(nodes);
@@ -64,14 +66,29 @@ export class Probes extends Requests {
       );
   }
 
-  /** Rejects with the reason why the node does not serve. */
+  /**
+   * Rejects with the reason why the node does not serve. A probe gets twice as long as the node's last one took, up to the
+   * plan's timeout. If each got that timeout, one lost probe could use up the time for a recovery.
+   */
   async serves(node: NodeId): Promise<void> {
+    const nodes = this.#nodes;
+    const began = nodes.now();
+    try {
+      await this.#probe(node, this.#timeouts.get(node) ?? TIMEOUT);
+    } finally {
+      const next = Math.min(2 * (nodes.now() - began), nodes.plan.timeout * SECOND);
+      this.#timeouts.set(node, Math.max(TIMEOUT, Math.round(next)));
+    }
+  }
+
+  async #probe(node: NodeId, timeout: Nanos): Promise<void> {
     const { member, service } = this.#nodes.get(node);
     const [{ state }, { definition }] = [member, service];
     if (state !== "running") throw new Error(`it is ${state}`);
     const { ready } = this.#nodes.launch(node);
-    if (ready !== undefined) await this.exec(node, ready, TIMEOUTS_PER_PROBE * TIMEOUT);
-    if (definition.ready !== undefined) await this.send(node, definition.ready.bind(definition));
+    if (ready !== undefined) await this.exec(node, ready, TIMEOUTS_PER_PROBE * timeout);
+    if (definition.ready !== undefined)
+      await this.sendWithin(node, definition.ready.bind(definition), timeout);
     else if (ready === undefined) await this.listens(node);
   }
 

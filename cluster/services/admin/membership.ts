@@ -2,6 +2,7 @@
 
 import type { Members } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import { patienceOf } from "../../../core/plan/patience.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import type { MembershipOperations } from "../program.ts";
@@ -121,7 +122,7 @@ export class Membership implements Members {
 
   /** A learner has to catch up first. */
   async #promote(node: NodeId, id: string): Promise<void> {
-    const deadline = this.#nodes.now() + PROMOTION_LIMIT;
+    const deadline = this.#nodes.now() + patienceOf(this.#nodes.plan, PROMOTION_LIMIT);
     for (;;) {
       try {
         await this.#requests.sendToAny((context) => this.#operations.promote(context, id), node);

@@ -1,6 +1,7 @@
 /** The single requests `add`, `remove` and `transfer`, for a store whose members keep their names. */
 import type { MemberChanges, Transfers } from "../../../core/cluster.ts";
 import type { Json, NodeId } from "../../../core/history/op.ts";
+import { patienceOf } from "../../../core/plan/patience.ts";
 import { replicaNumber } from "../../../core/plan/services.ts";
 import { nodeContext } from "../launch.ts";
 import type { AdminOperations, NamedMember } from "../program.ts";
@@ -44,7 +45,7 @@ export function namedMembers(
     if (recipient !== undefined && leader !== undefined && leader !== recipient) return;
     const began = nodes.now();
     await remove(node).catch((error: unknown) => {
-      if (nodes.now() - began >= TIMEOUT) throw error;
+      if (nodes.now() - began >= patienceOf(nodes.plan, TIMEOUT)) throw error;
     });
   }
 

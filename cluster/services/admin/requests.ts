@@ -1,6 +1,7 @@
 /** The tester's own requests to nodes: who leads, and whatever an admin operation sends. */
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
+import { patienceOf } from "../../../core/plan/patience.ts";
 import { extraRoundTrip } from "../../../core/plan/regions.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../../core/system.ts";
@@ -42,7 +43,13 @@ export abstract class Requests {
     return own;
   }
 
-  send<T>(node: NodeId, request: Request<T>, local: Nanos = TIMEOUT): Promise<T> {
+  /** A slow system gets longer than `usual`. */
+  send<T>(node: NodeId, request: Request<T>, usual: Nanos = TIMEOUT): Promise<T> {
+    return this.sendWithin(node, request, patienceOf(this.#nodes.plan, usual));
+  }
+
+  /** For a request that is repeated, or sent to nodes that may hang, so that a long wait would do harm. */
+  sendWithin<T>(node: NodeId, request: Request<T>, local: Nanos): Promise<T> {
     const timeout = this.acrossRegions(local);
     return bounded(this.#nodes.runtime, timeout, () => request(this.context(node, timeout)));
   }
@@ -59,9 +66,12 @@ export abstract class Requests {
     if (nodes.services.every(({ definition }) => definition.leads === undefined))
       return this.search.claimed([], []);
     const deadline = nodes.now() + nodes.failover;
+    const longest = patienceOf(nodes.plan, SHORT_TIMEOUT);
     for (;;) {
       const leading = await this.#leading();
-      if (leading.length > 0 || nodes.running().length === 0 || nodes.now() > deadline) return leading;
+      if (leading.length > 0 || nodes.running().length === 0) return leading;
+      // Only the last attempt allows for a slow system, since it waits as long for a node that hangs.
+      if (nodes.now() > deadline) return longest > SHORT_TIMEOUT ? this.#leading(longest) : leading;
       await nodes.sleep(PROBE_PAUSE);
     }
   }
@@ -74,16 +84,19 @@ export abstract class Requests {
   }
 
   /** The term that a node believes to lead in; undefined if it does not lead. */
-  async term(node: NodeId, timeout?: Nanos): Promise<number | undefined> {
+  async term(
+    node: NodeId,
+    timeout: Nanos = patienceOf(this.#nodes.plan, TIMEOUT),
+  ): Promise<number | undefined> {
     const { definition } = this.#nodes.get(node).service;
-    const leads = await this.send(node, async (context) => definition.leads?.(context), timeout);
+    const leads = await this.sendWithin(node, async (context) => definition.leads?.(context), timeout);
     const term = termOf(leads);
     if (term !== undefined) this.#nodes.traceAt(node, "seen-leading", { term });
     return term;
   }
 
-  #leading(): Promise<readonly NodeId[]> {
-    return this.search.among(this.#nodes.running(), (node) => this.term(node, SHORT_TIMEOUT));
+  #leading(timeout: Nanos = SHORT_TIMEOUT): Promise<readonly NodeId[]> {
+    return this.search.among(this.#nodes.running(), (node) => this.term(node, timeout));
   }
 
   protected acrossRegions(timeout: Nanos): Nanos {

@@ -1,6 +1,7 @@
 /** Upgrades: a node is stopped, and started on its old data as another version. */
 import type { Upgrades } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { patienceOf } from "../../../core/plan/patience.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { optionsOf } from "../../../core/system.ts";
 import { type Change, changesOf, planOfNode } from "../versions.ts";
@@ -48,7 +49,7 @@ async function prepare(
   const optionsAt = (node: NodeId, isUpgraded = nodes.get(node).spec.upgraded): unknown =>
     optionsOf(system, planOfNode(system, plan, nodes.backend, node, isUpgraded));
   const [to, present] = [optionsAt(replaced, upgraded), nodes.names.map((node) => optionsAt(node))];
-  const deadline = nodes.now() + PATIENCE;
+  const deadline = nodes.now() + patienceOf(nodes.plan, PATIENCE);
   for (const node of nodes.names)
     for (;;) {
       try {

@@ -2,6 +2,7 @@
 import type { Verdict } from "../../../core/checker.ts";
 import type { Recovery } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { patienceOf } from "../../../core/plan/patience.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { optionsOf, type ServiceContext } from "../../../core/system.ts";
 import { administrationOf } from "../../services/admin/abilities.ts";
@@ -75,11 +76,11 @@ function withCare(recovery: Recovery, { core }: SimulatedNodes, caretaker: Caret
 }
 
 /** No process of this machine can reach a simulated node, so the commands run inside the nodes. */
-function backupStoreOf({ linux, machines }: SimulatedNodes): BackupStore {
+function backupStoreOf({ linux, machines, plan }: SimulatedNodes): BackupStore {
   let bytes: Buffer;
   return {
     async save(source, command) {
-      await linux.exec(source, command(BACKUP).map(String), SAVE_LIMIT);
+      await linux.exec(source, command(BACKUP).map(String), patienceOf(plan, SAVE_LIMIT));
       bytes = linux.backup(source);
       return bytes.length;
     },

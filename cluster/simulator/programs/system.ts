@@ -4,6 +4,7 @@ import { mayInject } from "../../../core/cluster/activity.ts";
 import type { ContextWithGuests, StartChild } from "../../../core/cluster/child.ts";
 import type { Ability } from "../../../core/cluster.ts";
 import type { Watching } from "../../../core/place.ts";
+import { patienceOf } from "../../../core/plan/patience.ts";
 import { nodesOf } from "../../../core/plan/services.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
@@ -237,7 +238,7 @@ function programOf(
         for (const command of guests()
           .launch(node)
           .setup.filter((each) => !done.has(each))) {
-          await exec(node, command, SETUP_TIMEOUT).catch((error: unknown) => {
+          await exec(node, command, patienceOf(context.plan, SETUP_TIMEOUT)).catch((error: unknown) => {
             throw new Stuck([node], "fails its setup", error);
           });
           done.add(command);

@@ -1,5 +1,6 @@
 /** Makes the plan of a script: under its workload, and within the limits that the user has put on faults. */
 import { fields } from "../../../../core/history/fault-spans.ts";
+import { SCRIPT_TIMEOUT } from "../../../../core/plan/patience.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { STALL } from "../../../../core/runtime/stalls.ts";
@@ -15,8 +16,6 @@ import type { Pending, Subject } from "./cases.ts";
 import type { Tolerance } from "./tolerance.ts";
 
 export const SEEDS = 1_000_000_000;
-/** Seconds. Such a call should still wait when its leader comes back. */
-const TIMEOUT = 10;
 
 /** Throws UsageError if the workload cannot run on so many nodes. */
 export function subjectOf(workload: string, style: Style, space: Space): Subject {
@@ -86,7 +85,7 @@ export function planOf(
     workloadOptions: workloads.find(({ name }) => name === workload)?.fixed,
     nodes,
     ...(rate === undefined && { concurrency: nodes }),
-    timeout: Math.max(TIMEOUT, fixed.timeout ?? 0),
+    timeout: Math.max(SCRIPT_TIMEOUT, fixed.timeout ?? 0),
     // The ending of a script takes the place of that stage.
     availability: { ...fixed.availability, minority: false },
     seed: settings.seed ?? hashLabel(seed, JSON.stringify([workload, steps])) % SEEDS,

@@ -18,6 +18,10 @@ class Client {
 const systems = {
   moving: { admin: { move: ({ http, value, random }) => http.post(`/move/${value ?? `r${random.below(3)}`}`) } },
   refusing: { admin: { compact: ({ http }) => http.post("/compact") } },
+  slow: {
+    admin: { compact: ({ http }) => http.post("/slow/8") },
+    program: (node) => ({ ...store.program(node), setup: [["node", "-e", "setTimeout(() => {}, 40_000)"]] }),
+  },
   defective: { admin: { move: ({ http, value }) => http.post(`/move/${value.key}`) } },
   compared: { admin: { state: async ({ http }) => ({ position: 1, parts: { digest: await http.get("/digest") } }) } },
   misspelt: {

@@ -22,6 +22,7 @@ const routes = {
     return null;
   },
   repair: () => null,
+  slow: (seconds) => new Promise((resolve) => setTimeout(resolve, 1000 * seconds, null)),
   async move(key) {
     if (MISTAKE === "forgetful-move") save([...data].filter(([each]) => each !== key));
     await new Promise((resolve) => setTimeout(resolve, 300));
