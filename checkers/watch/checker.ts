@@ -9,7 +9,6 @@
  */
 
 import type { Anomaly, Checker, Verdict } from "../../core/checker.ts";
-import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
@@ -20,6 +19,7 @@ import { EventLog, effects } from "./log.ts";
 import { STOPPED, type WatchOperation, type WatchSignature } from "./signature.ts";
 import { GUARANTEE, LONGEST_SILENCE, Silences, type Standing, type Written } from "./silence.ts";
 import { readAbreast, WatchStream } from "./stream.ts";
+import { Successors } from "./successors.ts";
 
 export interface WatchRules {
   /** True for a store that others may compact. Their writes need no allowance, since they are outside the watched keys. */
@@ -147,9 +147,9 @@ function compared(
       );
     }),
   );
-  const resumptions = groupBy(history.byFunction("watch"), ({ input }) => input.resumes);
-  for (const watch of watches) watch.end(resumptions);
-  for (const stream of unansweredIn(history)) new CheckedWatch(stream, reference).end(resumptions);
+  const successors = new Successors(history);
+  for (const watch of watches) watch.end(successors);
+  for (const stream of unansweredIn(history)) new CheckedWatch(stream, reference).end(successors);
   return { findings, streams, log, watches };
 }
 
@@ -225,9 +225,9 @@ function streamsOf(history: History<WatchSignature>): readonly WatchStream[] {
 /** The watches that got no response in their first attempt. They vouch for nothing, but their clients have waited for events. */
 function unansweredIn(history: History<WatchSignature>): WatchStream[] {
   return history.byFunction("watch").flatMap((attempt) => {
-    const { type, input, completeTime } = attempt;
+    const { type, input } = attempt;
     const isFirst = !input.continues && input.resumes === undefined;
-    if (type === "ok" || !isFirst || !Number.isFinite(completeTime)) return [];
+    if (type === "ok" || !isFirst) return [];
     const opening = attempt as unknown as WatchOperation;
     return input.watches.map((request) => {
       const stream = new WatchStream(request, opening);

@@ -1,8 +1,8 @@
 /** Compares the events that one watch received with those that it should have received, by the log of all changes. */
 
 import type { Facts } from "../../core/checker.ts";
-import type { OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
+import { patienceFor } from "../../core/timeline/hang.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
 import type { Ranks } from "../keyspace.ts";
@@ -19,9 +19,9 @@ import {
   STOPPED,
   type WatchOperation,
   type WatchRequest,
-  type WatchSignature,
 } from "./signature.ts";
 import type { WatchStream } from "./stream.ts";
+import type { Attempt, Successors } from "./successors.ts";
 
 /** What a watch is compared with, and where what is found goes. */
 export interface Reference {
@@ -33,8 +33,6 @@ export interface Reference {
   /** True if a watch may skip and repeat values, as long as it does not go back. */
   readonly isLatestOnly: boolean;
 }
-
-type Attempt = OperationOf<WatchSignature, "watch">;
 
 /** An event that did not come in its place in the log; compared when its revision is over. */
 interface Displaced {
@@ -137,12 +135,12 @@ export class CheckedWatch {
     }
   }
 
-  /** To be called once it has heard everything. `resumptions` has the operations with each value of `resumes`. */
-  end(resumptions: ReadonlyMap<number | undefined, readonly Attempt[]>): void {
+  /** To be called once it has heard everything. */
+  end(successors: Successors): void {
     this.#finishRevision(this.#lastEvent <= this.reached);
     if (this.#from === undefined && this.#first !== undefined) this.#startFrom(this.#first);
     if (this.#from !== undefined) this.#passOver(this.reached + 1, false);
-    this.#countOwed(resumptions.get(this.#opened) ?? []);
+    this.#countOwed(successors);
     if (this.#reference.isLatestOnly) return;
     for (const missed of this.#missed.values()) this.#checkMissed(missed);
   }
@@ -484,16 +482,15 @@ export class CheckedWatch {
   }
 
   /** Counts the changes that the watch still lacked when its client gave up, unless a later watch has taken them over. */
-  #countOwed(resumptions: readonly Attempt[]): void {
+  #countOwed(successors: Successors): void {
     const { opening, last } = this.#stream;
-    const isLater = ({ invokeIndex }: Attempt): boolean => invokeIndex > opening.invokeIndex;
-    const retry =
-      resumptions.find((each) => isLater(each) && each.type === "ok") ?? resumptions.findLast(isLater);
+    const retry = successors.retryOf(opening);
     if (last === undefined || retry?.type === "ok") return;
     const { operation, ended, endedAt } = last;
     const lastSeen = ended === "" || ended === STOPPED ? operation.completeTime : this.#time;
     const end = endedAt === undefined ? lastSeen : operation.invokeTime + endedAt;
-    const until = retry && Number.isFinite(retry.completeTime) ? retry.completeTime : end;
+    const isCutOff = operation.type !== "ok" || (ended !== "" && ended !== STOPPED && !this.compacted);
+    const until = retry || isCutOff ? successors.endOfWait(retry ?? operation) : end;
     // No write that began after the watch comes before a write that had ended by then.
     const first = lowerBound(
       this.#changes,
@@ -503,9 +500,18 @@ export class CheckedWatch {
       const entry = this.#changes[at] as Entry;
       const { write } = entry;
       if (write !== undefined && write.invokeTime > until) return;
-      if (write?.type === "ok" && write.completeTime < until && this.#wants(entry))
+      if (write?.type === "ok" && write.completeTime < until && this.#wants(entry) && !this.#hasRaced(write))
         this.#checkDelay(entry, until, false, retry);
     }
+  }
+
+  /** Whether a watch from "now" may have begun only after this write. Without a confirmation, it gets the time of a slow request. */
+  #hasRaced({ invokeTime, completeTime }: Pick<Attempt, "invokeTime" | "completeTime">): boolean {
+    const { opening, last } = this.#stream;
+    if (this.#from !== undefined || invokeTime < opening.invokeTime) return false;
+    return last?.dueFrom === undefined
+      ? invokeTime < opening.invokeTime + patienceFor(completeTime - invokeTime)
+      : invokeTime <= last.operation.invokeTime + last.dueFrom;
   }
 
   #checkDelay({ write }: Entry, time: Nanos, isDelivered = true, by: Attempt = this.#stream.opening): void {

@@ -31,3 +31,29 @@ it.each([
   const { evidence } = watchChecker.check(history as never, new Budget(0));
   expect(evidence).toMatchObject({ delays: [[ms, 1]], overdue });
 });
+
+function evidenceOf(...lines: string[]) {
+  return watchChecker.check(parseHistory(lines.join("\n")) as never, new Budget(0)).evidence;
+}
+const LASTING = { lifetime: 8e9 };
+const denied = (time: string) =>
+  `${time} 0 ok watch ${JSON.stringify({ watches: [{ responses: [], ended: "denied", endedAt: 0 }] })}`;
+
+it.each([
+  ["fails", [failed("1s"), put("2s", 3)], 7_000],
+  ["is ended", [denied("1s"), put("2s", 3)], 7_000],
+  ["gets no response until the history ends", [put("2s", 3)], 18_000],
+  ["is ended, and later replaced", [denied("1s"), put("2s", 3), open("4s"), heard("5s")], 2_000],
+])("counts the wait of a watch that %s at once, and is never resumed", (_, rest, ms) => {
+  const evidence = evidenceOf(put("0s", 2), open("1s", LASTING), ...rest, "20s 2 invoke read");
+  expect(evidence).toMatchObject({ delays: [[ms, 1]], overdue: 1 });
+});
+
+it.each([
+  ["was never confirmed", "1010ms", {}],
+  ["was confirmed late", "2s", { dueFrom: 2e9 }],
+])("charges a watch that %s for no write that may have preceded it", (_, time, fields) => {
+  const output = JSON.stringify({ watches: [{ responses: [], ended: "stopped", ...fields }] });
+  const evidence = evidenceOf(put("0s", 2), open("1s"), put(time, 3), `5s 0 ok watch ${output}`);
+  expect(evidence).toMatchObject({ delays: [], overdue: 0 });
+});
