@@ -4,10 +4,21 @@ import { groupBy } from "../../core/history/group.ts";
 import { lowerMedian } from "../../core/statistics.ts";
 import { patienceFor } from "../../core/timeline/hang.ts";
 import type { Measured } from "./measured.ts";
-import type { Sample } from "./metric.ts";
+import { isMostlyBounds, type Sample } from "./metric.ts";
 
 export function limitedBy(blindSpot: string | undefined, sample: Sample | undefined): Sample | undefined {
   return sample && blindSpot ? { ...sample, isLowerBound: true, blindSpot } : sample;
+}
+
+/** Such a run has tested fewer leases than it should, but has seen what became of each. */
+export const RENEWED_LATE =
+  "the load gave many owners no turn to renew within the TTL; raise the rate, or lower the concurrency";
+
+/** Whether the mean of these samples is only a lower bound. What one run has not seen could raise it by any amount. */
+export function isBoundOfMean(samples: readonly Sample[]): boolean {
+  const bounds = samples.filter(({ isLowerBound }) => isLowerBound);
+  const isBlind = bounds.some(({ blindSpot }) => blindSpot !== undefined && blindSpot !== RENEWED_LATE);
+  return isBlind || isMostlyBounds(bounds.length, samples.length);
 }
 
 /** Probes and the inference from traffic find some leaders, and miss the elections between them. */

@@ -15,12 +15,12 @@ import { TIMED_OUT } from "../../core/result/error-kinds.ts";
 import { hasTimedOut } from "../../core/runner/arrivals.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
-import { sumOf } from "../../core/statistics.ts";
+import { median, sumOf } from "../../core/statistics.ts";
 import { type Percentile, percentileOf, ranked, type Timed } from "../../core/timeline/latency.ts";
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { lengthOf, type Period, periodAt } from "../../core/timeline/periods.ts";
 import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
-import { limitedBy } from "./blind-spots.ts";
+import { limitedBy, RENEWED_LATE } from "./blind-spots.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
 import { byLatency, fallsBehind, hasResult, initialLatency, type Request } from "./requests.ts";
@@ -71,6 +71,33 @@ function meanDuration(durations: readonly Duration[]): Sample | undefined {
   };
 }
 
+const UNENDED = "an outage had not ended when the load ended; end the faults earlier, or raise the duration";
+const UNOBSERVED = "no request succeeded or failed after a fault; lower the timeout, or raise the rate";
+const UNRECOVERED =
+  "a recovery had not ended when the next fault began or the load ended; leave more time after each fault";
+
+/** Only the load of a study waits for the end of an outage or a recovery. Any other load cuts some of them off by chance. */
+function isUnfinished({ options }: Measured, durations: readonly Duration[]): boolean {
+  return options.duration !== undefined && durations.some(({ isOpen, length }) => isOpen && length > 0);
+}
+
+/** Why these outages of a study's run, or those of its faults, may be far longer than they were seen to be. */
+export function unfinishedOutage(measured: Measured, outages: readonly Duration[]): string | undefined {
+  if (isUnfinished(measured, outages)) return UNENDED;
+  const isAwaited = measured.options.duration !== undefined;
+  return isAwaited && measured.faults.some((fault) => isUnobserved(measured, fault)) ? UNOBSERVED : undefined;
+}
+
+/** The median, in which a failover that never ended counts with the time that it had lasted. */
+export function medianFailover({ failovers, unfinishedFailovers }: Measured): Sample | undefined {
+  const waits = unfinishedFailovers.map(({ length }) => length);
+  if (failovers.length + waits.length === 0) return undefined;
+  const [least, most] = [waits, waits.map(() => Number.MAX_SAFE_INTEGER)].map((own) =>
+    median([...failovers, ...own]),
+  ) as [number, number];
+  return limitedBy(most > least ? UNENDED : undefined, { value: least / SECOND });
+}
+
 /** The mean of some outages. It is rough if no client was free when one of them may have ended. */
 export function meanOfOutages(
   { requests }: Measured,
@@ -103,7 +130,9 @@ export function meanOutage(measured: Measured): Sample | undefined {
   const observed = measured.faults.filter((fault) => !isUnobserved(measured, fault));
   const all = observed.map((fault) => measured.outageOf(fault));
   const interruptions = new Set(all.filter(({ length }) => length > 0));
-  return meanOfOutages(measured, interruptions.size > 0 ? [...interruptions] : all);
+  const mean = meanOfOutages(measured, interruptions.size > 0 ? [...interruptions] : all);
+  const blindSpot = unfinishedOutage(measured, all);
+  return blindSpot ? limitedBy(blindSpot, mean ?? { value: 0 }) : mean;
 }
 
 /** The mean over the faults, in which a harmless fault counts as 0. */
@@ -123,16 +152,16 @@ export function outagePerFault({ timeline, faults, incidents }: Measured): Sampl
 }
 
 /** The mean over the faults that were healed under load. Probes of the nodes, if the run has any, replace its clients. */
-export function meanRecovery({ run, timeline, incidents, from, until }: Measured): Sample | undefined {
+export function meanRecovery(measured: Measured): Sample | undefined {
+  const { run, timeline, incidents, from, until } = measured;
   const probed = probedIn(run.trace, from);
-  return meanDuration(
-    incidents.flatMap((fault) => {
-      const ofClients = timeline.fullRecoveryOf(fault, incidents);
-      if (ofClients === undefined || probed === undefined) return ofClients ?? [];
-      const next = incidents.find((other) => other.from > fault.until)?.from ?? until;
-      return probedRecovery(probed, { from: fault.until, until: next });
-    }),
-  );
+  const recoveries = incidents.flatMap((fault) => {
+    const ofClients = timeline.fullRecoveryOf(fault, incidents);
+    if (ofClients === undefined || probed === undefined) return ofClients ?? [];
+    const next = incidents.find((other) => other.from > fault.until)?.from ?? until;
+    return probedRecovery(probed, { from: fault.until, until: next });
+  });
+  return limitedBy(isUnfinished(measured, recoveries) ? UNRECOVERED : undefined, meanDuration(recoveries));
 }
 
 /**
@@ -330,8 +359,30 @@ export function watchesCompacted(
   return rateOf(measured, [...recorded, ...noted], periods);
 }
 
-/** The functions that grant or renew a lease, and return its TTL in seconds. */
-const LEASING = ["grant", "acquire", "register", "keepalive"];
+const UNREAD = "no read of the counter followed the last increment; end the faults earlier";
+const UNCERTAIN =
+  "an increment with an unknown outcome can hide a duplicate; raise the timeout, or use fewer faults";
+
+/** By how many percent the counter exceeds all that may have been added to it. */
+export function duplicates({ run: { history } }: Measured): Sample | undefined {
+  const last = history.client.findLast(({ f, type }) => f === "read" && type === "ok");
+  const adds = history.client.filter(({ f, type }) => f === "add" && type !== "fail");
+  if (adds.length === 0 || typeof last?.output !== "number") return undefined;
+  const total = (some: readonly Operation[]): number => sumOf(some.map(({ input }) => Number(input)));
+  const certain = adds.filter(({ type }) => type === "ok");
+  const sample = { value: (100 * Math.max(0, last.output - total(adds))) / total(adds) };
+  if (certain.some(({ completeIndex }) => completeIndex > last.invokeIndex)) return limitedBy(UNREAD, sample);
+  return limitedBy(
+    certain.length < adds.length && last.output > total(certain) ? UNCERTAIN : undefined,
+    sample,
+  );
+}
+
+/** The functions that wait for a lock or for leadership. Their client keeps its lease alive meanwhile. */
+const WAITING = ["acquire", "campaign"];
+
+/** The functions that grant a lease, and return its TTL in seconds. */
+export const GRANTING = ["grant", "register", ...WAITING];
 
 /** The functions that a holder calls between its renewals. It cannot renew while such a call hangs. */
 const HOLDING = ["increment", "proclaim"];
@@ -339,15 +390,14 @@ const HOLDING = ["increment", "proclaim"];
 const UNCONFIRMED =
   "an owner's requests failed or hung for longer than the TTL, and no later renewal showed whether the lease had survived; end the faults earlier, raise the duration, or use the workload lease";
 
-const RENEWED_LATE =
-  "the load gave many owners no turn to renew within the TTL; raise the rate, or lower the concurrency";
 /** So many of a registry's leases may lapse for lack of a turn, and leave the count about right. */
 const MOST_LAPSED = 0.1;
 
 /** How many leases per hour expired although their owners had always tried to renew them in time. */
 export function leasesLost(measured: Measured, _: unknown, periods?: readonly Period[]): Sample | undefined {
-  if (!measured.operations.some(({ f }) => f === "keepalive")) return undefined;
   const { lost, unconfirmed, lapsed } = fatesOfLeases(measured.operations);
+  const hasRenewed = measured.operations.some(({ f }) => f === "keepalive");
+  if (!hasRenewed && lost.length + unconfirmed.length === 0) return undefined;
   const sample = rateOf(measured, lost, periods);
   if (rateOf(measured, unconfirmed, periods)?.value) return limitedBy(UNCONFIRMED, sample);
   // Other workloads let leases lapse on purpose, but an instance of a registry always means to renew in time.
@@ -384,20 +434,24 @@ function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly 
     if (held) {
       // The time to think is a pause that the holder makes on purpose.
       const waited = Math.max(0, completeTime - invokeTime - (Object(input).think ?? 0));
-      kept.set(process, {
-        ...held,
-        until: held.until + waited,
-        ...(waited > held.ttl && { hasFailed: true }),
-      });
+      const until = held.until + waited;
+      // The store refuses the write of a holder whose lease is gone.
+      const { accepted, written } = Object(output);
+      if (accepted === false || written === false) {
+        (completeTime - until > held.ttl ? lapsed : lost).push({ from: held.from, until: completeTime });
+        kept.delete(process);
+      } else {
+        const hasFailed = !accepted && (held.hasFailed === true || waited > held.ttl);
+        kept.set(process, { ...held, until, hasFailed });
+      }
     }
-    if (!LEASING.includes(f)) continue;
+    if (f !== "keepalive" && !GRANTING.includes(f)) continue;
     const lease = leaseOf(operation);
-    const seconds = type === "ok" ? (output as { readonly ttl: number }).ttl : 0;
+    const seconds = type === "ok" ? Object(output).ttl : 0;
     const before = kept.get(lease);
     if (seconds > 0) {
-      // A client that waits for a lock keeps its lease alive meanwhile.
-      const from = f === "acquire" ? completeTime : invokeTime;
-      if (f === "acquire" && before !== undefined) replaced.push(before);
+      const from = WAITING.includes(f) ? completeTime : invokeTime;
+      if (f !== "keepalive" && before !== undefined) replaced.push(before);
       kept.set(lease, { from, until: completeTime, ttl: seconds * SECOND });
     } else if (f === "keepalive" && before !== undefined) {
       // An owner that waits for a response is not asleep.

@@ -23,7 +23,7 @@ export const Sample = z
   .readonly();
 export type Sample = z.infer<typeof Sample>;
 
-/** Whether a mean or a median of several runs is only a lower bound, if that holds for `bounds` of their `samples`. */
+/** Whether the typical value of several runs is only a lower bound, if that holds for `bounds` of their `samples`. */
 export function isMostlyBounds(bounds: number, samples: number): boolean {
   return bounds > 0 && 2 * bounds >= samples;
 }

@@ -254,8 +254,9 @@ describe("operations", () => {
   });
 
   it("count twice where a counter holds more than was ever added", () => {
-    expect(measured("duplicates", { history })).toEqual({ value: 40 });
-    expect(measured("duplicates", { history: history.replace("14", "10") })).toEqual({ value: 0 });
+    expect(measured("duplicates", { history })).toMatchObject({ value: 40, isLowerBound: true });
+    expect(measured("duplicates", { history: history.replace("14", "10") })?.value).toBe(0);
+    expect(measured("duplicates", { history: history.replace("14", "5") })).toEqual({ value: 0 });
     expect(measured("duplicates", { history: history.replace("14", "[5, 6]") })).toBeUndefined();
   });
 

@@ -1,29 +1,32 @@
 /**
  * The table of metrics, which nights, studies and comparisons read. To add a metric, add its record here: every study can
  * then ask for the metric, and with `compared.isWatched` a suite's `maxSlowdown` can limit it. Each metric also
- * needs a calibration in tests/laws/testing/known-answers.
+ * needs a calibration in tests/laws/testing/known-answers, and its stories in tests/laws/unfinished.test.ts.
  */
 
 import { overstayIn } from "../../checkers/coordination/expiry.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { type Interval, median, sumOf } from "../../core/statistics.ts";
+import { type Interval, sumOf } from "../../core/statistics.ts";
 import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
 import { hiddenElections, limitedBy } from "./blind-spots.ts";
 import {
   AFTERMATH,
+  duplicates,
   isOutageUnknown,
   latency,
   leasesLost,
   meanOfOutages,
   meanOutage,
   meanRecovery,
+  medianFailover,
   outagePerFault,
   rateWithoutFaults,
   throughput,
+  unfinishedOutage,
   watchesCompacted,
   watchLag,
 } from "./measurements.ts";
-import { type Compared, isMostlyBounds, MARGIN, type Metric, type Planned } from "./metric.ts";
+import { type Compared, MARGIN, type Metric, type Planned } from "./metric.ts";
 
 /** A record has the usual margin unless it gives another. */
 type Definition = Omit<Metric, "name" | "margin"> &
@@ -109,13 +112,7 @@ const TABLE = {
       isOfFaults: false,
     },
     obstacle: withoutFaults,
-    measure({ failovers, unfinishedFailovers }) {
-      const all = [...failovers, ...unfinishedFailovers.map(({ length }) => length)];
-      const isLowerBound = isMostlyBounds(unfinishedFailovers.length, all.length);
-      return all.length === 0
-        ? undefined
-        : { value: median(all) / SECOND, ...(isLowerBound && { isLowerBound }) };
-    },
+    measure: medianFailover,
   },
   outage: {
     unit: "s",
@@ -167,7 +164,10 @@ const TABLE = {
         ) ||
         (known === undefined && faults.some((fault) => isOutageUnknown(measured, fault)));
       const sample = known ? meanOfOutages(measured, [known]) : { value: 0 };
-      return sample && { ...sample, ...(mayBeLonger && { isLowerBound: true, isRough: true }) };
+      return limitedBy(
+        unfinishedOutage(measured, timeline.outages),
+        sample && { ...sample, ...(mayBeLonger && { isLowerBound: true, isRough: true }) },
+      );
     },
   },
   recovery: {
@@ -352,13 +352,7 @@ const TABLE = {
     // One duplicate makes a run invalid, so healthy time hides nothing.
     method: 1,
     obstacle: withoutOperation("add"),
-    measure({ run: { history } }) {
-      const adds = history.client.filter(({ f, type }) => f === "add" && type !== "fail");
-      const last = history.client.findLast(({ f, type }) => f === "read" && type === "ok");
-      if (adds.length === 0 || typeof last?.output !== "number") return undefined;
-      const added = adds.reduce((sum, { input }) => sum + Number(input), 0);
-      return { value: (100 * Math.max(0, last.output - added)) / added };
-    },
+    measure: duplicates,
   },
 } as const satisfies { readonly [name: string]: Definition };
 

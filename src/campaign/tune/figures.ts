@@ -2,10 +2,10 @@
 
 import type { Interval } from "../../../core/statistics.ts";
 import { sumOf } from "../../../core/statistics.ts";
+import { isBoundOfMean } from "../../metrics/blind-spots.ts";
 import { isLagOpen } from "../../metrics/measurements.ts";
-import { isMostlyBounds } from "../../metrics/metric.ts";
 import { fewestPairs, interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
-import { SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
+import { roomForRareRuns, SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
 import { PooledLatencies } from "./load/latencies.ts";
 import { type Curve, type Curves, meanCurves } from "./load/profile.ts";
@@ -51,18 +51,23 @@ export function figuresOf(
  */
 const REACH = { early: 2, maximum: 1.5, other: 1.3 };
 
-/** Widens the intervals that decide limits. Looking again adds no risk to the bound for events that no run has shown. */
-export function forRepeatedLooks({ addsSeeds, limits }: Study, own: Figures, seeds: number): Figures {
-  if (!addsSeeds) return own;
+/**
+ * Widens the intervals that decide limits, for repeated looks and for slow runs that a few seeds may have missed. The
+ * bound for events that no run has shown needs neither.
+ */
+export function forLimits({ addsSeeds, limits }: Study, own: Figures, seeds: number): Figures {
   const figures = { ...own.figures };
   for (const [metric, { value, low, high }] of Object.entries(figures)) {
     if (!(metric in limits) || value === 0) continue;
-    const late = metricOf(metric).isMaximum ? REACH.maximum : REACH.other;
-    const reach = seeds < SEEDS_FOR_RARE_EVENTS ? REACH.early : late;
+    const { isMaximum, better, percentile, lagPercentile } = metricOf(metric);
+    const late = isMaximum ? REACH.maximum : REACH.other;
+    const reach = !addsSeeds ? 1 : seeds < SEEDS_FOR_RARE_EVENTS ? REACH.early : late;
+    // A few slow runs hardly move the median of all requests, or a throughput.
+    const room = better === "less" && (percentile ?? lagPercentile) !== 0.5 ? roomForRareRuns({}, seeds) : 1;
     figures[metric] = possible(metric, {
       value,
       low: value - reach * (value - low),
-      high: value + reach * (high - value),
+      high: Math.max(value + reach * (high - value), room * high),
     });
   }
   return { ...own, figures };
@@ -89,10 +94,7 @@ function estimatedMean(metric: string, readings: readonly Reading[], hasBounds: 
   const exposure = sumOf(samples.map(({ exposure = 0 }) => exposure));
   const ofNothing = exposure > 0 ? rateOfNothing(exposure) : boundOfNothing(values.length);
   const isUnseen = mean.value === 0 && metricOf(metric).better === "less";
-  return [
-    isUnseen ? possible(metric, { ...mean, high: ofNothing }) : mean,
-    isMostlyBounds(samples.filter(({ isLowerBound }) => isLowerBound).length, samples.length),
-  ];
+  return [isUnseen ? possible(metric, { ...mean, high: ofNothing }) : mean, isBoundOfMean(samples)];
 }
 
 /** Runs without an event say nothing about its size. They bound a figure only if they would have shown a rare event. */

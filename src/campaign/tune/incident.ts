@@ -7,7 +7,7 @@ import type { Interval } from "../../../core/statistics.ts";
 import { type Period, union } from "../../../core/timeline/periods.ts";
 import type { Measured } from "../../metrics/measured.ts";
 import { kindOf, metricOf } from "../../metrics/table.ts";
-import { figuresOf, forRepeatedLooks } from "./figures.ts";
+import { figuresOf, forLimits } from "./figures.ts";
 import { type Latencies, latenciesByKind, PooledLatencies, watchLagsOf } from "./load/latencies.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
@@ -104,17 +104,17 @@ export function withIncident(
   let known = whole;
   for (const [metric, limit] of Object.entries(study.limits)) {
     const parts = readings.map((reading) => duringFaults(study, metric, reading));
-    const own = forRepeatedLooks(
+    const own = forLimits(
       study,
       figuresOf([metric], parts, (name) => name === metric && needsInterval(name)),
       parts.length,
     );
     const [ofLoad, during] = [whole.figures[metric], own.figures[metric]];
     const severity = ({ low, value, high }: Interval, { lowerBounds }: Figures): number => {
-      if (metricOf(metric).better === "less") return [low, value, high].filter((each) => each > limit).length;
-      // A lower bound cannot show that a minimum is missed.
-      return [low, value, lowerBounds?.includes(metric) ? Infinity : high].filter((each) => each < limit)
-        .length;
+      // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
+      return [low, value, lowerBounds?.includes(metric) ? Infinity : high].filter((each) =>
+        metricOf(metric).better === "less" ? each > limit : each < limit,
+      ).length;
     };
     if (!ofLoad || !during || severity(during, own) <= severity(ofLoad, whole)) continue;
     const others = (known.lowerBounds ?? []).filter((each) => each !== metric);

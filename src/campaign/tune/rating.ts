@@ -22,7 +22,7 @@ import { findMetric, isThroughput, kindOf, metricOf, noDataFor } from "../../met
 import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
-import { curvesOfAll, figuresOf, forRepeatedLooks, withLeaderChanges } from "./figures.ts";
+import { curvesOfAll, figuresOf, forLimits, withLeaderChanges } from "./figures.ts";
 import { readingsBehind, withIncident } from "./incident.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { PooledLatencies } from "./load/latencies.ts";
@@ -115,7 +115,7 @@ export function rate(
     ...each,
     ...withIncident(
       study,
-      forRepeatedLooks(study, figuresOf(study.metrics, each.readings, needsInterval), each.readings.length),
+      forLimits(study, figuresOf(study.metrics, each.readings, needsInterval), each.readings.length),
       each.readings,
       needsInterval,
     ),
@@ -445,6 +445,16 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
   let doubt: Rating | undefined = candidate.readings.some(({ validity }) => validity === "valid")
     ? undefined
     : { standing: "doubtful", reason: `no run could be checked: ${candidate.readings[0]?.summary}` };
+  for (const metric of decisive({ limits, goal })) {
+    const blind = candidate.readings.find(
+      ({ validity, samples, isLate }) => validity === "unknown" && !isLate && !(metric in samples),
+    );
+    if (blind)
+      doubt ??= {
+        standing: "doubtful",
+        reason: `seed ${blind.seed} has no data for ${metric}: ${blind.summary}`,
+      };
+  }
   for (const [metric, limit] of Object.entries(limits)) {
     const known = candidate.figures[metric];
     if (known === undefined) return { standing: "doubtful", reason: noDataFor(metric) };
@@ -550,7 +560,7 @@ function restsOnAbsence({ limits }: Study, metric: string, { figures }: Figures)
 }
 
 /** The goal and the limited metrics. */
-export function decisive({ goal, limits }: Study): readonly string[] {
+export function decisive({ goal, limits }: Pick<Study, "goal" | "limits">): readonly string[] {
   return [...new Set([...(goal === undefined ? [] : [goal]), ...Object.keys(limits)])];
 }
 
