@@ -78,7 +78,11 @@ export function withData(test: Test<unknown>, factory: WorkloadFactory<unknown>)
 }
 
 /** `keys` and `size` are those of the initial data. */
-function sizesOf(plan: Plan): { valueSize: number | undefined; keys: number; size: number | undefined } {
+export function sizesOf(plan: Plan): {
+  valueSize: number | undefined;
+  keys: number;
+  size: number | undefined;
+} {
   const [given, total] = [VALUE_SIZE.amountOf(plan.valueSize), DATA_SIZE.amountOf(plan.initialData)];
   const valueSize = given && Math.round(given);
   if (total === undefined) return { valueSize, keys: plan.initialKeys ?? 0, size: valueSize };

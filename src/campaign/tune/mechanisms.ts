@@ -9,8 +9,11 @@ import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { optionsOf } from "../../../core/system.ts";
 import { lacksSpace } from "../../../core/timeline/symptoms.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
+import { sizesOf } from "../../../workloads/data/index.ts";
 import type { Measured } from "../../metrics/measured.ts";
+import { GRANTING } from "../../metrics/measurements.ts";
 import { isDeterministic } from "../../registry.ts";
+import { batchLimitOf, exceedsBatch } from "./compaction-batches.ts";
 
 /** Whether the mechanism of one setting ran. */
 export const Exercise = z
@@ -26,7 +29,7 @@ interface Mechanism {
   /** The events of nodes under load, of which any shows that it ran. */
   readonly events?: readonly string[];
   /** What else must hold; undefined if the run cannot show that. `value` is that of the setting, among these `options`. */
-  shows?(run: Measured, value: unknown, options: unknown): boolean | undefined;
+  shows?(run: Measured, value: unknown, options: unknown, plan: Plan): boolean | undefined;
   /** Set if it runs sooner or later with every value, so that a value which a short run does not reach looks too good. */
   readonly isPeriodic?: boolean;
   /** The metrics that count it. To a study that asks only for those, its absence is an answer. */
@@ -78,7 +81,10 @@ export const MECHANISMS: { readonly [name in MechanismName]: Mechanism } = {
     remedy:
       "Use a workload that compacts, such as kv or watch, and a compactionBatchLimit below the number of writes between two compactions",
     events: ["compaction-begun", "compaction-finished"],
-    shows: (run, _, options) => exceedsBatch(run, batchLimitOf(options)),
+    shows: (run, _, options, plan) =>
+      run.run.trace.some((event) => nameOf(event) === "auto-compaction-begun")
+        ? undefined
+        : exceedsBatch(run.operations, batchLimitOf(options), sizesOf(plan).keys),
     isPeriodic: true,
   },
   "automatic compactions": {
@@ -149,30 +155,11 @@ function someWatch(
   return isShown || (kinds.includes("follow") || kinds.includes("look") ? undefined : false);
 }
 
-/** The revisions that etcd compacts in one transaction. The last flag wins over the option. */
-function batchLimitOf(options: unknown): number {
-  const { flags = [], compactionBatchLimit } = Object(options);
-  return Number(/.*compaction-batch-limit[= ](\d+)/.exec(flags.join(" "))?.[1] ?? compactionBatchLimit);
-}
-
-/** Undefined unless the history has all compactions, since etcd's log does not count their batches. */
-function exceedsBatch({ operations, run }: Measured, limit: number): boolean | undefined {
-  const compactions = operations
-    .filter(({ f, type }) => f === "compact" && type !== "fail")
-    .map(({ type, input }) => ({ type, revision: Number(Object(input).revision ?? input) }))
-    .sort((a, b) => a.revision - b.revision);
-  if (compactions.length === 0 || run.trace.some((event) => nameOf(event) === "auto-compaction-begun"))
-    return undefined;
-  return compactions.some(
-    ({ type, revision }, i) => type === "ok" && revision - (compactions[i - 1]?.revision ?? 1) > limit,
-  );
-}
-
 /** A leader checkpoints a lease only after the interval, and only if the lease has a longer TTL. */
 function outlastsInterval({ operations, until }: Measured, ms: number): boolean {
   return operations.some(
     ({ f, type, input, output, completeTime }) =>
-      ["grant", "register", "acquire", "campaign"].includes(f) &&
+      GRANTING.includes(f) &&
       type === "ok" &&
       1_000 * (Object(output).ttl ?? Object(input).ttl ?? Infinity) >= ms &&
       completeTime + ms * MILLISECOND < until,
@@ -202,7 +189,7 @@ export function exercisesIn(measured: Measured, plan: Plan, system: SystemDefini
     const { events, shows, isPeriodic } = MECHANISMS[mechanism];
     if (events && (isBlind || !events.some((kind) => visible.has(kind)))) return [];
     const hasEvent = events?.some((kind) => (isPeriodic ? sinceBoot : underLoad)?.has(kind)) ?? true;
-    const hasRun = hasEvent && (shows === undefined || shows(measured, value, options));
+    const hasRun = hasEvent && (shows === undefined || shows(measured, value, options, plan));
     return hasRun === undefined ? [] : { setting: `${system.name}.${option}`, mechanism, hasRun };
   });
 }
