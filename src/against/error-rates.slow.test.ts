@@ -34,8 +34,27 @@ describe("with repeated looks", () => {
     expect(share).toBeLessThan(0.06);
   });
 
-  it("a night on real nodes seldom passes a slowdown that is just over its limit", async () => {
-    expect(await shareOf(onRealNodes, justOver, KINDS.exponential, 200)).toBeLessThan(0.05);
+  it.each(["log-normal", "a tenth six times slower"])(
+    "a night on real nodes seldom passes a slowdown that is just over its limit: %s",
+    async (kind) => {
+      // Of 100 nights with a true rate of 4%, more than nine pass less than once in 100 times.
+      expect(await shareOf(onRealNodes, justOver, KINDS[kind], 100)).toBeLessThan(0.095);
+    },
+  );
+
+  it("a study with twelve fixed seeds seldom passes a mean that a slow tenth puts over its limit", async () => {
+    const study = studyOfLimit("mean-outage", { seeds: 12 });
+    expect(await shareOf(study, justOver, KINDS["a tenth six times slower"], 50)).toBeLessThan(0.05);
+  });
+
+  it("a night on real nodes keeps a distant limit with few runs", async () => {
+    let runs = 0;
+    const outages = (seed: number) => {
+      runs = Math.max(runs, seed + 1);
+      return [1 + (seed % 3) / 20, 1 + (seed % 4) / 30] as const;
+    };
+    expect(await onRealNodes(outages, 100)).toBe("not worse");
+    expect(runs).toBeLessThanOrEqual(10);
   });
 
   it("a night on real nodes passes equal code whose runs differ by up to 30%", async () => {

@@ -150,9 +150,9 @@ it.each([50, 9, 6, 3])(
       const night = (factor: number) => drawnNight(suite, store("before", 1), store("after", factor));
       expect(await night(3)).toMatchObject({ result: "broken" });
       const { result, why } = await night(1);
-      // A harmless change keeps the limit, or else the night names the test and passes.
+      // A harmless change keeps the limit, or else the limit counts as not checked.
       if (result !== "held")
-        expect([result, why]).toEqual(["absent", expect.stringContaining("measured in only")]);
+        expect([result, why]).toEqual(["open", expect.stringContaining("measured in only")]);
     }
   },
 );

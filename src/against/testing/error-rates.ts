@@ -91,12 +91,13 @@ function suiteOf(outage: number, base = {}): Suite {
 }
 
 /** Whether a study finds that B keeps a limit which is so many percent above 1. */
-export function studyOfLimit(metric: string): Decider {
+export function studyOfLimit(metric: string, fields = {}): Decider {
   return async (outages, limit) => {
     const [given, measured] = race(1, (_, __, seed) => ({ [metric]: outages(seed)[1] }), {
       goal: undefined,
       metrics: [metric],
       limits: { [metric]: 1 + limit / 100 },
+      ...fields,
     });
     return rate(given, measured, false)[0]?.keepsLimits ? "not worse" : "undecided";
   };

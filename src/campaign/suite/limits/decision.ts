@@ -2,15 +2,19 @@
 import { pValue } from "../../../../core/statistics.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
-import { fewestPairs } from "../../../metrics/statistics/paired.ts";
+import { fewestPairs, LEVEL } from "../../../metrics/statistics/paired.ts";
 import { bySeed, meanIn, type Paired, paired } from "../../../metrics/statistics/pairs.ts";
+import { roomForRareRuns } from "../../../metrics/statistics/rare.ts";
 import { compare, isGeometric } from "../../../metrics/statistics/ratio.ts";
 import { COMPARED, type ComparedMetric } from "../../../metrics/table.ts";
 import type { Measurement } from "../readings.ts";
 import type { Obstacle } from "./trend.ts";
 
 /** The valid runs of one test: `a` on the earlier code, and `b` on the code that is checked. */
-export type Runs = Readonly<Record<"a" | "b", readonly Measurement[]>>;
+export type Runs = Readonly<Record<"a" | "b", readonly Measurement[]>> & {
+  /** How many further runs of each side have not passed, if that is known for both. */
+  readonly dropped?: Readonly<Record<"a" | "b", number>>;
+};
 
 export interface Criteria {
   /** In percent: the least slowdown that is reported, and the greatest that is allowed. */
@@ -24,6 +28,8 @@ export interface Criteria {
   readonly isFinal: boolean;
   /** Set if the caller looks after every run, and will look again. A limit then holds only by an interval that allows for that. */
   readonly looksAgain?: boolean;
+  /** Set if the caller will decide again, with enough runs to show rare slow runs. */
+  readonly isProvisional?: boolean;
   /** Set if both sides are known to have the same code and options. */
   readonly isSameCode?: boolean | undefined;
 }
@@ -37,15 +43,12 @@ export type Decision =
   | Open;
 
 /**
- * The test says nothing about the metric, as a test without elections says nothing about failover. The output names the
- * test, and the other tests decide the limit.
+ * No run of the test has the metric, as a test without elections has no failover. The output names the test, and the
+ * other tests decide the limit.
  */
 interface Absent {
   readonly result: "absent";
   readonly seeds: number;
-  /** Set if a few runs have the metric, which neither decide the limit nor point to a slowdown. */
-  readonly why?: string;
-  readonly wantsRuns?: boolean;
 }
 
 export interface Open {
@@ -60,11 +63,8 @@ export interface Open {
 
 /** The level of significance for counts of runs. It is a tenth of the usual level, since they are tested after each round. */
 export const RARE = 0.005;
-/**
- * A test measures a metric only by chance if `none` of so many runs has it, or fewer than a `share` of `many` runs. Such a
- * test gets more than the `most` runs only while the metric looks too high.
- */
-const INCIDENTAL = { none: 12, share: 0.1, many: 30, most: 192 };
+/** A test measures a metric only by chance if `none` of so many runs has it, or fewer than a `share` of `many` runs. */
+const INCIDENTAL = { none: 12, share: 0.1, many: 30 };
 const LIKELY = { tests: 1, looksOnce: true, provesLimit: true };
 
 /** How the mean of B compares with that of A. A limit holds by the upper end of `likely`, which has no correction for rivals. */
@@ -88,12 +88,14 @@ export function changeIn(
   const likely = compareMeans(pairs, ofLimit).ratio;
   const [before, after] = [meanIn(metric, pairs, "a"), meanIn(metric, pairs, "b")];
   const isLarge = pairs.length === 0 || Math.abs(after - before) >= least;
-  const isNegligible = (): boolean =>
+  const isNegligible = (room: number): boolean =>
     !isLarge &&
     compareMeans(
       pairs.map((pair) => ({ ...pair, a: pair.a + least })),
       ofLimit,
-    ).ratio.high <= 1;
+    ).ratio.high *
+      room <=
+      1;
   return {
     seeds: bySeed(metric, pairs),
     before,
@@ -102,8 +104,8 @@ export function changeIn(
     confidence,
     isLarge,
     likely,
-    /** Whether B is shown to be at most this factor times A, or to exceed A by less than the metric's least difference. */
-    staysWithin: (factor: number): boolean => likely.high <= factor || isNegligible(),
+    /** Whether B, times the `room`, is shown to be at most this factor times A, or to exceed A by less than the metric's least difference. */
+    staysWithin: (factor: number, room = 1): boolean => likely.high * room <= factor || isNegligible(room),
     isSlower: verdict === "worse" && isLarge,
     isBetter: verdict === "better" && isLarge,
   };
@@ -132,44 +134,62 @@ export function decide(
   const isSeldom = isIncidental(count.a, isFinal) && isIncidental(count.b, isFinal);
   if (isSeldom && count.a.times + count.b.times === 0) return { result: "absent", seeds };
   const pairs = paired(metric.name, runs.a, runs.b);
-  const { before, after, ratio, likely, isLarge, isSlower, staysWithin } = changeIn(metric, pairs, criteria);
+  const { before, after, ratio, likely, isSlower, staysWithin } = changeIn(metric, pairs, criteria);
   const bound = 1 + limit / 100;
   // A lower bound of B can prove that the limit is broken, and one of A that it has held, but never the opposite.
   const [isCutInA, isCutInB] = [count.a, count.b].map(({ bounds, times }) => isMostlyBounds(bounds, times));
   const isProven = isSlower && (isFinal ? ratio.value : likely.low) > bound;
   if (isProven && !isCutInA) return { result: "broken", seeds, before, after };
-  // A failover that outlasts its fault is not measured at all.
-  const isRarer = 2 * count.b.times * count.a.tries < count.a.times * count.b.tries;
-  const hasVanished = isRarer && pValue(count.b, count.a) < RARE;
-  // A change may act only in some runs, so equal figures need as many seeds as any other figures.
-  const isUnchanged =
-    behavesAlike(runs) && (criteria.isSameCode || sharedSeeds(runs).length >= fewestPairs(1));
-  const hasHeld =
-    !isCutInB && pairs.length > 0 && ((pairs.length >= fewestPairs(1) && staysWithin(bound)) || isUnchanged);
-  const measured = `${count.a.times} of ${counted(count.a.tries, "run")} of ${sides.a}, and in ${count.b.times} of ${counted(count.b.tries, "run")} of ${sides.b}`;
-  const looksTooHigh = isLarge && ratio.value > bound;
-  if (isSeldom && !hasHeld && !hasVanished && !isSlower && !(looksTooHigh && likely.low > 1)) {
-    const wantsRuns = looksTooHigh || seeds < INCIDENTAL.most;
-    return { result: "absent", seeds, why: `it was measured in only ${measured}`, wantsRuns };
-  }
-  if (isCutInB || isProven) {
-    const side = isCutInB ? "b" : "a";
+  // Runs that hide the metric on both sides alike are part of the test. Further runs of that kind in B may hide a slowdown.
+  const [cutA, cutB] = [count.a, count.b].map(({ bounds, times }) => ({ times: bounds, tries: times })) as [
+    Share,
+    Share,
+  ];
+  const isCutMore =
+    cutB.times > 0 && (cutA.times === 0 || (isRarer(cutA, cutB) && pValue(cutA, cutB) < LEVEL));
+  if (isCutInB || isProven || isCutMore) {
+    const side = isProven && !isCutInB ? "a" : "b";
     const cause =
       metric.percentile === undefined ? "lasted until the load ended" : "reached the clients' timeout";
     const why = `it has ${cause} in ${count[side].bounds} of ${counted(count[side].times, "run")} of ${sides[side]}, so its true value is unknown`;
-    return open("lower bound", why, !isCutInA && ratio.value > bound, side);
+    return open("lower bound", why, !isCutInA && (ratio.value > bound || !isCutInB), side);
   }
-  if (pairs.length === 0 || hasVanished) {
-    const side = count.b.times === 0 || isRarer ? "b" : "a";
-    return open("not measured", `it was measured in ${measured}`, count[side].tries < INCIDENTAL.many, side);
+  // A failover that outlasts its fault is not measured at all, and neither is a run without a verdict.
+  const [inA, inB] = (["a", "b"] as const).map((side) => ({
+    times: count[side].times,
+    tries: count[side].tries + (runs.dropped?.[side] ?? 0),
+  })) as [Share, Share];
+  const measured = `${inA.times} of ${counted(inA.tries, "run")} of ${sides.a}, and in ${inB.times} of ${counted(inB.tries, "run")} of ${sides.b}`;
+  const hasVanished = isRarer(inB, inA) && pValue(inB, inA) < RARE;
+  if (hasVanished || (pairs.length === 0 && !isSeldom)) {
+    const side = inB.times === 0 || hasVanished ? "b" : "a";
+    const mayRecover = inB.times > 0 && !isRarer({ ...inB, times: 2 * inB.times }, inA) && inA.times > 0;
+    return open(
+      "not measured",
+      `it was measured in ${measured}`,
+      mayRecover || count[side].tries < INCIDENTAL.many,
+      side,
+    );
   }
-  if (hasHeld) return { result: "held", seeds };
+  const roomFor = (length: number): number => (criteria.isProvisional ? 1 : roomForRareRuns(metric, length));
+  // A change may act only in some runs, so equal figures need as many seeds as any other figures.
+  const { length: alike } = behavesAlike(runs) ? sharedSeeds(runs) : [];
+  const isUnchanged = criteria.isSameCode ? alike > 0 : alike >= fewestPairs(1) && roomFor(alike) <= bound;
+  const isWithin = pairs.length >= fewestPairs(1) && staysWithin(bound, roomFor(pairs.length));
+  if (pairs.length > 0 && (isWithin || isUnchanged)) return { result: "held", seeds };
+  if (isSeldom) return open("not measured", `it was measured in only ${measured}`, true, "b");
   const change = Math.round(100 * (ratio.value - 1));
   const amount = Number.isFinite(change)
     ? `has changed by ${change > 0 ? "+" : ""}${change}%`
     : "was 0 before";
   const why = `it ${amount}, but ${counted(pairs.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
   return open("too few runs", why, true);
+}
+
+type Share = Readonly<Record<"times" | "tries", number>>;
+
+function isRarer(one: Share, other: Share): boolean {
+  return one.times * other.tries < other.times * one.tries;
 }
 
 export function sharedSeeds({ a, b }: Runs): number[] {

@@ -54,6 +54,8 @@ describe("a limit of 20% on a test with two seeds", () => {
       figures: { failover: mean * (0.5 + seededRandom(seed).fork(change).below(1000) / 1000) },
       ...more,
     });
+  const some = (version) => (seed) => (seed % 3 === 1 ? version : store("a"))(seed);
+  const seldom = (version) => (seed) => (seed % 200 === 3 ? version(seed) : { figures: {} });
   const night = (...given) => drawnNight(suite, ...given);
 
   it.each([
@@ -76,8 +78,10 @@ describe("a limit of 20% on a test with two seeds", () => {
     });
   });
 
-  it("still holds if the time ends while the night looks for rare slow runs", async () => {
-    expect(await night(store("a"), store("a"), {}, 20)).toMatchObject({ result: "held", seeds: 12 });
+  it("holds only with room to spare if the time ends after twelve seeds", async () => {
+    expect(await night(store("a"), store("a"), {}, 20)).toMatchObject({ obstacle: "too few runs" });
+    const lenient = { ...suite, maxSlowdown: { failover: 60 } };
+    expect(await drawnNight(lenient, store("a"), store("a"), {}, 20)).toMatchObject({ result: "held" });
   });
 
   it("does not hold if the first slow run comes after the first round", async () => {
@@ -103,6 +107,15 @@ describe("a limit of 20% on a test with two seeds", () => {
     ["lower bounds tonight", store("a"), store("a", 1, { lowerBounds: ["failover"] }), "lower bound"],
     ["lower bounds before", store("a", 1, { lowerBounds: ["failover"] }), store("a", 3), "lower bound"],
     ["failovers that never end", store("a"), () => ({ figures: {} }), "not measured"],
+    [
+      "a few lower bounds tonight",
+      store("a"),
+      some(store("a", 1, { lowerBounds: ["failover"] })),
+      "lower bound",
+    ],
+    ["some failovers that never end", store("a"), some(() => ({ figures: {} })), "not measured"],
+    ["some runs without a verdict", store("a"), some(() => ({ status: "unknown" })), "not measured"],
+    ["a metric that few runs measure", seldom(store("a")), seldom(store("b")), "not measured"],
     ["one very slow run", store("a"), (seed) => store("a", seed === 5 ? 100 : 1)(seed), "too few runs"],
   ])("does not hold with %s", async (_, reference, tonight, obstacle) => {
     expect(await night(reference, tonight)).toMatchObject({ result: "open", obstacle });

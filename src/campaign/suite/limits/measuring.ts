@@ -12,7 +12,7 @@ import { signatureOf } from "../../../findings/violation.ts";
 import { isComparable } from "../../../metrics/methods.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
 import { moments } from "../../../metrics/statistics/paired.ts";
-import { SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
+import { roomForRareRuns, SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
 import { isGeometric, logOf } from "../../../metrics/statistics/ratio.ts";
 import type { CampaignFiles } from "../../../store/campaign-files.ts";
 import { canonicalJson, Measurement, measurementOf } from "../readings.ts";
@@ -172,7 +172,6 @@ export class Measuring {
     await this.#playRounds(simulated);
     await this.#playRounds(checks.filter(({ cell }) => !isSimulated(cell)));
     // A rare slow run on either side can reverse an early decision, so the remaining time goes to looking for such runs.
-    if (this.#secondsLeft <= 0) return;
     const compared = simulated.filter(({ source }) => source.checkout || source.runs);
     for (const { decisions } of compared)
       for (const [limit, decision] of decisions)
@@ -202,7 +201,8 @@ export class Measuring {
       // The first run of a real cluster may fail on one side, and the next may pass.
       const isEarly = seeds.length < FEWEST_REAL && !isLast;
       for (const limit of check.limits.filter((each) => wantsRuns(check.decisions.get(each)))) {
-        const decision = this.#decision(check, limit, runs, isLast);
+        const isProvisional = isSimulated(check.cell) && least === 0 && seeds.length < SEEDS_FOR_RARE_EVENTS;
+        const decision = this.#decision(check, limit, runs, isLast, isProvisional);
         const goesOn = !isLast && !check.isOutOfTime && (isEarly || wantsRuns(decision));
         check.decisions.set(limit, "wantsRuns" in decision ? { ...decision, wantsRuns: goesOn } : decision);
       }
@@ -240,18 +240,27 @@ export class Measuring {
 
   #runsIn(check: Check, seeds: readonly number[]): Runs {
     const { cell, source } = check;
-    const at = (table: Table) => passing(seeds.flatMap((seed) => table.get(seed) ?? []));
-    if (source.checkout)
-      return {
+    const at = (table: Table) => seeds.flatMap((seed) => table.get(seed) ?? []);
+    if (source.checkout) {
+      const made = {
         a: at(this.#tableIn(source.checkout, "a", cell)),
         b: at(this.#tableIn(source.checkout, "b", cell)),
       };
-    const b = at(this.#tableOf(cell));
+      const [a, b] = [passing(made.a), passing(made.b)];
+      return { a, b, dropped: { a: made.a.length - a.length, b: made.b.length - b.length } };
+    }
+    const b = passing(at(this.#tableOf(cell)));
     const wanted = new Set(seeds);
     return { a: source.runs?.filter(({ seed }) => !isSimulated(cell) || wanted.has(seed)) ?? b, b };
   }
 
-  #decision(check: Check, { metric, percent }: Limit, runs: Runs, isFinal: boolean): Decision {
+  #decision(
+    check: Check,
+    { metric, percent }: Limit,
+    runs: Runs,
+    isFinal: boolean,
+    isProvisional = false,
+  ): Decision {
     const { cell, source, isOutOfTime } = check;
     if (!source.checkout && !isComparable(source, metric.name)) {
       const why = "another release of Faultline has measured the reference, and in another way";
@@ -261,7 +270,7 @@ export class Measuring {
     const criteria = { margin, limit: percent, rivals: this.#rivals, looksOnce: false, isFinal };
     const looksAgain = !isSimulated(cell) && source.checkout !== undefined && !isFinal && !isOutOfTime;
     const isSameCode = !source.checkout && !source.runs;
-    return decide(metric, runs, { ...criteria, looksAgain, isSameCode }, SIDES);
+    return decide(metric, runs, { ...criteria, looksAgain, isProvisional, isSameCode }, SIDES);
   }
 
   async #runCheckout(
@@ -392,14 +401,19 @@ function runsNeeded({ metric, percent }: Limit, cell: Cell, runs: readonly Measu
   const { times, tries, bounds } = countIn(metric, runs);
   if (times === 0 || isMostlyBounds(bounds, times)) return 0;
   const values = runs.flatMap(({ figures }) => figures?.[metric.name] ?? []);
-  const bound = 1 + percent / 100;
   const { mean, deviation } = moments(isGeometric(metric) ? values.map(logOf) : values);
-  // A plain mean is compared with the reference times the bound, which scales the spread of the reference too.
-  const [allowed, spreads] = isGeometric(metric)
-    ? [Math.log(bound), 2]
-    : [Math.max(metric.least, mean * (bound - 1)), 1 + bound ** 2];
-  const needed = Math.ceil((spreads * ((QUANTILES * deviation) / allowed) ** 2 * tries) / times);
-  return Math.max(needed, isSimulated(cell) ? SEEDS_FOR_RARE_EVENTS : 0);
+  const valuesFor = (bound: number): number => {
+    // A plain mean is compared with the reference times the bound, which scales the spread of the reference too.
+    const [allowed, spreads] = isGeometric(metric)
+      ? [Math.log(bound), 2]
+      : [Math.max(metric.least, mean * (bound - 1)), 1 + bound ** 2];
+    return spreads * ((QUANTILES * deviation) / allowed) ** 2;
+  };
+  const bound = 1 + percent / 100;
+  const many = Math.max(valuesFor(bound), SEEDS_FOR_RARE_EVENTS);
+  const closer = bound / roomForRareRuns(metric, 0);
+  const few = isSimulated(cell) || closer <= 1 ? Infinity : valuesFor(closer);
+  return Math.ceil((Math.min(few, many) * tries) / times);
 }
 
 function passing(runs: readonly Measurement[]): readonly Measurement[] {

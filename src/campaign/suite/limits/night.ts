@@ -252,7 +252,7 @@ function resultOf(check: Check, limit: Limit, references: References): Result {
   return { cell, figure: metric.name, decision, source, limit: percent, step };
 }
 
-/** Real nodes stop at the first runs that keep a limit, and no interval can allow for slow runs that have not occurred. */
+/** Real nodes stop at the first runs that keep a limit with room to spare. Slow runs that have not occurred may exceed that room. */
 function rareRunsIn(results: readonly Result[]): Omission[] {
   const seeds = results.flatMap(({ cell, decision, source }) =>
     decision.result === "held" && !isSimulated(cell) && (source?.checkout || source?.runs)
@@ -297,7 +297,7 @@ function declarationsOf(
     ...unmeasured.map((name) =>
       notChecked(
         { kind: "limit", name },
-        `${results.some(({ figure, decision }) => figure === name && "why" in decision) ? "too few runs have" : "no run has"} measured the ${watchedMetric(name).noun}`,
+        `no run has measured the ${watchedMetric(name).noun}`,
         name === "failover"
           ? "Add a test that kills the leader of a system which reports its leaders, or remove the limit."
           : "Add a test whose runs measure that metric, or remove the limit.",
