@@ -10,10 +10,10 @@ import { optionsOf } from "../../../core/system.ts";
 import { lacksSpace } from "../../../core/timeline/symptoms.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { sizesOf } from "../../../workloads/data/index.ts";
+import { batchLimitOf, exceedsBatch } from "../../metrics/compaction-batches.ts";
 import type { Measured } from "../../metrics/measured.ts";
 import { GRANTING } from "../../metrics/measurements.ts";
 import { isDeterministic } from "../../registry.ts";
-import { batchLimitOf, exceedsBatch } from "./compaction-batches.ts";
 
 /** Whether the mechanism of one setting ran. */
 export const Exercise = z

@@ -2,7 +2,7 @@
  * Whether a compaction of etcd needed a second batch, which its log does not say. A compaction reads every stored version
  * up to its revision: one for each key that was alive at the last compaction, and one for each change of a key since then.
  */
-import type { Operation } from "../../../core/history/history.ts";
+import type { Operation } from "../../core/history/history.ts";
 
 /** The versions that etcd reads in one transaction. The last flag wins over the option. */
 export function batchLimitOf(options: unknown): number {
