@@ -1,10 +1,12 @@
 /** The watches of a history of etcd's operations, checked with what its other operations show of the changes. */
+
 import type { Checker } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
 import { Findings } from "../findings.ts";
-import { watchChecker } from "../watch/checker.ts";
+import { watchCheckerFor } from "../watch/checker.ts";
 import type { Change, WatchSignature } from "../watch/signature.ts";
+import { impliedChanges } from "./implied-changes.ts";
 import { checkRefused } from "./refused.ts";
 import {
   type EtcdOperation,
@@ -20,7 +22,7 @@ import { Timeline } from "./timeline.ts";
 export const recordedWatches: Checker<EtcdSignature> = {
   name: "watch",
   check(history, budget) {
-    const verdict = watchChecker.check(translated(history), budget);
+    const verdict = watchCheckerFor({ implied: impliedChanges(history) }).check(translated(history), budget);
     if (verdict.validity !== "invalid") return verdict;
     // If the nodes have diverged, watches show that too. It is the same bug, and is not reported again.
     const findings = new Findings();

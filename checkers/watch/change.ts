@@ -1,7 +1,13 @@
 /** One change of the store, and what the watches reported of it. */
 import type { OperationOf } from "../../core/history/history.ts";
 import { who } from "../findings.ts";
-import type { ObservedEvent, ObservedVersion, WatchOperation, WatchSignature } from "./signature.ts";
+import {
+  type ObservedEvent,
+  type ObservedVersion,
+  UNRECORDED,
+  type WatchOperation,
+  type WatchSignature,
+} from "./signature.ts";
 
 export type Write = OperationOf<WatchSignature, "put" | "delete" | "txn">;
 export type AcknowledgedWrite = Write & { readonly type: "ok" };
@@ -122,13 +128,16 @@ export function sameValue(event: ObservedEvent, entry: Entry): boolean {
 
 export function sameChange(a: ObservedEvent, b: ObservedEvent): boolean {
   if (a.type !== b.type) return false;
-  return a.type === "delete" || (a.value === b.value && a.created === b.created && a.version === b.version);
+  return (
+    a.type === "delete" ||
+    (a.value === b.value && a.created === b.created && a.version === b.version && a.replaces === b.replaces)
+  );
 }
 
 /** All that can be said of it, too. */
 export function sameEvent(a: ObservedEvent, b: ObservedEvent): boolean {
   if (a.revision !== b.revision || a.key !== b.key || a.type !== b.type || a.value !== b.value) return false;
-  if (a.created !== b.created || a.version !== b.version) return false;
+  if (a.created !== b.created || a.version !== b.version || a.replaces !== b.replaces) return false;
   const before = a.previous;
   const other = b.previous;
   if (before === undefined || other === undefined) return before === other;
@@ -148,12 +157,25 @@ export function deliveries({ accounts }: Claim): number {
 
 export function contradiction(event: ObservedEvent, entry: Entry): "content" | "creation" | undefined {
   if (event.type !== entry.type || !sameValue(event, entry)) return "content";
-  if (event.type === "delete" || entry.version === 0) return undefined;
+  if (event.type === "delete" || entry.version === 0 || event.created === UNRECORDED) return undefined;
   return event.created === entry.created && event.version === entry.version ? undefined : "creation";
 }
 
 export function sameVersion(previous: ObservedVersion, expected: Entry): boolean {
   if (previous.revision !== expected.revision || previous.value !== expected.value) return false;
   if (expected.version === 0) return true;
-  return previous.version === expected.version && previous.created === expected.created;
+  const fits = (said: number, known: number): boolean => said === known || said === UNRECORDED;
+  return fits(previous.version, expected.version) && fits(previous.created, expected.created);
+}
+
+/** Whether a put says that it has created its key. Undefined if it does not say. */
+export function createsKey({ type, created, revision, replaces }: ObservedEvent): boolean | undefined {
+  if (type === "delete") return undefined;
+  return created === UNRECORDED ? (replaces ? false : undefined) : created === revision;
+}
+
+/** What an event or an entry says of the life of its key, in words. */
+export function lifeOf(change: Pick<ObservedEvent, "created" | "version" | "replaces">): string {
+  if (change.created === UNRECORDED) return change.replaces ? "a change of an existing key" : "a change";
+  return `created at ${change.created}, version ${change.version}`;
 }

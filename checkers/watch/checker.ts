@@ -14,6 +14,7 @@ import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
+import { checkImplied, type ImpliedChange } from "./implied.ts";
 import { type LagFigures, Lags } from "./lags.ts";
 import { EventLog, effects } from "./log.ts";
 import { STOPPED, type WatchOperation, type WatchSignature } from "./signature.ts";
@@ -27,6 +28,8 @@ export interface WatchRules {
   /** True for a store whose watches deliver only the latest value, as blocking queries do. */
   readonly isLatestOnly?: boolean;
   readonly longestSilence?: Nanos;
+  /** The changes that other responses prove. */
+  readonly implied?: readonly ImpliedChange[];
 }
 
 const COMPACTIONS = {
@@ -166,6 +169,11 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
     if (watch.compacted) counts.compacted++;
     if (watch.behind && !isRepeated(streams[i] as WatchStream, streams)) behind ??= watch.behind;
   }
+  for (const { responses, operation } of streams.flatMap(({ timed }) => timed))
+    for (const { events, at } of responses)
+      for (const event of events) log.checkArrival(event, operation.invokeTime + at, operation);
+  // An event that is wrong in another way is missing from the log too.
+  if (findings.none) checkImplied(rules.implied ?? [], watches, log, findings);
   // A key that outlives its delete may only be the consequence of another anomaly.
   if (findings.none) log.checkSurvivors();
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));

@@ -6,7 +6,7 @@ import { patienceFor } from "../../core/timeline/hang.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
 import type { Ranks } from "../keyspace.ts";
-import { type Account, type Entry, proof, replaced, sameVersion, witnessOf } from "./change.ts";
+import { type Account, createsKey, type Entry, proof, replaced, sameVersion, witnessOf } from "./change.ts";
 import type { Compactions } from "./compactions.ts";
 import { passing, pieces, waiting } from "./explanation.ts";
 import { type EventLog, isOf } from "./log.ts";
@@ -16,7 +16,9 @@ import {
   matches,
   type ObservedEvent,
   type ObservedResponse,
+  type ObservedVersion,
   STOPPED,
+  UNRECORDED,
   type WatchOperation,
   type WatchRequest,
 } from "./signature.ts";
@@ -50,6 +52,11 @@ interface Missed {
 }
 
 const KEPT = " A compaction at that very revision had been requested, and has to keep it.";
+
+/** A version that is `unknown` is left out. */
+function versionOf({ revision, version }: ObservedVersion, unknown = UNRECORDED): string {
+  return `revision ${revision}${version === unknown ? "" : `, version ${version}`}`;
+}
 
 export class CheckedWatch {
   readonly #stream: WatchStream;
@@ -102,6 +109,11 @@ export class CheckedWatch {
   /** The last revision it vouches for: all changes up to it have been delivered. */
   get reached(): number {
     return Math.max(this.#lastBookmark, this.#unfinished ? this.#lastEvent - 1 : this.#lastEvent);
+  }
+
+  /** Once it has ended: what it asked for, and the revisions of which it must have delivered every such change. */
+  get vouched(): { request: WatchRequest; from: number; upTo: number; by: WatchOperation } {
+    return { request: this.#request, from: this.#from ?? Infinity, upTo: this.reached, by: this.#operation };
   }
 
   /** The reason why it is not certain that the watch received everything that it should. */
@@ -535,7 +547,7 @@ export class CheckedWatch {
       "reliable",
       [proof(before)],
       () =>
-        `${this.#self} got "${describe(entry)}" of revision ${entry.revision}, version ${entry.version}, but none of the changes of that key since revision ${before.revision}, version ${before.version}.`,
+        `${this.#self} got "${describe(entry)}" of ${versionOf(entry, 0)}, but none of the changes of that key since ${versionOf(before, 0)}.`,
       { key: entry.key, upTo: entry.revision, against: undefined },
     );
   }
@@ -627,6 +639,12 @@ export class CheckedWatch {
     if (expected === undefined) return;
     if (previous === undefined) {
       if (expected === null) return;
+      if (
+        event.type === "put" &&
+        createsKey(event) === undefined &&
+        this.#reference.log.mayBeDeleted(event.key)
+      )
+        return;
       const { compactions } = this.#reference;
       if (compactions.mayHideStateBefore(event.revision, this.#operation.completeIndex)) return;
       if (compactions.othersMayHaveReached(event.revision, this.#operation)) return;
@@ -647,7 +665,7 @@ export class CheckedWatch {
       "prevKV",
       before === undefined ? [] : [proof(before)],
       () =>
-        `${this.#self} got "${describe(event)}" of revision ${event.revision} with the previous value ${previous.value} (revision ${previous.revision}, version ${previous.version}); it was ${expected === null ? "none: the key did not exist" : `${expected.value} (revision ${expected.revision}, version ${expected.version})`}.`,
+        `${this.#self} got "${describe(event)}" of revision ${event.revision} with the previous value ${previous.value} (${versionOf(previous)}); it was ${expected === null ? "none: the key did not exist" : `${expected.value} (${versionOf(expected, 0)})`}.`,
       { key: event.key, revision: event.revision },
     );
   }

@@ -5,8 +5,10 @@
  * outcome is unknown: such a write is in the log if any watch delivered it. Where sources contradict each other,
  * an acknowledged write wins, then what fits the key's history, then what most watches say; the others are compared with it.
  */
+
 import { listIn } from "../../core/history/group.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
+import type { Nanos } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
 import { Keyspace, type Ranks } from "../keyspace.ts";
@@ -16,9 +18,11 @@ import {
   type AcknowledgedWrite,
   type Claim,
   contradiction,
+  createsKey,
   deliveries,
   type Entry,
   entryOf,
+  lifeOf,
   proof,
   sameChange,
   sameEvent,
@@ -32,6 +36,7 @@ import {
   describe,
   matches,
   type ObservedEvent,
+  UNRECORDED,
   type WatchOperation,
   type WatchSignature,
 } from "./signature.ts";
@@ -110,6 +115,27 @@ export class EventLog {
     return this.#revisions.get(revision)?.find((entry) => entry.key === key);
   }
 
+  /** Whether the log has no such change of the key in these revisions, of which one belongs to no acknowledged write. */
+  mayLack(key: string, type: Entry["type"] | undefined, from: number, upTo: number): boolean {
+    const own = this.changesOf(this.keyspace.ranks({ key, end: "" }));
+    const since = own.slice(
+      lowerBound(own, ({ revision }) => revision < from),
+      lowerBound(own, ({ revision }) => revision <= upTo),
+    );
+    if (since.some((entry) => entry.type === (type ?? entry.type))) return false;
+    for (let revision = from; revision <= upTo; revision++)
+      if (this.#revisions.get(revision)?.[0]?.write === undefined) return true;
+    return false;
+  }
+
+  /** No event arrives before the write that made it has begun. */
+  checkArrival(event: ObservedEvent, time: Nanos, by: WatchOperation): void {
+    const put = event.type === "put" ? this.#puts.get(event.value) : undefined;
+    const write = this.find(event.revision, event.key)?.write ?? put;
+    if (write !== undefined && time < write.invokeTime)
+      this.#phantom(event, by, write, `${who(write)} began that write only after the event had arrived`);
+  }
+
   /** After an acknowledged delete, none of its keys exists, including those that its response does not name. */
   checkSurvivors(): void {
     for (const f of ["delete", "txn"] as const)
@@ -125,7 +151,7 @@ export class EventLog {
   #checkGone(changes: readonly Entry[], write: AcknowledgedWrite): void {
     const { revision } = write.output;
     const last = changes[lowerBound(changes, (entry) => entry.revision <= revision) - 1];
-    if (last?.type !== "put" || last.write === write || this.#mayBeDeleted(last.key)) return;
+    if (last?.type !== "put" || last.write === write || this.mayBeDeleted(last.key)) return;
     this.#findings.add(
       "lost write",
       "linearizability of writes",
@@ -326,12 +352,14 @@ export class EventLog {
       entry.type = event.type;
       entry.value = event.type === "put" ? event.value : "";
     }
-    if (event.type === "put" && entry.type === "put") {
+    if (event.created === UNRECORDED) this.#infer(entry, event.replaces);
+    else if (event.type === "put" && entry.type === "put") {
       entry.created = event.created;
       entry.version = event.version;
     }
     for (const claim of entry.claims) {
-      const differs = contradiction(claim.event, entry);
+      const isOpposed = createsKey(claim.event) === !(createsKey(event) ?? createsKey(claim.event));
+      const differs = contradiction(claim.event, entry) ?? (isOpposed ? "creation" : undefined);
       if (differs === undefined) continue;
       const reference = entry.write?.completeIndex ?? best.by.completeIndex;
       this.#findings.add(
@@ -339,7 +367,7 @@ export class EventLog {
         differs === "content" ? "watch: same events everywhere" : "watch: isCreate",
         [reference, claim.by.completeIndex],
         () =>
-          `At revision ${entry.revision}, a watch of ${who(claim.by)} delivered "${describe(claim.event)}" (created at ${claim.event.created}, version ${claim.event.version}); it was "${describe(entry)}" (created at ${entry.created}, version ${entry.version}), ${witnessOf(entry)}.`,
+          `At revision ${entry.revision}, a watch of ${who(claim.by)} delivered "${describe(claim.event)}" (${lifeOf(claim.event)}); it was "${describe(entry)}" (${lifeOf(event.created === UNRECORDED ? event : entry)}), ${witnessOf(entry)}.`,
         { key: entry.key, revision: entry.revision },
       );
     }
@@ -353,16 +381,16 @@ export class EventLog {
       "watch: isCreate",
       [before === undefined ? best.by.completeIndex : proof(before), best.by.completeIndex],
       () =>
-        `A watch of ${who(best.by)} delivered "${describe(event)}" at revision ${event.revision} as created at ${event.created}, version ${event.version}, but the change before it was "${before === undefined ? "nothing" : describe(before)}" at revision ${before?.revision ?? 0} (created at ${before?.created ?? 0}, version ${before?.version ?? 0}).`,
+        `A watch of ${who(best.by)} delivered "${describe(event)}" at revision ${event.revision} as ${lifeOf(event)}, but the change before it was "${before === undefined ? "nothing" : describe(before)}" at revision ${before?.revision ?? 0}${before?.version ? ` (${lifeOf(before)})` : ""}.`,
       { key: event.key, revision: event.revision },
     );
   }
 
-  /** Nobody saw it: counts on from the change before, if that is known and nothing unknown may lie between. */
-  #infer(entry: Entry): void {
+  /** No event has its version: counts on from the change before, if that is known and nothing unknown may lie between. */
+  #infer(entry: Entry, hasExisted = false): void {
     const { before, key } = entry;
     if (entry.type === "delete" || before === undefined) return;
-    if ((this.#openPuts.get(key) ?? 0) > 0 || this.#mayBeDeleted(key)) return;
+    if ((this.#openPuts.get(key) ?? 0) > 0 || (!hasExisted && this.mayBeDeleted(key))) return;
     if (before.type === "delete") {
       entry.created = entry.revision;
       entry.version = 1;
@@ -374,6 +402,11 @@ export class EventLog {
 
   /** Whether a change can follow another of the same key: next, with unknown writes hidden between, or not at all. */
   #follows(event: ObservedEvent, before: Entry | undefined): "next" | "hidden" | "impossible" {
+    if (event.type === "put" && event.created === UNRECORDED) {
+      // Such a history begins with an empty store.
+      if (before?.type === "put" || !event.replaces) return "next";
+      return (this.#openPuts.get(event.key) ?? 0) > 0 ? "hidden" : "impossible";
+    }
     const creates = event.created === event.revision;
     // The store may hold keys from before the run.
     if (before === undefined)
@@ -392,11 +425,12 @@ export class EventLog {
     }
     if (before.type === "delete" && creates) return "next";
     if (event.created <= before.revision) return "impossible";
-    const deleted = before.type === "delete" || this.#mayBeDeleted(event.key);
+    const deleted = before.type === "delete" || this.mayBeDeleted(event.key);
     return deleted && event.version - 1 <= (this.#openPuts.get(event.key) ?? 0) ? "hidden" : "impossible";
   }
 
-  #mayBeDeleted(key: string): boolean {
+  /** Whether a write of unknown outcome may have deleted the key. */
+  mayBeDeleted(key: string): boolean {
     return this.#openDeletes.some((range) => matches(range, key));
   }
 

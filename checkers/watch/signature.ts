@@ -15,7 +15,12 @@ export type ObservedEvent = ObservedVersion & {
   readonly type: "put" | "delete";
   readonly key: string;
   readonly previous?: ObservedVersion;
+  /** For a put whose `created` is -1: true if the history says that the key existed. */
+  readonly replaces?: boolean;
 };
+
+/** Stands for a `created` or a `version` that the history has not recorded. */
+export const UNRECORDED = -1;
 
 export type ObservedResponse = {
   readonly kind: "created" | "events" | "progress" | "canceled";
@@ -95,6 +100,8 @@ export type WatchSignature = {
          * from the invocation. Events that are not among the responses may have replaced earlier writes.
          */
         readonly dueFrom?: Nanos;
+        /** True if each `at` is a reading of the clock that has timed the writes. */
+        readonly isTimed?: boolean;
       }[];
     };
   };

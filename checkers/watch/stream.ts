@@ -81,6 +81,11 @@ export class WatchStream {
     };
   }
 
+  /** The parts whose times can be compared with those of the writes. */
+  get timed(): readonly Received[] {
+    return this.#received.filter(({ isTimed }) => isTimed);
+  }
+
   /** All its responses, with their times. */
   get heard(): readonly { readonly response: ObservedResponse; readonly time: Nanos }[] {
     return this.#received.flatMap(({ responses, operation }) =>

@@ -193,6 +193,103 @@ describe("a report of etcd's robustness tests", () => {
   });
 });
 
+describe("the watches of a report", () => {
+  const lease = (Type: string, field: string) => ({ Type, [field]: { LeaseID: 7 } });
+  const anomalies = () => verdictOf()?.anomalies.map(({ name }) => name);
+  const from = (Revision: number, events: readonly object[], Time = 99) => {
+    const { Request, Responses } = watch([{ Events: events, Revision: 5, Time }]);
+    return { Request: { ...Request, Revision, WithPrevKV: true }, Responses };
+  };
+  const rewrites = [2, 3, 4, 5].map((n) => {
+    const PrevValue = { Value: { Value: `${n - 1}` }, ModRevision: n - 1, Version: n - 2 };
+    return event("put", "k", { Value: `${n}` }, n, n === 2 ? {} : { IsCreate: false, PrevValue });
+  });
+  const writeRewrites = () =>
+    write(
+      1,
+      "operations.json",
+      operation(1, 1, 2, list, found(1)),
+      ...[2, 3, 4, 5].map((n) => operation(1, 10 * n, 10 * n + 5, put("k", `${n}`), done(n))),
+    );
+
+  it("are valid, whichever parts of a key's life they have seen", () => {
+    writeRewrites();
+    const parts = [0, 1, 2, 3].flatMap((i) =>
+      [1, 2, 3, 4].flatMap((j) => (i < j ? [from(i + 2, rewrites.slice(i, j))] : [])),
+    );
+    for (const one of parts)
+      for (const other of parts) {
+        write(2, "watch.json", one, other);
+        expect(anomalies()).toEqual([]);
+      }
+  });
+
+  it.each([0, 1, 2, 3])(
+    "are invalid if event %i has the wrong create flag, whatever another watch says",
+    (i) => {
+      writeRewrites();
+      const wrong = from(i + 2, [{ ...rewrites[i], IsCreate: i > 0 }]);
+      for (const others of [[], [from(2, rewrites)]]) {
+        write(2, "watch.json", wrong, ...others);
+        expect(anomalies()).toContain("wrong create flag");
+      }
+    },
+  );
+
+  it("are invalid if an event arrives before its write has begun", () => {
+    writeRewrites();
+    write(2, "watch.json", from(2, rewrites, 49));
+    expect(anomalies()).toEqual(["phantom event"]);
+  });
+
+  const timedOut = { Error: "etcdserver: request timed out" };
+  const revoke = lease("leaseRevoke", "LeaseRevoke");
+  it.each([
+    ["a revocation", "delete", [[revoke, { Revision: 3 }]]],
+    [
+      "a revocation that timed out, and a read",
+      "delete",
+      [
+        [revoke, timedOut],
+        [list, found(3)],
+      ],
+    ],
+    [
+      "a put that timed out, and a read",
+      "put",
+      [
+        [put("k1", "2"), timedOut],
+        [
+          { ...list },
+          { Range: { KVs: [{ Key: "k1", Value: { Value: "2" }, ModRevision: 3 }], Count: 1 }, Revision: 3 },
+        ],
+      ],
+    ],
+  ] as const)("must deliver a change that is known only from %s", (_, type, calls) => {
+    const all = [
+      [lease("leaseGrant", "LeaseGrant"), { Revision: 1 }],
+      [put("k1", "1", 7), done(2)],
+      ...calls,
+      [put("k2", "3"), done(4)],
+    ];
+    write(
+      1,
+      "operations.json",
+      ...all.map(([input, output], i) => operation(i, 10 * i, 10 * i + 5, input, output)),
+    );
+    const events = [
+      event("put", "k1", { Value: "1" }, 2),
+      event(type, "k1", { Value: "2" }, 3, { IsCreate: false }),
+      event("put", "k2", { Value: "3" }, 4),
+    ];
+    const delivering = (...positions: number[]) => {
+      write(2, "watch.json", watch([{ Events: positions.map((i) => events[i]), Revision: 4, Time: 99 }]));
+      return anomalies();
+    };
+    expect([delivering(0, 1, 2), delivering(0), delivering(0, 2)]).toEqual([[], [], ["missed event"]]);
+  });
+});
+
 it("calls the streams and watches of a finding by the folders of their clients", async () => {
   write(
     3,

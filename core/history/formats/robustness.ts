@@ -4,7 +4,7 @@
  *
  * They become one history of etcd's operations and watches, in the order of their times. A request that failed with
  * an error is of unknown outcome if it was a write. Long values are known by their hashes alone, so all are.
- * Older reports have no `Version` and no `IsCreate`; for watches, both follow from the events before.
+ * An event says only whether it created its key, and older reports lack even that. Nothing more is claimed for it.
  */
 import type { Json } from "../op.ts";
 import { type RecordedEvent, Recorder, type Recording } from "./recorder.ts";
@@ -39,11 +39,10 @@ export function readRobustness(reports: readonly ClientReport[]): Recording {
       clients[process] = name;
       processes = Math.max(processes, process);
     }
-  const lives = livesOf(reports.flatMap(({ watches }) => watches));
   for (const { name, watches } of reports)
     for (const watch of watches) {
       clients[++processes] = name;
-      addWatch(moments, fields(watch), processes, lives);
+      addWatch(moments, fields(watch), processes);
     }
   moments.sort((a, b) => a.time - b.time || Number(a.ends) - Number(b.ends));
   const recorder = new Recorder({ order: "file", keys: "none" });
@@ -188,41 +187,11 @@ function foundOf(range: Fields, keysOnly: boolean) {
   return { entries, count: number(range["Count"]) };
 }
 
-/** Of a key at a revision: when it had been created, and its version. */
-type Lives = ReadonlyMap<string, { readonly created: number; readonly version: number }>;
-
-/** What all watches together show of when keys were created: each event says only whether it created its key. */
-function livesOf(watches: readonly Json[]): Lives {
-  const changes = new Map<string, Map<number, Fields>>();
-  for (const event of watches.flatMap((watch) => list(fields(watch)["Responses"]).flatMap(eventsOf))) {
-    const key = text(event["Key"]);
-    const ofKey = changes.get(key) ?? new Map<number, Fields>();
-    if (ofKey.size === 0) changes.set(key, ofKey);
-    ofKey.set(number(event["Revision"]), event);
-  }
-  const lives = new Map<string, { readonly created: number; readonly version: number }>();
-  for (const [key, ofKey] of changes) {
-    let created = 0;
-    let version = 0;
-    for (const [revision, event] of [...ofKey].sort(([a], [b]) => a - b)) {
-      if (event["Type"] === "delete-operation") {
-        version = 0;
-        continue;
-      }
-      const before = number(fields(event["PrevValue"])["Version"]);
-      if (event["IsCreate"] ?? version === 0) [created, version] = [revision, 1];
-      else version = (before > 0 ? before : version) + 1;
-      lives.set(`${revision} ${key}`, { created, version });
-    }
-  }
-  return lives;
-}
-
 /**
  * One operation that begins with the first response and ends with the last, since the report has no time of the
  * request. A watch without any response is placed at the start.
  */
-function addWatch(moments: Moment[], watch: Fields, process: number, lives: Lives): void {
+function addWatch(moments: Moment[], watch: Fields, process: number): void {
   const request = fields(watch["Request"]);
   const responses = list(watch["Responses"]).map(fields);
   const [first = 0, last = 0] = [responses[0], responses.at(-1)].map((response) =>
@@ -247,7 +216,7 @@ function addWatch(moments: Moment[], watch: Fields, process: number, lives: Live
           : "events",
     at: number(response["Time"]) - first,
     revision: number(response["Revision"]),
-    events: eventsOf(response).map((event) => observed(event, lives)),
+    events: list(response["Events"]).map(fields).map(observed),
     fragment: false,
     compactRevision: 0,
   }));
@@ -260,35 +229,35 @@ function addWatch(moments: Moment[], watch: Fields, process: number, lives: Live
     continues: false,
     keep: false,
   };
-  const answer = { watches: [{ responses: told, ended: text(responses.at(-1)?.["Error"]) }] };
+  const answer = { watches: [{ responses: told, ended: text(responses.at(-1)?.["Error"]), isTimed: true }] };
   moments.push({ time: first, ends: false, event: { ...base, type: "invoke", value, time: first } });
   moments.push({ time: last, ends: true, event: { ...base, type: "ok", value: answer, time: last } });
 }
 
-function eventsOf(response: Json | Fields): readonly Fields[] {
-  return list(fields(response as Json)["Events"]).map(fields);
-}
+/** What the watch checker takes for a create revision or a version that was not recorded. */
+const UNRECORDED = -1;
 
-function observed(event: Fields, lives: Lives): Json {
+function observed(event: Fields): Json {
   const key = text(event["Key"]);
   const revision = number(event["Revision"]);
-  const life = (at: number) => lives.get(`${at} ${key}`) ?? { created: 0, version: 0 };
   const { Value: value, ModRevision, Version } = fields(event["PrevValue"]);
   const before = number(ModRevision);
-  const previous =
-    before === 0
-      ? {}
-      : {
-          previous: {
-            value: textOf(value),
-            created: life(before).created,
-            revision: before,
-            version: number(Version) || life(before).version,
-          },
-        };
+  const previous = before > 0 && {
+    previous: {
+      value: textOf(value),
+      created: UNRECORDED,
+      revision: before,
+      version: number(Version) || UNRECORDED,
+    },
+  };
   if (event["Type"] === "delete-operation")
     return { type: "delete", key, value: "", created: 0, revision, version: 0, ...previous };
-  return { type: "put", key, value: textOf(event["Value"]), revision, ...life(revision), ...previous };
+  const replaces = event["IsCreate"] === false || before > 0;
+  const life =
+    event["IsCreate"] === true
+      ? { created: revision, version: 1 }
+      : { created: UNRECORDED, version: UNRECORDED, ...(replaces && { replaces }) };
+  return { type: "put", key, value: textOf(event["Value"]), revision, ...life, ...previous };
 }
 
 /** The first key after all that begin with a prefix: its last byte that can grow, grown by one. */
