@@ -71,11 +71,21 @@ export class Host {
     this.#limits = limitsOf(options);
     this.#state = state;
     this.#schedule = schedule;
-    this.proposals = new Proposals(raft, member, incarnation, bug, this.#limits.maxBytesPerMessage);
-    this.reads = new Reads(raft, incarnation, bug, (context, again) => {
+    // A node that has lost its disk counts its incarnations from 1 again, so each numbers its requests from a random start.
+    const start = bug === "incarnation-reused" ? 0 : runtime.random.fork("requests").below(2 ** 31);
+    this.proposals = new Proposals(
+      raft,
+      member,
+      incarnation,
+      bug,
+      this.#limits.maxBytesPerMessage,
+      start * 2 ** 16,
+    );
+    const asking = (context: number, again: boolean): void => {
       if (again) runtime.trace("read-asked-again", { context });
       observer?.readRequested(context, again);
-    });
+    };
+    this.reads = new Reads(raft, incarnation, bug, asking, start);
     this.leases = new LeaseKeeper(
       runtime.clock,
       {
@@ -87,7 +97,7 @@ export class Host {
       this,
     );
     this.locks = new Locks(this);
-    this.leaderRequests = new LeaderRequests(this, incarnation);
+    this.leaderRequests = new LeaderRequests(this, incarnation, start);
   }
 
   get store(): Store {

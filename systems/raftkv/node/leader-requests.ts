@@ -97,9 +97,9 @@ export class LeaderRequests {
   /** The transfer of leadership that this member, as the leader, was last asked for. */
   #transfer: { readonly to: MemberId; readonly reply: LeaderReply } | undefined;
 
-  constructor(host: LeaderRequestsHost, incarnation: number) {
+  constructor(host: LeaderRequestsHost, incarnation: number, start = 0) {
     this.#host = host;
-    this.#lastId = incarnation * QUESTIONS;
+    this.#lastId = incarnation * QUESTIONS + start;
   }
 
   /** Answers here, or by way of the leader. */

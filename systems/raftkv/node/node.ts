@@ -3,12 +3,14 @@
  * write) is put into the core or the store; then `#pump` does what the core wants done, in its order: persist, send,
  * apply. All I/O goes through the runtime, so the same code runs in the simulator and on real machines.
  */
+
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Disk, NodeRuntime } from "../../../core/runtime/runtime.ts";
 import type { ResponseHeader, Revision } from "../../../workloads/etcd/client/request.ts";
 import { Store } from "../kv/store.ts";
 import { DEFAULT_MAX_TXN_OPS } from "../kv/validate.ts";
 import { WatchHub } from "../kv/watch.ts";
+import { CorruptLogError } from "../raft/log.ts";
 import type { HardState, Index, MemberId, Message, RaftCore, Snapshot } from "../raft/message.ts";
 import { createRaft } from "../raft/raft.ts";
 import { Applier } from "./applier.ts";
@@ -359,7 +361,12 @@ export class Node {
 
   #step(message: Message): void {
     this.#options.progress?.received(message);
-    this.raft.step(message);
+    try {
+      this.raft.step(message);
+    } catch (error) {
+      if (!(error instanceof CorruptLogError && this.#options.hasLostData?.())) throw error;
+      this.#runtime.exit(`what is durable here contradicts what the cluster says: ${error.message}`);
+    }
   }
 
   readonly #durable = (append: Append): void => {

@@ -41,6 +41,8 @@ export interface NodeOptions extends Partial<Limits> {
   readonly members: readonly { readonly id: MemberId; readonly node: NodeId; readonly learner?: boolean }[];
   /** Whether the cluster exists already, so that an empty disk means to learn from the others. */
   readonly join: boolean;
+  /** Whether a test has destroyed durable data. A log that contradicts the cluster then makes the node exit, and is no crash. */
+  readonly hasLostData?: () => boolean;
   readonly tick: Nanos;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;

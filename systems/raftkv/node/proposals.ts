@@ -65,21 +65,23 @@ export class Proposals<T> {
   };
   /** Not handed to raft yet. */
   #unproposed: Pending<T>[] = [];
-  #counter = 0;
+  #counter: number;
   readonly #bug: string;
   /** What is handed in at a time, roughly: a follower forwards it as one message, which may not be of any length. */
   readonly #batchBytes: number;
   /** For the planted bug: what other members were asked to propose. */
   #forwarded: Pending<T>[] = [];
 
-  /** `bug`: name of a planted bug, or "". */
+  /** `bug`: name of a planted bug, or "". Proposals are numbered on from `start`. */
   constructor(
     raft: RaftCore,
     member: MemberId,
     incarnation: number,
     bug: string,
     batchBytes = DEFAULT_LIMITS.maxBytesPerMessage,
+    start = 0,
   ) {
+    this.#counter = start;
     this.#batchBytes = batchBytes;
     this.#raft = raft;
     this.#member = member;

@@ -68,10 +68,11 @@ export class Reads {
     incarnation: number,
     bug: string,
     asking: (context: number, again: boolean) => void,
+    start = 0,
   ) {
     this.#raft = raft;
     this.#bug = bug;
-    this.#context = incarnation * CONTEXTS + 1;
+    this.#context = incarnation * CONTEXTS + start + 1;
     this.#asking = asking;
   }
 

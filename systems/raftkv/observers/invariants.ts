@@ -58,6 +58,8 @@ export class InvariantWatch {
   /** The parts of the state in which two members were seen to differ. */
   #differing: readonly string[] = [];
   #checks = 0;
+  /** The disk fault that has ended the watching. */
+  #endedBy: string | undefined;
 
   constructor(
     maxInflight: number,
@@ -202,6 +204,15 @@ export class InvariantWatch {
     this.#guarded(() => this.#invariants.wiped(member))();
   }
 
+  /** A fault destroys what a disk had reported as durable. Even a correct member may then break its promises, so the watching ends. */
+  forgets(cause: string): void {
+    if (this.#violation === undefined) this.#endedBy ??= cause;
+  }
+
+  get hasEnded(): boolean {
+    return this.#endedBy !== undefined;
+  }
+
   /** When the first rule was seen to break; infinite while none has. */
   get brokenAt(): Nanos {
     return this.#violation?.time ?? Number.POSITIVE_INFINITY;
@@ -217,6 +228,14 @@ export class InvariantWatch {
           this.#checks > 0 ? `${this.#checks} steps kept every invariant of raft` : "no step was observed",
         checked: this.#checks,
         anomalies: [],
+        ...(this.hasEnded && {
+          notCompared: [
+            {
+              what: `Raft's invariants after a ${this.#endedBy}`,
+              why: "even a correct node may then forget what it has promised",
+            },
+          ],
+        }),
       };
     }
     const { violation, time } = found;
@@ -277,9 +296,9 @@ export class InvariantWatch {
     };
   }
 
-  /** Counts a step; false after the first violation. */
+  /** Counts a step; false after the first violation, or once the watching has ended. */
   #steps(): boolean {
-    if (this.#violation !== undefined) return false;
+    if (this.#violation !== undefined || this.#endedBy !== undefined) return false;
     this.#checks++;
     return true;
   }

@@ -71,6 +71,7 @@ export class Roster {
       member,
       members: join ? [] : this.#founders,
       join: join,
+      hasLostData: () => this.#watch.hasEnded,
       tick: raftkv.tickMs * MILLISECOND,
       electionTicks: raftkv.electionTicks,
       heartbeatTicks: raftkv.heartbeatTicks,

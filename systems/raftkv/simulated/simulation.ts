@@ -4,7 +4,7 @@ import type {
   SimulationHooks,
   SimulationSettings,
 } from "../../../cluster/simulator/definition.ts";
-import type { ClusterEvent } from "../../../core/cluster.ts";
+import type { ClusterEvent, DiskFault } from "../../../core/cluster.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { ClientContext } from "../../../core/system.ts";
@@ -29,6 +29,8 @@ import { Roster } from "./roster.ts";
 /** How long a cluster is given to come up after it has broken a rule: the verdict stands, and waiting can be costly. */
 const HOPE: Nanos = 60 * SECOND;
 const FREQUENT: readonly string[] = ["commit-advanced", "read-confirmed"];
+/** The faults of a disk that destroy durable data in a way that a node cannot detect. */
+const DESTRUCTIVE: readonly DiskFault["kind"][] = ["loss", "truncate", "lying-sync"];
 
 /** The observer of each cluster's clients, by the runtime that these have. */
 const truths = new WeakMap<Runtime, GroundTruth>();
@@ -66,6 +68,9 @@ function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
   return {
     ...operator.abilities(),
     node: (runtime) => roster.start(runtime),
+    onDiskFault(_node, fault) {
+      if (fault && DESTRUCTIVE.includes(fault.kind)) invariants.forgets(`disk fault (${fault.kind})`);
+    },
     isRemoved: (node) => roster.machine(node).vacant,
     listKeys(name) {
       const { node } = roster.machine(name);
