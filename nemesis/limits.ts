@@ -1,10 +1,12 @@
 /** The faults that limit a resource: the bandwidth of links, and the CPU time of nodes. */
+
 import { abilityOf } from "../core/cluster/abilities.ts";
 import type { Cpus, LinkHandle } from "../core/cluster.ts";
 import type { Fault } from "../core/fault.ts";
 import type { NodeId } from "../core/history/op.ts";
 import { BANDWIDTH, CPU_SHARE, percentOf, type Quantity } from "../core/plan/quantities.ts";
 import type { Plan } from "../core/plan.ts";
+import { asGiven } from "../core/runner/faults/unused.ts";
 import { UsageError } from "../core/usage-error.ts";
 import { around } from "./network/packet.ts";
 import { damageLinks, type Healed, isNone, spanFault, total } from "./spans.ts";
@@ -39,7 +41,12 @@ export function limitFaults({ bandwidthLimit, cpuLimit }: PlannedLimits = {}): F
           (nodes.includes(from) && peers.includes(to)) ||
           (oneWay !== true && nodes.includes(to) && peers.includes(from)),
       );
-      return damageLinks(cluster, pairs, { bandwidth: amount(BANDWIDTH, limit) }, { ...value, limit, nodes });
+      return damageLinks(
+        cluster,
+        pairs,
+        { bandwidth: amount(BANDWIDTH, limit) },
+        { ...asGiven(value), limit, nodes },
+      );
     },
   });
   const cpuSlow = spanFault({
@@ -74,7 +81,11 @@ export function limitFaults({ bandwidthLimit, cpuLimit }: PlannedLimits = {}): F
       const [real, ...others] = new Set(Object.values(enforced ?? {}));
       const isChanged = real !== undefined && others.length === 0 && real !== percentOf(share);
       const limits = isChanged ? { limit: real, requested: limit } : { limit };
-      return { evidence: { ...value, ...limits, nodes, ...(enforced && { enforced }) }, heal, isIneffective };
+      return {
+        evidence: { ...asGiven(value), ...limits, nodes, ...(enforced && { enforced }) },
+        heal,
+        isIneffective,
+      };
     },
   });
   return [bandwidth, cpuSlow].map((fault) => ({ ...fault, isOptIn: true }));

@@ -16,6 +16,7 @@ import {
 import type { Fields } from "../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../core/history/op.ts";
 import { withoutObserver } from "../core/plan/services.ts";
+import { beginUse, type Use } from "../core/runner/faults/unused.ts";
 import { describeError } from "../core/runner/worker.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { type Runtime, SECOND } from "../core/runtime/runtime.ts";
@@ -131,6 +132,7 @@ class SpanInjector implements Injector {
   readonly #runtime: Runtime;
   readonly #calls: Calls | undefined;
   #damage: Damage | DamageWithBites | undefined;
+  #use: Use | undefined;
   #hits = 0;
   #idle = 0;
 
@@ -154,7 +156,10 @@ class SpanInjector implements Injector {
       await awaitMoment(after as unknown as Moment, this.#cluster, this.#runtime, this.#calls);
     const random = this.#runtime.random.fork(this.#spec.name).fork(Number(fields.round ?? 0));
     const cluster = withoutObserver(this.#cluster, JSON.stringify(Object.values(fields)));
-    this.#damage = await this.#spec.begin(cluster, fields, random, this.#runtime, this.#calls);
+    this.#use = beginUse(this.#runtime, this.#spec.name, fields);
+    // The service that a target names has been chosen before the fault sees its value.
+    if (cluster.services?.some(({ name }) => name === fields.target)) this.#use.read.add("target");
+    this.#damage = await this.#spec.begin(cluster, this.#use.value, random, this.#runtime, this.#calls);
     this.#runtime.trace("fault-start", { fault: this.#spec.name, ...this.#damage.evidence });
     return this.#damage.evidence;
   }
@@ -170,6 +175,7 @@ class SpanInjector implements Injector {
     const hits = "bites" in healed ? healed.bites : healed.hits;
     this.#damage = undefined;
     this.#hits += hits;
+    if (this.#use) this.#use.isEffective = hits > 0;
     if (healed.idle) this.#idle++;
     this.#runtime.trace("fault-heal", { fault: this.#spec.name });
     return { ...healed.evidence, bites: hits };

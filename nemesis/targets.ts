@@ -3,8 +3,10 @@
 import { leadersToHit } from "../core/cluster/aimed-leaders.ts";
 import type { Cluster } from "../core/cluster.ts";
 import type { FaultOptions } from "../core/fault.ts";
+import type { Fields } from "../core/history/fault-spans.ts";
 import type { NodeId } from "../core/history/op.ts";
 import type { ServiceNodes } from "../core/plan/services.ts";
+import { asGiven, noteNarrowing } from "../core/runner/faults/unused.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { UsageError } from "../core/usage-error.ts";
 
@@ -136,4 +138,11 @@ export async function resolveTarget(
   throw new UsageError(
     `no node and no target is called ${target}; use ${targets.join(", ")}, or one of ${nodes.join(", ")}`,
   );
+}
+
+/** One of the `nodes` of the value's target, for a fault that hits one node at a time. The run names the others as not tested. */
+export function oneOfTarget(value: Fields, nodes: readonly NodeId[], random: Random): NodeId {
+  const node = random.pick(nodes);
+  if (asGiven(value).target !== undefined) noteNarrowing(value, [node], nodes);
+  return node;
 }

@@ -25,6 +25,7 @@ import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
 import { lateHeals } from "./faults/late-heals.ts";
 import { unskewedIn } from "./faults/unskewed.ts";
+import { unusedIn } from "./faults/unused.ts";
 import { DEFINITION, type Run, type Sink, type Test } from "./interfaces.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withOutOfMemory } from "./memory.ts";
@@ -131,6 +132,7 @@ export function checkedRun(
     workload.omissions?.(),
     observed.omissions,
     { notTried: [...lateHeals(history.nemesis, plan), ...unskewedIn(observed.trace)] },
+    { notTried: unusedIn(run.runtime, plan, test.omissions?.notTried) },
   ]);
   const play = playOf(plan);
   const result: RunResult = {

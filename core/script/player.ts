@@ -35,6 +35,9 @@ const SHAPES: { readonly [target: string]: string } = {
   majority: "random-halves",
 };
 
+/** The targets that every cluster has. */
+const GENERAL = /^(one|minority(-third)?|majority|leaders|followers|all)$/;
+
 const INSTANT: Nanos = 1_000;
 /** The share of the bound of a condition for which a script tries to add a member. The recovery tries again. */
 const JOINING_SHARE = 1 / 4;
@@ -332,7 +335,10 @@ export class Player {
       hasSystemCalls: false,
       ...(wanted && { target: wanted }),
     };
-    return { ...drawn(fault, { ...usual, ...own }), ...aim(named), round };
+    const start = drawn(fault, { ...usual, ...own });
+    // A draw may leave the target out, and the fault then has to use it or to leave it unused.
+    const isDropped = !isCut && start.target === undefined && GENERAL.test(target ?? "");
+    return { ...start, ...aim(isDropped ? (named ?? target) : named), round };
   }
 
   async #giveUp(

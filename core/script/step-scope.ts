@@ -62,7 +62,7 @@ export function whyScriptIsVacuous(
 
 /** Such an omission means nothing to a reader who has not written the script. Earlier releases stored the path. */
 export function isOfScriptStep({ what }: Omission): boolean {
-  return /^(script\.\d+$|step \d+ of the script)/.test(what);
+  return /^(script\.\d+$|step \d+ of the script|the (field \S+|whole target) of )/.test(what);
 }
 
 /** For a run whose script or schedule a search has drawn. The search says by itself which faults never took effect. */

@@ -1,4 +1,5 @@
 /** A concrete fault: this happens at the nth call of this kind. */
+
 import { z } from "zod";
 import { kindOfCall, type RemoteCall, watchCalls } from "../../core/cluster/traffic/remote-calls.ts";
 import type { Cluster } from "../../core/cluster.ts";
@@ -7,6 +8,7 @@ import type { Json } from "../../core/history/op.ts";
 import { AT_CALL, CallFault, turnOf } from "../../core/plan/case.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { parse } from "../../core/plan.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import { MILLISECOND, type Runtime } from "../../core/runtime/runtime.ts";
 import { spanFault } from "../spans.ts";
 import { type Moment, type Moments, nthOfKind, rareFirst, type Selector, trigger } from "./trigger.ts";
@@ -53,7 +55,7 @@ const spanOn = (listeners: Listeners): Fault =>
         }),
       );
       return {
-        evidence: value,
+        evidence: asGiven(value),
         hits: () => hit.length,
         async heal() {
           for (const disarm of disarms) disarm();

@@ -4,6 +4,7 @@ import type { Cluster } from "../../core/cluster.ts";
 import { type Calls, type Fault, NotInjectedError } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
@@ -66,7 +67,7 @@ export function aimedFault({ actions, oneAtATime, aim, ...described }: AimedFaul
         }
       });
       return {
-        evidence: { ...value, ...evidence },
+        evidence: { ...asGiven(value), ...evidence },
         isIneffective: () => hits === 0 && running.size === 0,
         async heal() {
           disarm();

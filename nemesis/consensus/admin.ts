@@ -7,7 +7,7 @@ import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { spanFault } from "../spans.ts";
-import { restriction } from "../targets.ts";
+import { oneOfTarget, restriction } from "../targets.ts";
 import { candidatesOf } from "./requests.ts";
 
 function adminFault<Needed extends Ability>(
@@ -15,25 +15,30 @@ function adminFault<Needed extends Ability>(
   summary: string,
   needs: Needed,
   colour: string,
-  act: (ability: NonNullable<Abilities[Needed]>, nodes: readonly NodeId[], random: Random) => Promise<Json>,
+  act: (
+    ability: NonNullable<Abilities[Needed]>,
+    nodes: readonly NodeId[],
+    random: Random,
+    value: Fields,
+  ) => Promise<Json>,
   report: (effect: Json) => Fields = () => ({}),
 ): Fault {
+  // A compaction and a restore concern the whole cluster.
+  const isAimed = needs === "maintenance" || needs === "snapshots";
   return spanFault({
     name,
     summary,
     needs: [needs],
     colour,
     stretch: 0.05,
-    // A compaction and a restore concern the whole cluster.
-    draw: (_random, options) =>
-      needs === "maintenance" || needs === "snapshots" ? restriction(options) : {},
+    draw: (_random, options) => (isAimed ? restriction(options) : {}),
     async begin(cluster, value, random) {
-      const nodes = (await candidatesOf(value, cluster, random)) ?? cluster.nodes;
+      const nodes = (isAimed && (await candidatesOf(value, cluster, random))) || cluster.nodes;
       const isRunning = (node: NodeId): boolean =>
         (cluster.can.processes?.state(node) ?? "running") === "running";
       // A snapshot skips the nodes that are down, without an error.
       const hits = Number(needs !== "snapshots" || nodes.some(isRunning));
-      const effect = await act(abilityOf(cluster, needs), nodes, random);
+      const effect = await act(abilityOf(cluster, needs), nodes, random, value);
       return {
         evidence: { effect, instant: true, ...report(effect) },
         heal: async () => ({ evidence: {}, hits }),
@@ -76,7 +81,7 @@ export const adminFaults: readonly Fault[] = [
     "defragments a node's store, which blocks its requests",
     "maintenance",
     "#515a5a",
-    (maintenance, nodes, random) => maintenance.defragment(random.pick(nodes)),
+    (maintenance, nodes, random, value) => maintenance.defragment(oneOfTarget(value, nodes, random)),
   ),
   restore,
   adminFault(

@@ -6,13 +6,14 @@ import type { Cluster, LinkHandle, MemberChanges } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import { noteNarrowing } from "../../core/runner/faults/unused.ts";
 import { MEMBER_STANDING, rosterOf, type Standing } from "../../core/runner/members.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import { cutBetween } from "../network/partition.ts";
 import { type Damage, spanFault } from "../spans.ts";
-import { restriction } from "../targets.ts";
+import { oneOfTarget, restriction } from "../targets.ts";
 import { withAbsence } from "./absence.ts";
 import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
@@ -93,7 +94,7 @@ class Change {
       listed?.voters ?? cluster.nodes.filter((node) => members.includes(node) || mayLeave.has(node));
     if (voters.length < 3 && on === undefined)
       throw new Error(`only ${voters.length} voters are left, so none can be removed`);
-    const victim = random.pick((await candidatesOf(value, cluster, random)) ?? voters);
+    const victim = oneOfTarget(value, (await candidatesOf(value, cluster, random)) ?? voters, random);
     const others = voters.length < ROOM_FOR_A_PAIR ? [victim] : voters.filter((node) => node !== victim);
     // Two members that return empty under their old names could outvote the others.
     const second = value.paired === true && listed && !value.target ? random.pick(others) : undefined;
@@ -114,6 +115,7 @@ class Change {
     const named = await candidatesOf(this.#value, cluster, random);
     const out = (named ?? cluster.nodes).find((node) => !members.includes(node));
     const victim = out ?? random.pick(named ?? members.filter((node) => node !== leaders[0]));
+    noteNarrowing(this.#value, [victim], named ?? []);
     if (out === undefined && this.#members.remove) await attempt(this.#remove(victim));
     const added = await this.#outcomeOf(this.add(victim, askedNode(this.#value)));
     return this.#damage({ victim, added }, victim);

@@ -9,6 +9,7 @@ import { faultCall } from "../../core/history/fault-call.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import { isObject } from "../../core/history/json.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import { noteNarrowing } from "../../core/runner/faults/unused.ts";
 import { describeError } from "../../core/runner/worker.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { type Runtime, SECOND } from "../../core/runtime/runtime.ts";
@@ -156,6 +157,7 @@ async function recipientsOf(
   );
   if (running.length === 0)
     throw new Error(`no node${targeted ? " of the target" : ""} that has admin.${method} is running`);
+  noteNarrowing(given, running, targeted ?? []);
   return targeted ? running : [random.fork("node").pick(running)];
 }
 

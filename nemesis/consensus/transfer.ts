@@ -1,10 +1,12 @@
 /** Transfers of leadership. */
+
 import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, Transfers } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { rosterOf } from "../../core/runner/members.ts";
 import { cutBetween, cutTowards, written } from "../network/partition.ts";
 import { spanFault, total } from "../spans.ts";
+import { oneOfTarget } from "../targets.ts";
 import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
 function transfersOf(cluster: Cluster<unknown>): Transfers {
@@ -20,7 +22,11 @@ export const transfer: Fault = spanFault({
   stretch: 0.2,
   draw: () => ({}),
   async begin(cluster, value, random, runtime) {
-    const to = random.pick((await candidatesOf(value, cluster, random)) ?? rosterOf(cluster).members);
+    const to = oneOfTarget(
+      value,
+      (await candidatesOf(value, cluster, random)) ?? rosterOf(cluster).members,
+      random,
+    );
     const on = askedNode(value);
     const request = transfersOf(cluster).transferLeader(to, on);
     const effect = await (on === undefined ? request : briefly(request, runtime));

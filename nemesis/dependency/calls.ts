@@ -1,4 +1,5 @@
 /** Faults at single calls from one node to another. Each hit is recorded with its call, and its error or byte. */
+
 import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
 import type { WireCall } from "../../core/cluster/traffic/traffic.ts";
 import type { LinkHandle } from "../../core/cluster.ts";
@@ -6,6 +7,7 @@ import type { Fault } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { drawNth } from "../network/connection.ts";
@@ -63,7 +65,7 @@ export function callFault({ counts, obstacle, open, ...described }: CallFault): 
         actor.act(call, random.fork(nth), record);
       });
       return {
-        evidence: { ...value, ...(nths && { nth: nths.join(" ") }), nodes },
+        evidence: { ...asGiven(value), ...(nths && { nth: nths.join(" ") }), nodes },
         hits: () => hits.length,
         async heal() {
           end();
@@ -186,7 +188,7 @@ const longPause = spanFault({
       });
     });
     return {
-      evidence: value,
+      evidence: asGiven(value),
       hits: () => struck.length,
       async heal() {
         end();

@@ -2,6 +2,7 @@
 
 import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Fault } from "../../core/fault.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import { drawEnds } from "../network/ends.ts";
@@ -40,7 +41,7 @@ const idleDrop = spanFault({
     };
     let timer = runtime.timer(0, look);
     return {
-      evidence: { ...value, nodes },
+      evidence: { ...asGiven(value), nodes },
       hits: () => dropped.size,
       async heal() {
         timer.cancel();
@@ -67,7 +68,7 @@ const demote = spanFault({
       .connections()
       .filter((connection) => includes(connection) && connection.demote());
     return {
-      evidence: { ...value, nodes, connections: demoted.length },
+      evidence: { ...asGiven(value), nodes, connections: demoted.length },
       hits: () => demoted.length,
       async heal() {
         // Sentinel disconnects the clients of a former primary. A failover by DNS does not, nor do those of SQL servers.
@@ -98,7 +99,7 @@ const newAddress = spanFault({
     const { nodes } = await resolvePaths(cluster, value, random);
     const callers = [...new Set(nodes.flatMap((node) => abilityOf(cluster, "traffic").move(node)))];
     return {
-      evidence: { ...value, nodes, callers },
+      evidence: { ...asGiven(value), nodes, callers },
       hits: () => callers.length,
       heal: async () => ({ evidence: {}, hits: callers.length }),
     };

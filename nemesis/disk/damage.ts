@@ -2,11 +2,13 @@
  * Damaged files and lost disks in any system with a disk. Nothing is known of its files, and no node can be replaced by a
  * new member. A system need not survive these faults.
  */
+
 import { abilityOf, disksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, DiskFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import { type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import { type Damage, type SpanFault, spanFault } from "../spans.ts";
@@ -38,7 +40,7 @@ export function damaging(fault: Fault, unit: "bits" | "bytes", amounts: readonly
       const refused = await repairRefusing(cluster, hit, runtime);
       const serving = hit.filter((node) => !refused.includes(node));
       unrepaired.set(cluster, new Set([...(unrepaired.get(cluster) ?? []), ...serving]));
-      return done({ ...value, nodes: hit, effects, repaired: refused }, hit.length);
+      return done({ ...asGiven(value), nodes: hit, effects, repaired: refused }, hit.length);
     },
     // A node may meet the damage long after its start.
     async settle(cluster, runtime) {
@@ -54,7 +56,7 @@ export function losing(fault: Fault): Fault {
     async begin(cluster, value, random) {
       const nodes = await resolveTarget(String(value.target), cluster, random);
       const effects = await restartWith(cluster, nodes, { kind: "loss" });
-      return done({ ...value, nodes: Object.keys(effects), effects }, Object.keys(effects).length);
+      return done({ ...asGiven(value), nodes: Object.keys(effects), effects }, Object.keys(effects).length);
     },
   });
 }

@@ -1,6 +1,8 @@
 /** A fault in which a store reaches its quota, and has to refuse writes without applying them. */
+
 import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Fault } from "../../core/fault.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import { spanFault } from "../spans.ts";
 import { drawTarget, resolveTarget } from "../targets.ts";
 
@@ -21,7 +23,7 @@ export const quota: Fault = spanFault({
     // The nodes that were limited must be healed, even if another node was down.
     const outcomes = await Promise.allSettled(nodes.map((node) => quotas.limit(node, Number(value.room))));
     return {
-      evidence: { ...value, limited: nodes.filter((_, i) => outcomes[i]?.status === "fulfilled") },
+      evidence: { ...asGiven(value), limited: nodes.filter((_, i) => outcomes[i]?.status === "fulfilled") },
       async heal() {
         const exceeded = await quotas.lift();
         return { evidence: { exceeded }, hits: exceeded ? 1 : 0 };

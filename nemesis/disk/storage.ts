@@ -4,11 +4,12 @@ import { abilityOf, disksOf } from "../../core/cluster/abilities.ts";
 import { type DiskFault, LEFT_TO_ANOTHER_FAULT } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json } from "../../core/history/op.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { requireSettled, withAbsence } from "../consensus/absence.ts";
 import { isNone, spanFault, total } from "../spans.ts";
-import { drawTarget, resolveTarget, type Target } from "../targets.ts";
+import { drawTarget, oneOfTarget, resolveTarget, type Target } from "../targets.ts";
 import { damaging, losing, refuses } from "./damage.ts";
 
 type Drawn = { readonly [field: string]: Json };
@@ -38,7 +39,7 @@ function diskFault(
       const nodes = await resolveTarget(String(value.target), cluster, random);
       for (const node of nodes) await disks.inject(node, fault(value));
       return {
-        evidence: { ...value, nodes },
+        evidence: { ...asGiven(value), nodes },
         isIneffective: () => nodes.every((node) => isNone(cluster.can.disks?.effects?.(node))),
         async heal() {
           const effects: { [node: string]: { readonly [effect: string]: number } } = {};
@@ -128,9 +129,9 @@ function rot(
         const [disks, processes] = [disksOf(cluster), abilityOf(cluster, "processes")];
         const members = abilityOf(cluster, "members");
         await requireSettled(cluster, runtime);
-        const [node] = await resolveTarget(String(value.target), cluster, random);
-        if (node === undefined || processes.state(node) !== "running")
-          throw new Error("the victim is not running");
+        const nodes = await resolveTarget(String(value.target), cluster, random);
+        const node = oneOfTarget(value, nodes, random.fork("victim"));
+        if (processes.state(node) !== "running") throw new Error("the victim is not running");
         await processes.kill(node);
         await disks.inject(node, fault(value));
         await processes.start(node);
@@ -139,7 +140,7 @@ function rot(
         let asked = false;
         let removed = false;
         return {
-          evidence: { ...value, nodes: [node] },
+          evidence: { ...asGiven(value), nodes: [node] },
           async heal() {
             if (!refused) {
               hit = { ...hit, ...(await disks.heal(node)) };

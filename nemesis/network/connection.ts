@@ -10,6 +10,7 @@ import type { Fault } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
@@ -54,7 +55,7 @@ async function inject(
   const { aim } = fault;
   const pairs = aim?.at === "reply" ? ends.pairs.map(([from, to]) => [to, from] as const) : ends.pairs;
   return damageLinks(cluster, pairs, fault, {
-    ...value,
+    ...asGiven(value),
     ...(aim?.nth && { nth: aim.nth.join(" ") }),
     nodes: ends.victims,
   });
@@ -187,7 +188,7 @@ export const reset: Fault = spanFault({
       }
     });
     return {
-      evidence: { ...value, ...(ends && { nodes: ends.victims }) },
+      evidence: { ...asGiven(value), ...(ends && { nodes: ends.victims }) },
       hits: () => resets,
       async heal() {
         await end();

@@ -1,9 +1,11 @@
 /** Packet faults between nodes: delay, loss, duplication, reordering, rate limits, corruption and stalls. */
+
 import { linksOf } from "../../core/cluster/abilities.ts";
 import type { Ability, LinkFault } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
+import { asGiven } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { damageLinks, nthOf, spanFault } from "../spans.ts";
@@ -53,7 +55,7 @@ function packetFault(
       const oneWay = value.oneWay === true;
       const links = linksOf(cluster);
       const pairs = around(links.onlyClients ? [...victims, CLIENTS] : cluster.nodes, victims, oneWay);
-      return damageLinks(cluster, pairs, fault(value), { ...value, nodes: victims });
+      return damageLinks(cluster, pairs, fault(value), { ...asGiven(value), nodes: victims });
     },
   });
 }

@@ -2,6 +2,7 @@
  * Network partitions. A grudge is a list of directed pairs whose messages vanish. Shapes after Jepsen's nemesis
  * namespace and Alquraan et al., OSDI 2018 (complete, partial and simplex partitions).
  */
+
 import { abilityOf } from "../../core/cluster/abilities.ts";
 import { leadersToHit } from "../../core/cluster/aimed-leaders.ts";
 import type { Cluster, Lag, Logs } from "../../core/cluster.ts";
@@ -9,6 +10,7 @@ import type { Fault, FaultOptions } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { ServiceNodes } from "../../core/plan/services.ts";
+import { noteNarrowing } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND, type Timer } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
@@ -18,6 +20,7 @@ import { type Damage, damageLinks, spanFault } from "../spans.ts";
 import {
   isCut,
   namesZone,
+  oneOfTarget,
   partitionShapes,
   resolveTarget,
   restriction,
@@ -268,7 +271,7 @@ export const oneWay: Fault = spanFault({
     const shape = String(value.shape);
     const candidates = DIRECTIONS.includes(shape) && (await candidatesOf(value, cluster, random));
     if (!candidates) return cutShape(cluster, value, random);
-    const victim = [random.pick(candidates)];
+    const victim = [oneOfTarget(value, candidates, random)];
     const { nodes } = cluster;
     return cut(
       cluster,
@@ -316,9 +319,11 @@ export const outrun: Fault = spanFault({
   async begin(cluster, value, random, runtime) {
     const logs = abilityOf(cluster, "logs");
     const leader = await anyLeader(cluster, random);
-    const followers = others((await candidatesOf(value, cluster, random)) ?? cluster.nodes, leader);
+    const named = await candidatesOf(value, cluster, random);
+    const followers = others(named ?? cluster.nodes, leader);
     // If the target is the leader, its successor has to outrun it.
     const victim = followers.length > 0 ? random.pick(followers) : leader;
+    noteNarrowing(value, [victim], named ?? []);
     const { evidence, heal } = await cut(cluster, cutOf("isolate-one", isolate(cluster.nodes, victim)));
     return {
       evidence,

@@ -1,9 +1,11 @@
 /** Faults of a whole region: its nodes go down together, or it loses contact with everything outside it. */
+
 import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import type { Fault, FaultOptions } from "../../core/fault.ts";
-import type { Json } from "../../core/history/op.ts";
+import type { Fields } from "../../core/history/fault-spans.ts";
 import { CLIENTS, type Regions } from "../../core/plan/regions.ts";
+import { noteNarrowing } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { killAll } from "../process/lifecycle.ts";
 import { damageLinks, spanFault } from "../spans.ts";
@@ -17,12 +19,14 @@ function draw(random: Random, options: FaultOptions): { readonly target: string 
 /** The region of one of the target's nodes. */
 async function victim(
   cluster: Cluster<unknown>,
-  target: Json | undefined,
+  value: Fields,
   random: Random,
 ): Promise<{ readonly regions: Regions; readonly region: string }> {
   const regions = abilityOf(cluster, "regions");
-  const nodes = await resolveTarget(String(target ?? "one"), cluster, random);
-  return { regions, region: regions.of(random.pick(nodes)) };
+  const nodes = await resolveTarget(String(value.target ?? "one"), cluster, random);
+  const region = regions.of(random.pick(nodes));
+  noteNarrowing(value, regions.nodesIn(region), nodes);
+  return { regions, region };
 }
 
 const regionOutage: Fault = spanFault({
@@ -31,8 +35,8 @@ const regionOutage: Fault = spanFault({
   needs: ["regions", "processes"],
   colour: "#873600",
   draw,
-  async begin(cluster, { target }, random) {
-    const { regions, region } = await victim(cluster, target, random);
+  async begin(cluster, value, random) {
+    const { regions, region } = await victim(cluster, value, random);
     const { evidence, heal } = await killAll(cluster, regions.nodesIn(region));
     return { evidence: { region, ...evidence }, heal };
   },
@@ -44,8 +48,8 @@ export const regionPartition: Fault = spanFault({
   needs: ["regions", "links"],
   colour: "#ca6f1e",
   draw,
-  async begin(cluster, { target }, random) {
-    const { regions, region } = await victim(cluster, target, random);
+  async begin(cluster, value, random) {
+    const { regions, region } = await victim(cluster, value, random);
     const nodes = regions.nodesIn(region);
     const outside = cluster.nodes.filter((node) => !nodes.includes(node));
     const between = cutBetween(nodes, outside);

@@ -1,8 +1,10 @@
 /** Holds one thread of a node at a point of its program, while the node's other threads go on. */
+
 import { abilityOf } from "../../core/cluster/abilities.ts";
 import { type Fault, NotInjectedError } from "../../core/fault.ts";
 import type { Fields } from "../../core/history/fault-spans.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { noteNarrowing } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { type SeenPoint, STALL, type StallPoint } from "../../core/runtime/stalls.ts";
@@ -74,6 +76,7 @@ export const stall: Fault = spanFault({
     const nodes = victims.filter((node) => stalls.covers(node));
     if (nodes.length === 0)
       throw new NotInjectedError(`${victims.join(", ")} runs neither a Go program nor a Node guest`);
+    noteNarrowing(value, nodes, victims);
     const arrivals = new Arrivals(value, random.fork("points"));
     let held: { readonly node: NodeId; readonly point: Fields; readonly since: Nanos } | undefined;
     let until: Nanos | undefined;
