@@ -96,6 +96,7 @@ export function watchForm(key: string): FunctionForm<WatchSignature["watch"]["in
   ];
   return {
     isRead: true,
+    listens: true,
     argument: z.strictObject({
       watches: z.array(request),
       lifetime: time,

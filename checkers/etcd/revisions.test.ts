@@ -290,3 +290,12 @@ describe("a revision that no acknowledged write has made", () => {
     expect([validity, notCompared?.[0]?.why]).toEqual(["valid", "there were too many possibilities"]);
   });
 });
+
+it("does not blame a transaction for the revision of a write that began after it", () => {
+  const { anomalies } = check(`
+    0 invoke swap(x) [0, 1]
+    0 ok     swap(x) 2
+    1 invoke write(x) 3
+    1 ok     write(x) 1`);
+  expect(anomalies.map(({ name }) => name)).toEqual(["revision did not grow"]);
+});

@@ -517,6 +517,13 @@ class RevisionCheck {
     if (latest === undefined || latest.revision <= modRevision) return;
     // The key did not exist: somebody may have deleted it whom we never heard of again.
     if (modRevision === 0 && (latest.value === null || this.#maybeDeleted.has(key))) return;
+    // A write that began after this response has a revision that did not grow, and this response is not to blame.
+    if (
+      latest.by.invokeIndex > reply.completeIndex &&
+      latest.by.revision === latest.revision &&
+      latest.by.changes.length > 0
+    )
+      return;
     const guarded = reply.changes.length > 0;
     const name = guarded ? "lost update" : modRevision === 0 ? "lost write" : "stale value";
     this.#findings.add(

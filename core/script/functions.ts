@@ -22,6 +22,12 @@ export interface FunctionForm<In extends Json = Json, Out extends Json = Json> {
   readonly keys?: z.ZodType;
   /** Whether it changes nothing. */
   readonly isRead?: boolean;
+  /**
+   * True if the call listens for a given time, as a watch does, so that the next steps are meant to overlap it.
+   *
+   * @hidden
+   */
+  readonly listens?: boolean;
   /** The schema of what a step may `expect`. If the function takes no argument, the step's `value` is expected too. */
   readonly result?: z.ZodType;
   /** The part of its output that is compared with `expect`; all of it by default. */

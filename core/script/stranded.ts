@@ -119,6 +119,7 @@ export class StrandedCalls {
   #complete(call: Stranded, { type, node = call.node }: Op): void {
     this.#pending.delete(call);
     const { position, rival, isOvertaken, began } = call;
+    if (formOf(this.#scene.functions, this.#steps[position]?.f)?.listens) return;
     const isCutOff = this.#damage.isCutOff(node);
     // A call that has failed on the cut-off node would have failed in the same way if the script had waited.
     if (isOvertaken && (type === "ok" || !isCutOff)) this.#overtaken.add(position);

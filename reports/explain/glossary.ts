@@ -443,7 +443,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   ],
   crash: ["Crash", "{node} got {signal}[ in {function}]", '{node} ended with "{error}"[ in {function}]'],
   "fatal log entry": ["Fatal log entry", '{node} logged "{line}"'],
-  "gone late": ["Late lease expiry", "lease {lease} or its key remained {elapsedNs} past its deadline"],
+  "gone late": ["Late lease expiry", "lease {lease} or its key remained {elapsedNs} longer than allowed"],
   "no recovery": [
     "Liveness violation",
     "{f} kept failing on {replica} for {limitNs} with no fault active: {error}",

@@ -32,7 +32,10 @@ export function labelOf(
   return (
     logLabel(operation, facts) ?? {
       call: upToRead(operation, keys, facts, length) ?? callOf(operation, keys, length),
-      result: (subject && presenceOf(operation, subject, facts)) ?? resultOf(operation, keys, length),
+      result:
+        (subject && presenceOf(operation, subject, facts)) ??
+        keysOfLease(operation, facts) ??
+        resultOf(operation, keys, length),
     }
   );
 }
@@ -137,6 +140,16 @@ export function presenceOf(
     isList(list) ? `${name} ${among(list)}` : [],
   );
   return lists.length === 0 ? undefined : lists.join(", ");
+}
+
+/** Of a result that lists keys with their leases, those of the lease in question: "lease/a with lease 7". */
+function keysOfLease({ output = null }: Operation, { lease }: Facts): string | undefined {
+  const keys = Object.entries(fields(fields(output).leases ?? null)).filter(([, each]) => each === lease);
+  const [first] = keys;
+  return (
+    first &&
+    `${literal(first[0])}${keys.length > 1 ? ` and ${keys.length - 1} more` : ""} with lease ${lease}`
+  );
 }
 
 function isTransaction(value: Json | undefined): value is readonly (readonly Json[])[] {

@@ -5,7 +5,11 @@ import { UsageError } from "../../core/usage-error.ts";
 
 /** A plan that names no faults has those of its steps. */
 export function withScheduledFaults(input: PlanInput): PlanInput {
-  const faults = input.faults === undefined && playOf(input).kind !== "calls" && playedFaults(input);
+  // Calls that name a fault keep the default faults, on which released scripts rely.
+  const namesFault = (call: unknown): boolean => /^(start-|heal-(?!all$|core$))/.test(Object(call).f);
+  const play = playOf(input);
+  const keepsDefault = play.kind === "calls" && [play.calls].flat().some(namesFault);
+  const faults = input.faults === undefined && !keepsDefault && playedFaults(input);
   return faults ? { ...input, faults } : input;
 }
 

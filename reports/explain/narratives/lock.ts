@@ -39,6 +39,8 @@ export const lockOutlived: Narrator = ({ run, witness }) => {
   const { guard } = workloadOptionsOf(run);
   const isUnfenced = guard === "check" || guard === "none";
   const { before } = write.output;
+  // A holder that began its increment after the next grant has outlived its lease without a pause in that increment.
+  const hasPaused = write.input.think > 0 && write.invokeTime < fresh.acquire.completeTime;
   const other = fresh.act.f === "increment" ? fresh.act.output.before + 1 : undefined;
   const granted = (each: Operation, text: string): Row =>
     operationStep(each, { call: "acquire", time: each.completeTime }, text);
@@ -47,12 +49,15 @@ export const lockOutlived: Narrator = ({ run, witness }) => {
     clause: `a lock holder outlived its lease, and ${isLast ? "overwrote a later holder's update" : "still wrote"}`,
     steps: [
       granted(acquire, `Client ${write.process} acquires the lock, with a lease of ${ttl} s`),
-      eventStep(
-        write,
-        { time: write.invokeTime, until: write.invokeTime + write.input.think, label: "paused" },
-        `Client ${write.process} reads ${before}${guard === "check" ? ", checks that it holds the lock," : ""} and pauses for ${lasting(write.input.think)}`,
-      ),
-
+      ...(hasPaused
+        ? [
+            eventStep(
+              write,
+              { time: write.invokeTime, until: write.invokeTime + write.input.think, label: "paused" },
+              `Client ${write.process} reads ${before}${guard === "check" ? ", checks that it holds the lock," : ""} and pauses for ${lasting(write.input.think)}`,
+            ),
+          ]
+        : []),
       granted(fresh.acquire, `The lease expires, and client ${fresh.act.process} acquires the lock`),
       ...(other === undefined
         ? []
@@ -66,12 +71,12 @@ export const lockOutlived: Narrator = ({ run, witness }) => {
       operationStep(
         write,
         { call: `write ${before + 1}`, time: write.completeTime },
-        `Client ${write.process} writes ${before + 1}, ${isUnfenced ? "without a" : "despite its old"} fencing token`,
+        `Client ${write.process} ${hasPaused ? "" : `reads ${before} and `}writes ${before + 1}, ${isUnfenced ? "without a" : "despite its old"} fencing token`,
       ),
     ],
     edges: [
       other === undefined
-        ? [fresh.act, write, "old token"]
+        ? [fresh.act, write, isUnfenced ? "no token" : "old token"]
         : isLast
           ? [fresh.act, write, "overwritten"]
           : [write, fresh.act, "overwritten"],

@@ -174,10 +174,12 @@ export const skippedEvent: Narrator = ({ run, anomaly, witness, window: { agains
   const before = revisions.findLast((revision) => revision < missed);
   const after = passed.response.events.find(({ revision }) => revision >= missed)?.revision;
   const next = after === undefined ? `progress to revision ${passed.response.revision}` : `revision ${after}`;
+  const upTo = after === undefined ? passed.response.revision : after - 1;
+  const gap = upTo > missed ? `${missed} to ${upTo}` : missed;
   const delivered =
     after === missed
       ? `revision ${missed} without ${literal(key)}`
-      : `${before === undefined ? `${next} first` : `revision ${before}, then ${next}`}, skipping ${missed}`;
+      : `${before === undefined ? `${next} first` : `revision ${before}, then ${next}`}, skipping ${gap}`;
   const isCompacted = witness.some(
     ({ f, input }) => f === "compact" && Number(fields(input).revision) > missed,
   );

@@ -15,6 +15,7 @@ const ttl = z.int().min(1).max(1_000_000);
 export function followForm(): FunctionForm<{ readonly lifetime: number }> {
   return {
     isRead: true,
+    listens: true,
     argument: z.strictObject({ lifetime: natural }),
     draw: () => ({ lifetime: SECOND }),
   };
