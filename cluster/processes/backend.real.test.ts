@@ -52,6 +52,20 @@ it.each([
   expect(stage.remarks().some((text) => text.includes("255"))).toBe(isNamed);
 });
 
+it.each([
+  ["SIGKILL", true],
+  ["SIGSEGV", false],
+])("a crash by %s is said to be possibly somebody else's doing: %s", async (signal, isNamed) => {
+  const serve =
+    "http.createServer((_, response) => response.end(String(process.pid))).listen(7004, process.argv[1])";
+  const program = ({ listen }) => ({ command: [process.execPath, "-e", serve, listen] });
+  const stage = await boot({ name: "signalled", ports: [7004], program });
+  onTestFinished(() => stage.close(false));
+  process.kill(Number(await (await fetch(`http://${stage.cluster.api("n1")}:7004`)).text()), signal);
+  await expect.poll(() => stage.observed().nodeEnds.map(({ kind }) => kind)).toEqual(["crash"]);
+  expect(stage.remarks().some((text) => text.includes("no fault had sent"))).toBe(isNamed);
+});
+
 it("runs prepare once and init for each cluster, and counts the nodes' CPU time", async () => {
   const uuid = "cat /proc/sys/kernel/random/uuid";
   const serve = `while (process.cpuUsage().user < 1e6);

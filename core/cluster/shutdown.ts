@@ -54,3 +54,21 @@ export function unusualShutdown(node: string, how: Ending, words: string): Omiss
     remark: `Warning: ${end}, and may have failed: ${words}`,
   };
 }
+
+/** The signals that usually come from outside a program. Linux does not tell its parent who has sent them. */
+const SENT: readonly Ending[] = ["SIGKILL", "SIGTERM", 137, 143];
+
+/** What a crash leaves open if it has ended with such a signal. */
+export function unknownSenders(node: string, how: Ending): Omission[] {
+  if (!SENT.includes(how)) return [];
+  const end = `${node} was ended by a signal that no fault had sent (${how})`;
+  const doubt =
+    "that counts as a crash, but somebody else may have sent the signal, or memory may have run out";
+  return [
+    {
+      what: `the cause of the crash of ${node}`,
+      why: `${end}; ${doubt}`,
+      remark: `Warning: ${end}; ${doubt}.`,
+    },
+  ];
+}

@@ -5,6 +5,7 @@ import {
   type Ending,
   failedShutdown,
   kindOfShutdown,
+  unknownSenders,
   unusualShutdown,
 } from "../../../core/cluster/shutdown.ts";
 import type { LinkHandle } from "../../../core/cluster.ts";
@@ -89,6 +90,7 @@ export class Nodes implements ManagedNodes {
   readonly assertions = new AssertionLog();
   /** The assertions that may have been erased before they were read, by `what`. */
   readonly unreadAssertions = new Map<string, Omission>();
+  /** The ends whose cause is in doubt. */
   readonly unusualShutdowns = new Map<NodeId, Omission>();
   /** Nodes that no fault may touch: those that have to recover. */
   readonly core = new Set<NodeId>();
@@ -145,7 +147,10 @@ export class Nodes implements ManagedNodes {
           (how === 0 ? reasonOfCleanExit(isExcused) : `ended by itself (${how}): ${log.lastWords()}`);
         if (isExcused || how === 0 || refusal !== undefined)
           this.ends.push({ node: name, time: this.now(), kind: "exit", reason });
-        else this.#noteCrash(name, reason, `ended by itself (${how})`);
+        else {
+          this.#noteCrash(name, reason, `ended by itself (${how})`);
+          for (const doubt of unknownSenders(name, how)) this.unusualShutdowns.set(name, doubt);
+        }
         announce({ node: name, how });
       };
       const listen = machines.listen?.(name) ?? address;
