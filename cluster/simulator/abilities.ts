@@ -5,6 +5,7 @@ import { CLOCK_RESET, CLOCK_SET } from "../../core/history/node-state.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Stalls } from "../../core/runtime/stalls.ts";
+import { altered, type Omission } from "../../core/scope.ts";
 import { SPARED } from "../services/admin/nodes.ts";
 import { activityOf } from "./activity.ts";
 import type { Machines } from "./machines.ts";
@@ -12,6 +13,10 @@ import { CLIENTS, type Injection } from "./network/network.ts";
 import type { Host } from "./world/host.ts";
 
 const RECOVERY_BOUND: Nanos = 60 * SECOND;
+const STOP_WAS_KILL = altered(
+  "graceful stops",
+  "The simulated nodes have no shutdown handler, so each stop was a kill.",
+);
 
 /** What the simulator can do to any system, and what this system adds. */
 export function abilitiesOf(machines: Machines): Abilities {
@@ -64,11 +69,10 @@ class Injector {
     return {
       processes: {
         kill: async (node) => this.#injectAt(node, (host) => this.#kill(host)),
-        // Unless the node has a shutdown handler, its kernel closes its connections as after a kill.
         stop: async (node) => {
           const { hooks } = machines.service(node);
           if (hooks.stop === undefined || this.#core.has(node))
-            return this.#injectAt(node, (host) => this.#kill(host));
+            return this.#injectAt(node, (host) => this.#killInstead(host, STOP_WAS_KILL));
           await hooks.stop(node);
           return { incarnation: machines.host(node).incarnations };
         },
@@ -92,9 +96,12 @@ class Injector {
       power: {
         // Faults that choose between a kill and a power loss meet nodes that can only be killed.
         off: async (node) =>
-          this.#injectAt(node, (host) =>
-            machines.service(node).lacks?.power === undefined ? this.#powerOff(host) : this.#kill(host),
-          ),
+          this.#injectAt(node, (host) => {
+            const { name, lacks } = machines.service(node);
+            if (lacks?.power === undefined) return this.#powerOff(host);
+            const why = "each was only a kill there";
+            return this.#killInstead(host, { what: `power losses of ${name}`, why, detail: lacks.power });
+          }),
       },
       activity: activityOf(machines),
       packets: true,
@@ -212,6 +219,12 @@ class Injector {
   #kill(host: Host): Json {
     host.kill();
     return { incarnation: host.incarnations };
+  }
+
+  /** Kills a node in place of another fault, which the verdict then names as not tested. */
+  #killInstead(host: Host, omission: Omission): Json {
+    this.#machines.substitutions.set(omission.what, omission);
+    return this.#kill(host);
   }
 
   #powerOff(host: Host): Json {

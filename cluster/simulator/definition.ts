@@ -154,7 +154,7 @@ export interface SimulationHooks
   readonly recoveryBound?: Nanos;
   /** Returns what observers found, at the end of the run. Anomalies of a checker named `…invariants` count as internal. */
   verdicts?(): readonly Verdict[];
-  /** Shuts a node down, for faults that would otherwise kill it. It resolves when the node is dead. */
+  /** Shuts a node down, and resolves when it is dead. Without this hook a stop is a kill, and the verdict says so. */
   stop?(node: NodeId): Promise<void>;
   /** Is called before a fault is injected into the node's disk, and with undefined when its faults end. */
   onDiskFault?(node: NodeId, fault: DiskFault | undefined): void;

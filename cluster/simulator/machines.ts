@@ -11,6 +11,7 @@ import type { Plan } from "../../core/plan.ts";
 import { Tally } from "../../core/result/livelock/tally.ts";
 import type { MessageRecord } from "../../core/result.ts";
 import { MILLISECOND, type Network, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
+import type { Omission } from "../../core/scope.ts";
 import { optionsOf } from "../../core/system.ts";
 import { logsVerdict } from "../services/log-patterns.ts";
 import { durablyBooted, type Service, serviceAt, servicesOf } from "../services/services.ts";
@@ -68,6 +69,8 @@ export class Machines implements Simulation {
   readonly tally = new Tally();
   readonly brake = new Brake(this.tally, () => this.calm.since > this.#calmAtLoad);
   readonly clockLog = new ClockLog();
+  /** The faults that were asked for and were replaced by another fault, by their `what`. */
+  readonly substitutions = new Map<string, Omission>();
   /** The nodes whose clocks count: not those of a built-in server, which has a name of its own. */
   readonly #programs: ReadonlySet<NodeId>;
   readonly #machines = new Map<NodeId, Machine>();

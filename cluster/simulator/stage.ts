@@ -129,6 +129,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       coverage: machines.hooks.coverage?.() ?? [],
       omissions: mergeScopes([
         { notTried: search.notTried(machines.plan), notCompared: machines.raft?.notCompared() ?? [] },
+        { notTried: [...machines.substitutions.values()] },
         machines.hooks.omissions?.(),
         { notTried: [...machines.brake.omissions(), ...sparedCaches(machines), ...movedDate(machines)] },
         { notTried: machines.links.traffic.omissions() },

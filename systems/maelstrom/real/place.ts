@@ -9,6 +9,7 @@ import type { NodeId } from "../../../core/history/op.ts";
 import type { Place } from "../../../core/place.ts";
 import { withRegions } from "../../../core/plan/regions.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { altered, type Omission } from "../../../core/scope.ts";
 import type { ClientContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { NAME } from "../options.ts";
@@ -63,16 +64,24 @@ export function processPlace<Api>(program: Program, connect: (context: ClientCon
   };
 }
 
+const STOP_WAS_KILL = altered(
+  "graceful stops",
+  "Maelstrom's protocol has no shutdown, so each stop was a kill.",
+);
+
 function hostsOf(
   nodes: ReadonlyMap<NodeId, NodeProcess>,
   runtime: StallFreeRuntime,
   resources: RunResources,
 ): Hosts {
   const node = (name: NodeId): NodeProcess => nodes.get(name) as NodeProcess;
+  let notTried: readonly Omission[] = [];
   const processes: Processes = {
     kill: (name) => node(name).kill(),
-    // The protocol has no orderly end.
-    stop: (name) => node(name).kill(),
+    stop(name) {
+      notTried = [STOP_WAS_KILL];
+      return node(name).kill();
+    },
     start: async (name) => node(name).start(),
     pause: (name) => node(name).pause(),
     resume: async (name) => node(name).resume(),
@@ -101,6 +110,7 @@ function hostsOf(
       nodeEnds: [],
       trace: runtime.events,
       messages: [],
+      omissions: { notTried },
       reached: {},
       events: 0,
       traceHash: "",

@@ -18,6 +18,7 @@ import {
   WatchService,
 } from "../../etcd/protocol/generated/rpc.ts";
 import { Credentials, type TlsFiles } from "../live/credentials.ts";
+import { FAREWELL_MS } from "../node/departure.ts";
 import { authHandlers } from "./auth.ts";
 import { Authentication } from "./authentication.ts";
 import { clusterHandlers } from "./cluster.ts";
@@ -78,8 +79,6 @@ const BEGINNING = PREFACE.toString("latin1");
 const TELLING = 3;
 /** How long a client may take to say its first bytes. */
 const PATIENCE_MS = 10_000;
-/** How long requests under way may take once the door closes. */
-const FAREWELL_MS = 2_000;
 
 /** Serves etcd's API for a member. Rejects if it cannot listen. */
 export async function serveEtcd(local: LocalMember, options: EdgeOptions): Promise<Edge> {

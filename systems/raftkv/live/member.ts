@@ -6,6 +6,7 @@ import { resolve } from "node:path";
 import type { Json, Nanos } from "../../../core/history/op.ts";
 import { type ConnectionHandlers, MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { type Connected, connect } from "../node/client.ts";
+import { successorOf } from "../node/departure.ts";
 import { Node, recoverNode } from "../node/node.ts";
 import type { NodeOptions } from "../node/options.ts";
 import {
@@ -419,20 +420,14 @@ class RunningMember implements LiveMember {
   /** To the voter that has most of the log. */
   async #handOver(): Promise<void> {
     const raft = this.#node?.raft;
-    if (!this.#loop.alive || raft?.role !== "leader") return;
-    const { voters } = raft.configuration;
-    const [heir] = raft
-      .status()
-      .progress.filter(({ member, state }) => state === "replicate" && voters.includes(member))
-      .filter(({ member }) => member !== this.id)
-      .sort((a, b) => b.match - a.match);
+    const heir = this.#loop.alive ? raft && successorOf(raft, this.id) : undefined;
     if (heir === undefined) return;
     // Raft itself gives a transfer up after an election timeout.
     const { electionTicks, tick } = this.#options.tuning;
     const client = this.connect(electionTicks * tick);
     try {
-      await client.member({ kind: "transfer-leader", to: heir.member });
-      this.log.info({ to: hexId(heir.member) }, "handed leadership over");
+      await client.member({ kind: "transfer-leader", to: heir });
+      this.log.info({ to: hexId(heir) }, "handed leadership over");
     } catch (error) {
       this.log.warn({ reason: (error as Error).message }, "could not hand leadership over");
     }

@@ -5,7 +5,7 @@
  */
 
 import type { Nanos } from "../../../core/history/op.ts";
-import type { Disk, NodeRuntime } from "../../../core/runtime/runtime.ts";
+import { type Disk, MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
 import type { ResponseHeader, Revision } from "../../../workloads/etcd/client/request.ts";
 import { Store } from "../kv/store.ts";
 import { DEFAULT_MAX_TXN_OPS } from "../kv/validate.ts";
@@ -15,6 +15,7 @@ import type { HardState, Index, MemberId, Message, RaftCore, Snapshot } from "..
 import { createRaft } from "../raft/raft.ts";
 import { Applier } from "./applier.ts";
 import type { Append } from "./batch.ts";
+import { FAREWELL_MS, successorOf } from "./departure.ts";
 import { Host } from "./host.ts";
 import type { NodeLog } from "./log.ts";
 import { type Member, Membership } from "./membership.ts";
@@ -197,6 +198,25 @@ export class Node {
   /** The state up to the last entry applied, in frames. */
   snapshot(): Iterable<Uint8Array> {
     return framesOf(this.#storage.stateNow());
+  }
+
+  /**
+   * Prepares for a graceful stop as the real server does: it answers the requests that are under way, and then hands its
+   * leadership over. It calls `done` once, when the process may end.
+   */
+  depart(done: () => void): void {
+    const handOver = once(() => {
+      const to = successorOf(this.raft, this.member);
+      if (to === undefined) return done();
+      const end = once(done);
+      // Raft itself gives a transfer up after an election timeout.
+      this.#runtime.timer(this.#options.electionTicks * this.#options.tick, end);
+      this.#host.leaderRequests.ask({ kind: "transfer-leader", to }, end);
+      this.#schedule();
+    });
+    // The last response is sent in the middle of a turn, and a transfer must not begin there.
+    this.#server.drain(() => this.#runtime.defer(handOver));
+    this.#runtime.timer(FAREWELL_MS * MILLISECOND, handOver);
   }
 
   // Start
@@ -463,4 +483,13 @@ export class Node {
       raftTerm: this.raft.term,
     };
   }
+}
+
+function once(action: () => void): () => void {
+  let isDone = false;
+  return () => {
+    if (isDone) return;
+    isDone = true;
+    action();
+  };
 }

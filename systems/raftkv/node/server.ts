@@ -2,6 +2,7 @@
 import type { Connection, ConnectionHandlers, NodeRuntime } from "../../../core/runtime/runtime.ts";
 import type { WatchResponse } from "../../../workloads/etcd/client/api.ts";
 import type { ResponseHeader, Revision, StatusError } from "../../../workloads/etcd/client/request.ts";
+import { CONNECTION_REFUSED } from "../../etcd/errors.ts";
 import type { WatchHub } from "../kv/watch.ts";
 import type { LeaderRequests } from "./leader-requests.ts";
 import type { ProgressObserver, SessionObserver } from "./observer.ts";
@@ -12,6 +13,9 @@ type Wire = ClientMessage | ServerMessage;
 
 /** Ticks between progress responses of watches that want them, in test runs. */
 export const PROGRESS_TICKS = 10;
+
+/** What a client of a real member gets once that member has closed its ports. */
+const REFUSED: StatusError = { kind: "error", code: "UNAVAILABLE", message: CONNECTION_REFUSED };
 
 export interface ServerHost {
   readonly hub: WatchHub;
@@ -49,6 +53,7 @@ export class Server {
   /** By the hub's number. */
   readonly #watches = new Map<number, WatchPlace>();
   #ticks = 0;
+  #isDraining = false;
 
   constructor(host: ServerHost) {
     this.#host = host;
@@ -60,8 +65,20 @@ export class Server {
         this.#sessions.delete(session),
       );
       this.#sessions.add(session);
+      if (this.#isDraining) session.refuseRequests(() => {});
       return session;
     });
+  }
+
+  /** Refuses new requests, and calls `drained` once those under way have their responses. */
+  drain(drained: () => void): void {
+    const busy = new Set(this.#sessions);
+    this.#isDraining = true;
+    if (busy.size === 0) drained();
+    for (const session of [...busy])
+      session.refuseRequests(() => {
+        if (busy.delete(session) && busy.size === 0) drained();
+      });
   }
 
   tick(): void {
@@ -115,6 +132,10 @@ class Session implements ConnectionHandlers<Wire> {
   #open = true;
   #paused = false;
   #stalled = false;
+  /** The requests whose response the client still waits for. */
+  readonly #awaited = new Set<number>();
+  /** Set once the session takes no more requests. */
+  #drained: (() => void) | undefined;
 
   constructor(
     connection: Connection<Wire>,
@@ -129,7 +150,20 @@ class Session implements ConnectionHandlers<Wire> {
     this.#observer = host.progress?.accepted(connection);
   }
 
+  /** Calls `drained` when no client waits for a response any longer. */
+  refuseRequests(drained: () => void): void {
+    this.#drained = drained;
+    if (this.#awaited.size === 0) drained();
+  }
+
   message(message: Wire): void {
+    if (message.kind === "request" || message.kind === "member") {
+      if (this.#drained !== undefined) {
+        this.#connection.send({ kind: "error", id: message.id, error: REFUSED });
+        return;
+      }
+      this.#awaited.add(message.id);
+    }
     this.#observer?.received(message as ClientMessage);
     switch (message.kind) {
       case "request":
@@ -141,6 +175,7 @@ class Session implements ConnectionHandlers<Wire> {
       case "give-up":
         this.#giveUps.get(message.id)?.();
         this.#giveUps.delete(message.id);
+        this.#settle(message.id);
         break;
       case "watch": {
         const refusal = this.#host.requests.checkWatch(message.request, message.caller);
@@ -176,6 +211,7 @@ class Session implements ConnectionHandlers<Wire> {
     this.#open = false;
     this.#observer?.closed();
     this.#ended();
+    this.#drained?.();
     for (const giveUp of this.#giveUps.values()) giveUp();
     for (const watch of this.#watches.values()) {
       this.#places.delete(watch);
@@ -253,5 +289,10 @@ class Session implements ConnectionHandlers<Wire> {
     this.#observer?.sent(message);
     if (this.#open) this.#connection.send(message);
     else if (message.kind === "response") this.#host.trace("answer-unheard");
+    if (message.kind !== "watch-response") this.#settle(message.id);
+  }
+
+  #settle(id: number): void {
+    if (this.#awaited.delete(id) && this.#awaited.size === 0) this.#drained?.();
   }
 }

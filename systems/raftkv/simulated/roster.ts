@@ -1,13 +1,16 @@
 /** Which member of the store lives on which simulated machine. */
 import type { NodeHandle, Simulation } from "../../../cluster/simulator/definition.ts";
-import type { NodeId } from "../../../core/history/op.ts";
-import { MILLISECOND, type NodeRuntime } from "../../../core/runtime/runtime.ts";
+import type { Nanos, NodeId } from "../../../core/history/op.ts";
+import { MILLISECOND, type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
 import { Node } from "../node/node.ts";
 import { limitsOf, type NodeOptions } from "../node/options.ts";
 import type { InvariantWatch } from "../observers/invariants.ts";
 import type { ProgressWatch } from "../observers/progress/watch.ts";
 import type { RaftKvOptions } from "../options.ts";
 import type { MemberId } from "../raft/message.ts";
+
+/** A real backend kills a node that has not stopped after this time. */
+const GRACE_PERIOD: Nanos = 10 * SECOND;
 
 /** One machine and who lives on it. A node that was removed comes back as a new member. */
 export interface Machine {
@@ -34,6 +37,8 @@ export class Roster {
   readonly #watch: InvariantWatch;
   readonly #progress: ProgressWatch;
   readonly #founders: NodeOptions["members"];
+  /** For each node that is stopping, the function that ends the wait for its death. */
+  readonly #stopping = new Map<NodeId, () => void>();
 
   constructor(simulation: Simulation<RaftKvOptions>, watch: InvariantWatch, progress: ProgressWatch) {
     this.#simulation = simulation;
@@ -52,6 +57,9 @@ export class Roster {
       };
     });
     for (const machine of this.machines) watch.watchDisk(simulation.disk(machine.name), () => machine.member);
+    simulation.onEvent(({ kind, node }) => {
+      if (kind === "process-ended" || kind === "power-lost") this.#stopping.get(node)?.();
+    });
   }
 
   machine(node: NodeId): Machine {
@@ -96,6 +104,28 @@ export class Roster {
       progress: this.#progress.observer(runtime, () => machine.node as Node),
     });
     return { leads: () => machine.node?.raft.role === "leader" && machine.node.raft.term };
+  }
+
+  /** Stops a node gracefully, and resolves when it is dead. Another fault may kill or pause the node in the meantime. */
+  stop(name: NodeId): Promise<void> {
+    const simulation = this.#simulation;
+    const { runtime } = simulation;
+    const { node } = this.machine(name);
+    if (node?.started !== true) simulation.kill(name);
+    if (node === undefined || simulation.state(name) === "dead") return Promise.resolve();
+    return new Promise((resolve) => {
+      const kill = (): void => simulation.kill(name);
+      const timers = [runtime.timer(GRACE_PERIOD, kill)];
+      const earlier = this.#stopping.get(name);
+      this.#stopping.set(name, () => {
+        earlier?.();
+        this.#stopping.delete(name);
+        for (const timer of timers) timer.cancel();
+        runtime.timer(0, resolve);
+      });
+      simulation.resume(name);
+      if (earlier === undefined) node.depart(() => timers.push(runtime.timer(0, kill)));
+    });
   }
 
   /** Live nodes that believe to lead, newest term first. */

@@ -71,6 +71,7 @@ function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
     onDiskFault(_node, fault) {
       if (fault && DESTRUCTIVE.includes(fault.kind)) invariants.forgets(`disk fault (${fault.kind})`);
     },
+    stop: (node) => roster.stop(node),
     isRemoved: (node) => roster.machine(node).vacant,
     listKeys(name) {
       const { node } = roster.machine(name);
