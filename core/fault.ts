@@ -38,6 +38,12 @@ export interface Calls extends Events {
    * @hidden
    */
   readonly history?: readonly Op[];
+  /**
+   * True from the end of a random load until the next one begins.
+   *
+   * @hidden
+   */
+  readonly isLoadOver?: boolean;
 }
 
 /** What a fault's schedule knows of the run. */
@@ -168,6 +174,19 @@ export class NotInjectedError extends Error {}
 /** The background work of a fault has failed. Every heal of it fails with this error, so none is tried again. */
 export class BrokenFaultError extends Error {}
 
+/**
+ * The injections of a fault with several stages that have not reached their last stage. A part of a rolling restart or
+ * of an upgrade says nothing of the whole, so these injections do not count.
+ *
+ * @hidden
+ */
+export interface Unfinished {
+  /** How many of the fault's hits are theirs. */
+  readonly hits: number;
+  /** How far the last of them came, such as "1 of 3 nodes restarted". */
+  readonly progress: string;
+}
+
 /** Injects one kind of fault into one cluster. */
 export interface Injector {
   /** Performs `start-NAME`, or another function of the fault; resolves to evidence. */
@@ -195,4 +214,17 @@ export interface Injector {
    * @hidden
    */
   lateError?(): string | undefined;
+  /**
+   * Undefined unless an injection has stages left, or had some left when it was healed.
+   *
+   * @hidden
+   */
+  unfinished?(): Unfinished | undefined;
+}
+
+/** The unfinished injections of several injectors or spans together. */
+export function allUnfinished(parts: readonly (Unfinished | undefined)[]): Unfinished | undefined {
+  const known = parts.filter((part) => part !== undefined);
+  const last = known.at(-1);
+  return last && { ...last, hits: known.reduce((sum, { hits }) => sum + hits, 0) };
 }

@@ -47,6 +47,8 @@ const FaultSummaryFields = z.object({
    * @hidden
    */
   obstacle: z.string().exactOptional(),
+  /** For a fault with several stages: how far an injection came that did not finish. Its effects are not among `hits`. */
+  unfinished: z.string().exactOptional(),
 });
 /** What one fault did in a run. */
 export interface FaultSummary extends Readonly<z.infer<typeof FaultSummaryFields>> {}

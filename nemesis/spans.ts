@@ -6,12 +6,14 @@
 import { linksOf } from "../core/cluster/abilities.ts";
 import type { Ability, Cluster, LinkFault } from "../core/cluster.ts";
 import {
+  allUnfinished,
   BrokenFaultError,
   type Calls,
   type Fault,
   type Injector,
   type Moment,
   NotInjectedError,
+  type Unfinished,
 } from "../core/fault.ts";
 import type { Fields } from "../core/history/fault-spans.ts";
 import type { Json, Nanos, NodeId } from "../core/history/op.ts";
@@ -35,6 +37,12 @@ export interface Damage {
    * @hidden
    */
   isIneffective?(): boolean;
+  /**
+   * For a fault with several stages: how far it has come, unless it has finished.
+   *
+   * @hidden
+   */
+  progress?(): string | undefined;
   /** Heals the fault. If it rejects, it is called again later, until it succeeds. */
   heal(): Promise<Healed>;
 }
@@ -78,7 +86,7 @@ export interface SpanFault
 interface SpanFaultWithBites extends Omit<SpanFault, "begin"> {
   begin(...parts: Parameters<SpanFault["begin"]>): Promise<DamageWithBites>;
 }
-interface DamageWithBites extends Pick<Damage, "evidence"> {
+interface DamageWithBites extends Pick<Damage, "evidence" | "progress"> {
   bites?(): number;
   heal(): Promise<Omit<Healed, "hits"> & { readonly bites: number }>;
 }
@@ -135,6 +143,8 @@ class SpanInjector implements Injector {
   #use: Use | undefined;
   #hits = 0;
   #idle = 0;
+  /** Of the injections that were healed. */
+  #unfinished: Unfinished | undefined;
 
   constructor(
     spec: SpanFault | SpanFaultWithBites,
@@ -176,9 +186,11 @@ class SpanInjector implements Injector {
     this.#damage = undefined;
     this.#hits += hits;
     if (this.#use) this.#use.isEffective = hits > 0;
+    const progress = damage.progress?.();
+    if (progress !== undefined) this.#unfinished = allUnfinished([this.#unfinished, { hits, progress }]);
     if (healed.idle) this.#idle++;
     this.#runtime.trace("fault-heal", { fault: this.#spec.name });
-    return { ...healed.evidence, bites: hits };
+    return { ...healed.evidence, ...(progress !== undefined && { unfinished: progress }), bites: hits };
   }
 
   bites(): number {
@@ -186,7 +198,14 @@ class SpanInjector implements Injector {
     return this.#hits + (damage.bites?.() ?? damage.hits?.() ?? 0);
   }
 
+  unfinished(): Unfinished | undefined {
+    const progress = this.#damage?.progress?.();
+    if (progress === undefined) return this.#unfinished;
+    return allUnfinished([this.#unfinished, { hits: this.bites() - this.#hits, progress }]);
+  }
+
   isIneffective(): boolean {
+    if (this.#damage?.progress?.() !== undefined) return true;
     const damage: Pick<Damage & DamageWithBites, "hits" | "bites" | "isIneffective"> = this.#damage ?? {};
     return damage.isIneffective?.() ?? (damage.bites?.() ?? damage.hits?.()) === 0;
   }

@@ -236,6 +236,7 @@ export class OngoingRun {
       mayDemote: store !== undefined,
       isLeaderInferred: store?.hasLeads === false,
       hitsOf: (fault, span) => recording.injectors.hitsOf(fault, span),
+      unfinishedOf: (fault, span) => recording.injectors.unfinishedOf(fault, span),
       wake: () => recording.driver.wake(),
       isViolated: () => beginsInvalid(recording.events, workload.checkers, Math.ceil(plan.budget * MID_RUN)),
     };

@@ -79,7 +79,8 @@ function missedSteps({ stated, missed, required = [] }: Steps): readonly string[
 
 /** Describes the requested faults that were not injected or had no effect, each with its remedy. */
 function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly string[] {
-  const vain = asked.filter((fault) => hitsOf(fault) === 0 && fault.error === undefined);
+  const uncounted = asked.filter((fault) => hitsOf(fault) === 0 && fault.error === undefined);
+  const vain = uncounted.filter(({ unfinished }) => unfinished === undefined);
   const unstarted = vain.filter(({ starts, failed }) => starts === 0 && failed === undefined);
   // If other injections overlapped requests and had no effect, more requests would not help.
   const isUnseen = ({ unseen = 0, starts }: FaultSummary): boolean => unseen > 0 && unseen >= starts;
@@ -87,6 +88,11 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
     faults.length === 0 ? [] : [`${faults.map(({ fault }) => fault).join(", ")} ${what}`];
   return [
     ...failures(asked),
+    ...uncounted.flatMap(({ fault, unfinished }) =>
+      unfinished === undefined
+        ? []
+        : `${fault} did not finish (${unfinished}; ${scripted ? "give it more time in the script" : "raise --duration, and any duration of the fault itself"})`,
+    ),
     ...say(
       unstarted.filter(({ idle }) => idle === undefined),
       `never started (${scripted ? "the script has no step that starts it" : "raise --duration, or name fewer faults"})`,

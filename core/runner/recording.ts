@@ -16,6 +16,7 @@ import type { Stage } from "../place.ts";
 import { isFaultlessRace } from "../plan/case.ts";
 import type { FaultSummary } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { playOf } from "../script/play.ts";
 import { isOpenLoop } from "./arrivals.ts";
 import { markingContention } from "./contention.ts";
 import { Driver } from "./driver.ts";
@@ -44,6 +45,7 @@ export class Recording<Api> {
   readonly driver: Driver;
   readonly injectors: Injectors;
   readonly ownership: Ownership;
+  readonly calls: CallEvents;
   /** The nodes that clients connect to. */
   readonly nodes: readonly NodeId[];
   readonly events: Op[] = [];
@@ -63,12 +65,13 @@ export class Recording<Api> {
     const nodes = stage.cluster.entry ?? stage.cluster.nodes;
     this.nodes = nodes;
     const calls = new CallEvents(this.events);
+    this.calls = calls;
     const { traffic } = stage.cluster.can;
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
     const marked = traffic && plan.failOn?.length ? markingContention(traffic, isRace) : (event: Op) => event;
     this.ownership = new Ownership(stage.cluster, stage.runtime);
     const open = (fault: Fault): Injector => fault.open(this.ownership.view(), stage.runtime, calls);
-    this.injectors = new Injectors(test.faults, open);
+    this.injectors = new Injectors(test.faults, open, playOf(plan).kind === "calls");
     this.#mover = test.mover?.(nodes, (node) => stage.cluster.api(node), stage.runtime);
     this.driver = new Driver({
       ...this.#clientsOf(

@@ -93,8 +93,13 @@ export function scopeOfFaults(
           notTried: [
             ...(summary.error ? [{ what: some, why: "they failed", detail: summary.error }] : []),
             ...(summary.unconfirmed ? [{ what: some, why: "unconfirmed", detail: NO_SIGN }] : []),
+            ...(summary.unfinished
+              ? [{ what: some, why: "they did not finish", detail: summary.unfinished }]
+              : []),
           ],
         };
+      if (summary.unfinished && !summary.error)
+        return { notTried: [{ ...fault, why: "did not finish", detail: summary.unfinished }] };
       if (summary.unconfirmed && !summary.obstacle)
         return { notTried: [{ ...fault, why: "unconfirmed", detail: NO_SIGN }] };
       const vain = summary.unseen ? "overlapped no request" : "never took effect";

@@ -22,6 +22,7 @@ function invented(size = 3, leaders = ["n2"]) {
       { name: "own", needs: [] },
     ],
     hitsOf: () => 0,
+    unfinishedOf: () => undefined,
     bound: 60 * SECOND,
     servesByMajority: true,
     now: () => time,

@@ -10,7 +10,7 @@
  * A stall is never tolerable, since a leader with one thread held may keep its followers from electing another.
  */
 
-import { effectOf, takesNodesOut } from "../fault.ts";
+import { effectOf, takesNodesOut, type Unfinished } from "../fault.ts";
 import { type Fields, fields, strings } from "../history/fault-spans.ts";
 import { type Json, type Nanos, NEMESIS, type NodeId, type Op } from "../history/op.ts";
 import { rosterOf } from "../runner/members.ts";
@@ -36,6 +36,8 @@ export interface Span {
   error?: string | undefined;
   /** Its own visible effects so far. */
   hits(): number;
+  /** How far it came, if its fault has several stages and it has not reached the last. */
+  progress(): string | undefined;
 }
 
 /** The seconds without a fault after which all nodes know of a change of members, and a new one has caught up. */
@@ -95,7 +97,9 @@ export class Damage {
     const total = (): number => this.#scene.hitsOf(fault, number);
     const earlier = this.#started.findLast((each) => each.fault === fault && each.number === number);
     const [last, before] = [earlier?.hits() ?? 0, total()];
-    if (earlier !== undefined) earlier.hits = () => last;
+    const unfinished = (): Unfinished | undefined => this.#scene.unfinishedOf(fault, number);
+    const [lastProgress, unfinishedBefore] = [earlier?.progress(), unfinished()?.hits ?? 0];
+    if (earlier !== undefined) Object.assign(earlier, { hits: () => last, progress: () => lastProgress });
     const span: Span = {
       fault,
       name,
@@ -107,6 +111,7 @@ export class Damage {
       hasStarted: false,
       isOver: false,
       hits: () => total() - before,
+      progress: () => ((unfinished()?.hits ?? 0) > unfinishedBefore ? unfinished()?.progress : undefined),
     };
     this.#started.push(span);
     this.#spans.push(span);

@@ -103,6 +103,7 @@ export class Outcomes {
     // An operator's request that was under way may end during a later span. Its fault says whether any request succeeded.
     if (did.outcome === "pending") return undefined;
     if (span.hits() > 0 || !(isOver || isHealed)) return undefined;
+    if (span.progress() !== undefined) return `its ${fault} did not finish (${span.progress()})`;
     if (did.awaits !== undefined) return `its ${fault} waited for a call that never came`;
     if (fault === STALL)
       return `${did.point === undefined ? "its stall held no thread" : "no thread came to the point of its stall"} (the event heal-stall in history.jsonl lists the points that threads did reach)`;

@@ -1,6 +1,6 @@
 /** What the player of a script gets from the runner. */
 import type { Cluster } from "../cluster.ts";
-import type { Fault, FaultOptions } from "../fault.ts";
+import type { Fault, FaultOptions, Unfinished } from "../fault.ts";
 import type { Call, Nanos, NodeId, Op } from "../history/op.ts";
 import type { Plan } from "../plan.ts";
 import type { Runtime } from "../runtime/runtime.ts";
@@ -31,6 +31,7 @@ export interface Scene {
   invokeAside(node: NodeId, call: Call): Promise<Op>;
   /** The visible effects so far of all spans of a fault that have had this number. */
   hitsOf(fault: string, span: number): number;
+  unfinishedOf(fault: string, span: number): Unfinished | undefined;
   /** Makes the runner ask its generator again. */
   wake(): void;
   /** Whether the history so far violates a guarantee. */

@@ -11,6 +11,7 @@ import {
   haltsNodes,
   type Injector,
   takesShape,
+  type Unfinished,
 } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { type Fields, fields, strings } from "../../core/history/fault-spans.ts";
@@ -120,6 +121,10 @@ class Confirming implements Injector {
     return (
       this.#inner.isIneffective?.() === true || (this.#active !== undefined && !this.#signOf(this.#active))
     );
+  }
+
+  unfinished(): Unfinished | undefined {
+    return this.#inner.unfinished?.();
   }
 
   lateError(): string | undefined {

@@ -3,7 +3,7 @@
  * `admin`, gets a view of the cluster in which that service's replicas are the only nodes. So it runs unchanged.
  */
 import type { Cluster } from "../../core/cluster.ts";
-import type { Fault, Injector } from "../../core/fault.ts";
+import { allUnfinished, type Fault, type Injector, type Unfinished } from "../../core/fault.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
@@ -98,6 +98,10 @@ class ServiceInjector implements Injector {
 
   isIneffective(): boolean {
     return [...this.#injectors.values()].some((injector) => injector.isIneffective?.());
+  }
+
+  unfinished(): Unfinished | undefined {
+    return allUnfinished([...this.#injectors.values()].map((injector) => injector.unfinished?.()));
   }
 
   bites(): number {

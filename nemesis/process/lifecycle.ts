@@ -4,6 +4,7 @@ import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster } from "../../core/cluster.ts";
 import { type Fault, type FaultOptions, NotInjectedError } from "../../core/fault.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
+import { rosterOf } from "../../core/runner/members.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
@@ -242,40 +243,61 @@ export const restart: Fault = spanFault({
   },
 });
 
-/** Restarts one node after the other, each once the previous one is back, as an operator does to deploy. */
+const LEAST_DOWN_MS = 10;
+/** The time that the schedule of a rolling restart allows each node for its shutdown and its boot. */
+const BOOT: Nanos = SECOND;
+const POLL: Nanos = 50 * MILLISECOND;
+
+/** Restarts one node after the other, each once the previous one serves again, as an operator does to deploy. */
 export const rollingRestart: Fault = spanFault({
   name: "rolling-restart",
   summary: "stops (SIGTERM) and restarts every node, or every replica of a service, in turn",
   needs: ["processes"],
   colour: "#f0b27a",
-  draw: (random, options) => ({ downMs: random.between(10, 2_000), ...drawDeployment(random, options) }),
-  // Time for all replicas, with a second for each to boot.
-  leastLength({ downMs, target }, _, { services }) {
-    const replicas = services?.find(({ name }) => name === String(target).split(":")[0])?.nodes.length ?? 0;
-    return replicas * (2 * Number(downMs) * MILLISECOND + SECOND);
+  draw(random, options) {
+    const downMs = random.between(LEAST_DOWN_MS, 2_000);
+    const deployment = drawDeployment(random, options);
+    // Only a whole rolling restart counts, so it has to fit into the load and into the longest span.
+    const { load, mostSpan = Infinity } = options;
+    const room = Math.min(mostSpan, load ? load.until - load.from : Infinity);
+    const mostMs = (room / countOf(deployment.target, options) - BOOT) / 2 / MILLISECOND;
+    return { downMs: Math.min(downMs, Math.max(LEAST_DOWN_MS, Math.floor(mostMs))), ...deployment };
   },
-  async begin(cluster, { downMs, target }, random, runtime) {
+  leastLength: ({ downMs, target }, _, options) =>
+    countOf(target, options) * (2 * Number(downMs) * MILLISECOND + BOOT),
+  async begin(cluster, { downMs, target }, random, runtime, calls) {
     const ability = abilityOf(cluster, "processes");
     const down = Number(downMs) * MILLISECOND;
     const nodes = await resolveTarget(String(target ?? "all"), cluster, random);
+    const order = random.shuffle(nodes);
     let restarted = 0;
-    const end = goOn(async (over) => {
-      for (const node of random.shuffle(nodes)) {
-        if (over()) return;
-        if (ability.state(node) !== "running") continue;
+    /** The nodes whose restart has ended before the load did. */
+    const done: NodeId[] = [];
+    const left = (): NodeId[] =>
+      order.filter((node) => !done.includes(node) && rosterOf(cluster).standing(node) !== "removed");
+    const end = goOn(async (isHealed) => {
+      const over = (): boolean => isHealed() || calls?.isLoadOver === true;
+      while (left().length > 0 && !over()) {
+        // A node that another fault holds is left for later.
+        const node = left().find((each) => ability.state(each) === "running");
+        if (node === undefined) {
+          await wait(runtime, POLL);
+          continue;
+        }
         await ability.stop(node);
         await wait(runtime, down);
+        if (calls?.isLoadOver !== true) done.push(node);
         await ability.start(node);
         restarted++;
         await wait(runtime, down);
-        // Somebody else starts the nodes of an attached cluster, and takes time for that.
-        if ((cluster.services ?? cluster.can.commands) !== undefined)
-          await untilReady(cluster, node, runtime, over);
+        await untilReady(cluster, node, runtime, over);
       }
     });
     return {
       evidence: { downMs: Number(downMs), ...(target !== undefined && { nodes }) },
       hits: () => restarted,
+      progress: () =>
+        left().length === 0 ? undefined : `${done.length} of ${done.length + left().length} nodes restarted`,
       async heal() {
         await end();
         return { evidence: { restarted }, hits: restarted };
@@ -283,6 +305,11 @@ export const rollingRestart: Fault = spanFault({
     };
   },
 });
+
+/** The most nodes that a rolling restart of this target reaches. */
+function countOf(target: Json | undefined, { nodes, services }: FaultOptions): number {
+  return (services?.find(({ name }) => name === String(target).split(":")[0])?.nodes ?? nodes).length;
+}
 
 /** The plan's target, or else a service, preferably one with replicas. */
 function drawDeployment(random: Random, options: FaultOptions): { readonly target?: string } {
@@ -301,10 +328,11 @@ async function untilReady(
   runtime: Runtime,
   over: () => boolean,
 ): Promise<void> {
+  if (over()) return;
   let isWaiting = true;
   const stop = (): void => {
     isWaiting = false;
   };
   cluster.ready([node]).then(stop, stop);
-  while (isWaiting && !over()) await wait(runtime, 50 * MILLISECOND);
+  while (isWaiting && !over()) await wait(runtime, POLL);
 }

@@ -4,7 +4,7 @@
  */
 import { abilityOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, Upgrades } from "../../core/cluster.ts";
-import type { Calls, Fault, FaultOptions, Injector, Moment } from "../../core/fault.ts";
+import type { Calls, Fault, FaultOptions, Injector, Moment, Unfinished } from "../../core/fault.ts";
 import type { Context, OpGenerator, Step } from "../../core/generator/generator.ts";
 import { empty } from "../../core/generator/source.ts";
 import { type Fields, fields } from "../../core/history/fault-spans.ts";
@@ -81,9 +81,13 @@ class UpgradeInjector implements Injector {
     return null;
   }
 
-  /** A part of an upgrade says nothing of the whole. */
   bites(): number {
-    return this.#left === 0 ? this.#done : 0;
+    return this.#done;
+  }
+
+  unfinished(): Unfinished | undefined {
+    if (this.#done === 0 || this.#left === 0) return undefined;
+    return { hits: this.#done, progress: `${this.#done} of ${this.#steps.length} steps done` };
   }
 
   idle(): number {

@@ -54,6 +54,7 @@ function uncountedOf(
 function evidence(spans: readonly FaultSpan[], summary: FaultSummary, healed: boolean): string {
   const { fault, starts } = summary;
   if (starts === 0) return "never started in this run";
+  if (hitsOf(summary) === 0 && summary.unfinished) return `did not finish: ${summary.unfinished}`;
   const done = spans.filter((span) => span.fault === fault && span.refused === undefined);
   const uncounted = uncountedOf(spans, summary, healed);
   if (uncounted !== undefined)

@@ -12,6 +12,7 @@ export class CallEvents implements Calls {
   readonly kinds = [CALL_BEGUN, CALL_ACKNOWLEDGED];
   readonly latencies = new Map<string, Nanos>();
   readonly history: readonly Op[];
+  isLoadOver = false;
   readonly #begun = new Map<Process, Nanos>();
   readonly #subscriptions = new Set<Subscription>();
 

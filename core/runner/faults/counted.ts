@@ -41,15 +41,18 @@ export function countedFaults(
   const unproven = unconfirmedIn(history, all);
   const isUnconfirmed = ({ index }: FaultSpan): boolean => unproven.has(index);
   return faults.map((summary) => {
-    const own = spans.get(summary.fault) ?? [];
+    // The summary lacks the hits of unfinished injections already.
+    const own = (spans.get(summary.fault) ?? []).filter(
+      ({ healed }) => summary.unfinished === undefined || fields(healed).unfinished === undefined,
+    );
     const unconfirmed = own.filter(isUnconfirmed).length;
     const seen = own.filter((span) => !unseen.has(span.index) && !isUnconfirmed(span));
     const missed = own.filter((span) => unseen.has(span.index) && !isUnconfirmed(span));
     // The recovery heals without a count for each span, so the remaining effects may belong to any span that it has healed.
     const ownsRest = missed.length === 0 || seen.some((span) => span.hits === undefined && tookEffect(span));
     const hits = ownsRest
-      ? hitsOf(summary) - sumOfHits([...missed, ...own.filter(isUnconfirmed)])
-      : sumOfHits(seen);
+      ? Math.max(0, hitsOf(summary) - sumOfHits([...missed, ...own.filter(isUnconfirmed)]))
+      : Math.min(hitsOf(summary), sumOfHits(seen));
     const [obstacle] = hits > 0 ? [] : strings(own.map(({ healed }) => fields(healed).obstacle ?? null));
     return {
       ...summary,

@@ -1,6 +1,6 @@
 /** The injectors of a run's faults. Spans of one fault that overlap have an injector each. */
 
-import { type Fault, type Injector, NotInjectedError } from "../../fault.ts";
+import { allUnfinished, type Fault, type Injector, NotInjectedError, type Unfinished } from "../../fault.ts";
 import { declaring } from "../../history/declared.ts";
 import { faultCall, spanNumberOf } from "../../history/fault-call.ts";
 import { announcingCompaction } from "../../history/fault-compactions.ts";
@@ -19,8 +19,11 @@ interface Opened {
 export class Injectors {
   readonly #opened = new Map<string, Opened>();
   readonly #open: (fault: Fault) => Injector;
+  readonly #countsParts: boolean;
 
-  constructor(faults: readonly Fault[], open: (fault: Fault) => Injector) {
+  /** A run `countsParts` of a fault with several stages if its script has the exact calls, such as a shrunk script. */
+  constructor(faults: readonly Fault[], open: (fault: Fault) => Injector, countsParts = false) {
+    this.#countsParts = countsParts;
     this.#open = open;
     for (const fault of faults)
       this.#opened.set(fault.name, { fault, injectors: new Map([[0, open(fault)]]), starts: 0, failures: 0 });
@@ -37,8 +40,18 @@ export class Injectors {
 
   /** With a `span`, only the hits of the spans that have had this number. */
   hitsOf(name: string, span?: number): number {
+    const all = sumOf(this.#injectorsOf(name, span).map((each) => each.bites()));
+    return Math.max(0, all - (this.unfinishedOf(name, span)?.hits ?? 0));
+  }
+
+  unfinishedOf(name: string, span?: number): Unfinished | undefined {
+    if (this.#countsParts) return undefined;
+    return allUnfinished(this.#injectorsOf(name, span).map((each) => each.unfinished?.()));
+  }
+
+  #injectorsOf(name: string, span: number | undefined): Injector[] {
     const injectors = [...(this.#opened.get(name)?.injectors ?? [])];
-    return sumOf(injectors.map(([number, each]) => (number === (span ?? number) ? each.bites() : 0)));
+    return injectors.flatMap(([number, each]) => (number === (span ?? number) ? each : []));
   }
 
   /** Whether the fault's active injection is known to have had no effect so far. */
@@ -97,8 +110,10 @@ export class Injectors {
       const first = errors.find(({ f }) => f === `start-${name}` || (hits === 0 && f === `heal-${name}`));
       const [late] = [...injectors.values()].flatMap((each) => (hits === 0 && each.lateError?.()) || []);
       const [error] = (late ?? (first?.type === "info" ? first.error : "")).trim().split("\n", 1);
+      const unfinished = this.unfinishedOf(name)?.progress;
       return {
         ...summary,
+        ...(unfinished && { unfinished }),
         ...(idle > 0 && { idle }),
         ...(failed > 0 && { failed }),
         ...(error && { error }),

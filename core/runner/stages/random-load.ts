@@ -34,8 +34,10 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
       if (recording.preparesClients && run.loads.length > 0) await recording.prepareClients();
       const from = recording.events.length;
       run.isLoading = true;
+      recording.calls.isLoadOver = false;
       await recording.driver.phase(load.of(run.earlierRounds.length, recording.now(), progress));
       run.isLoading = false;
+      recording.calls.isLoadOver = true;
       recording.releaseClients();
       run.loads.push({ from, until: recording.events.length });
       run.arrivals = load.arrivals;

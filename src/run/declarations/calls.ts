@@ -73,6 +73,7 @@ export class HookCalls {
         settle: () => followed(injector.settle?.()),
         bites: () => injector.bites(),
         isIneffective: () => injector.isIneffective?.() === true,
+        unfinished: () => injector.unfinished?.(),
         idle: () => injector.idle(),
       };
     };
