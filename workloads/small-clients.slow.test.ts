@@ -295,6 +295,37 @@ describe("ack-queue", () => {
     },
   );
 
+  it("finds that a confirmed ack only hides its element, or says that it has not waited", async () => {
+    const hiding = (): Change => {
+      const hidden = new Map<unknown, number>();
+      return (client, { runtime }) => ({
+        ...client,
+        async ack(element: unknown) {
+          await client.ack(element);
+          hidden.set(element, runtime.clock.monotonic() + 55e9);
+        },
+        dequeue() {
+          const [element] = [...hidden].find(([, until]) => until < runtime.clock.monotonic()) ?? [];
+          return hidden.delete(element) ? element : client.dequeue();
+        },
+      });
+    };
+    const workloadOptions = { confirmsAcks: true, abandons: 0 };
+    const run = await play("ack-queue", { workloadOptions, change: hiding() });
+    expect(anomalies(run)).toContain("delivery after its ack");
+    expect((await play("ack-queue", { workloadOptions })).result.scope?.notCompared).toEqual([]);
+    const script = ["enqueue", "dequeue", "ack", "dequeue"].map((f, at) => ({
+      at,
+      thread: 0,
+      f,
+      value: at === 0 ? 1 : null,
+    }));
+    const { result } = await play("ack-queue", { workloadOptions, script });
+    expect(result.scope?.notCompared.map(({ what }) => what)).toContain(
+      "deliveries after an ack for all of redeliveryMs",
+    );
+  });
+
   it("waits for a redelivery as long as its option says", async () => {
     // Like a visibility timeout of 20 s that begins with the run.
     const change: Change = (client, { runtime }) => ({

@@ -7,6 +7,7 @@ import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";
+import { withBound } from "../tried-bound.ts";
 import { settledAt } from "./settled.ts";
 
 export type AckQueueSignature = {
@@ -72,6 +73,12 @@ export function redeliveryChecker({ within, confirmsAcks }: Redelivery): Checker
           owed.length > 0 ? `${owed.length} elements were never acknowledged, and may be lost` : undefined,
         evidence: { redelivered },
       });
+      if (confirmsAcks)
+        return withBound(verdict, isEmptySince(history, acksFinalAt(history, within)), {
+          what: "deliveries after an ack for all of redeliveryMs",
+          why: "no dequeue found the queue empty that long after the last ack and fault",
+          remedy: "In a script, wait for that long after the last ack, and then dequeue.",
+        });
       const what = "deliveries after an ack";
       const notCompared = [
         {
@@ -80,7 +87,7 @@ export function redeliveryChecker({ within, confirmsAcks }: Redelivery): Checker
           remedy: "To forbid them, set the workload's option `confirmsAcks`.",
         },
       ];
-      return confirmsAcks ? verdict : { ...verdict, notCompared };
+      return { ...verdict, notCompared };
     },
   };
 }
@@ -88,6 +95,27 @@ export function redeliveryChecker({ within, confirmsAcks }: Redelivery): Checker
 /** Whether an element may yet be delivered, so that it is worth waiting. */
 export function awaitsRedelivery(history: History<AckQueueSignature>, within: Nanos): boolean {
   return [...elementsOf(history, within).values()].some((each) => isOwed(each) && each.overdue === undefined);
+}
+
+/** How long a dequeue has yet to wait to show that the confirmed acks are final. It is undefined if nothing is left to show. */
+export function untilAcksAreFinal(history: History<AckQueueSignature>, within: Nanos): Nanos | undefined {
+  const due = acksFinalAt(history, within);
+  if (due === Infinity || isEmptySince(history, due)) return undefined;
+  const findings = new Findings();
+  for (const [value, element] of elementsOf(history, within)) checkDeliveries(value, element, true, findings);
+  return findings.none ? Math.max(0, due - history.end) : undefined;
+}
+
+/** When every element that an ack has only hidden is due again. It is Infinity if no ack was confirmed. */
+function acksFinalAt(history: History<AckQueueSignature>, within: Nanos): Nanos {
+  const acks = history.byFunction("ack").filter(({ type }) => type === "ok");
+  return acks.length === 0 ? Infinity : settledAt(history as unknown as History, acks, within);
+}
+
+function isEmptySince(history: History<AckQueueSignature>, time: Nanos): boolean {
+  return history
+    .byFunction("dequeue")
+    .some(({ output, invokeTime }) => output === null && invokeTime >= time);
 }
 
 function isOwed({ enqueue, acks }: Element): boolean {

@@ -4,15 +4,17 @@ import {
   type AckQueueSignature,
   awaitsRedelivery,
   redeliveryChecker,
+  untilAcksAreFinal,
 } from "../../checkers/collections/redelivery.ts";
 import { DefiniteError, type Handlers } from "../../core/client.ts";
 import { once } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { eachThread, onThreads } from "../../core/generator/threads.ts";
+import type { History } from "../../core/history/history.ts";
 import type { Process } from "../../core/history/op.ts";
 import { between, share } from "../../core/plan/bounds.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
-import type { WorkloadFactory } from "../../core/workload.ts";
+import type { ReadBack, WorkloadFactory } from "../../core/workload.ts";
 import { integerOrNull, returned } from "../client-errors.ts";
 import { completed, overClient } from "../client-workload.ts";
 import type { AckQueueClient } from "../clients.ts";
@@ -20,6 +22,7 @@ import type { Connection, SystemConnection } from "../connection.ts";
 import { FINAL_ATTEMPTS, settled } from "../final-reads.ts";
 import { NEW_NUMBER, whole } from "../functions.ts";
 import { parseOptions } from "../options.ts";
+import { inStages } from "../read-back.ts";
 import { stateful } from "../stateful.ts";
 import { queueOptions } from "./queue.ts";
 
@@ -32,12 +35,16 @@ const Options = z.strictObject({
   confirmsAcks: z
     .boolean()
     .default(false)
-    .describe("`ack` waits for a confirmation, so the element must not come again"),
+    .describe(
+      "`ack` waits for a confirmation, so the element must not come again; the run waits `redeliveryMs` to see that",
+    ),
 });
 
 /** The pauses between the drains that wait for a redelivery double, up to a quarter of the time that it may take. */
 const FIRST_PAUSE_MS = 250;
 const MOST_DRAINS = 25;
+/** The drain after a wait may acknowledge an element whose earlier ack had no response, which takes another wait. */
+const MOST_WAITS = 2;
 
 export const genericAckQueue: WorkloadFactory<SystemConnection<AckQueueClient>> = {
   name: "ack-queue",
@@ -49,6 +56,15 @@ export const genericAckQueue: WorkloadFactory<SystemConnection<AckQueueClient>> 
   create({ options }) {
     const { enqueues, abandons, redeliveryMs, confirmsAcks } = parseOptions("ack-queue", Options, options);
     const within = Math.round(redeliveryMs * MILLISECOND);
+    const awaitOwed: ReadBack<AckQueueSignature> = (history, pass) => {
+      if (pass === MOST_DRAINS || (pass > 0 && !awaitsRedelivery(history, within))) return undefined;
+      const pause = Math.min(FIRST_PAUSE_MS * (1 << pass), Math.max(FIRST_PAUSE_MS, redeliveryMs / 4));
+      return drainAfter(pause, history);
+    };
+    const awaitAcknowledged: ReadBack<AckQueueSignature> = (history, pass) => {
+      const left = pass < MOST_WAITS ? untilAcksAreFinal(history, within) : undefined;
+      return left === undefined ? undefined : drainAfter(left / MILLISECOND + FIRST_PAUSE_MS, history);
+    };
     return overClient<AckQueueSignature, AckQueueClient>({
       name: "ack-queue",
       functions: () => ({
@@ -59,14 +75,7 @@ export const genericAckQueue: WorkloadFactory<SystemConnection<AckQueueClient>> 
       }),
       generator: load(enqueues, abandons),
       final: eachThread(once<AckQueueSignature>({ f: "abandon", value: null })),
-      readBack(history, pass) {
-        if (pass === MOST_DRAINS || (pass > 0 && !awaitsRedelivery(history, within))) return undefined;
-        const most = 2 * history.byFunction("enqueue").length + FINAL_ATTEMPTS;
-        return settled(
-          Math.min(FIRST_PAUSE_MS * (1 << pass), Math.max(FIRST_PAUSE_MS, redeliveryMs / 4)),
-          onThreads((thread) => thread === 0, draining(most)),
-        );
-      },
+      readBack: inStages(awaitOwed, confirmsAcks ? awaitAcknowledged : undefined),
       settlesWithin: within,
       probes: () => [
         { f: "enqueue", isRead: false, isUnconditional: true, draw: (value) => ({ value }) },
@@ -97,6 +106,14 @@ function load(enqueues: number, abandons: number): OpGenerator<AckQueueSignature
           ? { ...memory, holders: [...memory.holders, process] }
           : memory,
     },
+  );
+}
+
+function drainAfter(ms: number, history: History<AckQueueSignature>): OpGenerator<AckQueueSignature> {
+  const most = 2 * history.byFunction("enqueue").length + FINAL_ATTEMPTS;
+  return settled(
+    ms,
+    onThreads((thread) => thread === 0, draining(most)),
   );
 }
 
