@@ -56,8 +56,8 @@ function withMemoryTried(verdict: Verdict, history: History, remembered: Nanos):
     what: "request ids for all of repeatWithinMs",
     why: "no request was repeated that late",
     detail: `only ${seconds(longest)} of ${seconds(remembered)} were tried`,
-    remedy: "Repeat a request later in a script, with the steps `wait` and `repeat`.",
-    // The load never repeats that late, and a remark of the run already gives the longest delay.
+    remedy: "Run for longer than repeatWithinMs, or repeat a request later in a script.",
+    // A remark of the run already gives the longest delay.
     isRoutine: true,
   });
 }

@@ -49,7 +49,9 @@ it("names a lease and renewals that no hold has tested, unless another run has",
 });
 
 it("says how late requests were repeated, unless that came near repeatWithinMs", async () => {
-  const { result } = await play("counter", { workloadOptions: { repeatWithinMs: 2_000 } });
+  const workloadOptions = { repeatWithinMs: 2_000 };
+  expect(omitted(await play("counter", { workloadOptions, duration: 3 }))).toEqual([]);
+  const { result } = await play("counter", { workloadOptions, duration: 1 });
   expect(result.scope?.notCompared).toMatchObject([
     { detail: expect.stringMatching(/^only (0\.\d|1) s of 2 s/) },
   ]);

@@ -2,6 +2,7 @@
  * Puts repetitions into a load. A request whose outcome is unknown is repeated, and so is a share of the acknowledged
  * ones, since a store cannot tell that its reply has arrived. Any thread may send the repetition, so it often goes to
  * another node. It follows at once or up to seconds later, so that a failover or a restart can come in between.
+ * A few requests are instead repeated shortly before the store may forget their ids.
  */
 import { contentOf, REPEAT } from "../../checkers/repeats/requests.ts";
 import type { Context, OpGenerator, Step } from "../../core/generator/generator.ts";
@@ -22,14 +23,23 @@ const SHORTEST_DELAY: Nanos = 50 * MILLISECOND;
 const MOST_ATTEMPTS = 4;
 /** No further request is chosen while so many wait for their repetition. */
 const MOST_WAITING = 32;
+/** So many further requests wait for a late repetition. */
+const MOST_LATE = 4;
+/**
+ * When repetitions begin, as shares of the time for which the store must remember an id. Few are late, because an attempt
+ * that ends after that time may be applied again.
+ */
+const USUAL_UNTIL = 0.5;
+/** Late repetitions are a `step` apart, so that a wrong result can be traced to one of them. */
+const LATE = { from: 0.8, step: 0.04, until: 0.95 };
 
 export interface RepeatSettings {
   /** The functions whose calls are repeated. */
   readonly functions: readonly string[];
   /** The share of the acknowledged requests that are repeated. */
   readonly share: number;
-  /** The longest time from the first attempt to the beginning of the last. */
-  readonly longestDelay: Nanos;
+  /** How long after its first attempt the store must know a request. */
+  readonly remembered: Nanos;
 }
 
 interface Request {
@@ -41,9 +51,16 @@ interface Request {
   readonly attempts: number;
 }
 
+interface Waiting extends Request {
+  /** The repetition begins between these times, or not at all. */
+  readonly due: Nanos;
+  readonly until: Nanos;
+  readonly isLate: boolean;
+}
+
 interface Memory {
   readonly running: readonly (Request & { readonly process: Process })[];
-  readonly waiting: readonly (Request & { readonly due: Nanos })[];
+  readonly waiting: readonly Waiting[];
   /** The request whose repetition is about to be invoked. */
   readonly starting?: Request;
 }
@@ -56,8 +73,7 @@ class Repeating extends Wrapper<Signature, RepeatSettings, Memory> {
   next(context: Context): Step {
     const step = this.inner.next(context);
     const { running, waiting } = this.memory;
-    const isInTime = ({ began }: Request): boolean => context.time <= began + this.settings.longestDelay;
-    const request = waiting.find((each) => each.due <= context.time && isInTime(each));
+    const request = waiting.find(({ due, until }) => due <= context.time && context.time <= until);
     if (step.kind !== "op" || request === undefined) return this.pass(step);
     const { f, key, value } = request.call;
     const repetition = { f, value, ...(request.skip > 0 && { skip: request.skip }) };
@@ -94,16 +110,28 @@ class Repeating extends Wrapper<Signature, RepeatSettings, Memory> {
   #completed({ type, process, index, time }: Op, context: Context): Memory {
     const request = this.memory.running.find((each) => each.process === process);
     if (request === undefined) return this.memory;
-    const { share, longestDelay } = this.settings;
+    const { share, remembered } = this.settings;
     const running = this.memory.running.filter((each) => each !== request);
-    const waiting = this.memory.waiting.filter(({ began }) => time <= began + longestDelay);
+    const waiting = this.memory.waiting.filter(({ until }) => time <= until);
     const random = context.random.fork("repeats").fork(index);
     // A repetition that was refused has tested nothing, so it is sent again, perhaps to the leader.
     const isWanted = type === "ok" ? random.chance(share) : type === "info" || request.attempts > 1;
-    const left = request.began + longestDelay - time;
-    if (!isWanted || left <= 0 || request.attempts === MOST_ATTEMPTS || waiting.length === MOST_WAITING)
-      return { running, waiting };
-    return { running, waiting: [...waiting, { ...request, due: time + delayUpTo(left, random) }] };
+    const after = (part: number): Nanos => request.began + part * remembered;
+    const late = waiting.filter(({ isLate }) => isLate).length;
+    if (!isWanted && type === "ok" && request.attempts === 1 && late < MOST_LATE) {
+      const next = {
+        ...request,
+        due: after(LATE.from + late * LATE.step),
+        until: after(LATE.until),
+        isLate: true,
+      };
+      return { running, waiting: [...waiting, next] };
+    }
+    const until = after(USUAL_UNTIL);
+    const isFull = request.attempts === MOST_ATTEMPTS || waiting.length - late === MOST_WAITING;
+    if (!isWanted || until <= time || isFull) return { running, waiting };
+    const due = time + delayUpTo(until - time, random);
+    return { running, waiting: [...waiting, { ...request, due, until, isLate: false }] };
   }
 }
 

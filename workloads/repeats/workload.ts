@@ -35,7 +35,7 @@ export const repeatOptions = {
     ),
   repeatWithinMs: between(1, 86_400_000)
     .default(20_000)
-    .describe("how long the store must remember a request id; the load repeats within half of that time"),
+    .describe("how long the store must remember a request id; a shorter run cannot test all of that time"),
 };
 
 interface Writes {
@@ -85,7 +85,7 @@ export function withRequestIds<S extends Signature, Client extends RequestIdClie
         : withRepeats(workload.generator, {
             functions: repeated(),
             share: repeats,
-            longestDelay: remembered / 2,
+            remembered,
           }),
     ),
     ...(readBack && { readBack: (history, pass) => readBack(asRequests(history), pass) }),
