@@ -214,3 +214,21 @@ describe("election checker on random histories", () => {
     expect(lies).toBeGreaterThan(20);
   });
 });
+
+it("counts a takeover as an expiry only if no refused renewal has prompted it", () => {
+  const omittedAfter = (renewal: string) =>
+    electionChecker({ clockSlack: 0 }).check(
+      parseHistory<ElectionSignature>(`
+        0s 0 invoke campaign {"ttl":2,"value":1}
+        0s 0 ok     campaign {"term":2,"revision":2,"ttl":2,"renewed":0}
+        1s 1 invoke campaign {"ttl":9,"value":2}${renewal}
+        4s 1 ok     campaign {"term":3,"revision":4,"ttl":9,"renewed":0}
+        5s 2 invoke observe
+        5s 2 ok     observe {"revision":4,"leader":{"term":3,"value":2,"changed":3}}`),
+      new Budget(0),
+    ).notCompared;
+  expect(omittedAfter("")).toBeUndefined();
+  expect(omittedAfter('\n3s 0 invoke keepalive\n3s 0 ok keepalive {"ttl":0}')).toMatchObject([
+    { what: "the expiry of a lease" },
+  ]);
+});

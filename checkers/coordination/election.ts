@@ -9,7 +9,7 @@
  * The two kinds are compared with each other, values against the proclamations of their term, revisions against real
  * time, and the end of a term against the guaranteed life of its lease (checkers/coordination/lease-lifetime.ts). O(n log n).
  */
-import type { Checker } from "../../core/checker.ts";
+import type { Checker, Verdict } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
@@ -17,8 +17,17 @@ import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
 import { type Interval, visitPrecedents } from "../precedence.ts";
 import { EXPIRY_SLACK, type Expiry } from "./expiry.ts";
-import { type Act, begin, overlaps, renew, seconds, simultaneous, type Tenure } from "./lease-lifetime.ts";
-import { checkOverdueLeaders } from "./overdue-holders.ts";
+import {
+  type Act,
+  begin,
+  lifeLeft,
+  type Overlap,
+  overlaps,
+  renew,
+  simultaneous,
+  type Tenure,
+} from "./lease-lifetime.ts";
+import { checkOverdueLeaders, withExpirySeen } from "./overdue-holders.ts";
 import { reportRepeated } from "./repeated-events.ts";
 import { firstToReach } from "./revision-order.ts";
 import { checkSuccession, checkTokens, TERMS } from "./tokens.ts";
@@ -101,11 +110,22 @@ interface Proclaimed {
 }
 
 const ORDER = "election: revisions grow";
+const BY_WATCH = "a client built this view from watch events, so look for a wrong or lost event";
 
 export function electionChecker(options: ElectionOptions): Checker<ElectionSignature> {
   return {
     name: "election",
-    check: (history: History<ElectionSignature>) => new ElectionCheck(history, options).verdict(),
+    check(history) {
+      const verdict = new ElectionCheck(history, options, true).verdict(history);
+      if (verdict.validity !== "invalid") return verdict;
+      if (new ElectionCheck(history, options, false).verdict(history).validity === "invalid") return verdict;
+      const anomalies = verdict.anomalies.map((anomaly) => ({
+        ...anomaly,
+        explanation: `${anomaly.explanation} All reads are right, but ${BY_WATCH}.`,
+        facts: { ...anomaly.facts, advice: BY_WATCH },
+      }));
+      return { ...verdict, anomalies };
+    },
   };
 }
 
@@ -130,14 +150,16 @@ class ElectionCheck {
     readonly proves: number;
   })[] = [];
   readonly #sights: { readonly sight: Sight; readonly views: readonly View[] }[] = [];
-  readonly #outlived: number;
+  readonly #outlived: readonly Overlap<Tenure, Tenure>[];
   readonly #expiry: Expiry | undefined;
 
+  /** Unless it `usesEvents`, only the first view of a `follow` counts, which comes from a read. */
   constructor(
     history: History<ElectionSignature>,
     { clockSlack, expirySlack = EXPIRY_SLACK }: ElectionOptions,
+    usesEvents: boolean,
   ) {
-    this.#collect(history, clockSlack);
+    this.#collect(history, clockSlack, usesEvents);
     for (const { sight, views } of this.#sights) for (const view of views) this.#checkValue(sight, view);
     this.#checkTerms();
     this.#checkFloors();
@@ -151,21 +173,25 @@ class ElectionCheck {
     if (this.#findings.none) this.#expiry = checkOverdueLeaders(history, expirySlack, this.#findings);
   }
 
-  verdict() {
+  verdict(history: History<ElectionSignature>): Verdict {
     const idle = this.#sights.length === 0 ? "no client observed the leader" : undefined;
     const verdict = this.#findings.verdict("election", this.#tenures.length, "terms", {
       doubt: idle,
       evidence: {
         terms: this.#tenures.length,
-        outlivedTheirLease: this.#outlived,
+        outlivedTheirLease: this.#outlived.length,
         proclamations: this.#accepted.size,
         observations: this.#sights.length,
       },
     });
-    return this.#expiry?.addedTo(verdict) ?? verdict;
+    return withExpirySeen(
+      this.#expiry?.addedTo(verdict) ?? verdict,
+      history as unknown as History,
+      this.#outlived,
+    );
   }
 
-  #collect(history: History<ElectionSignature>, clockSlack: Nanos): void {
+  #collect(history: History<ElectionSignature>, clockSlack: Nanos, usesEvents: boolean): void {
     const current = new Map<Process, Tenure>();
     for (const operation of history.client) {
       const { process } = operation;
@@ -194,7 +220,7 @@ class ElectionCheck {
           this.#addSight(operation, [operation.output]);
           break;
         case "follow":
-          this.#addSight(operation, operation.output);
+          this.#addSight(operation, usesEvents ? operation.output : operation.output.slice(0, 1));
       }
     }
     for (const list of this.#proclaimed.values()) list.sort((a, b) => a.revision - b.revision);
@@ -431,20 +457,20 @@ class ElectionCheck {
   }
 
   /**
-   * While a leader's lease is guaranteed to live, no other client may lead or find the leader gone. Returns how many
-   * leaders outlived their lease.
+   * While a leader's lease is guaranteed to live, no other client may lead or find the leader gone. Returns the
+   * leaders that outlived their lease.
    */
-  #checkLives(): number {
+  #checkLives(): readonly Overlap<Tenure, Tenure>[] {
     const { early, outlived } = simultaneous(this.#tenures);
     for (const { earlier, news: later } of early) {
-      const { completeIndex, completeTime } = later.begun;
-      const witness = [earlier.begun.completeIndex, ...earlier.renewal, completeIndex];
+      const { renewal, phrase } = lifeLeft(earlier, later.begun);
+      const witness = [earlier.begun.completeIndex, ...renewal, later.begun.completeIndex];
       this.#findings.add(
         "two leaders at once",
         "election: one leader at a time",
         witness,
         () => {
-          return `${who(earlier.begun)} led (term ${earlier.token}) and had not resigned, with at least ${seconds(earlier.guaranteedUntil - completeTime)} left of its lease, when ${who(later.begun)} was elected too (term ${later.token}).`;
+          return `${who(earlier.begun)} led (term ${earlier.token}) and had not resigned, with ${phrase}, when ${who(later.begun)} was elected too (term ${later.token}).`;
         },
         { terms: [earlier.token, later.token] },
       );
@@ -456,7 +482,7 @@ class ElectionCheck {
       return { begun: sight, floor: floors.reduce((a, b) => Math.max(a, b)) };
     });
     this.#reportEnds(ends, "had seen that term to be over");
-    return outlived.length;
+    return outlived;
   }
 
   /** A term that is over at a revision was over when the first response named that revision. */
@@ -472,16 +498,16 @@ class ElectionCheck {
   #reportEnds(ends: readonly { readonly begun: Act; readonly floor: number }[], how: string): void {
     const lost = overlaps(this.#tenures, ends, ({ floor }, token) => floor > token);
     for (const { earlier, news } of lost.early) {
-      const { completeIndex, completeTime } = news.begun;
-      const witness = [earlier.begun.completeIndex, ...earlier.renewal, completeIndex];
+      const { renewal, phrase, facts } = lifeLeft(earlier, news.begun);
+      const witness = [earlier.begun.completeIndex, ...renewal, news.begun.completeIndex];
       this.#findings.add(
         "leader lost early",
         "election: a leader stays while its lease lives",
         witness,
         () => {
-          return `${who(earlier.begun)} led (term ${earlier.token}) and had not resigned, with at least ${seconds(earlier.guaranteedUntil - completeTime)} left of its lease, when ${who(news.begun)} ${how}.`;
+          return `${who(earlier.begun)} led (term ${earlier.token}) and had not resigned, with ${phrase}, when ${who(news.begun)} ${how}.`;
         },
-        { term: earlier.token, leftNs: earlier.guaranteedUntil - completeTime },
+        { term: earlier.token, ...facts },
       );
     }
   }

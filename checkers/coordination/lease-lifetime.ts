@@ -27,6 +27,8 @@ export interface Tenure {
   guaranteedUntil: Nanos;
   /** Invocation and completion of the renewal that guarantees most. */
   renewal: readonly [invoked: number, completed: number];
+  /** What was guaranteed before each renewal. */
+  readonly earlier: Pick<Tenure, "guaranteedUntil" | "renewal">[];
 }
 
 /**
@@ -44,6 +46,7 @@ export function begin(
     endAsked: Number.POSITIVE_INFINITY,
     guaranteedUntil: begun.invokeTime + renewed + ttl * SECOND - clockSlack,
     renewal: [begun.invokeIndex, begun.completeIndex],
+    earlier: [],
   };
 }
 
@@ -51,8 +54,34 @@ export function begin(
 export function renew(tenure: Tenure, keepalive: Act, ttl: number, clockSlack: Nanos): void {
   const until = keepalive.invokeTime + ttl * SECOND - clockSlack;
   if (ttl <= 0 || until <= tenure.guaranteedUntil) return;
+  tenure.earlier.push({ guaranteedUntil: tenure.guaranteedUntil, renewal: tenure.renewal });
   tenure.guaranteedUntil = until;
   tenure.renewal = [keepalive.invokeIndex, keepalive.completeIndex];
+}
+
+/** Why a lease was sure to live at some moment. */
+export interface LifeLeft {
+  /** The events of the grant or the renewal that proves it. */
+  readonly renewal: Tenure["renewal"];
+  /** The time that was left. It is missing if only a later renewal shows that the lease lived. */
+  readonly facts: { readonly leftNs?: Nanos };
+  /** Such as "at least 1.200 s left of its lease". */
+  readonly phrase: string;
+}
+
+/** For a tenure whose guaranteed life includes the completion of `look`. A later renewal adds nothing to the time left. */
+export function lifeLeft(tenure: Tenure, look: Act): LifeLeft {
+  const steps = [...tenure.earlier, tenure];
+  const lasting = steps.filter(({ guaranteedUntil }) => guaranteedUntil > look.completeTime);
+  const known = lasting.findLast(({ renewal }) => renewal[0] < look.completeIndex);
+  if (known === undefined)
+    return { renewal: (lasting[0] ?? tenure).renewal, facts: {}, phrase: "a lease that it renewed later" };
+  const leftNs = known.guaranteedUntil - look.completeTime;
+  return {
+    renewal: known.renewal,
+    facts: { leftNs },
+    phrase: `at least ${seconds(leftNs)} left of its lease`,
+  };
 }
 
 /** A tenure that was not released, and the operation that showed it to be over. */

@@ -25,6 +25,7 @@ import { EXPIRY_SLACK } from "./expiry.ts";
 import {
   begin,
   holderFacts,
+  lifeLeft,
   type Overlap,
   renew,
   seconds,
@@ -32,7 +33,7 @@ import {
   type Tenure,
   withoutRivals,
 } from "./lease-lifetime.ts";
-import { AT_HEAD, checkOverdueHolders } from "./overdue-holders.ts";
+import { AT_HEAD, checkOverdueHolders, withExpirySeen } from "./overdue-holders.ts";
 import { checkSuccession, checkTokens, FENCES } from "./tokens.ts";
 
 export type LockSignature = {
@@ -118,7 +119,8 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
           unknownIncrements: unknown,
         },
       });
-      return expiry?.addedTo(verdict) ?? verdict;
+      if (expiry === undefined) return verdict;
+      return withExpirySeen(expiry.addedTo(verdict), history as unknown as History, outlived);
     },
   };
 }
@@ -186,13 +188,13 @@ function collectHolds(history: History<LockSignature>, clockSlack: Nanos): reado
 function checkOverlaps(holds: readonly Hold[], findings: Findings): readonly Overlap<Hold, Hold>[] {
   const { early, outlived } = simultaneous(holds);
   for (const { earlier, news: later } of early) {
-    const { completeIndex, completeTime } = later.acquire;
+    const { renewal, phrase } = lifeLeft(earlier, later.acquire);
     findings.add(
       "two holders at once",
       "mutual exclusion",
-      [earlier.acquire.completeIndex, ...earlier.renewal, completeIndex],
+      [earlier.acquire.completeIndex, ...renewal, later.acquire.completeIndex],
       () =>
-        `${who(earlier.acquire)} held the lock (token ${earlier.token}) and had not released it, with at least ${seconds(earlier.guaranteedUntil - completeTime)} left of its lease, when ${who(later.acquire)} was given it too (token ${later.token}).`,
+        `${who(earlier.acquire)} held the lock (token ${earlier.token}) and had not released it, with ${phrase}, when ${who(later.acquire)} was given it too (token ${later.token}).`,
       holderFacts(earlier.acquire, later.acquire),
     );
   }

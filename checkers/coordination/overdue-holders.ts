@@ -2,12 +2,15 @@
  * Finds the leaders and the holders of locks whose leases should have expired. Their responses name no term of the store,
  * so every fault and every error starts a lease's time afresh (expiry.ts).
  */
+import type { Verdict } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Findings } from "../findings.ts";
+import { withBound } from "../tried-bound.ts";
 import type { ElectionSignature } from "./election.ts";
 import { Expiry, type LeaseLife } from "./expiry.ts";
+import type { Overlap, Tenure } from "./lease-lifetime.ts";
 import type { LockSignature } from "./mutual-exclusion.ts";
 
 /** The error of a client that has waited in line in vain, and has revoked its lease. */
@@ -33,6 +36,31 @@ function expiryIn(history: History, f: string, slack: Nanos): Expiry {
   const writes = history.byFunction(f).filter((each) => each.type === "ok" || gaveUp(each));
   const errors = history.client.filter((each) => each.type !== "ok" && !gaveUp(each));
   return new Expiry(history, slack, { writes, errors });
+}
+
+/**
+ * Clients give up most leases in time, so a lease that never expires shows only by chance. The verdict names that, unless
+ * a rival has taken over from a tenure that had `outlived` its lease. A store may end a lease only when it refuses
+ * a late renewal, so a takeover after such a renewal proves nothing.
+ */
+export function withExpirySeen(
+  verdict: Verdict,
+  history: History,
+  outlived: readonly Overlap<Tenure, Tenure>[],
+): Verdict {
+  const refused = history.byFunction("keepalive").filter(({ output }) => !(Object(output).ttl > 0));
+  const isUnprompted = ({ earlier: { begun }, news }: Overlap<Tenure, Tenure>): boolean =>
+    !refused.some(
+      ({ process, invokeIndex }) =>
+        process === begun.process &&
+        invokeIndex > begun.completeIndex &&
+        invokeIndex < news.begun.completeIndex,
+    );
+  return withBound(verdict, outlived.some(isUnprompted), {
+    what: "the expiry of a lease",
+    why: "no client took over from one that had fallen silent",
+    remedy: "Raise --duration, or run the workload `lease`.",
+  });
 }
 
 /** The store may grant more than was requested, and the response that says so may be lost. */

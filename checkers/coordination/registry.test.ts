@@ -101,8 +101,31 @@ describe("registry checker", () => {
     const base = register(0, 1, 2) + register(100, 2, 3) + list(2_200, 4, [2]);
     expect(check(base + follow(2_300, 4, [2], went(5, 2))).validity).toBe("valid");
     expect(found(check(base + list(2_300, 4, [1, 2])))).toEqual([["diverging views", [5, 7]]]);
-    const missed = base + follow(2_300, 3, [1, 2], went(6, 2));
-    expect(found(check(missed))).toEqual([["diverging views", [5, 7]]]);
+  });
+
+  it("blames the watch, and not the lease, for a change that a follower lacks", () => {
+    const both = register(0, 1, 2) + register(100, 2, 3);
+    const names = (text: string) => check(text).anomalies.map(({ name }) => name);
+    const expired = `${both}
+      2100ms 98 invoke follow {"lifetime":1}${list(2_200, 4, [2])}
+      2300ms 98 ok follow ${JSON.stringify({ revision: 3, ids: [1, 2], changes: [went(5, 2)], reached: 5 })}`;
+    expect(found(check(expired))).toEqual([["missed event", [6, 7]]]);
+    const following = (changes: readonly EntryChange[], between: string) => `
+      0ms 98 invoke follow {"lifetime":1}${between}
+      900ms 98 ok follow ${JSON.stringify({ revision: 1, ids: [], changes, reached: changes.at(-1)?.revision })}`;
+    const came = (revision: number, id: number): EntryChange => ({ revision, id, present: true });
+    expect(names(following([came(2, 1), came(3, 2)], both))).toEqual([]);
+    expect(names(following([came(3, 2)], both))).toEqual(["missed event"]);
+    const left = register(0, 1, 2) + deregister(50, 1, 3) + register(100, 2, 4);
+    expect(names(following([came(2, 1), came(4, 2)], left))).toEqual(["missed event"]);
+    expect(names(following([came(3, 1)], register(0, 1, 2)))).toEqual(["phantom event"]);
+  });
+
+  it("counts no later renewal towards the time that was left", () => {
+    const factsOf = (text: string) => check(text).anomalies[0]?.facts;
+    expect(factsOf(register(0, 1, 2) + list(990, 3, []) + keepalive(1_500, 1))?.leftNs).toBe(1e9);
+    const late = factsOf(register(0, 1, 2) + list(2_100, 3, []) + keepalive(2_200, 1));
+    expect([late?.instance, late?.leftNs]).toEqual([1, undefined]);
   });
 
   it("names an entry nobody registered", () => {

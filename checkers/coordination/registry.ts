@@ -5,15 +5,17 @@
  * an entry is there, or is gone, at a revision of the store. The checks:
  *  - that the claims agree: all clients see the same at one revision, and an entry that is gone stays gone;
  *  - that no entry vanishes while its lease is sure to live and no client requested its end (checkers/coordination/lease-lifetime.ts);
- *  - that none lingers: not at the revision at which its end was acknowledged, and not long after its ttl (expiry.ts).
+ *  - that none lingers: not at the revision at which its end was acknowledged, and not long after its ttl (expiry.ts);
+ *  - that a follower receives every change up to its last one. What a follower has not received is no claim about the store.
  * O(n log n) in the size of the responses.
  */
 import type { Checker } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
+import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { Expiry, type LeaseLife } from "./expiry.ts";
-import { type Act, begin, firstHeardOf, renew, seconds, type Tenure } from "./lease-lifetime.ts";
+import { type Act, begin, firstHeardOf, lifeLeft, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 import { reportRepeated } from "./repeated-events.ts";
 import { checkRevisionOrder, firstToReach, type Stamp } from "./revision-order.ts";
 
@@ -66,6 +68,7 @@ export interface RegistryOptions {
 
 type Register = OperationOf<RegistrySignature, "register">;
 type Look = OperationOf<RegistrySignature, "list" | "follow"> & { readonly type: "ok" };
+type Follow = Look & { readonly f: "follow" };
 
 interface Claim {
   readonly revision: number;
@@ -87,7 +90,7 @@ interface Entry {
   missed: Look | undefined;
 }
 
-/** The entries at one revision, as somebody held them. */
+/** The entries that a read has listed at one revision. */
 interface Holding {
   readonly revision: number;
   readonly ids: ReadonlySet<number>;
@@ -139,6 +142,8 @@ class RegistryCheck {
           firstAt(entry.gone.revision),
           `saw the store reach revision ${entry.gone.revision}, at which it was gone`,
         );
+    if (this.#findings.none)
+      this.#checkFollowers(history.byFunction("follow").filter((each) => each.type === "ok"));
   }
 
   verdict() {
@@ -195,30 +200,71 @@ class RegistryCheck {
     this.#holdings.push({ revision, ids, by });
     for (const id of ids) this.#claimThere(id, revision, by);
     if (by.f === "list") return;
-    const { changes, reached } = by.output;
-    if (changes.length === 0) return;
-    const held = new Set(ids);
     let last = revision;
     const heard = new Set<string>();
-    for (const { id, present, revision: at } of changes) {
+    for (const { id, present, revision: at } of by.output.changes) {
       if (heard.has(`${at} ${id}`)) reportRepeated(by, at, this.#findings);
       else if (at < last || at === revision) this.#reportDisorder(by, at, last);
       heard.add(`${at} ${id}`);
       const isRepeated = at === last;
       last = at;
       if (present) {
-        // An entry that appears after its registration was missing in between.
-        if (at > (this.#entries.get(id)?.tenure?.token ?? at)) this.#claimGone(id, at - 1, by);
-        held.add(id);
+        if (at > (this.#entries.get(id)?.tenure?.token ?? at)) this.#reportPhantom(by, id, at);
         this.#claimThere(id, at, by);
       } else {
         if (!isRepeated) this.#claimThere(id, at - 1, by);
-        if (!held.delete(id) && !isRepeated) this.#claimGone(id, at - 1, by);
         this.#claimGone(id, at, by);
       }
     }
-    for (const id of held) this.#claimThere(id, reached, by);
-    this.#holdings.push({ revision: reached, ids: held, by });
+  }
+
+  /** Once all claims agree, they are the truth about the store. A follower that lacks one of its changes has lost an event. */
+  #checkFollowers(follows: readonly Follow[]): void {
+    const made = [...this.#entries.values()]
+      .flatMap(({ id, tenure, register }) => (tenure ? { id, revision: tenure.token, by: register } : []))
+      .sort((a, b) => a.revision - b.revision);
+    for (const follow of follows) {
+      const { revision, ids, changes, reached } = follow.output;
+      const held = new Set([...ids, ...changes.flatMap(({ id, present }) => (present ? id : []))]);
+      const upTo = (last: number): number => lowerBound(made, (each) => each.revision <= last);
+      for (const each of made.slice(upTo(revision), upTo(reached)))
+        if (!held.has(each.id)) this.#reportMissed(follow, each.id, "put", each);
+      for (const { id, present, revision: at } of changes) {
+        const isUnannounced = !present && !held.delete(id) && this.#entries.get(id)?.tenure === undefined;
+        if (isUnannounced) this.#reportMissed(follow, id, "put", { revision: at - 1, by: follow });
+      }
+      for (const id of held) {
+        const { gone, deregistered: by } = this.#entries.get(id) as Entry;
+        const ends = [gone, by && { revision: by.output.revision, by }];
+        const end = ends.find((each) => each !== undefined && each.revision <= reached);
+        if (end !== undefined) this.#reportMissed(follow, id, "delete", end);
+      }
+    }
+  }
+
+  /** `proof` shows that the change had happened by its revision. */
+  #reportMissed(follow: Follow, id: number, change: "put" | "delete", proof: Claim): void {
+    const { revision, reached } = follow.output;
+    this.#findings.add(
+      "missed event",
+      "watch: reliable",
+      [proof.by.completeIndex, follow.completeIndex],
+      () =>
+        `${who(follow)} followed the registry from revision ${revision} to revision ${reached}, and never received the ${change} of instance ${id}. For ${who(proof.by)}, that instance was ${change === "put" ? "there" : "gone"} at revision ${proof.revision}.`,
+      { instance: id, change, upTo: reached },
+    );
+  }
+
+  #reportPhantom(by: Look, id: number, revision: number): void {
+    const { register, tenure } = this.#entries.get(id) as Entry;
+    this.#findings.add(
+      "phantom event",
+      "registry: all see the same",
+      [register.completeIndex, by.completeIndex],
+      () =>
+        `${who(by)} received a put of instance ${id} at revision ${revision}, but that instance was registered only at revision ${tenure?.token}.`,
+      { key: `instance ${id}`, revision },
+    );
   }
 
   #reportDuplicate(by: Look): void {
@@ -339,15 +385,15 @@ class RegistryCheck {
   /** The entry was gone by the completion of `missed`. */
   #checkLife({ id, tenure }: Entry, missed: Act | undefined, how: string): void {
     if (missed === undefined || tenure === undefined || tenure.endAsked < missed.completeIndex) return;
-    const left = tenure.guaranteedUntil - missed.completeTime;
-    if (left <= 0) return;
+    if (tenure.guaranteedUntil <= missed.completeTime) return;
+    const { renewal, phrase, facts } = lifeLeft(tenure, missed);
     this.#findings.add(
       "vanished entry",
       "registry: entries stay while their lease lives",
-      [tenure.begun.completeIndex, ...tenure.renewal, missed.completeIndex],
+      [tenure.begun.completeIndex, ...renewal, missed.completeIndex],
       () =>
-        `Instance ${id} of ${who(tenure.begun)} had at least ${seconds(left)} left of its lease, and no client had requested its end, but ${who(missed)} ${how}.`,
-      { instance: id, leftNs: left },
+        `Instance ${id} of ${who(tenure.begun)} had ${phrase}, and no client had requested its end, but ${who(missed)} ${how}.`,
+      { instance: id, ...facts },
     );
   }
 

@@ -148,6 +148,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "Lost watch event",
     "a watch never received the {change} of {key} at revision {revision}",
     "a watch skipped changes of {key} before revision {upTo}",
+    "a watch reached revision {upTo} without the {change} of instance {instance}",
   ],
   "deleted element": ["Deleted element returned", "a read has {element} after it was deleted"],
   "wrong total": [
@@ -316,14 +317,22 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "Inconsistent election",
     "clients disagree whether term {term} is over by revision {revision}",
   ],
-  "leader lost early": ["Early leadership loss", "term {term} ended with {leftNs} or more left of its lease"],
+  "leader lost early": [
+    "Early leadership loss",
+    "term {term} ended with {leftNs} or more left of its lease",
+    "term {term} ended, but its lease was renewed later",
+  ],
   "divergent observation": ["Divergent history", "clients saw different leaders at revision {revision}"],
   "stale observation": ["Stale read", OVERTAKEN],
   "stale proclamation": ["Stale read", "the outdated proclamation {value} was shown at revision {revision}"],
   "wrong proclamation": ["Wrong proclamation", "{value} was shown with the wrong term or revision"],
   "refused proclamation": ABORTED,
   "proclamation from nowhere": ["Garbage read", NEVER_WRITTEN],
-  "vanished entry": ["Early lease expiry", "instance {instance} was gone with at least {leftNs} left"],
+  "vanished entry": [
+    "Early lease expiry",
+    "instance {instance} was gone with at least {leftNs} left",
+    "instance {instance} was gone, but its lease was renewed later",
+  ],
   "lingering entry": [
     "Key outlived its lease",
     "instance {instance} was still listed {elapsedNs} too long",
@@ -467,6 +476,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "stalled watch": [
     "Stalled watch",
     "a watch lacked the {change} of {key} at revision {revision}, and stayed silent for {elapsedNs}",
+    "a watch did not deliver a change within {elapsedNs}, although reads of its node showed the change",
   ],
   "missing progress notification": ["Missing progress notification"],
   "lagging replica": [

@@ -3,7 +3,7 @@
 import { skewsClocks } from "../../../core/history/declared.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
-import type { Nanos } from "../../../core/history/op.ts";
+import type { Json, Nanos } from "../../../core/history/op.ts";
 import { at, lasting } from "../../html/format.ts";
 import { endOf } from "../operations.ts";
 import type { Row } from "../row.ts";
@@ -54,7 +54,18 @@ export const lingeringEntry: Narrator = ({ run, anomaly, window: { against } }, 
 
 export const vanishedEntry: Narrator = ({ scene, anomaly, witness, window: { against } }, list) => {
   const { instance, leftNs } = anomaly.facts ?? {};
-  if (against === undefined || against.invokeIndex > list.completeIndex) return undefined;
+  if (leftNs === undefined || against === undefined || against.invokeIndex > list.completeIndex)
+    return undefined;
+  const { ids, changes } = fields(list.output ?? null);
+  const isOfInstance = (change: Json): boolean => fields(change).id === instance && !fields(change).present;
+  const isDeleted = Array.isArray(changes) && changes.some(isOfInstance);
+  // The list with which a `follow` begins may be older than the registration.
+  const isUnlisted =
+    !isDeleted && Array.isArray(ids) && !ids.includes(instance) && against.completeIndex < list.invokeIndex;
+  const node = list.node ?? "the registry";
+  const shown = isUnlisted
+    ? `At ${at(list.completeTime)}, ${node} no longer lists the instance`
+    : `By ${at(list.completeTime)}, ${node} ${isDeleted ? "has sent a watch the deletion of the instance" : "has reached a revision at which the instance is gone"}`;
   const left = lasting(Number(leftNs));
   const renewal = witness.find(({ f, invokeIndex }) => f === "keepalive" && invokeIndex < list.completeIndex);
   const last = renewal ?? against;
@@ -72,11 +83,7 @@ export const vanishedEntry: Narrator = ({ scene, anomaly, witness, window: { aga
       ...(renewal
         ? [operationStep(renewal, { call: "keepalive" }, `The lease is renewed at ${at(renewal.invokeTime)}`)]
         : []),
-      operationStep(
-        list,
-        { call: list.f, result: `without ${instance}` },
-        `At ${at(list.completeTime)}, ${list.node ?? "the registry"} no longer lists the instance`,
-      ),
+      operationStep(list, { call: list.f, result: `without ${instance}` }, shown),
     ],
     edges: [[last, list, `${left} left`]],
     faults: leaders.length === 1 && clocks.length > 0 ? clocks : undefined,
