@@ -3,9 +3,13 @@
 import { z } from "zod";
 import { causal as causalChecker } from "../../../checkers/ordering/causal.ts";
 import { sessionGuarantees, type VersionedSignature } from "../../../checkers/ordering/session.ts";
+import type { Checker } from "../../../core/checker.ts";
 import type { Client } from "../../../core/client.ts";
+import { History } from "../../../core/history/history.ts";
+import type { Outcome } from "../../../core/history/op.ts";
 import { int, share } from "../../../core/plan/bounds.ts";
 import { STALE_READS, weakerAt } from "../../../core/plan/option-marks.ts";
+import type { FunctionForm, Functions } from "../../../core/script/functions.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { durableRegisters } from "../../durable-registers.ts";
 import { NEW_NUMBER, whole } from "../../functions.ts";
@@ -15,6 +19,11 @@ import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { Revision } from "../client/request.ts";
+
+type CausalSignature = VersionedSignature & {
+  /** A serializable read outside the session, whose response the client never drops. The final reads may lag like this. */
+  "stale-read": VersionedSignature["read"];
+};
 
 const Options = z.strictObject({
   keys: int(2, 100).default(4).describe("keys in the pool"),
@@ -37,19 +46,27 @@ export const causal: WorkloadFactory<KvApi> = {
   swarm: { weight: 0.5, options: { keys: [2, 4], serializable: [false, true] } },
   create(run) {
     const { keys, reads, serializable, settleMs } = parseOptions("causal", Options, run.options);
-    const durable = durableRegisters<VersionedSignature>(
+    const durable = durableRegisters<CausalSignature>(
       run,
-      { f: "read", value: null },
+      { f: serializable ? "stale-read" : "read", value: null },
       ({ f, input, output }) => (f === "write" ? { writes: input } : { reads: output?.value }),
       { settleMs },
     );
-    return untyped<VersionedSignature, KvApi>({
+    const read: FunctionForm<null, VersionedSignature["read"]["out"]> = {
+      key: "k0",
+      isRead: true,
+      result: whole.nullable(),
+      resultOf: ({ value }) => value,
+    };
+    return untyped<CausalSignature, KvApi>({
       name: "causal",
-      functions: () => ({
-        write: { key: "k0", ...NEW_NUMBER },
-        read: { key: "k0", isRead: true, result: whole.nullable(), resultOf: ({ value }) => value },
-      }),
-      generator: stateful<VersionedSignature, number>(1, {
+      functions: () =>
+        ({
+          write: { key: "k0", ...NEW_NUMBER },
+          read,
+          ...(serializable && { "stale-read": read }),
+        }) as Functions<CausalSignature>,
+      generator: stateful<CausalSignature, number>(1, {
         draw(next, _thread, random) {
           const key = `k${random.fork("key").below(keys)}`;
           return random.chance(reads)
@@ -58,16 +75,44 @@ export const causal: WorkloadFactory<KvApi> = {
         },
       }),
       ...durable,
-      checkers: [sessionGuarantees, causalChecker, ...durable.checkers],
+      checkers: [ofSessions(sessionGuarantees), ofSessions(causalChecker), ...durable.checkers],
       open: (api) => open(api, serializable),
     });
   },
 };
 
-function open(api: KvApi, serializable: boolean): Client<VersionedSignature> {
+/** The checker, which does not see the reads outside the sessions. */
+function ofSessions(checker: Checker<VersionedSignature>): Checker<CausalSignature> {
+  return {
+    name: checker.name,
+    check({ columns, nemesis, rows, client }, budget) {
+      const kept = rows.filter((_, i) => client[i]?.f !== "stale-read");
+      return checker.check(new History({ columns, nemesis }, kept), budget);
+    },
+  };
+}
+
+function open(api: KvApi, serializable: boolean): Client<CausalSignature> {
   /** The newest state of the store that this session knows of. */
   let past: Revision = 0;
   const name = (key: string | undefined): string => `causal/${key}`;
+  const read = (
+    key: string | undefined,
+    isOfSession: boolean,
+  ): Promise<Outcome<VersionedSignature["read"]["out"]>> =>
+    attemptRead(async () => {
+      const request = { kind: "range", key: name(key), serializable: serializable || !isOfSession } as const;
+      const { kvs, header } = await api.request(request);
+      if (isOfSession && serializable && header.revision < past)
+        return { type: "fail", error: "the member is behind what this session has seen" };
+      if (isOfSession) past = Math.max(past, header.revision);
+      const [kv] = kvs;
+      return ok(
+        kv === undefined
+          ? { value: null, revision: 0 }
+          : { value: Number(kv.value), revision: kv.modRevision },
+      );
+    });
   return {
     invoke: {
       write: (value, { key }) =>
@@ -76,19 +121,8 @@ function open(api: KvApi, serializable: boolean): Client<VersionedSignature> {
           past = Math.max(past, header.revision);
           return ok({ revision: header.revision });
         }),
-      read: (_, { key }) =>
-        attemptRead(async () => {
-          const { kvs, header } = await api.request({ kind: "range", key: name(key), serializable });
-          if (serializable && header.revision < past)
-            return { type: "fail", error: "the member is behind what this session has seen" };
-          past = Math.max(past, header.revision);
-          const [kv] = kvs;
-          return ok(
-            kv === undefined
-              ? { value: null, revision: 0 }
-              : { value: Number(kv.value), revision: kv.modRevision },
-          );
-        }),
+      read: (_, { key }) => read(key, true),
+      "stale-read": (_, { key }) => read(key, false),
     },
     close: () => api.close(),
   };

@@ -3,7 +3,7 @@ import { openWatches } from "../../../checkers/watch/checker.ts";
 import type { ObservedResponse, WatchRequest, WatchSignature } from "../../../checkers/watch/signature.ts";
 import type { OpGenerator } from "../../../core/generator/generator.ts";
 import type { History } from "../../../core/history/history.ts";
-import type { Call, Nanos, Op, Signature } from "../../../core/history/op.ts";
+import type { Call, Nanos, Op, Process, Signature } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { ReadBack } from "../../../core/workload.ts";
 import { isAwaited, isUndecided, LOOK, oneEach } from "../../awaited-watches.ts";
@@ -127,5 +127,17 @@ export function awaitUnfinished<S extends Watching>(translated?: Translation<S>)
       return input && ({ f: "watch", value: { ...input, keep: true } } as Call<Watching> as Call<S>);
     });
   };
-  return inStages(reopen, awaitOpen(translated));
+  // A slow store may also take that long to say that the watch's start is compacted.
+  const resume: ReadBack<S> = (history, pass) => {
+    const calls = new Map<Process, Call<S>>();
+    for (const [process, { input, output }] of lastLooks(history as unknown as History)) {
+      const start = output?.watches[0]?.responses.at(-1)?.compactRevision ?? 0;
+      if (!input.keep || start === 0 || start > input.until) continue;
+      const watches = input.watches.map((request) => ({ ...request, start }));
+      const value = { ...input, watches, lifetime: LOOK, continues: false };
+      calls.set(process, { f: "watch", value } as Call<Watching> as Call<S>);
+    }
+    return pass > 0 || calls.size === 0 ? undefined : oneEach<S>((process) => calls.get(process));
+  };
+  return inStages(reopen, awaitOpen(translated), resume, awaitOpen(translated));
 }
