@@ -15,6 +15,7 @@ import { lowerBound } from "../bisect.ts";
 import { ByValue } from "../by-value.ts";
 import { Findings } from "../findings.ts";
 import { visitPrecedents } from "../precedence.ts";
+import { excusingOnlyIfNeeded } from "../shared-store.ts";
 import { described, ORDER, STATE, same, show, VERSIONS } from "./mismatch.ts";
 import { eventsOf } from "./order.ts";
 import { type DeadEnd, explainUnowned } from "./unowned.ts";
@@ -96,6 +97,8 @@ const UNDECIDED = {
   remedy: "Make shorter runs.",
 };
 
+const GAPS = "gaps among revisions";
+
 /** In a store that `isShared`, the writes of others leave gaps among the revisions. */
 export function revisions<S extends Signature>(
   translate: (operation: Operation<S>) => Evidence,
@@ -105,6 +108,16 @@ export function revisions<S extends Signature>(
     name: "revisions",
     check: (history) => new RevisionCheck(repliesOf(history, translate)).verdict(isShared),
   };
+}
+
+/** For a store that Faultline has started, but that may skip revisions or have other users. */
+export function revisionsWithGaps<S extends Signature>(
+  translate: (operation: Operation<S>) => Evidence,
+): Checker<S> {
+  return excusingOnlyIfNeeded(revisions(translate), revisions(translate, true), {
+    what: GAPS,
+    why: "the store made revisions that no write of the run explains, which the option shared allows",
+  });
 }
 
 function repliesOf<S extends Signature>(
@@ -170,10 +183,8 @@ class RevisionCheck {
     }
     const verdict = this.#findings.verdict("revisions", this.#answered.length, "replies with a revision");
     if (replay === "undecided") return { ...verdict, notCompared: [UNDECIDED] };
-    const notCompared = [
-      { what: "gaps among revisions", why: "others may write to the store", isRoutine: true },
-    ];
-    return isShared ? { ...verdict, notCompared } : verdict;
+    const notCompared = [{ what: GAPS, why: "others may write to the store", isRoutine: true }];
+    return isShared ? { ...verdict, guarantee: "growth of revisions", notCompared } : verdict;
   }
 
   #reportDeadEnd({ revision, isUnowned, by }: DeadEnd): void {

@@ -12,6 +12,7 @@ import type { Anomaly, Checker, Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
+import { excusingOnlyIfNeeded } from "../shared-store.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
 import { checkImplied, type ImpliedChange } from "./implied.ts";
@@ -25,6 +26,8 @@ import { Successors } from "./successors.ts";
 export interface WatchRules {
   /** True for a store that others may compact. Their writes need no allowance, since they are outside the watched keys. */
   readonly isShared?: boolean;
+  /** True if the history has every fault of such a store, as it does if Faultline has started the store. */
+  readonly hasAllFaults?: boolean;
   /** True for a store whose watches deliver only the latest value, as blocking queries do. */
   readonly isLatestOnly?: boolean;
   readonly longestSilence?: Nanos;
@@ -53,6 +56,15 @@ export function watchCheckerFor(rules: WatchRules): Checker<WatchSignature> {
 
 export const watchChecker = watchCheckerFor({});
 export const sharedWatchChecker = watchCheckerFor({ isShared: true });
+/** For a store that Faultline has started, but that may compact by itself or have other users. */
+export const selfCompactingWatchChecker = excusingOnlyIfNeeded(
+  watchChecker,
+  watchCheckerFor({ isShared: true, hasAllFaults: true }),
+  {
+    what: COMPACTIONS.what,
+    why: "the store reported compactions that no client had requested, which the option shared allows",
+  },
+);
 
 /** By process, the standing of the watches that are still open at the end of the history. */
 export function openWatches(
@@ -132,13 +144,13 @@ export function delaysWhen(
 
 function compared(
   history: History<WatchSignature>,
-  { isShared = false, isLatestOnly = false }: WatchRules,
+  { isShared = false, hasAllFaults = false, isLatestOnly = false }: WatchRules,
   delays: Reference["delays"],
 ) {
   const findings = new Findings();
   const streams = streamsOf(history);
   const log = new EventLog(history, streams, findings);
-  const compactions = new Compactions(history, isShared);
+  const compactions = new Compactions(history, isShared, hasAllFaults);
   const reference = { log, compactions, delays, findings, isLatestOnly };
   const watches = streams.map((stream) => new CheckedWatch(stream, reference));
   readAbreast(

@@ -83,6 +83,7 @@ export function etcdClients<Options = unknown>(
     clientEvents,
     tenancy: etcdTenancy,
     swarm: faultHints,
+    // Nothing tells a store that skips revisions or compacts by design, as Kine does, from one that does so by mistake.
     workloadDefaults: (workload) => (workload === "register" || workload === "watch" ? { shared: true } : {}),
     check(this: SystemDefinition, plan, options) {
       if (plan.place === "attached") return;

@@ -1,7 +1,7 @@
 /** Registers whose replies carry revisions, which are checked too; with stale reads, and two ways to compare. */
 
 import { z } from "zod";
-import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
+import { type Evidence, revisions, revisionsWithGaps } from "../../../checkers/etcd/revisions.ts";
 import type { Client } from "../../../core/client.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/history/op.ts";
@@ -76,7 +76,7 @@ const Options = z.strictObject({
   shared: z
     .boolean()
     .default(false)
-    .describe("others may write to the store, which leaves gaps among revisions"),
+    .describe("the store may skip revisions, or others may write to it; `etcdClients` sets this"),
 });
 type Options = z.infer<typeof Options>;
 
@@ -96,12 +96,16 @@ export const registerWorkload: WorkloadFactory<KvApi> = {
       bareResult,
       ({ output }) => output?.revision,
     );
+    const ordered =
+      options.shared && !run.isShared
+        ? revisionsWithGaps(revisionEvidence)
+        : revisions(revisionEvidence, run.isShared);
     return untyped<RegisterSignature, KvApi>({
       name: "register",
       functions,
       generator: registerLoad<RegisterSignature>(options, run, (seen) => seen.value),
       final: deferred(() => inTurn(readsOf<RegisterSignature>([...used]))),
-      checkers: [linearizable, revisions(revisionEvidence, run.isShared || options.shared), durable],
+      checkers: [linearizable, ordered, durable],
       hasStatelessClients: true,
       singleCalls: SINGLE_CALLS,
       open: (api) => open(api, options, used),

@@ -7,7 +7,11 @@
  */
 
 import { z } from "zod";
-import { sharedWatchChecker, watchChecker } from "../../../checkers/watch/checker.ts";
+import {
+  selfCompactingWatchChecker,
+  sharedWatchChecker,
+  watchChecker,
+} from "../../../checkers/watch/checker.ts";
 import type { Change, WatchRequest, WatchSignature } from "../../../checkers/watch/signature.ts";
 import { matches } from "../../../checkers/watch/signature.ts";
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
@@ -40,7 +44,10 @@ const Options = z
     compactions: share
       .default(0.05)
       .describe("share of the writes that compact instead; 0 on an attached cluster"),
-    shared: z.boolean().default(false).describe("others may compact the store, or it compacts by itself"),
+    shared: z
+      .boolean()
+      .default(false)
+      .describe("others may compact the store, or it compacts by itself; `etcdClients` sets this"),
     kept: share.default(0.6).describe("share of the watches that stay open for another operation"),
     minLifetimeMs: positive(3_600_000).default(300).describe("shortest time that one operation watches"),
     maxLifetimeMs: positive(3_600_000).default(4_000).describe("longest such time, within `timeout`"),
@@ -58,6 +65,12 @@ type Options = z.infer<typeof Options>;
 /** Share of an operation's time that it watches at most. */
 const PATIENCE = 0.8;
 
+/**
+ * Only a watch from an older revision shows whether a compaction that no client has requested is real. For this long
+ * after its report, new watches often start there, and no client compacts.
+ */
+const DOUBT: Nanos = 5_000 * MILLISECOND;
+
 const PREFIX = "watch/";
 /** The first key after all that start with the prefix. */
 const PREFIX_END = "watch0";
@@ -68,6 +81,10 @@ type Knowledge = {
   readonly values: number;
   readonly head: number;
   readonly compacted: number;
+  /** Of the last compaction that a client has requested. */
+  readonly requested: number;
+  /** When a watch last reported a compaction that was not yet known. */
+  readonly reportedAt: Nanos;
   /** Of the last delete. */
   readonly deleted: number;
   /** Operations that watch now. */
@@ -133,6 +150,8 @@ export const watch: WorkloadFactory<KvApi> = {
       values: 0,
       head: 1,
       compacted: 0,
+      requested: 0,
+      reportedAt: 0,
       deleted: 0,
       watching: new Map(),
       next: new Map(),
@@ -152,9 +171,11 @@ export const watch: WorkloadFactory<KvApi> = {
       generator: stateful<WatchSignature, Knowledge>(ignorant, {
         draw(knowledge, thread, random, { time }) {
           const watches = concurrency === 1 ? random.chance(parsed.watchers) : thread >= writers;
+          const { compacted, requested, reportedAt } = knowledge;
+          const isDoubting = asked.shared && !isShared && compacted > requested && time < reportedAt + DOUBT;
           return watches
-            ? drawWatch(knowledge, thread, random, time, { ...parsed, oldest, clientsMove })
-            : drawWrite(knowledge, random, parsed);
+            ? drawWatch(knowledge, thread, random, time, { ...parsed, oldest, clientsMove, isDoubting })
+            : drawWrite(knowledge, random, isDoubting ? { ...parsed, compactions: 0 } : parsed);
         },
         learn: (knowledge, event, context) => learn(knowledge, event, context.thread(event.process)),
       }),
@@ -168,7 +189,7 @@ export const watch: WorkloadFactory<KvApi> = {
         awaitUnfinished(),
       ),
       settlesWithin: 2 * LONGEST_SILENCE,
-      checkers: [isShared || asked.shared ? sharedWatchChecker : watchChecker],
+      checkers: [isShared ? sharedWatchChecker : asked.shared ? selfCompactingWatchChecker : watchChecker],
       open: (api, _process, runtime) => new WatchClient(api, runtime, { clientsMove }),
     };
     return withScan(workload, PREFIX, (operation) => writesOf(operation, parsed.keys));
@@ -237,7 +258,11 @@ function compactionRevision({ head, compacted, deleted }: Knowledge, random: Ran
  * No watch starts before the revision `oldest`. If `clientsMove`, watchers behave like those of an application: they always
  * resume after a broken connection, and never ask for a revision that they know to be compacted.
  */
-type WatchOptions = Options & { readonly oldest: number; readonly clientsMove: boolean };
+type WatchOptions = Options & {
+  readonly oldest: number;
+  readonly clientsMove: boolean;
+  readonly isDoubting: boolean;
+};
 
 function drawWatch(
   knowledge: Knowledge,
@@ -279,7 +304,7 @@ function drawWatch(
 function drawRequest(
   knowledge: Knowledge,
   random: Random,
-  { keys, oldest, clientsMove }: WatchOptions,
+  { keys, oldest, clientsMove, isDoubting }: WatchOptions,
 ): WatchRequest {
   const first = random.below(keys);
   const [key, end] = random.pick([
@@ -288,11 +313,15 @@ function drawRequest(
     [keyName(first), ""],
     [keyName(first), keyName(first + random.between(2, 5))],
   ]) as [string, string];
-  const start = startRevision(knowledge, random, oldest);
+  const { compacted, requested } = knowledge;
+  const start =
+    isDoubting && random.chance(0.5)
+      ? Math.max(oldest, requested, compacted - 20)
+      : startRevision(knowledge, random, oldest);
   return {
     key,
     end,
-    start: clientsMove && start > 0 ? Math.max(start, knowledge.compacted) : start,
+    start: clientsMove && start > 0 ? Math.max(start, compacted) : start,
     previous: random.chance(0.6),
     progress: random.chance(0.5),
     fragment: random.chance(0.3),
@@ -326,9 +355,13 @@ function learn(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thread):
   }
   if (event.f === "watch") return learnWatch(knowledge, event, thread);
   if (event.type !== "ok") return knowledge;
-  if (event.f === "compact")
-    return { ...knowledge, compacted: Math.max(knowledge.compacted, event.value.revision) };
   const { revision } = event.value;
+  if (event.f === "compact")
+    return {
+      ...knowledge,
+      compacted: Math.max(knowledge.compacted, revision),
+      requested: Math.max(knowledge.requested, revision),
+    };
   const head = Math.max(knowledge.head, revision);
   const deletes = "deleted" in event.value && event.value.deleted.length > 0;
   return { ...knowledge, head, deleted: deletes ? Math.max(knowledge.deleted, revision) : knowledge.deleted };
@@ -358,7 +391,8 @@ function learnWatch(knowledge: Knowledge, event: Op<WatchSignature>, thread: Thr
   const waitsFrom = event.type === "ok" ? Math.min(event.time, ...ends) : event.time - (input.waited ?? 0);
   const following = { watches: input.watches, starts, open, isBroken, since, waitsFrom };
   const next = new Map(knowledge.next).set(thread, following);
-  return { ...knowledge, watching, compacted, next };
+  const reportedAt = compacted > knowledge.compacted ? event.time : knowledge.reportedAt;
+  return { ...knowledge, watching, compacted, reportedAt, next };
 }
 
 function withoutCompaction(): Functions<WatchSignature> {
