@@ -82,6 +82,17 @@ describe("liveness", () => {
     });
   });
 
+  it("tells a missing API from one that has stopped serving", () => {
+    const refused = `${healed}
+      40s 0 invoke read
+      40s 0 fail   read ! UNIMPLEMENTED: no method /v3lockpb.Lock/Lock`;
+    expect(check(refused)).toMatchObject({
+      validity: "unknown",
+      reason: expect.stringContaining("lacks an API"),
+    });
+    expect(check(`0s 1 invoke read\n0s 1 ok read 1\n${refused}`).validity).toBe("invalid");
+  });
+
   it("rejects an answer that takes longer than the bound, or never comes", () => {
     const late = check(`${healed}
       14s 0 invoke read

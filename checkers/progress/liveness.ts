@@ -119,6 +119,7 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
     served.some((each) => each.f === f) &&
     !served.some((each) => each.f === f && each.askedNode === askedNode);
   let unread: string | undefined;
+  let lacking: string | undefined;
   let successes = 0;
   let operations = 0;
   for (const operation of history.client) {
@@ -133,6 +134,9 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
     const { f, type, invokeTime, completeTime, invokeIndex, completeIndex, error } = operation;
     const late = completeTime - invokeTime > healed.bound;
     if (type === "ok") successes++;
+    const missing = missingApi(history, f, error);
+    lacking ??= missing;
+    if (missing !== undefined) continue;
     if (!late && (type === "ok" || invokeTime - event.time < healed.bound)) continue;
     // Replicas that converge slowly are read for long, and a follower refuses those reads from the first to the last.
     if (!late && f !== FINAL && isResponse(operation) && isLeftToOthers(operation)) {
@@ -169,7 +173,8 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
   const idle = operations > 0 && successes === 0;
   operations += probedIn(history)?.pairs ?? 0;
   const found = findings.verdict("liveness", checked + operations, "heals and final operations", {
-    doubt: idle ? "No operation of the final phase succeeded." : (unprobed ?? unread ?? inLoad.doubt),
+    doubt:
+      lacking ?? (idle ? "No operation of the final phase succeeded." : (unprobed ?? unread ?? inLoad.doubt)),
     evidence,
   });
   const verdict = inLoad.excused.reduce((sum, each) => excusing(sum, each.why, [each]), found);
@@ -186,8 +191,9 @@ function checkProbes(history: History, healed: Op, findings: Findings): string |
   let doubt: string | undefined;
   for (const { f, node, attempts, succeeded, error, certain } of probed.unserved) {
     const outcome = `${f} on ${node} failed ${attempts - succeeded} of ${attempts} times at the end of the run, with no fault active: ${error}`;
-    if (!certain || namesDefect(error)) {
-      doubt ??= outcome;
+    const missing = missingApi(history, f, error);
+    if (!certain || namesDefect(error) || missing !== undefined) {
+      doubt ??= missing ?? outcome;
       continue;
     }
     const own = history.byFunction(f).filter((operation) => operation.askedNode === node);
@@ -208,6 +214,13 @@ function checkProbes(history: History, healed: Op, findings: Findings): string |
     });
   }
   return doubt;
+}
+
+/** The doubt about an operation that has never succeeded because the system lacks its gRPC method. Waiting cannot help it. */
+function missingApi(history: History, f: string, error: string | undefined): string | undefined {
+  if (!error?.startsWith("UNIMPLEMENTED: ") || history.byFunction(f).some(({ type }) => type === "ok"))
+    return undefined;
+  return `the system lacks an API that ${f} needs (${error}); choose another workload`;
 }
 
 /** The error of the last request to one of these nodes, if that request failed while no fault was in force. */

@@ -4,8 +4,11 @@
  * a node or a tester that stands still proves nothing.
  */
 import type { Checker } from "../../core/checker.ts";
+import { seconds } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import type { QuietSignature } from "./signature.ts";
+
+const ADVICE = "if the store needs longer, raise workloadOptions.patienceMs";
 
 export const wakeUp: Checker<QuietSignature> = {
   name: "wake-up",
@@ -29,7 +32,8 @@ export const wakeUp: Checker<QuietSignature> = {
       }
       const witness = [operation.invokeIndex, operation.completeIndex];
       const client = who(operation);
-      const proof = `although the node served it ${reads} reads meanwhile`;
+      const elapsedNs = operation.completeTime - operation.invokeTime;
+      const proof = `although it waited ${seconds(elapsedNs, 1)}, in which the node served it ${reads} reads`;
       if (operation.f === "handover") {
         const { name, release } = operation.input;
         const first = unserved.get(kind) ?? operation.completeIndex;
@@ -52,7 +56,7 @@ export const wakeUp: Checker<QuietSignature> = {
           () => {
             return `${client} requested a progress notification repeatedly, and got none, ${proof}.`;
           },
-          {},
+          { advice: ADVICE },
         );
       else
         findings.add(
@@ -63,7 +67,7 @@ export const wakeUp: Checker<QuietSignature> = {
             const watch = operation.f === "poll" ? "its open watch" : "a watch from an older revision";
             return `${client} read a change that ${watch} did not deliver, ${proof}.`;
           },
-          {},
+          { elapsedNs, advice: ADVICE },
         );
     }
     return findings.verdict("wake-up", waits, "waits");

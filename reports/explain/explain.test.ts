@@ -294,6 +294,7 @@ it.each([
   ["{a}[ of {b}]", { a: 1, b: "k" }, "1 of k"],
   ["{a}[ of {b}]", { a: null }, "null"],
   ["{a}[ of {b}]", { b: "k" }, undefined],
+  ["a {f} and a {request}", { f: "acquire", request: "put" }, "an acquire and a put"],
   ["{a} {keys} {leftNs}", { a: "{keys}", keys: [1, 2], leftNs: 2e9 }, "{keys} 1 and 2 2.0 s"],
 ])("fills %s with %j", (clause, facts, expected) => {
   expect(filled(clause, facts)).toBe(expected);

@@ -38,10 +38,21 @@ export function filled(clause: string, facts: Facts): string | undefined {
     const pieces = alternating(part, "{", "}").map((piece, j) =>
       j % 2 === 0 ? piece : fieldOf(facts, piece),
     );
-    if (!pieces.includes(undefined)) return pieces.join("");
+    if (!pieces.includes(undefined)) return (pieces as string[]).map(withArticle).join("");
     return i % 2 === 0 ? undefined : "";
   });
   return parts.includes(undefined) ? undefined : parts.join("");
+}
+
+/** The indefinite article for the name of an operation or a request. */
+export function articleOf(name: string): string {
+  return ["a", "e", "i", "o", "unl", "up"].some((start) => name.startsWith(start)) ? "an" : "a";
+}
+
+/** Fits the article with which a piece of a template ends to the value that follows the piece. */
+function withArticle(piece: string, j: number, pieces: readonly string[]): string {
+  const hasArticle = j % 2 === 0 && (piece === "a " || piece.endsWith(" a "));
+  return hasArticle ? `${piece.slice(0, -2)}${articleOf(pieces[j + 1] ?? "")} ` : piece;
 }
 
 /** What is outside and inside the delimiters, by turns. */

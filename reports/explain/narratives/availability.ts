@@ -10,7 +10,7 @@ import type { Recording } from "../incident.ts";
 import { stateIn, turnStep, turnsIn } from "../last-stage.ts";
 import type { Row } from "../row.ts";
 import type { Scene } from "../scene.ts";
-import { clipped } from "../values.ts";
+import { articleOf, clipped } from "../values.ts";
 import { eventStep, type Narrator, operationStep } from "./narrative.ts";
 
 /** In a retry storm, clients send at least this many times as much as before: per operation, and per second. */
@@ -121,8 +121,8 @@ export const fragileMajority: Narrator = ({ run, scene }, failed) => {
         failed,
         { call: f, result: failed.type === "fail" ? "failed" : "unknown" },
         turn.away.includes(node ?? "")
-          ? `At ${at(failed.invokeTime)}, ${failed.askedNode} still sends a ${f} on to ${node}`
-          : `At ${at(failed.invokeTime)}, a ${f} on ${node} still fails: ${clipped(error, ERROR_LENGTH)}`,
+          ? `At ${at(failed.invokeTime)}, ${failed.askedNode} still sends ${articleOf(f)} ${f} on to ${node}`
+          : `At ${at(failed.invokeTime)}, ${articleOf(f)} ${f} on ${node} still fails: ${clipped(error, ERROR_LENGTH)}`,
       ),
     ],
     period: [begin.time, failed.invokeTime],

@@ -261,7 +261,9 @@ export function failedLine(verdicts: readonly Verdict[]): readonly string[] {
   const nameOf = (guarantee: string, own: string): string => {
     const family = familyOf(guarantee);
     const isKept = verdicts.some(({ checker, validity }) => checker === family && validity === "valid");
-    return isKept ? guarantee.slice(family.length + 1).trim() || own : family;
+    const rest = guarantee.slice(family.length + 1).trim();
+    // Many checkers guarantee progress, and the manual describes each under its own name.
+    return !isKept ? family : rest === "progress" && own !== rest ? `progress (checker ${own})` : rest || own;
   };
   const violated = verdicts
     .filter(({ validity }) => validity === "invalid")
