@@ -124,6 +124,15 @@ export class Driver {
     if (!this.#closed) await Promise.all(this.#schedule.freeClients.map((thread) => this.#connect(thread)));
   }
 
+  /** While it keeps clients connected: replaces the idle clients of these nodes, whose connections have died unnoticed. */
+  replaceIdleClients(nodes: readonly NodeId[]): void {
+    if (this.#disconnected === undefined) return;
+    const idle = this.#schedule.freeClients.filter((each) => nodes.includes(this.#workerOf(each).node ?? ""));
+    this.#schedule.retire(idle);
+    for (const thread of idle) void this.#connect(thread);
+    for (const node of nodes) this.#disconnected.add(node);
+  }
+
   leaveConnections(): void {
     this.#disconnected = undefined;
   }

@@ -1,7 +1,8 @@
 /** Makes the calls of a run's clients and of its nemesis, and records their events. */
 
-import type { Fault, Injector } from "../fault.ts";
+import { type Fault, type Injector, isPowerLoss } from "../fault.ts";
 import { script } from "../generator/script.ts";
+import { fields } from "../history/fault-spans.ts";
 import { History } from "../history/history.ts";
 import {
   type Call,
@@ -91,9 +92,21 @@ export class Recording<Api> {
         this.events.push(event);
         calls.record(event);
         stage.noteEvent?.(event);
+        this.#replaceDeadClients(event);
         react(event);
       },
     });
+  }
+
+  /**
+   * A power loss closes no connection. A steady load has many spare clients, and each would find that out with a request of
+   * its own, so hardly any request would reach the node that is back. A client with a session has to find out by itself.
+   */
+  #replaceDeadClients({ process, type, f, value }: Op): void {
+    const { plan, faults } = this.#test;
+    if (process !== NEMESIS || type !== "ok" || plan.clientFailover !== true || this.#mover) return;
+    if (faults.some((fault) => f === `heal-${fault.name}` && isPowerLoss(fault)))
+      this.driver.replaceIdleClients(Object.keys(fields(fields(value).back ?? null)));
   }
 
   /** The current time on the history's clock. */

@@ -64,9 +64,9 @@ export class Schedule {
     this.#generator = generator;
   }
 
-  /** Continues every client thread as a new process. All must be idle. */
-  retire(): void {
-    for (const thread of this.#processes.keys()) this.#processes[thread] = this.newProcess(thread);
+  /** Continues these client threads as new processes, by default all. They must be idle. */
+  retire(threads: Iterable<Thread> = this.#processes.keys()): void {
+    for (const thread of threads) this.#processes[thread] = this.newProcess(thread);
   }
 
   /** Takes the next unused process of a thread. */

@@ -26,6 +26,9 @@ it.each([holding, refusing])("recovers the length of an outage at any latency: %
       const story = `${length} s at a latency of ${latency} s`;
       expect.soft(Math.abs(found.length / 1e9 - length), story).toBeLessThan(0.21);
       expect.soft(found.least / 1e9, story).toBeLessThanOrEqual(length);
+      expect.soft(timeline.longestWait / 1e9, story).toBeGreaterThan(length - 0.05);
+      expect.soft(timeline.longestWait / 1e9, story).toBeLessThan(length + latency + 0.2);
+      expect.soft(timeline.failovers([(10 + length) * 1e9]), story).toEqual([found]);
     }
 });
 

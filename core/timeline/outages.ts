@@ -30,6 +30,8 @@ export interface Duration {
   readonly isOpen: boolean;
   /** Set if responses stayed away, but too few requests were due to tell an outage from chance. */
   readonly isUnresolved?: boolean;
+  /** How much the bounds allow for the time that a request is under way. More requests would not narrow that part. */
+  readonly slack?: Nanos;
 }
 
 export interface Outage extends Duration, Period {
@@ -55,7 +57,7 @@ export interface Setting {
 }
 
 /** An outage reaches back to its fault, and on to the next success, if that is no further away than this. */
-const REACH: Nanos = 500 * MILLISECOND;
+export const REACH: Nanos = 500 * MILLISECOND;
 /** Failures that a success follows within this time are only errors, unless they prove an outage. */
 const BLINK: Nanos = 100 * MILLISECOND;
 /** A load has paused if it sends no request of a kind for so many of its usual intervals. */
@@ -75,8 +77,9 @@ interface Episode {
 }
 
 /** Whether an outage's figure is close enough to both bounds to stand for its true length. */
-export function isPrecise({ length, least, most, isOpen, isUnresolved }: Duration): boolean {
-  return !isOpen && !isUnresolved && Math.max(most - length, length - least) <= Math.max(SECOND, length / 4);
+export function isPrecise({ length, least, most, isOpen, isUnresolved, slack = 0 }: Duration): boolean {
+  const doubt = Math.max(most - length, length - least) - slack;
+  return !isOpen && !isUnresolved && doubt <= Math.max(SECOND, length / 4);
 }
 
 /** By beginning. Outages of different kinds may overlap. */
@@ -249,6 +252,7 @@ function outageOf(episodes: readonly Episode[], setting: Setting): Outage | unde
     length: until - from,
     least: isProven ? provenLength(misses, inner, setting.faults, [...setting.nodes]) : 0,
     most: outer.until - outer.from,
+    slack: servedLast - outer.from,
     isOpen,
     f: isPartial ? unservedKind(signs, { from: from + margin, until: until - margin }) : undefined,
     isOfAllNodes,

@@ -9,13 +9,14 @@ import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { mayHideOutage } from "./brief-outages.ts";
 import { caughtUpAt } from "./catch-up.ts";
+import { findsDeadConnection } from "./dead-connections.ts";
 import { withoutHabits } from "./habits.ts";
 import { periodsWithoutMajority, victimsOf } from "./majority.ts";
-import { type Duration, isPrecise, type Outage, outagesIn } from "./outages.ts";
-import { calmPeriods, loadPeriods, Moments, type Period, periodAt } from "./periods.ts";
+import { type Duration, isPrecise, type Outage, outagesIn, REACH } from "./outages.ts";
+import { calmPeriods, loadPeriods, Moments, type Period, periodAt, union } from "./periods.ts";
 import { RELAPSE, type Recovery, recoveryIn } from "./recovery.ts";
 import { isPlain } from "./symptoms.ts";
-import { type Track, tracksOf } from "./tracks.ts";
+import { type Track, tracksOf, workingAmong } from "./tracks.ts";
 
 const timelines = new WeakMap<History, Timeline>();
 
@@ -85,6 +86,30 @@ export class Timeline {
       : undefined;
   }
 
+  /**
+   * The longest time from a request that failed or was late until the next success of its kind; infinite if none came. No
+   * outage was longer, even if the requests were too few to prove it. Like an outage, it reaches back to a recent fault.
+   */
+  get longestWait(): Nanos {
+    const faultStarts = new Moments(this.faults.map(({ doneBy }) => doneBy));
+    let most = 0;
+    for (const { served, misses, late } of workingAmong(this.tracks)) {
+      const waits = [...misses, ...late].map(({ sent, ended }) => ({
+        from: sent,
+        until: Math.max(ended, sent + 1),
+      }));
+      for (const wait of union(waits)) {
+        const fault = faultStarts.gapAt(wait.from).from;
+        const since = wait.from - fault <= REACH ? fault : wait.from;
+        for (let gap = served.gapAt(wait.from); ; gap = served.gapAt(gap.until)) {
+          most = Math.max(most, gap.until - Math.max(gap.from, since));
+          if (gap.until >= wait.until) break;
+        }
+      }
+    }
+    return most;
+  }
+
   /** The parts of an outage in which the faults left no majority. A system that came back without one did not need one. */
   unavoidableParts({ from, until, outer }: Outage): Period[] {
     this.#withoutMajority ??= periodsWithoutMajority(this.#history, this.faults);
@@ -138,8 +163,8 @@ export class Timeline {
   }
 
   /**
-   * The outages in which a new leader was elected at one of these times, although a majority was there all along. Those
-   * whose lengths are not known well are left out.
+   * The outages in which a new leader was elected at one of these times, although a majority was there all along, and
+   * which ended under load. Some of their lengths may not be known well.
    */
   failovers(elections: readonly Nanos[]): Outage[] {
     const ended = elections.flatMap(
@@ -147,7 +172,7 @@ export class Timeline {
     );
     const firstFault = this.faults[0]?.from ?? Infinity;
     return [...new Set(ended)].filter(
-      (outage) => outage.until > firstFault && isPrecise(outage) && this.unavoidable(outage) === 0,
+      (outage) => outage.until > firstFault && !outage.isOpen && this.unavoidable(outage) === 0,
     );
   }
 
@@ -174,7 +199,9 @@ export class Timeline {
       );
       return !isDisturbed && (failure?.ended ?? Infinity) >= firstFault;
     });
-    return recoveryIn({ from, until }, this.tracks, this.outages, new Set(reliable));
+    const window = { from, until };
+    const isOfDeadConnection = findsDeadConnection(this.#history, window);
+    return recoveryIn(window, this.tracks, this.outages, new Set(reliable), isOfDeadConnection);
   }
 
   /** The recovery, until the fault's victims have also caught up. That is an estimate, so no verdict rests on it. */

@@ -7,7 +7,9 @@ import type { Measured } from "./measured.ts";
 import { isMostlyBounds, type Sample } from "./metric.ts";
 
 export function limitedBy(blindSpot: string | undefined, sample: Sample | undefined): Sample | undefined {
-  return sample && blindSpot ? { ...sample, isLowerBound: true, blindSpot } : sample;
+  if (!sample || !blindSpot) return sample;
+  const { most: _, ...seen } = sample;
+  return { ...seen, isLowerBound: true, blindSpot };
 }
 
 /** Such a run has tested fewer leases than it should, but has seen what became of each. */

@@ -6,8 +6,9 @@ import { History, type Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { endOfLoad } from "../../core/result/finished-run.ts";
 import type { Run } from "../../core/runner/run.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
-import type { Duration, Outage } from "../../core/timeline/outages.ts";
+import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { LIMITS } from "../../nemesis/limits.ts";
@@ -148,10 +149,12 @@ export class Measured {
     return this.finishedFailovers.map(({ length }) => length);
   }
 
+  /** The clients of a study keep asking during an outage. Those of other runs may all hang, and then show only a timeout. */
   get finishedFailovers(): readonly Outage[] {
     if (this.timeline.longestOutage === undefined) return [];
     const elections = this.#leadersUntil(this.run.history.end).map(({ from }) => from);
-    return this.timeline.failovers(elections);
+    const all = this.timeline.failovers(elections);
+    return this.options.duration === undefined ? all.filter(isPrecise) : all;
   }
 
   /**
@@ -203,9 +206,17 @@ export class Measured {
           ? undefined
           : metric?.measure(this, requests, periods);
       const known = limitedBy(metric?.awaits && this.blindSpotOfOutages, sample);
-      if (known !== undefined) samples[name] = known;
+      if (known !== undefined)
+        samples[name] = metric?.isMeanOfOutages || name === "longest-outage" ? this.#bounded(known) : known;
     }
     return samples;
+  }
+
+  /** An outage that was too brief to measure cannot have outlasted the waits for a success. */
+  #bounded(outage: Sample): Sample {
+    if (!outage.isLowerBound || outage.blindSpot !== undefined) return outage;
+    const most = Math.max(outage.value, this.timeline.longestWait / SECOND);
+    return Number.isFinite(most) ? { ...outage, most } : outage;
   }
 
   /** What the checker of this name found, in figures. */

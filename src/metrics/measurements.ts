@@ -89,13 +89,15 @@ export function unfinishedOutage(measured: Measured, outages: readonly Duration[
 }
 
 /** The median, in which a failover that never ended counts with the time that it had lasted. */
-export function medianFailover({ failovers, unfinishedFailovers }: Measured): Sample | undefined {
+export function medianFailover({ finishedFailovers, unfinishedFailovers }: Measured): Sample | undefined {
+  const failovers = finishedFailovers.map(({ length }) => length);
   const waits = unfinishedFailovers.map(({ length }) => length);
   if (failovers.length + waits.length === 0) return undefined;
   const [least, most] = [waits, waits.map(() => Number.MAX_SAFE_INTEGER)].map((own) =>
     median([...failovers, ...own]),
   ) as [number, number];
-  return limitedBy(most > least ? UNENDED : undefined, { value: least / SECOND });
+  const sample = { value: least / SECOND, ...(!finishedFailovers.every(isPrecise) && { isRough: true }) };
+  return limitedBy(most > least ? UNENDED : undefined, sample);
 }
 
 /** The mean of some outages. It is rough if no client was free when one of them may have ended. */
@@ -161,7 +163,10 @@ export function meanRecovery(measured: Measured): Sample | undefined {
     const next = incidents.find((other) => other.from > fault.until)?.from ?? until;
     return probedRecovery(probed, { from: fault.until, until: next });
   });
-  return limitedBy(isUnfinished(measured, recoveries) ? UNRECOVERED : undefined, meanDuration(recoveries));
+  const mean = meanDuration(recoveries);
+  if (isUnfinished(measured, recoveries)) return limitedBy(UNRECOVERED, mean);
+  if (!mean?.isLowerBound || recoveries.some(({ isOpen }) => isOpen)) return mean;
+  return { ...mean, most: sumOf(recoveries.map(({ most }) => most)) / recoveries.length / SECOND };
 }
 
 /**

@@ -15,6 +15,8 @@ export const Sample = z
     isRough: z.boolean().exactOptional(),
     /** Set if the true value may be far higher: a latency at a timeout, an outage that did not end, or a throughput that is no capacity. */
     isLowerBound: z.boolean().exactOptional(),
+    /** For a lower bound, a value that the true value does not exceed, if the run shows one. */
+    most: z.number().exactOptional(),
     /** For a lower bound, what kept the run from seeing the true value, and the remedy. */
     blindSpot: z.string().exactOptional(),
     /** Set for a throughput if requests queued until they timed out, so that the system may have done far more work. */
@@ -22,6 +24,11 @@ export const Sample = z
   })
   .readonly();
 export type Sample = z.infer<typeof Sample>;
+
+/** The sample with the greatest value that it may stand for. It stays a lower bound if there is no such value. */
+export function atWorst(sample: Sample): Sample {
+  return sample.most === undefined ? sample : { ...sample, value: sample.most, isLowerBound: false };
+}
 
 /** Whether the typical value of several runs is only a lower bound, if that holds for `bounds` of their `samples`. */
 export function isMostlyBounds(bounds: number, samples: number): boolean {

@@ -177,7 +177,7 @@ const TABLE = {
     better: "less",
     needs:
       "a fault that is healed under load while no other fault is in force; give the fault a duration that ends earlier",
-    method: 2,
+    method: 3,
     awaits: "recovery",
     obstacle: withoutFaults,
     measure: meanRecovery,

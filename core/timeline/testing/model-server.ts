@@ -6,6 +6,8 @@ export interface Request {
   readonly at: number;
   readonly f: string;
   readonly node: string;
+  /** By default, each request has a client of its own. */
+  readonly process?: number;
 }
 
 /** Without an `error`, the request succeeds. */
@@ -54,7 +56,7 @@ export function killed(nodes: readonly string[], from: number, until: number, fa
   ];
 }
 
-/** Each request has a client of its own, so that the load goes on while requests hang. */
+/** The load goes on while requests hang. */
 export function historyOf(
   requests: readonly Request[],
   respond: (request: Request) => Response,
@@ -65,8 +67,8 @@ export function historyOf(
       { time, process: NEMESIS, type: "invoke", f, value: null },
       { time, process: NEMESIS, type: "ok", f, value },
     ]),
-    ...requests.flatMap((request, process) => {
-      const { at, f, node } = request;
+    ...requests.flatMap((request, position) => {
+      const { at, f, node, process = position } = request;
       const { took = LATENCY, error, type = "fail" } = respond(request);
       return [
         { time: at, process, type: "invoke", f, node, value: null },

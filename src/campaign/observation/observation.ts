@@ -8,6 +8,7 @@ import type { Run } from "../../../core/runner/run.ts";
 import { isInferred } from "../../../core/runner/store/leaders.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { lowerMedian } from "../../../core/statistics.ts";
+import { isPrecise } from "../../../core/timeline/outages.ts";
 import { timelineOf } from "../../../core/timeline/timeline.ts";
 import { overtakenCommitsIn } from "../../../nemesis/dependency/slow-commit.ts";
 import { leadersOf } from "../../../reports/explain/leadership.ts";
@@ -95,7 +96,10 @@ export function failoversIn(run: Run): { elections: number; failoverSeconds?: nu
   const elections = leadersOf(run, run.history.end)
     .map(({ from }) => from)
     .filter((time) => time > (timeline.faults[0]?.from ?? Infinity));
-  const lengths = timeline.failovers(elections).map(({ length }) => length / SECOND);
+  const lengths = timeline
+    .failovers(elections)
+    .filter(isPrecise)
+    .map(({ length }) => length / SECOND);
   return {
     elections: elections.length,
     ...(lengths.length > 0 && { failoverSeconds: lowerMedian(lengths) }),

@@ -34,9 +34,11 @@ function partsOf(widths: readonly number[], keyColumns = widths.length): number[
   return parts;
 }
 
-/** A title of several words takes two lines. */
+/** A title of several words takes two lines. That of a scheduled fault breaks after the fault's name. */
 function headsOf({ columns = [] }: Section): Text[][] {
-  const titles = columns.map((column) => titleOf(column).split(/ (.*)/));
+  const titles = columns
+    .map(titleOf)
+    .map((title) => title.split(/ at \d/.test(title) ? / ((?:of |at |\().*)/ : / (.*)/));
   return [0, 1].map((line) => titles.map((title) => title[line])).filter((head) => head.some(Boolean));
 }
 

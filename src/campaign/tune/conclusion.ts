@@ -7,9 +7,9 @@ import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { sumOf } from "../../../core/statistics.ts";
 import { METHODS, Methods } from "../../metrics/methods.ts";
 import { MARGIN } from "../../metrics/metric.ts";
-import { findMetric, metricOf } from "../../metrics/table.ts";
-import { amount, cutShort, located, omitted, scopeOfTrial, undecided, unmet } from "../scope.ts";
+import { amount, cutShort, located, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { fullAnswerIn, inFull, vacuousAnswer, warningOf } from "./answer/answer.ts";
+import { measuringGaps } from "./answer/measuring-gaps.ts";
 import { groupsIn, missedEvents, systemsOf } from "./answer/observations.ts";
 import { OutOfTime, UNRATED } from "./answer/out-of-time.ts";
 import { compactedWatchesIn } from "./compacted-watches.ts";
@@ -208,24 +208,10 @@ function scopeOfStudy(study: Study, measured: readonly Measurement[], isInterrup
     study.networks.length > 1 ? `${setting} (${network})` : setting,
     mergeScopes(readings.map(scopeOfTrial)),
   ]);
-  const unmeasured = study.metrics.filter((metric) =>
-    all.every(({ samples }) => samples[metric] === undefined),
-  );
-  const ofOutages = study.metrics.filter((metric) => findMetric(metric)?.awaits === "outage");
-  const rough = all.filter(({ samples }) =>
-    ofOutages.some((metric) => samples[metric]?.isRough && !samples[metric].blindSpot),
-  );
   return mergeScopes([
     {
       notCompared: [
-        ...omitted(
-          amount(rough.length, "run").map((runs) => `the end of an outage in ${runs}`),
-          "no client saw it, so the figure is rough",
-          "raise concurrency, rate or duration",
-        ),
-        ...unmeasured.flatMap((metric) =>
-          omitted([metric], `no run measured it, since it needs ${metricOf(metric).needs}`),
-        ),
+        ...measuringGaps(study, all),
         ...undecided("run", all.filter(({ validity }) => validity === "unknown").length),
       ],
       notTried: cutShort(

@@ -4,6 +4,7 @@ import type { Interval } from "../../../core/statistics.ts";
 import { sumOf } from "../../../core/statistics.ts";
 import { isBoundOfMean } from "../../metrics/blind-spots.ts";
 import { isLagOpen } from "../../metrics/measurements.ts";
+import { atWorst, type Sample } from "../../metrics/metric.ts";
 import { fewestPairs, interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
 import { roomForRareRuns, SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
@@ -31,18 +32,37 @@ export function figuresOf(
   const ofKinds = readings.flatMap(({ samples }) => Object.keys(samples)).filter(isAsked);
   const figures: { [metric: string]: Interval } = {};
   const lowerBounds: string[] = [];
+  const upperBounds: { [metric: string]: number } = {};
   for (const metric of new Set([...withLeaderChanges(metrics), ...ofKinds.sort()])) {
     const own = readings.filter(({ samples }) => metric in samples);
     if (own.length === 0) continue;
-    const [estimate, isLowerBound] =
-      maximumOf(metric, own) ??
-      percentileOf(metric, own) ??
-      lagOf(metric, own) ??
-      estimatedMean(metric, own, isNeeded(metric));
+    const estimateOf = (some: readonly Reading[]): Estimate =>
+      maximumOf(metric, some) ??
+      percentileOf(metric, some) ??
+      lagOf(metric, some) ??
+      estimatedMean(metric, some, isNeeded(metric));
+    const [estimate, isLowerBound] = estimateOf(own);
     figures[metric] = estimate;
-    if (isLowerBound) lowerBounds.push(metric);
+    if (!isLowerBound) continue;
+    lowerBounds.push(metric);
+    const worst = worstReadings(metric, own);
+    if (worst === undefined) continue;
+    const [{ value, high }] = estimateOf(worst);
+    upperBounds[metric] = value;
+    figures[metric] = { ...estimate, high };
   }
-  return { figures, lowerBounds };
+  return { figures, lowerBounds, ...(Object.keys(upperBounds).length > 0 && { upperBounds }) };
+}
+
+/** The runs with the greatest values that they may stand for. Undefined unless each lower bound has such a value. */
+function worstReadings(metric: string, readings: readonly Reading[]): Reading[] | undefined {
+  const samples = readings.map(({ samples }) => samples[metric] as Sample);
+  if (
+    samples.every(({ most }) => most === undefined) ||
+    samples.map(atWorst).some((each) => each.isLowerBound)
+  )
+    return undefined;
+  return readings.map((each, i) => ({ ...each, samples: { [metric]: atWorst(samples[i] as Sample) } }));
 }
 
 /**
@@ -58,7 +78,8 @@ const REACH = { early: 2, maximum: 1.5, other: 1.3 };
 export function forLimits({ addsSeeds, limits }: Study, own: Figures, seeds: number): Figures {
   const figures = { ...own.figures };
   for (const [metric, { value, low, high }] of Object.entries(figures)) {
-    if (!(metric in limits) || value === 0) continue;
+    const most = own.upperBounds?.[metric] ?? value;
+    if (!(metric in limits) || most === 0) continue;
     const { isMaximum, better, percentile, lagPercentile } = metricOf(metric);
     const late = isMaximum ? REACH.maximum : REACH.other;
     const reach = !addsSeeds ? 1 : seeds < SEEDS_FOR_RARE_EVENTS ? REACH.early : late;
@@ -67,7 +88,7 @@ export function forLimits({ addsSeeds, limits }: Study, own: Figures, seeds: num
     figures[metric] = possible(metric, {
       value,
       low: value - reach * (value - low),
-      high: Math.max(value + reach * (high - value), room * high),
+      high: Math.max(most + reach * (high - most), room * high),
     });
   }
   return { ...own, figures };

@@ -119,6 +119,7 @@ export function withIncident(
     if (!ofLoad || !during || severity(during, own) <= severity(ofLoad, whole)) continue;
     const others = (known.lowerBounds ?? []).filter((each) => each !== metric);
     known = {
+      ...known,
       figures: { ...known.figures, [metric]: during },
       lowerBounds: own.lowerBounds?.includes(metric) ? [...others, metric] : others,
       duringFaults: [...(known.duringFaults ?? []), metric],

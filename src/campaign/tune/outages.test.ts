@@ -60,3 +60,22 @@ it("no configuration wins by adding a short outage to a long outage", () => {
   const rated = rate(studyOf({ goal: "outage", seeds: 8 }), measured, false);
   expect(rated.map(({ standing }) => standing)).toEqual(["best", "doubtful"]);
 });
+
+it("a limit holds if the outages that were too brief to measure cannot have reached it", () => {
+  const ratingWith = (sample) => {
+    const readings = Array.from({ length: 8 }, (_, seed) => ({
+      ...{ seed, validity: "valid", summary: "" },
+      samples: { "longest-outage": { value: 0, isLowerBound: true, ...sample(seed) } },
+    }));
+    const study = studyOf({ settings: { a: {} }, limits: { outage: 2 }, seeds: 8 });
+    return rate(study, [{ network: "lan", setting: "a", plan: {}, readings }], false)[0];
+  };
+  expect(ratingWith(() => ({ most: 0.4 }))).toMatchObject({
+    keepsLimits: true,
+    reason: "longest-outage 0 to 0.4 s, within the limit of 2 s",
+  });
+  for (const last of [{ most: 1.9 }, { most: 2.1 }, {}]) {
+    const { keepsLimits, standing } = ratingWith((seed) => (seed < 7 ? { most: 0.4 } : last));
+    expect([keepsLimits, standing]).toEqual([undefined, expect.stringMatching(/undecided|doubtful/)]);
+  }
+});

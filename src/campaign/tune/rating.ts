@@ -10,7 +10,7 @@ import { MARGIN } from "../../metrics/metric.ts";
 import { Groups, twoGroups } from "../../metrics/statistics/groups.ts";
 import { paretoFront } from "../../metrics/statistics/paired.ts";
 import { fewestRequests } from "../../metrics/statistics/percentile.ts";
-import { missedShare } from "../../metrics/statistics/rare.ts";
+import { missedShare, SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import {
   Comparison,
   type Criteria,
@@ -126,7 +126,7 @@ export function rate(
   const standings = goal === undefined || isVacuous ? undefined : standingsBy(goal, study, all);
   const best = all.find((_, i) => standings?.[i]?.standing === "best");
   return all.map((each, i) => {
-    const { network, setting, plan, readings, figures, lowerBounds = [], duringFaults } = each;
+    const { network, setting, plan, readings, figures, lowerBounds = [], upperBounds, duringFaults } = each;
     const byLimits = flaw(study, each) ?? (isVacuous ? MEASURED : withinLimits(study, each, all));
     const { keepsLimits } = byLimits;
     const rating = standings?.[i] ?? byLimits;
@@ -149,6 +149,7 @@ export function rate(
       ...(readings[0]?.server && { server: readings[0].server }),
       figures,
       ...(lowerBounds.length > 0 && { lowerBounds }),
+      ...(upperBounds && { upperBounds }),
       ...(duringFaults && { duringFaults }),
       ...rating,
       ...(keepsLimits !== undefined && { keepsLimits }),
@@ -463,7 +464,8 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
     const bound = better === "less" ? limit : -limit;
     const against = `${named(metric, candidate)}, ${better === "less" ? "above" : "below"} the limit of ${limitText(metric, limit)}`;
     // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
-    if (candidate.lowerBounds?.includes(metric) && most > bound === (better === "more"))
+    const isBounded = (candidate.upperBounds?.[metric] ?? Infinity) <= limit;
+    if (candidate.lowerBounds?.includes(metric) && !isBounded && most > bound === (better === "more"))
       doubt ??= {
         standing: "doubtful",
         reason: [
@@ -509,8 +511,8 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
     ? `${lack.made} requests are too few for that percentile, which takes ${lack.needed}; raise the rate, the ${duration} or the seeds`
     : restsOnAbsence(study, open, own)
       ? "the runs cannot rule out rare events"
-      : own.figures[open]?.value === 0
-        ? `${own.readings.length} runs are too few to show that`
+      : (own.upperBounds?.[open] ?? own.figures[open]?.value) === 0
+        ? `${own.readings.length} runs are too few to show that; it takes ${SEEDS_FOR_RARE_EVENTS} (--trials)`
         : "not significantly";
   return { standing: "undecided", reason: `${within(open)}, but ${doubt}` };
 }

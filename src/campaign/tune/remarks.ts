@@ -30,6 +30,20 @@ const ROLES: ReadonlyMap<string, string> = new Map([
   ["all", "all nodes"],
 ]);
 
+/** The faults whose names do not say what happens. */
+const NOUNS: ReadonlyMap<string, string> = new Map([
+  ["power", "power loss"],
+  ["clock", "clock skew"],
+  ["membership", "membership change"],
+  ["transfer", "leadership transfer"],
+  ["loss", "packet loss"],
+]);
+
+/** The name of a fault as it fits into a sentence. */
+export function nounOfFault(fault: string): string {
+  return NOUNS.get(fault) ?? fault;
+}
+
 /** What follows the name of a fault: " of the leader", " (isolate-leader)", or nothing. */
 export function ofTargets(targets: readonly string[]): string {
   if (targets.length === 0) return "";
@@ -49,7 +63,10 @@ export function faultsOf(rated: readonly Rated[]): string | undefined {
   );
   const isCommon = (fault: string): boolean => injected.every((faults) => faults.includes(fault));
   return [...byTargets]
-    .map(([targets, faults]) => `${faults.some(isCommon) ? listed(faults) : faults.join(" or ")}${targets}`)
+    .map(([targets, faults]) => {
+      const names = targets.startsWith(" of ") ? faults.map(nounOfFault) : faults;
+      return `${faults.some(isCommon) ? listed(names) : names.join(" or ")}${targets}`;
+    })
     .join(", ");
 }
 

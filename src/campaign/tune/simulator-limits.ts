@@ -5,14 +5,17 @@
 
 import { groupBy } from "../../../core/history/group.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { UsageError } from "../../../core/usage-error.ts";
 import { quote } from "../../../reports/html/shell-word.ts";
+import { parsePlan } from "../../../systems/plan.ts";
 import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Project } from "../../project/config.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
 import { projectFlags, setFlags } from "../../run/repeat-line.ts";
+import { requireRunnable } from "../../run/resolve.ts";
 import { headlineMetrics } from "./answer/decision.ts";
 import { valuesOf } from "./effect.ts";
-import { networksOf } from "./networks.ts";
+import { networksOf, uniformRegions } from "./networks.ts";
 import type { Overrides } from "./overrides.ts";
 import { decisive, leading, type Rated } from "./rating.ts";
 import { FREE_BYTES, freeSizes, HOW_TO_CHARGE_BYTES } from "./sizes.ts";
@@ -92,8 +95,23 @@ function hasFault(name: string, rated: readonly Rated[]): boolean {
 /** The backends to try, in order. Only containers have CPU limits, and shaping the packets of processes needs root. */
 export function realPlaces(rated: readonly Rated[]): string[] {
   if (hasFault("cpu-slow", rated)) return ["docker"];
-  const isShaped = hasFault("bandwidth", rated) || rated.some(({ network }) => network !== "lan");
-  return isShaped ? ["docker", "processes"] : ["processes", "docker"];
+  return hasFault("bandwidth", rated) ? ["docker", "processes"] : ["processes", "docker"];
+}
+
+/** Whether the backend runs the system. Processes also need what this machine may lack: control of their packets, for a slow network. */
+function canRun(place: string, { plan, network }: Rated, project: Project): boolean {
+  if (!project.backends.some((each) => each.name === place && each.runs(systemOf(plan, project))))
+    return false;
+  if (place !== "processes" || network === "lan") return true;
+  const { network: _, ...real } = plan;
+  const regions = plan.regions ?? uniformRegions(parsePlan(plan).nodes, 1);
+  try {
+    requireRunnable({ ...real, place, regions }, project);
+    return true;
+  } catch (error) {
+    if (error instanceof UsageError) return false;
+    throw error;
+  }
 }
 
 /** How the user has started the study. */
@@ -124,11 +142,7 @@ export function realCommand(
   const paths = Object.keys(study.settings).flatMap((setting) => [...valuesOf(study, setting).keys()]);
   if (source === undefined || paths.some((path) => SIMULATED.test(path))) return undefined;
   const networks = networksOf(study).filter(({ name }) => study.networks.includes(name));
-  const place = realPlaces(rated).find((name) =>
-    rated.every(({ plan }) =>
-      project.backends.some((each) => each.name === name && each.runs(systemOf(plan, project))),
-    ),
-  );
+  const place = realPlaces(rated).find((name) => rated.every((each) => canRun(name, each, project)));
   const isLossy = networks.some(({ settings }) => settings.network?.loss !== undefined);
   if (place === undefined || (isLossy && study.goal === undefined)) return undefined;
   const seconds = rated.reduce(

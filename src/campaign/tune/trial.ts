@@ -12,6 +12,7 @@ import { storyOf } from "../../../reports/explain/story.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { Measured } from "../../metrics/measured.ts";
+import { atWorst } from "../../metrics/metric.ts";
 import { COMPARED, isThroughput, metricOf, withKinds } from "../../metrics/table.ts";
 import { explainerOf, isDeterministic, type Registry, systemOf } from "../../registry.ts";
 import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
@@ -221,7 +222,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
         (sample) =>
           sample === undefined ||
           metricOf(metric).better === "more" ||
-          (sample.value <= limit && sample.isLowerBound !== true),
+          (atWorst(sample).value <= limit && atWorst(sample).isLowerBound !== true),
       ),
     ),
     ceiling: (["violation", "size", "tester"] as const).find((name) => ceilings[name]),

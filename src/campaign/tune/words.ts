@@ -18,6 +18,8 @@ export const Figures = z
     figures: z.record(z.string(), Interval).readonly(),
     /** The metrics whose true value is at least their figure, and may be far more. */
     lowerBounds: z.array(z.string()).readonly().exactOptional(),
+    /** For some of those metrics, the most that the figure can truly be. */
+    upperBounds: z.record(z.string(), z.number()).readonly().exactOptional(),
     /** The limited metrics whose figure covers only the time of the scheduled faults, since it was worse then. */
     duringFaults: z.array(z.string()).readonly().exactOptional(),
   })
@@ -103,7 +105,10 @@ type Sampled = Figures & { readonly readings?: readonly Pick<Reading, "samples">
 export function measure(metric: string, known: Sampled): string {
   const value = known.figures[metric]?.value;
   const when = known.duringFaults?.includes(metric) ? " during the faults" : "";
-  if (known.lowerBounds?.includes(metric)) return `${lowerBound(metric, value)}${when}`;
+  const most = known.upperBounds?.[metric];
+  if (most !== undefined && figure(most) !== figure(value ?? 0))
+    return `${figure(value ?? 0)} to ${inUnit(metric, most)}${when}`;
+  if (most === undefined && known.lowerBounds?.includes(metric)) return `${lowerBound(metric, value)}${when}`;
   return (when ? undefined : countOf(metric, known)) ?? `${inUnit(metric, value)}${when}`;
 }
 
@@ -143,9 +148,15 @@ export function budgetText(seconds: number): string {
   return seconds > 120 ? `${Math.ceil(seconds / 60)}m` : `${5 * Math.ceil(seconds / 5)}s`;
 }
 
+/** Nobody waits for more seeds than this. */
+export const MOST_ADVISED_SEEDS = 200;
+
 /** "; about 20 runs each would decide", or nothing if no number of runs would. */
 function moreRuns(needed = Infinity): string {
-  return needed === Infinity ? "" : `; about ${needed} runs each would decide`;
+  if (needed === Infinity) return "";
+  return needed > MOST_ADVISED_SEEDS
+    ? "; the difference is too small to tell"
+    : `; about ${needed} runs each would decide`;
 }
 
 /** "2.1× the outage (97.5% confidence interval 0.9 to 3.4); about 20 runs each would decide". */

@@ -8,7 +8,7 @@ import { numeric, span, type Text } from "../../output/summary.ts";
 import { fullNameOf, mentionOf } from "../labels.ts";
 import type { FaultOutages } from "../outages.ts";
 import type { Rated } from "../rating.ts";
-import { ofTargets } from "../remarks.ts";
+import { nounOfFault, ofTargets } from "../remarks.ts";
 import type { Study } from "../study.ts";
 import { figure } from "../words.ts";
 
@@ -62,12 +62,12 @@ export function outageTables(
 
 /** "Kill of the leader at 4 s". The title has only what all of these configurations have in common. */
 function titleOf({ fault, entry }: FaultOutages, rated: readonly Rated[]): string {
-  if (entry === undefined) return capital(fault);
+  if (entry === undefined) return capital(nounOfFault(fault));
   const scheduled = rated.map((each) => scheduledIn(each, entry));
   const [target, ...otherTargets] = new Set(scheduled.map((each) => each?.target));
   const [at, ...otherTimes] = new Set(scheduled.map((each) => each?.at));
   const whom = ofTargets(target === undefined || otherTargets.length > 0 ? [] : [target]);
-  return `${capital(fault)}${whom} ${otherTimes.length > 0 ? `(fault ${entry + 1})` : `at ${at} s`}`;
+  return `${capital(nounOfFault(fault))}${whom} ${otherTimes.length > 0 ? `(fault ${entry + 1})` : `at ${at} s`}`;
 }
 
 function cellOf(outages: FaultOutages | undefined): Text {
@@ -91,7 +91,7 @@ export function worstOutage(study: Study, own: Rated | undefined): string[] {
   const { fault, entry, typical, longest, isLowerBound, injections, interruptions } = worst;
   const share = interruptions < injections ? ` in ${interruptions} of ${injections} cases` : "";
   const target = scheduledIn(own, entry)?.target;
-  const cause = `${entry === undefined ? "a" : "the"} ${fault}${ofTargets(target ? [target] : [])}`;
+  const cause = `${entry === undefined ? "a" : "the"} ${nounOfFault(fault)}${ofTargets(target ? [target] : [])}`;
   return [
     `With ${mentionOf(study, own)}, ${cause} stops the service for a median of ${figure(typical)} s (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
   ];

@@ -4,7 +4,7 @@ import type { Comparison } from "../../../metrics/statistics/ratio.ts";
 import { mentionOf } from "../labels.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { budgetText, figure, measure, RESERVE, subjectOf } from "../words.ts";
+import { budgetText, figure, MOST_ADVISED_SEEDS, measure, RESERVE, subjectOf } from "../words.ts";
 
 /** The first screen has all of an answer but its details. */
 export interface Answer {
@@ -54,8 +54,6 @@ export function unequalFailures(study: Study, some: readonly Rated[]): string | 
   return `${figure(100 * lost(most))}% of the requests failed or timed out with ${mentionOf(study, most)}, against ${figure(100 * lost(least))}% with ${mentionOf(study, least, most)}`;
 }
 
-/** Nobody waits for more seeds than this. */
-const MOST_ADVISED_SEEDS = 200;
 /** A ratio below this, in either direction, is called a small difference. */
 const SMALL_RATIO = 1.5;
 
@@ -84,6 +82,8 @@ export function knownRatio(
 /** A sentence with a leading space, or nothing if no number of `seeds` would decide. A study that ran out of time first needs the budget that it names. */
 export function effortToDecide({ secondsPerSeed, isOutOfTime }: Context, seeds = Infinity): string {
   if (seeds === Infinity || isOutOfTime) return "";
+  if (seeds > MOST_ADVISED_SEEDS)
+    return ` Beside the variation between runs, the difference is too small to tell: a decision would take over ${MOST_ADVISED_SEEDS} runs each.`;
   if (secondsPerSeed === undefined) return ` About ${seeds} runs each would decide: add --trials ${seeds}.`;
   const minutes = Math.max(1, Math.ceil((seeds * secondsPerSeed) / 60));
   // Even a short study names its budget, since the user may have given it less.

@@ -100,9 +100,17 @@ function linesOf(all: readonly Plotted[], curve: keyof Curves): Line[] {
   return all.map((each) => ({ ...each, points: each.curves?.[curve] ?? [] }));
 }
 
+/** At most `MOST_RUNS` of the ticks, at even steps of rank, with both extremes among them. */
+function thinned<Tick extends { readonly at: number }>(ticks: readonly Tick[]): readonly Tick[] {
+  if (ticks.length <= MOST_RUNS) return ticks;
+  const sorted = ticks.toSorted((a, b) => a.at - b.at);
+  const step = (sorted.length - 1) / (MOST_RUNS - 1);
+  return Array.from({ length: MOST_RUNS }, (_, i) => sorted[Math.round(i * step)] as Tick);
+}
+
 function singleRuns(study: Study, metric: string, all: readonly Plotted[]): Plot {
   const rows = all.flatMap((each) => {
-    const runs = each.readings.slice(0, MOST_RUNS).flatMap(({ seed, samples: { [metric]: sample } }) => {
+    const runs = each.readings.flatMap(({ seed, samples: { [metric]: sample } }) => {
       const text = (sample?.isLowerBound ? lowerBound : inUnit)(metric, sample?.value);
       return sample ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
     });
@@ -111,12 +119,13 @@ function singleRuns(study: Study, metric: string, all: readonly Plotted[]): Plot
       at: mean,
       label: counted(runs, "run"),
     }));
-    return known ? { ...known, name: each.name, colour: each.colour, runs, groups } : [];
+    return known ? { ...known, name: each.name, colour: each.colour, runs: thinned(runs), groups } : [];
   });
+  const isThinned = all.some(({ readings }) => readings.length > MOST_RUNS);
   return {
     kind: "estimates",
     title: `the ${nounOf(metric)} in single runs`,
-    caption: "A tick is one run. The dot is the table's figure, and the line is its confidence interval.",
+    caption: `A tick is one run${isThinned ? `, and a row shows at most ${MOST_RUNS} runs, evenly from the lowest to the highest` : ""}. The dot is the table's figure, and the line is its confidence interval.`,
     x: axisOf(study, metric),
     rows,
   };
