@@ -85,7 +85,9 @@ describe("liveness", () => {
   it("tells a missing API from one that has stopped serving", () => {
     const refused = `${healed}
       40s 0 invoke read
-      40s 0 fail   read ! UNIMPLEMENTED: no method /v3lockpb.Lock/Lock`;
+      40s 0 fail   read ! UNIMPLEMENTED: no method /v3lockpb.Lock/Lock
+      41s 0 invoke release
+      41s 0 fail   release ! not holding`;
     expect(check(refused)).toMatchObject({
       validity: "unknown",
       reason: expect.stringContaining("lacks an API"),

@@ -100,7 +100,8 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
   }
 
   const { event, healed } = last;
-  const unprobed = checkProbes(history, event, findings);
+  const missingApi = missingApiIn(history);
+  const unprobed = checkProbes(history, event, missingApi, findings);
   const finals = history.client.filter(({ f }) => f === FINAL);
   const lastRead = new Map(
     finals.flatMap(({ type, askedNode, invokeIndex }) => (type === "ok" ? [[askedNode, invokeIndex]] : [])),
@@ -134,7 +135,7 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
     const { f, type, invokeTime, completeTime, invokeIndex, completeIndex, error } = operation;
     const late = completeTime - invokeTime > healed.bound;
     if (type === "ok") successes++;
-    const missing = missingApi(history, f, error);
+    const missing = missingApi(f);
     lacking ??= missing;
     if (missing !== undefined) continue;
     if (!late && (type === "ok" || invokeTime - event.time < healed.bound)) continue;
@@ -183,7 +184,12 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
 }
 
 /** Adds the operations that have certainly not recovered, and returns a doubt about any other. */
-function checkProbes(history: History, healed: Op, findings: Findings): string | undefined {
+function checkProbes(
+  history: History,
+  healed: Op,
+  missingApi: (f: string) => string | undefined,
+  findings: Findings,
+): string | undefined {
   const broken = history.nemesis.find(({ f, type }) => f === PROBE && type === "info");
   if (broken?.type === "info") return `the operations could not be probed: ${broken.error}`;
   const probed = probedIn(history);
@@ -191,7 +197,7 @@ function checkProbes(history: History, healed: Op, findings: Findings): string |
   let doubt: string | undefined;
   for (const { f, node, attempts, succeeded, error, certain } of probed.unserved) {
     const outcome = `${f} on ${node} failed ${attempts - succeeded} of ${attempts} times at the end of the run, with no fault active: ${error}`;
-    const missing = missingApi(history, f, error);
+    const missing = missingApi(f);
     if (!certain || namesDefect(error) || missing !== undefined) {
       doubt ??= missing ?? outcome;
       continue;
@@ -216,11 +222,17 @@ function checkProbes(history: History, healed: Op, findings: Findings): string |
   return doubt;
 }
 
-/** The doubt about an operation that has never succeeded because the system lacks its gRPC method. Waiting cannot help it. */
-function missingApi(history: History, f: string, error: string | undefined): string | undefined {
-  if (!error?.startsWith("UNIMPLEMENTED: ") || history.byFunction(f).some(({ type }) => type === "ok"))
-    return undefined;
-  return `the system lacks an API that ${f} needs (${error}); choose another workload`;
+/**
+ * If the system lacks a gRPC method, gives the doubt for each function that has never succeeded. Waiting cannot help the
+ * function that calls the method, nor those that depend on it, as a release depends on an acquire.
+ */
+function missingApiIn({ client }: History): (f: string) => string | undefined {
+  const served = new Set<string>();
+  for (const { f, type } of client) if (type === "ok") served.add(f);
+  const refused = client.find(({ f, error }) => !served.has(f) && error?.startsWith("UNIMPLEMENTED: "));
+  const doubt =
+    refused && `the system lacks an API that ${refused.f} needs (${refused.error}); choose another workload`;
+  return (f) => (served.has(f) ? undefined : doubt);
 }
 
 /** The error of the last request to one of these nodes, if that request failed while no fault was in force. */
