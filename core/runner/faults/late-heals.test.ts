@@ -33,3 +33,13 @@ it.each([
     isNamed ? [expect.stringMatching(/partition .* 3\.0 s.* start-stop/)] : [],
   );
 });
+
+it("names no fault that is over when its start completes", () => {
+  const events = [
+    ["invoke", "start-transfer", 0],
+    ["ok", "start-transfer", 0.1],
+    ["invoke", "heal-membership", 1],
+    ["ok", "heal-membership", 9],
+  ].map(([type, f, time]) => ({ process: NEMESIS, type, f, value: null, time: time * SECOND }));
+  expect(lateHeals(events, { faultSchedule: [{ at: 0, fault: "transfer", duration: 0 }] })).toEqual([]);
+});

@@ -2,6 +2,7 @@
  * The nemesis makes one call at a time. So a slow call, such as a graceful stop that uses up its grace period, holds up
  * the heals of other faults. This names the faults that have therefore lasted longer than the plan allows.
  */
+import { isInstant } from "../../history/declared.ts";
 import { endsSpan, faultCall, spanKey } from "../../history/fault-call.ts";
 import type { Nanos, Op } from "../../history/op.ts";
 import { type Plan, statedSteps } from "../../plan.ts";
@@ -29,7 +30,7 @@ export function lateHeals(nemesis: readonly Op[], plan: Plan): Omission[] {
         const sentence = `The fault ${waiting} lasted longer than the planned ${seconds(length, 1)}, because its heal had to wait for ${call.f}.`;
         late.set(waiting, altered(`the planned length of ${waiting}`, sentence));
       }
-      if (verb === "start" && event.type === "ok")
+      if (verb === "start" && event.type === "ok" && !isInstant(fault, event.value))
         open.set(spanKey(fault, call.value), { fault, length: lengthOf(fault, plan), since: event.time });
     }
   }
