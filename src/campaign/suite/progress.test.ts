@@ -47,6 +47,15 @@ it("calls no failure a failure that is known or may be accepted, and no undecide
   expect(lines.map((line) => line.split(":")[0])).toEqual(["a known", "b review", "c unknown"]);
 });
 
+it("lets an accepted finding, but no known signature, cover what follows from its violation", () => {
+  const failures = [LOST, { checker: "durability", anomaly: "lost write", summary: "" }];
+  const lost = trial("a", 0, { status: "invalid", failures, seen: [{ violations: [{ failure: LOST }] }] });
+  const stateWith = (known, accepted) =>
+    progressOf([{ name: "a", known, seeds: 1 }], { accepted, earlier: [lost] }).lines[0].split(":")[0];
+  expect(stateWith([], [{ patterns: [{ signature: "set: lost" }] }])).toBe("a review");
+  expect(stateWith(["set: lost"], [])).toBe("a invalid");
+});
+
 it("begins with the cells that are over, and runs the broken trials of a resumed suite again", () => {
   const { lines } = progressOf([{ name: "a" }, { name: "b" }, { name: "c" }], {
     change: (cell) => (cell.id === "c" ? { ...cell, impossible: "no Docker" } : cell),

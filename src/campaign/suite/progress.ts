@@ -153,14 +153,19 @@ export class SuiteProgress {
 
   /** Only the review at the end can say whether a failure is an accepted finding, so a similar one does not count yet. */
   #isExpected({ cell }: Track, name: string): boolean {
-    return (
-      cell.known.includes(name) ||
-      this.#accepted.some(({ patterns }) => patterns.some((pattern) => isNamed(pattern, name)))
-    );
+    return cell.known.includes(name) || this.#mayBeAccepted(name);
+  }
+
+  #mayBeAccepted(name: string): boolean {
+    return this.#accepted.some(({ patterns }) => patterns.some((pattern) => isNamed(pattern, name)));
   }
 
   #fails(track: Track, trial: Trial): boolean {
     const names = failuresIn(trial).map(signatureOf);
+    // An accepted finding includes what follows from its violation, such as the same loss as another checker has seen it.
+    const causes = (trial.seen ?? []).flatMap(({ violations }) => violations);
+    if (causes.length > 0 && causes.every(({ failure }) => this.#mayBeAccepted(signatureOf(failure))))
+      return false;
     return (
       trial.status === "invalid" &&
       !(names.length > 0 && names.every((name) => this.#isExpected(track, name)))
