@@ -2,11 +2,11 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join, sep } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
-import type { PlanInput } from "../../core/plan.ts";
-import { homeOf } from "../campaign/suite/bugs/home.ts";
+import { type PlanInput, parse } from "../../core/plan.ts";
+import { homeOf, mayShow } from "../campaign/suite/bugs/home.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
-import { limitsOf } from "../findings/found-by.ts";
+import { limitsOf, withoutGroups } from "../findings/found-by.ts";
 import type { Terms } from "../findings/recheck.ts";
 import type { FindingRecord } from "../findings/records.ts";
 import { isOnlyInStore, type KnownBug, requireBug } from "../findings/set/bug-set.ts";
@@ -29,7 +29,7 @@ export function locate(name: string, store: string, set: readonly string[], cont
   const { source, further } = bug;
   const record = underPresentName(bug.record, context.project);
   const { name: system } = systemOf(record, context.project);
-  const ofSuite = cellOf(record, context);
+  const ofSuite = cellOf(record, source, context);
   const recorded = (ofSuite ? record.suite?.set : record.patterns[0]?.settings) ?? [];
   const seen = withOverrides({ system }, overridesOf({ set: recorded }, system, context));
   const { place: _, ...stated } = { ...(ofSuite ?? seen), system };
@@ -64,7 +64,7 @@ function isOwn(file: string, store: string): boolean {
   return isIn(".") && !(existsSync(store) && isIn(store));
 }
 
-function cellOf(record: FindingRecord, context: FlagContext): PlanInput | undefined {
+function cellOf(record: FindingRecord, source: string, context: FlagContext): PlanInput | undefined {
   if (record.suite === undefined || !existsSync(record.suite.file)) return undefined;
   const { file, set } = record.suite;
   const written = suiteOf(file, { system: record.system }, context.project);
@@ -73,5 +73,11 @@ function cellOf(record: FindingRecord, context: FlagContext): PlanInput | undefi
   const own = cells.filter(
     ({ plan }) => unlessThrown(() => systemOf(plan, context.project).name) === record.system,
   );
-  return homeOf(record, own, cells)?.given;
+  const home = homeOf(record, own, cells);
+  if (home === undefined || (home.id === record.suite.cell && mayShow(home, record))) return home?.given;
+  // Any other test lends only its settings, since a hunt within its limits might never meet the bug.
+  const limits = limitsOf(home.given);
+  const rest = Object.entries(home.given).filter(([field]) => !(field in withoutGroups(limits)));
+  const recorded = { ...withoutGroups(record.foundBy?.limits ?? {}), system: record.system };
+  return { ...Object.fromEntries(rest), ...limitsOf(parse(context.gate.schema(source), recorded, source)) };
 }

@@ -3,15 +3,19 @@
  * script that really fails, and what a night says of earlier nights is true of its own line of commits. This file tests the
  * law for bugs, and `slowdowns.simulated.test.ts` tests it for limits.
  */
-import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
 import type { SuiteInput } from "../../src/campaign/suite/suite.ts";
 import { labelOf, remarksOn } from "../../src/findings/words.ts";
+import { locate } from "../../src/flags/located.ts";
+import { loadProject } from "../../src/project/load.ts";
+import { Gate } from "../../src/run/gate/gate.ts";
 import { cases } from "./testing/cases.ts";
 import { type Dice, forStories } from "./testing/drawing.ts";
 import {
   type Bug,
+  CONFIG_FILE,
   CORRECT,
   type Course,
   expectVerdict,
@@ -346,6 +350,24 @@ it("a deleted test is no fix, even if the test beside it gets a new name", () =>
     project.writeSuite({ matrices: [{ name: "renamed", ...careful }] });
     expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
     await project.command(`repro ${id} --no-hunt`, 1);
+  }));
+
+it("a saved bug is neither hunted nor tolerated by a test that has not found it, nor missed in another folder", () =>
+  NightlyProject.open(async (project) => {
+    const id = await savedBug(project, { duration: 7 }, []);
+    const { tracked } = await project.night("whole", { first: LUCKY });
+    const known = tracked.map(({ signature }) => signature);
+    const other = { name: "other", base: { duration: 2, rate: 7 }, known };
+    project.writeSuite({ matrices: [other, { name: "renamed", base: { duration: 7 } }] });
+    expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
+    project.writeSuite({ matrices: [other] });
+    const loaded = await loadProject({ configFile: CONFIG_FILE });
+    const { given } = locate(id, "store", [], { project: loaded, gate: new Gate(loaded, []), warn() {} });
+    expect([given.duration, given.rate]).toEqual([7, undefined]);
+    mkdirSync("sub");
+    process.chdir("sub");
+    await project.command(`suite ../suite.yaml --config ../${CONFIG_FILE}`, 254);
+    process.chdir("..");
   }));
 
 it("a shallow clone says that it cannot see the files that earlier commits have removed", () =>

@@ -35,6 +35,7 @@ import { withMeasuredLoad } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
 import { requireSameProject, requireSameSetup } from "../same-code.ts";
 import type { Sighted } from "../sighted.ts";
+import { requireFolderOfBugs } from "./bugs/other-folders.ts";
 import { secondsForRealScripts } from "./bugs/script-runs.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
@@ -89,6 +90,7 @@ export async function runSuite(
   const suite = fresh();
   const cells = await runnableCells(suite, session);
   const origin = named !== undefined && isSuiteFile(named) ? slashed(relative(".", named)) : undefined;
+  requireFolderOfBugs(suite, origin, session.project);
   requireLimits(suite, cells, origin, session);
   const started = new Date().toISOString();
   const part = session.shard && createDirectory("suite", suite, session, started);

@@ -1,19 +1,22 @@
 /** Gives the failing trials of a suite to the review of findings, which also runs the script of every known bug. */
 
 import { split } from "shlex";
+import { slashed } from "../../../cluster/files.ts";
 import { groupBy } from "../../../core/history/group.ts";
+import { DURABILITY } from "../../../core/result/failure.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import { acceptCommand } from "../../findings/accept.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
 import { changedOptionsOf } from "../../findings/changed-checks.ts";
 import type { Retest, TrackedFinding } from "../../findings/finding.ts";
+import { isSubset } from "../../findings/pattern.ts";
 import type { FindingRecord } from "../../findings/records.ts";
 import { hasSettingsOf } from "../../findings/review/recall.ts";
 import { reviewFindings, type Scope } from "../../findings/review.ts";
 import { type KnownBug, readBugs } from "../../findings/set/bug-set.ts";
 import { hashOf, planWith, settingsOf } from "../../findings/settings.ts";
-import { isNamed } from "../../findings/violation.ts";
+import { isNamed, violationsOf } from "../../findings/violation.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
@@ -21,7 +24,7 @@ import { hasOwnTimings } from "../../scenarios/scenario.ts";
 import { byPath } from "../../settings/spellings.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { withCommits } from "./bugs/appeared.ts";
-import { homeOf, settingsFor, type Written } from "./bugs/home.ts";
+import { homeOf, settingsFor, standInsFor, type Written } from "./bugs/home.ts";
 import { knownElsewhere, otherSuites } from "./bugs/other-suites.ts";
 import { type ScriptPasses, stepFor } from "./bugs/results.ts";
 import { ScriptRuns } from "./bugs/script-runs.ts";
@@ -70,6 +73,8 @@ class SuiteReview {
   readonly #tracked: TrackedFinding[] = [];
   readonly #quiet: TrackedFinding[] = [];
   readonly #shown = new Map<string, readonly TrackedFinding[]>();
+  /** For each bug whose script has lost data, the signatures of that loss. The bug's own may be that of a stale read. */
+  readonly #losses = new Map<string, readonly string[]>();
   readonly #pictures = new Map<string, Html>();
 
   constructor(
@@ -193,12 +198,20 @@ class SuiteReview {
       shrinks: isWhole,
       set: { bugs: this.#scripts.bugs, taken: this.#taken },
       retest: (record) => this.#retest(record),
-      recheck: (bug, terms, simulator) =>
-        this.#scripts.run(
+      recheck: async (bug, terms, simulator) => {
+        const found = await this.#scripts.run(
           bug,
           { ...terms, seed: suite.matrices[0]?.first, passes: this.#passesFor(bug.record) },
           simulator,
-        ),
+        );
+        const violations = found.sighting && found.run ? violationsOf(found.run, true) : [];
+        const losses = violations.filter(({ failure }) => failure.checker === DURABILITY);
+        this.#losses.set(
+          bug.record.id,
+          losses.map(({ signature }) => signature),
+        );
+        return found;
+      },
       covers: (record) => {
         const home = this.#homeOf(record);
         const planted = record.patterns[0]?.settings.find((each) => each.startsWith("bug="));
@@ -317,11 +330,13 @@ class SuiteReview {
   #placed({ isUndecided: _, ...finding }: TrackedFinding, { system }: Part): TrackedFinding {
     const bug = this.#scripts.bugs.find(({ record }) => record.id === finding.id);
     const home = bug && this.#homeOf(bug.record);
-    const lists = ({ known }: Cell): boolean => known.some((name) => isNamed(finding, name));
-    const isKnown = home
-      ? lists(home)
-      : this.#cellsOf(system).some(lists) || this.#isKnownElsewhere(bug, finding, lists);
-    const placed = inCells(finding, home ? [home] : [], isKnown);
+    const lists = ({ known }: Cell): boolean =>
+      known.some((name) => isNamed(finding, name)) && isSubset(this.#losses.get(finding.id) ?? [], known);
+    const cells = this.#cellsOf(system);
+    const standIns = bug && standInsFor(bug.record, cells, this.#directory.origin);
+    const isListed = standIns ? allList(standIns, lists) : (home ? [home] : cells).some(lists);
+    const isKnown = isListed || (!home && this.#isKnownElsewhere(bug, finding, lists));
+    const placed = inCells(finding, standIns ?? (home ? [home] : []), isKnown);
     if (bug === undefined || finding.state !== "unconfirmed" || finding.accepted !== undefined) return placed;
     if (isKnown) return { ...placed, known: true };
     const step = stepFor(finding, bug, this.#terms.passes !== undefined, this.#session);
@@ -338,9 +353,13 @@ class SuiteReview {
     const retest = this.#retest(bug.record);
     if (state !== "unconfirmed" && typeof retest === "object" && changedOptionsOf(bug.record, retest.given))
       return false;
-    return otherSuites(bug.record.system, this.#directory.origin, this.#session.project)
-      .flatMap(({ cells }) => homeOf(bug.record, cells) ?? [])
-      .some(lists);
+    return otherSuites(bug.record.system, this.#directory.origin, this.#session.project).some(
+      ({ file, cells }) =>
+        allList(
+          standInsFor(bug.record, cells, slashed(file)) ?? [homeOf(bug.record, cells) ?? []].flat(),
+          lists,
+        ),
+    );
   }
 
   /** Names another suite file that tolerates a finding which keeps this suite from passing. */
@@ -348,11 +367,16 @@ class SuiteReview {
     if (!finding.fails && !finding.isUndecided) return finding;
     const words = knownElsewhere(
       finding,
+      this.#losses.get(finding.id) ?? [],
       this.#cells.filter(({ id }) => finding.cells?.includes(id)),
       otherSuites(system, this.#directory.origin, this.#session.project),
     );
     return words === undefined ? finding : { ...finding, knownElsewhere: words };
   }
+}
+
+function allList(cells: readonly Cell[], lists: (cell: Cell) => boolean): boolean {
+  return cells.length > 0 && cells.every(lists);
 }
 
 function inCells(finding: TrackedFinding, where: readonly Cell[], known: boolean): TrackedFinding {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { homeOf, settingsFor } from "./home.ts";
+import { homeOf, settingsFor, standInsFor } from "./home.ts";
 
 const cell = (id, options = {}) => {
   const given = { system: "kv", workload: "register", kv: options };
@@ -34,4 +34,16 @@ it("takes no later test with other faults for the deleted test", () => {
 it("keeps the options of a deleted test, whatever the other tests set", () => {
   expect(settingsFor(record, undefined, [plain], SEEN).kv).toEqual({ cache: true });
   expect(settingsFor(record, undefined, [plain], []).kv).toEqual({ cache: false });
+});
+
+it.each([
+  ["is still there", { cached: ["partition"], other: ["power"] }, undefined],
+  ["has a new name", { net: ["partition"], crashes: ["kill", "power"] }, ["crashes"]],
+  ["may be either of two", { hunt: undefined, crashes: ["power"] }, ["hunt", "crashes"]],
+  ["is gone", { net: ["partition"] }, []],
+])("names the tests that have to list a bug as known if its test %s", (_, tests, ids) => {
+  const cells = Object.entries(tests).map(([id, faults]) => ({ ...cell(id), plan: { faults } }));
+  const bug = { ...record, plans: [{ workload: "register", faults: ["power"] }] };
+  for (const origin of ["suite.yaml", "renamed.yaml"])
+    expect(standInsFor(bug, cells, origin)?.map(({ id }) => id)).toEqual(ids);
 });

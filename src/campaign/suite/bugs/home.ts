@@ -1,11 +1,12 @@
-/** Which test lends its settings to the script of a known bug. Only tonight's suite decides that. */
+/** Which test lends its settings to the script of a known bug, and which tests may tolerate the bug. */
 
+import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { merged } from "../../../../core/plan/layers.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { limitsOf } from "../../../findings/found-by.ts";
 import { isSubset } from "../../../findings/pattern.ts";
-import type { FindingRecord } from "../../../findings/records.ts";
+import { type FindingRecord, reproducersIn } from "../../../findings/records.ts";
 import { isCondition, isOfSystem, planWith, settingsOf } from "../../../findings/settings.ts";
 import type { Cell } from "../suite.ts";
 
@@ -24,9 +25,10 @@ export function homeOf(
   cells: readonly Written[],
   all?: readonly Pick<Cell, "id">[],
 ): Written | undefined {
-  const { plans, patterns, backend, suite, foundBy } = record;
+  const { patterns, backend, suite, foundBy } = record;
   const seen = patterns[0]?.settings ?? [];
-  const ranksOf = ({ id, plan, given, scenario }: Written): number[] => {
+  const ranksOf = (cell: Written): number[] => {
+    const { id, plan, given, scenario } = cell;
     const own = settingsOf(given);
     const isNamed = id === suite?.cell;
     return [
@@ -35,13 +37,12 @@ export function homeOf(
       Number(isNamed),
       Number(scenario === undefined),
       own.filter((each) => seen.includes(each)).length,
+      Number(mayShow(cell, record)),
       -own.length,
     ];
   };
   const options = settingsOf(optionsAmong(seen));
-  const alike = cells.filter(
-    ({ plan: { workload } }) => !workload || !plans[0] || workload === plans[0].workload,
-  );
+  const alike = cells.filter((cell) => hasWorkloadOf(cell, record));
   const { beside = [] } = suite ?? {};
   const newcomers = alike.filter(({ id }) => id !== suite?.cell && !beside.includes(id));
   // Each neighbour whose name is gone may be one of the newcomers.
@@ -61,6 +62,34 @@ export function homeOf(
     .filter((cell) => !isRival(cell))
     .map((cell) => ({ cell, ranks: ranksOf(cell) }))
     .sort((a, b) => b.ranks.map((rank, i) => rank - (a.ranks[i] ?? 0)).find(Boolean) ?? 0)[0]?.cell;
+}
+
+/** Whether a test has the workload and the faults of the bug's script. A test that names no faults may draw any. */
+export function mayShow(cell: Cell, record: FindingRecord): boolean {
+  const { faults } = cell.plan;
+  const needed = [reproducersIn(record)[0]?.plan.faults ?? []].flat().map(String);
+  return hasWorkloadOf(cell, record) && (faults === undefined || isSubset(needed, faults));
+}
+
+/**
+ * The tests that stand in for the one that has found the bug, if tonight's suite has lost that test. Nothing says which of
+ * them is that test under a new name, so the bug is tolerated only if all of them list it. `origin` is the suite's file.
+ */
+export function standInsFor(
+  record: FindingRecord,
+  cells: readonly Written[],
+  origin: string | undefined,
+): readonly Written[] | undefined {
+  const { suite, patterns } = record;
+  if (suite === undefined || (suite.file !== origin && existsSync(suite.file))) return undefined;
+  if (cells.some(({ id }) => id === suite.cell)) return undefined;
+  const able = cells.filter((cell) => mayShow(cell, record));
+  const alike = able.filter(({ given }) => isSubset(patterns[0]?.settings ?? [], settingsOf(given)));
+  return alike.length > 0 ? alike : able;
+}
+
+function hasWorkloadOf({ plan: { workload } }: Cell, { plans }: FindingRecord): boolean {
+  return !workload || !plans[0] || workload === plans[0].workload;
 }
 
 /**

@@ -37,9 +37,13 @@ export function otherSuites(
     .map((file) => ({ file, cells: unlessThrown(() => cellsIn(file), []) }));
 }
 
-/** If one of the `others` lists the finding as known: that file, and the line that tonight's `cells` lack, in words. */
+/**
+ * If one of the `others` lists the finding as known: that file, and the line that tonight's `cells` lack, in words. `losses`
+ * are the further signatures of a script that has lost data.
+ */
 export function knownElsewhere(
   finding: TrackedFinding,
+  losses: readonly string[],
   cells: readonly Cell[],
   others: readonly OtherSuite[],
 ): string | undefined {
@@ -47,7 +51,9 @@ export function knownElsewhere(
   const other = others.find((each) => each.cells.some(lists));
   if (other === undefined) return undefined;
   // A run is tolerated only if all its violations are known.
-  const names = [...new Set([finding, ...(finding.also ?? [])].map(({ signature }) => signature))];
+  const names = [
+    ...new Set([...[finding, ...(finding.also ?? [])].map(({ signature }) => signature), ...losses]),
+  ];
   const lacking = cells.filter(({ known }) => names.some((name) => !known.includes(name)));
   const matrices = [...new Set(lacking.map(({ matrix }) => matrix))];
   const where =
