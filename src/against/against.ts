@@ -7,6 +7,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { Scratch } from "../bisect/scratch.ts";
 import { type Paths, writeSummary } from "../campaign/output/files.ts";
+import { requireFolderOfBugs } from "../campaign/suite/bugs/other-folders.ts";
 import { notChecked, settle, uncheckedIn } from "../campaign/suite/declarations.ts";
 import { requireMeasurable } from "../campaign/suite/limits/declared.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
@@ -49,6 +50,7 @@ export async function compareWithCommit(request: Request): Promise<Outcome & Pat
   const commits = commitsOf(request);
   const cells = cellsOf(suite, () => {}, completing(request));
   requireMeasurable(suite, cells);
+  requireFolderOfBugs(suite, request.file, request.project);
   const attached = cells.find(({ plan }) => plan.place === "attached");
   if (attached !== undefined)
     throw new UsageError(
@@ -157,7 +159,7 @@ async function compareSides(
   const moreTime = `Give ${budget === undefined ? "--budget 30m" : "a larger --budget"}`;
   const moreRuns = `${isFixed ? "Leave --trials out" : moreTime} to run more seeds.`;
   const declarations = [
-    ...declarationsOf(assessments, suite, moreRuns),
+    ...declarationsOf(assessments, suite, moreRuns, tests),
     ...scripts.declarations,
     ...(doubt ? [notChecked({ kind: "night", name: "incomplete" }, doubt, "Run the comparison again.")] : []),
   ];
@@ -193,6 +195,7 @@ async function compareSides(
       ...(state === "unknown" && !doubt && unreached === 0
         ? new Set(uncheckedIn(declarations).map(({ step }) => step))
         : []),
+      ...tests.flatMap(({ doubt: why }) => (why && why !== compared.doubt ? `Not compared: ${why}.` : [])),
       ...tests.flatMap(remarksOn),
       ...remarks,
       ...(doubt && compared.worse ? [`The result is incomplete: ${doubt}.`] : []),

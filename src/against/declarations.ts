@@ -3,8 +3,10 @@ import { broken, type Declaration, held, notChecked } from "../campaign/suite/de
 import type { Suite } from "../campaign/suite/suite.ts";
 import type { Assessment } from "../compare/assessment.ts";
 import { WATCHED, watchedMetric } from "../metrics/table.ts";
+import type { Test } from "./tests.ts";
 
 const STEPS = {
+  rename: "Give the test its former name, or remove the former test in a change of its own.",
   test: "Run the suite without --against on the side that has the problem, and follow its advice.",
   limit:
     "Raise the test's `timeout` or `duration` if they cut the measurement short, and otherwise name a later commit.",
@@ -15,10 +17,13 @@ export function declarationsOf(
   assessments: readonly Assessment[],
   { maxSlowdown = {} }: Suite,
   moreRuns: string,
+  tests: readonly Test[],
 ): readonly Declaration[] {
   const all = assessments.flatMap(({ subject, row, needs = [] }) => {
     if (subject === undefined) return [];
     if (row?.standing === "worse") return broken(subject, `the working tree is worse in "${row.name}"`);
+    const unclear = subject.kind === "test" && tests.find(({ cell }) => cell.id === subject.name)?.doubt;
+    if (unclear) return notChecked(subject, unclear, STEPS.rename);
     if (row?.doubt === undefined) return held(subject);
     const { kind } = subject;
     return notChecked(

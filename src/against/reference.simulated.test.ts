@@ -83,7 +83,8 @@ it("follows edited tests, and gives both sides the flags", PATIENT, async () => 
     { name: "renamed", base: { duration: 3, ...base }, seeds: 2 },
     { name: "new", base: { "cell.extraMs": 30, faults: ["pause"], faultInterval: 0.5, duration: 3 } },
   ];
-  history.commit("Edit the suite", suiteOf({ reference }, tests({})));
+  history.commit("Rename a test", suiteOf({ reference }, tests({}).slice(0, 1)));
+  history.commit("Add a test", suiteOf({ reference }, tests({})));
   const green = await night("--set cell.extraMs=5");
   expect(green, green.err).toMatchObject({ code: 0, limits: [{ test: "renamed" }, { test: "new" }] });
   history.commit("Edit a setting", suiteOf({ reference }, tests({ "cell.extraMs": 20 })));
@@ -219,6 +220,30 @@ it("notices an edit of a suite that was committed only after its first night", P
   expect(await night("new.yaml")).toMatchObject({ code: 0 });
   history.commit("Add a suite", later(20));
   expect(await night("new.yaml")).toMatchObject({ code: 1 });
+});
+
+it("keeps a limit after a rename of the suite's file, or of its test", PATIENT, async () => {
+  const { history, first: reference, night } = project();
+  const suite = (name, base) => suiteOf({ reference }, [{ name, base, seeds: 2 }])["suite.yaml"];
+  const slow = { "cell.extraMs": 20 };
+  history.git("mv", "suite.yaml", "nightly.yaml");
+  history.write({ "nightly.yaml": suite("m", slow) });
+  expect(await night("nightly.yaml --against HEAD --trials 12")).toMatchObject({ code: 1 });
+  history.commit("Rename the file", { "nightly.yaml": suite("m", slow) });
+  history.commit("Rename and edit the test", { "nightly.yaml": suite("n", { ...slow, rate: 11 }) });
+  expect(await night("nightly.yaml")).toMatchObject({ code: 2, limits: [{ result: "not checked" }] });
+  history.git("reset", "--quiet", "--hard", "HEAD~1");
+  history.commit("Only rename the test", { "nightly.yaml": suite("n", slow) });
+  expect(await night("nightly.yaml")).toMatchObject({ code: 1, limits: [{ result: "broken" }] });
+});
+
+it("compares no test that was renamed and given other options at once", PATIENT, async () => {
+  const { history, night } = project();
+  await night();
+  history.write(suiteOf({}, [{ name: "n", base: { "cell.extraMs": 20 }, seeds: 2 }]));
+  const why = expect.stringContaining('may be the former test "m"');
+  expect(await night("--against HEAD --trials 12")).toMatchObject({ code: 2, doubt: why });
+  for (const _ of ["first", "second"]) expect(await night()).toMatchObject({ code: 2, limits: [{ why }] });
 });
 
 it("measures the reference again in another environment", PATIENT, async () => {

@@ -37,8 +37,17 @@ import { shortHash } from "../store/commit.ts";
 import { readText } from "../store/settings-file.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { prepareSides, type Subject } from "./sides.ts";
+import { namesOfSuite } from "./suite-file.ts";
 import type { Round } from "./tally.ts";
-import { type Batch, changesFrom, matchTests, relocated, type SideName, type Test } from "./tests.ts";
+import {
+  type Batch,
+  changesFrom,
+  matchTests,
+  relocated,
+  type SideName,
+  type Test,
+  withOptionsOf,
+} from "./tests.ts";
 
 /** The words of these flags. */
 interface Flags {
@@ -134,12 +143,12 @@ class ReferenceCheckout implements Checkout {
     this.#subject = { ...subject, file: undefined, read: () => suite };
     const inRepository = slashed(relative(repository.top, file ?? ".."));
     const isInside = file && !inRepository.startsWith("../");
-    const versionAt = (commit: string) =>
-      isInside ? suiteAt(commit, inRepository, this.#subject) : undefined;
+    const names = isInside ? namesOfSuite(repository, { a, b }, inRepository) : [];
+    const versionAt = (commit: string) => suiteAt(commit, names, this.#subject);
     const earlier = versionAt(a);
     // The figures of the first night come from the tests as they were then, which this commit does not have.
     if (earlier === undefined && isStored) throw new Unavailable(`commit ${shortHash(a)} lacks the suite`);
-    const later = isInside ? repository.between([a], b, [inRepository]).toReversed() : [];
+    const later = isInside ? repository.between([a], b, names).toReversed() : [];
     if (earlier === undefined && later.length === 0 && origin !== undefined)
       warn(
         `no commit has ${origin}, so the reference runs tonight's tests, and no limit shows what an edited setting costs`,
@@ -175,8 +184,12 @@ class ReferenceCheckout implements Checkout {
     this.name = { started: repository.timeOf(a), commit };
   }
 
+  testOf(id: string): Test {
+    return this.#tests.get(id) as Test;
+  }
+
   keyOf(id: string): string | undefined {
-    const { cell, a } = this.#tests.get(id) as Test;
+    const { cell, a } = this.testOf(id);
     if (this.#context === undefined || !isSimulated(cell)) return undefined;
     const settings = byPath([a.base, combinations(a.vary)[0]?.settings ?? {}]);
     return digestOf(canonicalJson([this.#context, settings]), 24);
@@ -197,7 +210,7 @@ class ReferenceCheckout implements Checkout {
       const batches = wanted.map(
         ({ test, ...seeds }): Batch => ({
           ...seeds,
-          test: relocated(this.#tests.get(test) as Test, tops, this.#subject.repository.top),
+          test: relocated(this.testOf(test), tops, this.#subject.repository.top),
         }),
       );
       const began = runner.spent().seconds;
@@ -269,37 +282,57 @@ function unavailable(error: unknown, revision: string): unknown {
  * of an option in a test which is younger than the reference is noticed too. Throws UsageError.
  */
 function oldestVersions({ suite, project }: Subject, versions: readonly (() => Suite | undefined)[]): Test[] {
-  const matched = (version: Suite): Test[] =>
-    matchTests(version, suite, (plan) => withDefaults(plan, project)).filter(
-      ({ cell, onlyIn }) => onlyIn === undefined && limitsOn(cell, suite).length > 0,
-    );
-  const tonights = matched(suite);
-  const found = new Map<string, Test>();
-  for (const read of versions) {
-    const version = found.size < tonights.length ? read() : undefined;
-    for (const test of version ? matched(version) : [])
-      if (!found.has(test.cell.id)) found.set(test.cell.id, test);
-  }
-  return tonights.map((test) => found.get(test.cell.id) ?? test);
+  const read = new Map<number, Suite | undefined>([[versions.length, suite]]);
+  const matched = new Map<string, readonly Test[]>();
+  const versionAt = (i: number): Suite | undefined =>
+    (read.has(i) ? read : read.set(i, versions[i]?.())).get(i);
+  const testsIn = (older: number, newer: number): readonly Test[] => {
+    const [key, a, b] = [`${older} ${newer}`, versionAt(older), versionAt(newer)];
+    if (a && b && !matched.has(key))
+      matched.set(
+        key,
+        matchTests(a, b, (plan) => withDefaults(plan, project)).filter(({ onlyIn }) => onlyIn !== "a"),
+      );
+    return matched.get(key) ?? [];
+  };
+  /** Follows a test from version to version, so that it is recognized after a rename and a later edit. */
+  const traced = (id: string, version: number): Test | undefined => {
+    const forms: Test[] = [];
+    for (let older = 0; older < version; older++) {
+      const test = testsIn(older, version).find(({ cell }) => cell.id === id);
+      if (test?.edits !== undefined) {
+        const first = traced(test.edits.id, older);
+        return first ? { ...first, ...test, a: withOptionsOf(first.a, test.a) } : test;
+      }
+      if (test !== undefined) forms.push(test);
+    }
+    // The test that has gone in the same commit may have had other options in any earlier version.
+    const last = forms.at(-1);
+    return last?.mayBeRenamed ? { ...last, doubt: forms.find(({ doubt }) => doubt)?.doubt } : last;
+  };
+  return testsIn(versions.length, versions.length)
+    .filter(({ cell }) => limitsOn(cell, suite).length > 0)
+    .map((test) => traced(test.cell.id, versions.length) ?? test);
 }
 
 /**
- * The commit's version of the suite's file, unless the commit lacks that file. It gets what tonight's flags have changed,
- * which is where tonight's suite differs from its own file. Throws UsageError.
+ * The commit's version of the suite's file, unless the commit has none of that file's `names`. It gets what tonight's flags
+ * have changed, which is where tonight's suite differs from its own file. Throws UsageError.
  */
 function suiteAt(
   commit: string,
-  name: string,
+  names: readonly string[],
   { repository, suite, project, warn }: Subject,
 ): Suite | undefined {
-  const text = repository.textOf(commit, name);
+  const [name = "", former] = [names[0], names.find((each) => repository.has(commit, each))];
+  const text = former && repository.textOf(commit, former);
   if (text === undefined) return undefined;
   const read = (content: string, source: string): Suite => {
     const { $schema: _, ...fields } = Object(parseSettings(content, source));
     const parsed = parseSuite(fields, source);
     return { ...parsed, matrices: parsed.matrices.filter(({ scenarios }) => scenarios === undefined) };
   };
-  const [earlier, own] = [read(text, `its ${name}`), read(readText(join(repository.top, name)), name)];
+  const [earlier, own] = [read(text, `its ${former}`), read(readText(join(repository.top, name)), name)];
   const sets = new Map(
     own.matrices.map((matrix) => [
       matrix.name,

@@ -81,7 +81,7 @@ export class Rounds {
   newFailingTests(accepted: readonly string[]): readonly string[] {
     const sides = Object.values(this.done).map((rounds) => tally(this.#tests, rounds, accepted).summary);
     return this.#tests
-      .filter(isNewInB)
+      .filter((test) => isNewInB(test) && test.doubt === undefined)
       .map(({ cell }) => cell.id)
       .filter((id) =>
         sides.every(({ findings }) => findings.some(({ known, cells }) => !known && cells.includes(id))),
@@ -228,7 +228,9 @@ export class Rounds {
     return { ...batch, first: this.#nextSeed - batch.seeds };
   }
 
-  #canGoOn({ cell }: Test, rounds = Object.values(this.done).flat()): boolean {
+  /** The commit's runs of a test in doubt do not count, so further seeds would decide nothing. */
+  #canGoOn({ cell, doubt }: Test, rounds = Object.values(this.done).flat()): boolean {
+    if (doubt !== undefined) return false;
     return !rounds.some(({ summary }) =>
       summary?.cells.some(
         ({ id, state }) => id === cell.id && (state === "impossible" || state === "broken"),

@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { isInside } from "../../cluster/files.ts";
+import { isInside, slashed } from "../../cluster/files.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -19,6 +19,7 @@ import { outsidersOf } from "../run/origins.ts";
 import { quote } from "../run/repeat-line.ts";
 import { shortHash } from "../store/commit.ts";
 import { type Side, untestable } from "./side.ts";
+import { namesOfSuite } from "./suite-file.ts";
 import type { SideName } from "./tests.ts";
 import { copyFiles, copyUncommitted } from "./uncommitted.ts";
 
@@ -81,7 +82,13 @@ export async function prepareSides(
     const name = file && relative(top, resolve(file));
     if (!name || !ownFiles.includes(name)) return suite;
     try {
-      return lent.includes(name) ? redirected(side) : subject.read(join(side.copy.top, name));
+      if (side.name === "b" || !lent.includes(name)) return subject.read(join(side.copy.top, name));
+      const former = namesOfSuite(repository, commits, slashed(name)).find((each) =>
+        repository.has(commits.a, each),
+      );
+      if (former === undefined) return redirected(side);
+      lent = lent.filter((each) => each !== name);
+      return subject.read(join(side.copy.top, former));
     } catch (error) {
       throw error instanceof UsageError
         ? untestable(side, new Untestable(`its suite cannot be read: ${error.message}`))

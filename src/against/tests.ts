@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { unlessThrown } from "../../core/attempt.ts";
 import { isObject } from "../../core/history/json.ts";
-import { combinations, PlanFields, type PlanInput } from "../../core/plan.ts";
+import { combinations, type PlanInput } from "../../core/plan.ts";
 import { listed } from "../../reports/html/format.ts";
-import { counterparts, outlinesOf } from "../campaign/suite/limits/matching.ts";
-import { canonicalJson } from "../campaign/suite/readings.ts";
+import { counterparts, doubtOf, isOption, outlinesOf } from "../campaign/suite/limits/matching.ts";
+import { canonicalJson, kindOf } from "../campaign/suite/readings.ts";
 import {
   type Cell,
   cellsOf,
@@ -31,14 +31,20 @@ export interface Test {
   readonly onlyIn?: SideName;
   /** Set if both suites have the test. */
   readonly edits?: Edits;
+  /** For a test that only B has: the options that no test of A sets so. A runs with them all the same. */
+  readonly lent?: readonly string[];
+  /** Set if only B has the test, and only A has another test of its kind. */
+  readonly mayBeRenamed?: boolean;
+  /** Set if that other test has other options. This test is then not compared, for this reason. */
+  readonly doubt?: string | undefined;
 }
 
 /** The settings in which two versions of a test differ: the `options` of the system, and the `conditions` that it meets. */
 interface Edits {
+  /** The id of the test in A's suite. */
+  readonly id: string;
   readonly options: readonly string[];
   readonly conditions: readonly string[];
-  /** Set if the test may have replaced the other version, which then counts as a removed test. */
-  readonly isGuess?: boolean | undefined;
 }
 
 /** Whether the commit's suite has no test with these conditions. */
@@ -47,16 +53,18 @@ export function isNewInB({ onlyIn, edits }: Test): boolean {
 }
 
 /** What the reader must know about a test that the working tree has edited or removed. */
-export function remarksOn({ cell: { id }, onlyIn, edits }: Test): string[] {
-  const { conditions = [], options = [], isGuess } = edits ?? {};
+export function remarksOn({ cell: { id }, onlyIn, edits, lent = [], doubt }: Test): string[] {
+  const { conditions = [], options = [] } = edits ?? {};
   return [
     onlyIn === "a" &&
       !id.endsWith(OLD) &&
       `The working tree no longer has the test "${id}", so both sides have run the commit's version.`,
     conditions.length > 0 &&
-      !isGuess &&
       `The working tree has changed ${listed(conditions)} in the test "${id}", so both sides have run both versions of the test.`,
     options.length > 0 && `In the test "${id}", each side has run with its own ${listed(options)}.`,
+    lent.length > 0 &&
+      doubt === undefined &&
+      `The commit has no test "${id}", so it has run that test with the working tree's ${listed(lent)}.`,
   ].flatMap((remark) => remark || []);
 }
 
@@ -68,9 +76,6 @@ export interface Batch extends Pick<Matrix, "first" | "seeds"> {
 }
 
 const OLD = " (before the edit)";
-/** These fields of a plan choose the code under test. So does every group of options, except those of the `SURROUNDINGS`. */
-const CODE = ["system", "bug", "services", "modules", "addons", "linuxPrograms", "nodeVersions"];
-const SURROUNDINGS = ["network", "disk", "processor", "ssh", "kubernetes", "attached"];
 
 /**
  * The tests of B, and then those that only A has. Both sides run a test under the same conditions, and each keeps only its
@@ -79,24 +84,32 @@ const SURROUNDINGS = ["network", "disk", "processor", "ssh", "kubernetes", "atta
 export function matchTests(a: Suite, b: Suite, complete: Complete, folders: readonly string[] = []): Test[] {
   const matches = counterparts(outlinesOf(b), outlinesOf(a));
   const earlier = new Map(singleTests(a).map((single) => [single.cell.id, single]));
+  const matched = new Set(matches.values());
+  const lost = [...earlier.values()].filter(({ cell }) => !matched.has(cell.id));
   const whole = (plan: PlanInput): PlanInput => unlessThrown(() => complete(plan)) ?? plan;
   const cells = cellsOf(b, () => {}, complete);
   const tests = singleTests(b).map(({ matrix }, i): Test => {
     const cell = cells[i] as Cell;
     const test = { cell, given: byPath([complete(cell.plan)]), b: matrix };
-    const match = matches.get(cell.id);
-    const old = earlier.get(match?.id ?? "")?.matrix;
-    if (old === undefined) return { ...test, a: matrix, onlyIn: "b" };
-    const edits = { ...editsOf(old, matrix, folders), isGuess: match?.isGuess };
+    const id = matches.get(cell.id) ?? "";
+    const old = earlier.get(id)?.matrix;
+    if (old === undefined) {
+      const optionsAgainst = (other: Matrix) => editsOf(other, matrix, folders).options;
+      const lent = Object.keys(optionsIn(settingsIn(matrix))).filter(
+        (path) =>
+          path !== "system" &&
+          [...earlier.values()].every((each) => optionsAgainst(each.matrix).includes(path)),
+      );
+      const rivals = lost.filter((each) => kindOf(each.cell) === kindOf(cell));
+      const rival = rivals.find((each) => optionsAgainst(each.matrix).length > 0);
+      const doubt = rival && doubtOf(cell.id, rival.cell.id, optionsAgainst(rival.matrix));
+      return { ...test, a: matrix, onlyIn: "b", lent, mayBeRenamed: rivals.length > 0, doubt };
+    }
+    const edits = { ...editsOf(old, matrix, folders), id };
     return { ...test, edits, a: edits.conditions.length > 0 ? withOptionsOf(old, matrix) : old };
   });
-  // The old version of an edited test runs as well, and so does that of a test that may have been replaced.
-  const heirs = new Map(
-    tests.flatMap((test) => {
-      const match = matches.get(test.cell.id);
-      return match && !match.isGuess ? [[match.id, test] as const] : [];
-    }),
-  );
+  // The old version of an edited test runs as well.
+  const heirs = new Map(tests.flatMap((test) => (test.edits ? [[test.edits.id, test] as const] : [])));
   const removed = [...earlier.values()]
     .filter(({ cell }) => heirs.get(cell.id)?.edits?.conditions.length !== 0)
     .map(({ matrix, cell }): Test => {
@@ -116,11 +129,6 @@ export function matchTests(a: Suite, b: Suite, complete: Complete, folders: read
   return [...tests, ...removed];
 }
 
-function isOption(path: string): boolean {
-  const [field = ""] = path.split(".");
-  return CODE.includes(field) || !(field in PlanFields.shape || SURROUNDINGS.includes(field));
-}
-
 function optionsIn(settings: Settings): Settings {
   return Object.fromEntries(Object.entries(settings).filter(([path]) => isOption(path)));
 }
@@ -129,25 +137,25 @@ function settingsIn({ base, vary }: Matrix): Settings {
   return byPath([base, combinations(vary)[0]?.settings ?? {}]);
 }
 
-function editsOf(before: Matrix, after: Matrix, folders: readonly string[]): Edits {
+function editsOf(before: Matrix, after: Matrix, folders: readonly string[]): Omit<Edits, "id"> {
   const textOf = (value: unknown): string =>
     folders.reduce((text, folder) => text.replaceAll(`${folder}/`, "/"), canonicalJson(value ?? null));
   const differing = (x: Settings, y: Settings): string[] =>
     Object.keys({ ...x, ...y }).filter((path) => textOf(x[path]) !== textOf(y[path]));
-  const kindOf = ({ hunt, explore, scenarios }: Matrix): Settings => ({
+  const searchOf = ({ hunt, explore, scenarios }: Matrix): Settings => ({
     hunt: hunt === true,
     explore: explore === true,
     scenarios: Object.values(scenarios ?? {}),
   });
   const paths = differing(settingsIn(before), settingsIn(after));
   return {
-    conditions: [...paths.filter((path) => !isOption(path)), ...differing(kindOf(before), kindOf(after))],
+    conditions: [...paths.filter((path) => !isOption(path)), ...differing(searchOf(before), searchOf(after))],
     options: paths.filter(isOption),
   };
 }
 
 /** The `test`, for the system as the matrix `own` sets it up. */
-function withOptionsOf(own: Matrix, test: Matrix): Matrix {
+export function withOptionsOf(own: Matrix, test: Matrix): Matrix {
   const base = Object.fromEntries([
     ...Object.entries(settingsIn(test)).filter(([path]) => !isOption(path)),
     ...Object.entries(optionsIn(settingsIn(own))),

@@ -117,7 +117,7 @@ function editsBetween(a: Night, b: Night): string[] {
   const [before = [], after = []] = [a, b].map(({ suite }) => unlessThrown(() => outlinesOf(suite)));
   const matches = counterparts(after, before);
   return after.flatMap((test) => {
-    const old = before.find(({ id }) => id === matches.get(test.id)?.id);
+    const old = before.find(({ id }) => id === matches.get(test.id));
     const paths = old ? differences(old, test) : [];
     return paths.length === 0 ? [] : `A and B differ in ${listed(paths)} of the test "${test.id}".`;
   });
@@ -126,7 +126,7 @@ function editsBetween(a: Night, b: Night): string[] {
 /** A, whose tests have the names that B has given them. */
 function withNamesOf(b: Night, { suite, summary, trials }: Night): ComparedSuite {
   const matches = unlessThrown(() => counterparts(outlinesOf(b.suite), outlinesOf(suite)));
-  const names = new Map([...(matches ?? [])].map(([id, earlier]) => [earlier.id, id]));
+  const names = new Map([...(matches ?? [])].map(([id, earlier]) => [earlier, id]));
   const nameOf = (id: string): string => names.get(id) ?? (matches?.has(id) ? `${id} (removed)` : id);
   const renamed = <T extends { readonly cell: string }>(each: T): T => ({ ...each, cell: nameOf(each.cell) });
   return {

@@ -1,6 +1,7 @@
 /**
  * The law: the two sides of a comparison differ only in the system under test. Each version of an edited test runs under
- * the same conditions on both sides, and every setting that still differs is named.
+ * the same conditions on both sides, and every setting that still differs is named. A test that may be
+ * another one under a new name, but has other options, is not compared.
  */
 import { expect, it } from "vitest";
 import { matchTests, type SideName, suiteOfRound } from "../../src/against/tests.ts";
@@ -54,7 +55,15 @@ it("both sides run each version of an edited test under the same conditions", ()
     expect(conditionsIn(runOn("a"))).toEqual(conditionsIn(runOn("b")));
     expect(conditionsIn(runOn("b"))).toEqual(expect.arrayContaining([a, b].flatMap(conditionsIn)));
     const [x, y] = [runOn("a"), runOn("b")].map((suite) => byPath([cellsOf(suite, () => {})[0].plan]));
-    if (tests[0].onlyIn !== undefined) return;
+    if (tests[0].onlyIn !== undefined) {
+      // The commit has no such test, so it would run with the options of the working tree.
+      const isEdited = Object.keys(OPTIONS).some((path) => before[path] !== after[path]);
+      const isSameKind = a.matrices[0].hunt === b.matrices[0].hunt;
+      expect(tests[0].doubt !== undefined).toBe(isEdited && isSameKind);
+      for (const path of Object.keys(OPTIONS))
+        expect(tests[0].lent?.includes(path)).toBe(after[path] !== undefined && after[path] !== before[path]);
+      return;
+    }
     for (const path of Object.keys(OPTIONS)) {
       expect([x[path], y[path]]).toEqual([before[path], after[path]]);
       expect(tests[0].edits?.options.includes(path) ?? false).toBe(before[path] !== after[path]);

@@ -27,6 +27,8 @@ export interface Checkout {
   readonly name: NightName;
   /** Whether tonight's code has to run in a checkout too, because both builds may write to one place. */
   readonly runsTonight: boolean;
+  /** For a test that the commit lacks: the options that the commit is `lent`, or the `doubt` that rules a comparison out. */
+  testOf(test: string): { readonly lent?: readonly string[]; readonly doubt?: string | undefined };
   /** Equal keys give equal figures for each seed. Undefined if the test's figures must be measured again each night. */
   keyOf(test: string): string | undefined;
   /** Side A is the commit, and B is tonight's code. The result has the ids of tonight's tests. Rejects with Unavailable. */

@@ -14,7 +14,7 @@ describe("a test of another version", () => {
   it.each([
     ["renamed", [five], [{ ...five, name: "big" }], { big: "five" }],
     ["edited", [five], [{ ...seven, name: "five" }], { five: "five" }],
-    ["renamed and edited", [five], [seven], { seven: "five" }],
+    ["renamed and edited", [five], [seven], {}],
     ["copied and edited", [five], [seven, five], { five: "five" }],
     ["replaced by one with other faults", [five], [{ name: "x", base: { faults: ["pause"] } }], {}],
     [
@@ -30,7 +30,7 @@ describe("a test of another version", () => {
   ])("is matched rightly if it was %s", (_, before, after, expected) => {
     const [tests, others] = [after, before].map((matrices) => outlinesOf(suiteOf(matrices)));
     const usual = tests.find(({ settings }) => Object.keys(settings).length === 0)?.id;
-    const found = [...counterparts(tests, others)].map(([id, other]) => [id, other.id]);
+    const found = counterparts(tests, others);
     expect(Object.fromEntries(found)).toEqual(expected ?? { [usual]: "m" });
   });
 });

@@ -3,8 +3,9 @@ import { z } from "zod";
 import { digestOf } from "../../../../cluster/digest.ts";
 import { groupBy } from "../../../../core/history/group.ts";
 import { flattened, type Settings } from "../../../../core/plan/layers.ts";
-import type { PlanInput } from "../../../../core/plan.ts";
+import { PlanFields, type PlanInput } from "../../../../core/plan.ts";
 import { playedFaults } from "../../../../core/script/play.ts";
+import { listed } from "../../../../reports/html/format.ts";
 import { parsePlan } from "../../../../systems/plan.ts";
 import { canonicalJson, kindOf } from "../readings.ts";
 import { cellsOf, type Suite } from "../suite.ts";
@@ -18,14 +19,9 @@ export const Outline = z.object({
 });
 export type Outline = z.infer<typeof Outline>;
 
-export interface Counterpart {
-  readonly id: string;
-  /** Set if both the name and the settings differ, so that the two may be different tests. */
-  readonly isGuess: boolean;
-}
-
-/** A test that is renamed and edited at once is still recognized if it keeps these settings. */
-const ESSENCE = ["system", "place", "workload", "faults", "scheduled faults"];
+/** These fields of a plan choose the code under test. So does every group of options, except those of the `SURROUNDINGS`. */
+const CODE = ["system", "bug", "services", "modules", "addons", "linuxPrograms", "nodeVersions"];
+const SURROUNDINGS = ["network", "disk", "processor", "ssh", "kubernetes", "attached", "scheduled faults"];
 
 /** A stored suite is data, so its plans are not passed to any system's code. Throws UsageError. */
 export function outlinesOf(suite: Suite): readonly Outline[] {
@@ -45,32 +41,36 @@ export function outlinesOf(suite: Suite): readonly Outline[] {
   }));
 }
 
-/** For each of the `tests`, the one of the `others` that it has come from. None of the others is taken twice. */
+/**
+ * For each of the `tests`, the id of the one of the `others` that has its name or all its settings. None of the others is
+ * taken twice. A test that differs in both has no counterpart, however similar another test is.
+ */
 export function counterparts(
   tests: readonly Outline[],
   others: readonly Outline[],
-): ReadonlyMap<string, Counterpart> {
-  const found = new Map<string, Counterpart>();
+): ReadonlyMap<string, string> {
+  const found = new Map<string, string>();
   const free = new Set(others);
-  const take = (test: Outline, other: Outline, isGuess: boolean): void => {
-    if (!found.has(test.id) && free.delete(other)) found.set(test.id, { id: other.id, isGuess });
-  };
   const settingsOf = ({ kind, settings }: Outline): string => canonicalJson([kind, settings]);
   // The unchanged tests come first, then those that were renamed, and then those that were edited.
   for (const keyOf of [(test: Outline) => test.id + settingsOf(test), settingsOf, ({ id }: Outline) => id]) {
     const byKey = groupBy([...free], keyOf);
-    for (const test of tests) for (const other of byKey.get(keyOf(test)) ?? []) take(test, other, false);
+    for (const test of tests)
+      for (const other of byKey.get(keyOf(test)) ?? [])
+        if (!found.has(test.id) && free.delete(other)) found.set(test.id, other.id);
   }
-  const guesses = tests
-    .filter(({ id }) => !found.has(id))
-    .flatMap((test) => [...free].map((other) => ({ test, other, paths: differences(test, other) })))
-    .filter(
-      ({ test, other, paths }) =>
-        test.kind === other.kind && test.kind !== "scenario" && !paths.some((p) => ESSENCE.includes(p)),
-    )
-    .sort((x, y) => x.paths.length - y.paths.length);
-  for (const { test, other } of guesses) take(test, other, true);
   return found;
+}
+
+/** Why a test without a counterpart is not compared: it may be the `lost` test, from which it differs in these `paths`. */
+export function doubtOf(id: string, lost: string, paths: readonly string[]): string {
+  return `the test "${id}" may be the former test "${lost}" under a new name, but differs from it in ${listed(paths)}`;
+}
+
+/** Whether a setting belongs to the system under test, and not to the conditions that the system meets. */
+export function isOption(path: string): boolean {
+  const [field = ""] = path.split(".");
+  return CODE.includes(field) || !(field in PlanFields.shape || SURROUNDINGS.includes(field));
 }
 
 function scheduleOf(plan: PlanInput): Settings {

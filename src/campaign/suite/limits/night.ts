@@ -4,6 +4,7 @@ import { unlessThrown } from "../../../../core/attempt.ts";
 import { groupBy } from "../../../../core/history/group.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import type { Omission } from "../../../../core/scope.ts";
+import { listed } from "../../../../reports/html/format.ts";
 import { isOfOtherBranch } from "../../../findings/ancestry.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
 import { missedInWords, SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
@@ -14,6 +15,7 @@ import { plain } from "../../output/table.ts";
 import { broken, type Declaration, held, notChecked } from "../declarations.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { isMeasured, READINGS, readingsOf } from "../readings.ts";
+import { nameOfTest } from "../scope.ts";
 import { type Cell, isSimulated, NIGHTS } from "../suite.ts";
 import type { Trial } from "../trial.ts";
 import { Unavailable } from "./commits.ts";
@@ -117,7 +119,9 @@ export async function checkLimits(
   night.writeJson(READINGS, readingsOf(measured, suite, session.project));
   if (checks.some(({ source }) => source.checkout))
     night.writeJson(REFERENCE_FIGURES, measuring.figuresOfCommits);
-  const results = checks.flatMap((check) => check.limits.map((limit) => resultOf(check, limit, references)));
+  const results = checks.flatMap((check) =>
+    check.limits.map((limit) => resultOf(check, limit, references, measuring)),
+  );
   const alike = earlier.filter(
     ({ outcome }) => outcome?.trend && String(outcome.overrides ?? []) === String(overrides ?? []),
   );
@@ -148,6 +152,7 @@ export async function checkLimits(
         ({ cell, figure, decision }) => omissionOf(cell.id, watchedMetric(figure), decision) ?? [],
       ),
       ...rareRunsIn(results),
+      ...checks.flatMap(lentOptionsIn),
     ],
     failures: measuring.failures,
     trend: {
@@ -221,7 +226,7 @@ async function decided(
   return tests.flatMap(({ cell }) => all.find((each) => each.cell === cell) ?? []);
 }
 
-function resultOf(check: Check, limit: Limit, references: References): Result {
+function resultOf(check: Check, limit: Limit, references: References, measuring: Measuring): Result {
   const { cell, source, failure, isOutOfTime } = check;
   const { metric, percent } = limit;
   const decision: Decision = (!failure && check.decisions.get(limit)) || {
@@ -241,7 +246,9 @@ function resultOf(check: Check, limit: Limit, references: References): Result {
         ? "Raise the test's `duration`, or let its faults end sooner."
         : "Raise the test's `timeout` above the length of its faults.";
     if (obstacle === "not measured")
-      return "Open the report of the test, and fix what keeps its runs from passing or from showing that metric.";
+      return measuring.runsOf(cell).length === 0
+        ? "Open the report of the test, and fix what keeps its runs from passing."
+        : `A run lacks that metric if, for example, a failover outlasts its fault. Look for such a slowdown, or change the test so that more of its runs measure the metric. ${renewal}`;
     const most = isSimulated(cell) ? SEEDS.most : SEEDS.mostReal;
     const seeds = `\`seeds: ${2 * Math.max(most, cell.seeds.length)}\``;
     return source.runs
@@ -250,6 +257,12 @@ function resultOf(check: Check, limit: Limit, references: References): Result {
   };
   const step = decision.result === "open" ? stepFor(decision) : undefined;
   return { cell, figure: metric.name, decision, source, limit: percent, step };
+}
+
+function lentOptionsIn({ cell, source }: Check): Omission[] {
+  const { lent = [] } = source.checkout?.testOf(cell.id) ?? {};
+  const why = "the reference has no such test, so it has run with the options that the test first had";
+  return lent.length === 0 ? [] : [{ what: `the cost of ${listed(lent)} in ${nameOfTest(cell.id)}`, why }];
 }
 
 /** Real nodes stop at the first runs that keep a limit with room to spare. Slow runs that have not occurred may exceed that room. */

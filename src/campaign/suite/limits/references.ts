@@ -17,7 +17,7 @@ import type { SuiteSummary } from "../summary.ts";
 import { type Checkout, Unavailable } from "./commits.ts";
 import { limitsOn, namedReference } from "./declared.ts";
 import type { Evidence } from "./evidence.ts";
-import { counterparts, type Outline, outlinesOf } from "./matching.ts";
+import { counterparts, differences, doubtOf, type Outline, outlinesOf } from "./matching.ts";
 import { type Selection, selectionOf } from "./selection.ts";
 import { type Figures, figuresOfNight, readFigures } from "./stored-figures.ts";
 import type { NightName, Reference } from "./trend.ts";
@@ -73,8 +73,8 @@ export class References {
   of(cell: Cell): Source {
     const { value, file } = namedReference(cell, this.#night.suite, this.#night.origin) ?? {};
     const { isAlike } = this.#selectionOf(cell);
-    if (value === undefined) return this.#ofFirstNight(cell);
-    if (file === undefined) return this.#ofNamedCommit(cell, value);
+    if (value === undefined) return this.#comparable(cell, this.#ofFirstNight(cell));
+    if (file === undefined) return this.#comparable(cell, this.#ofNamedCommit(cell, value));
     const source = this.inFigures(cell, file, () => readFigures(file));
     if (source === undefined) throw new Unavailable(`${file} has no figures of this test`);
     if (!isAlike(source.overrides))
@@ -135,10 +135,17 @@ export class References {
     const matches = counterparts(this.#outlines, tests);
     const byId = new Map(tests.map((test) => [test.id, test]));
     return ({ id, plan }) => {
-      const { runs = [], place, outside } = byId.get(matches.get(id)?.id ?? "") ?? {};
+      const { runs = [], place, outside } = byId.get(matches.get(id) ?? "") ?? {};
       const isUsable = runs.length > 0 && place === (plan.place ?? "simulated");
       return isUsable ? { ...measured, kind: "night", runs, outside } : undefined;
     };
+  }
+
+  /** Throws Unavailable if it is unclear which of the commit's tests this test is. */
+  #comparable({ id }: Cell, source: Source): Source {
+    const doubt = source.checkout?.testOf(id).doubt;
+    if (doubt !== undefined) throw new Unavailable(doubt);
+    return source;
   }
 
   #ofFirstNight(cell: Cell): Source {
@@ -199,10 +206,21 @@ export class References {
 
   /** For a suite that names no reference, if no commit can be measured: the first night that has measured the test. */
   #ofStoredNight(cell: Cell): Source {
+    const looked: (() => Figures)[] = [];
     const first = this.#firstStored(cell, (summary, directory) => {
       if (summary === undefined) throw damaged(directory);
+      if (this.#selectionOf(cell).isAlike(summary.overrides))
+        looked.push(() => figuresOfNight(directory.path, summary));
       return true;
     });
+    // A test that has come while another one has gone may be that test, and would then have lost its reference.
+    const since = (first && unlessThrown(() => looked.pop()?.().tests)) ?? this.#outlines;
+    const before = unlessThrown(() => looked.at(-1)?.().tests) ?? [];
+    const [own, kept] = [this.#outlines.find(({ id }) => id === cell.id), counterparts(since, before)];
+    const lost = before.find(({ id, runs }) => runs.length > 0 && ![...kept.values()].includes(id));
+    const isNew = !kept.has(counterparts(this.#outlines, since).get(cell.id) ?? "");
+    if (own && lost && isNew && differences(own, lost).length > 0)
+      throw new Unavailable(doubtOf(cell.id, lost.id, differences(own, lost)));
     return first ?? { kind: "night", night: this.tonight, methods: METHODS };
   }
 
