@@ -1,7 +1,7 @@
 /** Which test lends its settings to the script of a known bug, and which tests may tolerate the bug. */
 
-import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
+import { isFile } from "../../../../cluster/files.ts";
 import { merged } from "../../../../core/plan/layers.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { limitsOf } from "../../../findings/found-by.ts";
@@ -81,7 +81,7 @@ export function standInsFor(
   origin: string | undefined,
 ): readonly Written[] | undefined {
   const { suite, patterns } = record;
-  if (suite === undefined || (suite.file !== origin && existsSync(suite.file))) return undefined;
+  if (suite === undefined || (suite.file !== origin && isFile(suite.file))) return undefined;
   if (cells.some(({ id }) => id === suite.cell)) return undefined;
   const able = cells.filter((cell) => mayShow(cell, record));
   const alike = able.filter(({ given }) => isSubset(patterns[0]?.settings ?? [], settingsOf(given)));

@@ -1,7 +1,6 @@
 /** Saved bugs are read in the working directory, so a suite that starts in another folder would pass without them. */
-import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { slashed } from "../../../../cluster/files.ts";
+import { slashed, statsOf } from "../../../../cluster/files.ts";
 import { upwards } from "../../../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
@@ -29,7 +28,7 @@ export function requireFolderOfBugs(suite: Suite, origin: string | undefined, pr
 /** The folders of the suite and of the config. Without a config, the project may begin anywhere above in its repository. */
 function foldersOf(origin: string | undefined, { configFile }: Project): string[] {
   const above = configFile === undefined ? upwards(resolve(".")) : [];
-  const top = above.findIndex((folder) => existsSync(join(folder, ".git")));
+  const top = above.findIndex((folder) => statsOf(join(folder, ".git")) !== undefined);
   const beside = [configFile, origin].flatMap((file) => (file === undefined ? [] : dirname(file)));
   return [...beside, ...above.slice(0, top + 1)].map((each) => slashed(relative(".", each))).filter(Boolean);
 }
