@@ -232,7 +232,7 @@ export class InvariantWatch {
           notCompared: [
             {
               what: `Raft's invariants after a ${this.#endedBy}`,
-              why: "even a correct node may then forget what it has promised",
+              why: "even a correct node may then forget its votes and its entries",
             },
           ],
         }),
