@@ -185,6 +185,8 @@ export interface Unfinished {
   readonly hits: number;
   /** How far the last of them came, such as "1 of 3 nodes restarted". */
   readonly progress: string;
+  /** True if one start runs all the stages, and its heal cuts them off. */
+  readonly isOneSpan?: boolean;
 }
 
 /** Injects one kind of fault into one cluster. */

@@ -187,7 +187,8 @@ class SpanInjector implements Injector {
     this.#hits += hits;
     if (this.#use) this.#use.isEffective = hits > 0;
     const progress = damage.progress?.();
-    if (progress !== undefined) this.#unfinished = allUnfinished([this.#unfinished, { hits, progress }]);
+    if (progress !== undefined)
+      this.#unfinished = allUnfinished([this.#unfinished, { hits, progress, isOneSpan: true }]);
     if (healed.idle) this.#idle++;
     this.#runtime.trace("fault-heal", { fault: this.#spec.name });
     return { ...healed.evidence, ...(progress !== undefined && { unfinished: progress }), bites: hits };
@@ -201,7 +202,7 @@ class SpanInjector implements Injector {
   unfinished(): Unfinished | undefined {
     const progress = this.#damage?.progress?.();
     if (progress === undefined) return this.#unfinished;
-    return allUnfinished([this.#unfinished, { hits: this.bites() - this.#hits, progress }]);
+    return allUnfinished([this.#unfinished, { hits: this.bites() - this.#hits, progress, isOneSpan: true }]);
   }
 
   isIneffective(): boolean {

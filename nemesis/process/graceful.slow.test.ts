@@ -108,7 +108,7 @@ describe("a rolling restart", () => {
     ];
     expect((await play({ ...STORE, faults: ["rolling-restart"], script })).result).toMatchObject({
       vacuous: false,
-      faults: [{ hits: 1 }],
+      faults: [{ hits: 1, unfinished: "1 of 3 nodes restarted" }],
     });
   });
 });

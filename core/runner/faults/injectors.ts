@@ -19,11 +19,14 @@ interface Opened {
 export class Injectors {
   readonly #opened = new Map<string, Opened>();
   readonly #open: (fault: Fault) => Injector;
-  readonly #countsParts: boolean;
+  readonly #hasExactCalls: boolean;
 
-  /** A run `countsParts` of a fault with several stages if its script has the exact calls, such as a shrunk script. */
-  constructor(faults: readonly Fault[], open: (fault: Fault) => Injector, countsParts = false) {
-    this.#countsParts = countsParts;
+  /**
+   * A script that `hasExactCalls`, such as a shrunk script, says when each span ends. So the stages within that time count,
+   * and a fix can be confirmed with the script. Its verdict still names what did not finish.
+   */
+  constructor(faults: readonly Fault[], open: (fault: Fault) => Injector, hasExactCalls = false) {
+    this.#hasExactCalls = hasExactCalls;
     this.#open = open;
     for (const fault of faults)
       this.#opened.set(fault.name, { fault, injectors: new Map([[0, open(fault)]]), starts: 0, failures: 0 });
@@ -41,11 +44,11 @@ export class Injectors {
   /** With a `span`, only the hits of the spans that have had this number. */
   hitsOf(name: string, span?: number): number {
     const all = sumOf(this.#injectorsOf(name, span).map((each) => each.bites()));
-    return Math.max(0, all - (this.unfinishedOf(name, span)?.hits ?? 0));
+    const { hits = 0, isOneSpan } = this.unfinishedOf(name, span) ?? {};
+    return isOneSpan && this.#hasExactCalls ? all : Math.max(0, all - hits);
   }
 
   unfinishedOf(name: string, span?: number): Unfinished | undefined {
-    if (this.#countsParts) return undefined;
     return allUnfinished(this.#injectorsOf(name, span).map((each) => each.unfinished?.()));
   }
 
