@@ -77,6 +77,20 @@ export function leadersOf(run: Traced, end: Nanos, roleOf: RoleOf = () => undefi
   return (isProbed ? probed(trace) : leaderships).map((leadership) => endedByOutage(leadership, outages));
 }
 
+/**
+ * When a leader followed another, or was elected again. Probes find the same leader many times, and an inferred leader
+ * that serves again after its restart may be a fixed primary.
+ */
+export function electionsAmong(leaders: readonly Leadership[]): Nanos[] {
+  const elected = leaders.filter(({ node, term, isElected, isInferred }, i) => {
+    const last = leaders[i - 1];
+    if (last === undefined) return isElected !== false;
+    if (node !== last.node) return true;
+    return term > 0 && last.term > 0 ? term !== last.term : isElected !== false && !isInferred;
+  });
+  return elected.map(({ from }) => from);
+}
+
 /** A leadership up to the first of these outages of its node. */
 export function endedByOutage(leadership: Leadership, outages: readonly Outage[]): Leadership {
   // A line of a log may be read only after its node has gone down.

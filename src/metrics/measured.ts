@@ -12,7 +12,7 @@ import { type Duration, isPrecise, type Outage } from "../../core/timeline/outag
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { LIMITS } from "../../nemesis/limits.ts";
-import { type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
+import { electionsAmong, type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
 import { hiddenOutages, limitedBy } from "./blind-spots.ts";
 import { AFTERMATH } from "./measurements.ts";
 import { isOfClients, type Sample } from "./metric.ts";
@@ -121,13 +121,7 @@ export class Measured {
   get leaderChanges(): readonly Nanos[] | undefined {
     const leaders = this.#leadersUntil(this.until);
     if (leaders.length === 0) return undefined;
-    // Probes find the same leader many times.
-    const changes = leaders.filter(({ node, term, isElected }, i) => {
-      const last = leaders[i - 1];
-      if (last === undefined) return isElected !== false;
-      return node !== last.node || (term > 0 && last.term > 0 ? term !== last.term : isElected !== false);
-    });
-    return changes.map(({ from }) => from).filter((time) => this.during(time));
+    return electionsAmong(leaders).filter((time) => this.during(time));
   }
 
   /** The longest outage under the fault or after its heal, as when a node that comes back unseats the leader. */
@@ -152,7 +146,7 @@ export class Measured {
   /** The clients of a study keep asking during an outage. Those of other runs may all hang, and then show only a timeout. */
   get finishedFailovers(): readonly Outage[] {
     if (this.timeline.longestOutage === undefined) return [];
-    const elections = this.#leadersUntil(this.run.history.end).map(({ from }) => from);
+    const elections = electionsAmong(this.#leadersUntil(this.run.history.end));
     const all = this.timeline.failovers(elections);
     return this.options.duration === undefined ? all.filter(isPrecise) : all;
   }

@@ -11,7 +11,7 @@ import { lowerMedian } from "../../../core/statistics.ts";
 import { isPrecise } from "../../../core/timeline/outages.ts";
 import { timelineOf } from "../../../core/timeline/timeline.ts";
 import { overtakenCommitsIn } from "../../../nemesis/dependency/slow-commit.ts";
-import { leadersOf } from "../../../reports/explain/leadership.ts";
+import { electionsAmong, leadersOf } from "../../../reports/explain/leadership.ts";
 import { resultOf, TrialResultFields } from "../trial.ts";
 import { Cost } from "./cost.ts";
 import { featuresOf } from "./features.ts";
@@ -93,9 +93,9 @@ export function observe(
 /** How many leaders were elected after the run's first fault, and the median time of the failovers that its clients measured. */
 export function failoversIn(run: Run): { elections: number; failoverSeconds?: number } {
   const timeline = timelineOf(run.history);
-  const elections = leadersOf(run, run.history.end)
-    .map(({ from }) => from)
-    .filter((time) => time > (timeline.faults[0]?.from ?? Infinity));
+  const elections = electionsAmong(leadersOf(run, run.history.end)).filter(
+    (time) => time > (timeline.faults[0]?.from ?? Infinity),
+  );
   const lengths = timeline
     .failovers(elections)
     .filter(isPrecise)
