@@ -23,6 +23,7 @@ function watched({
   events = [],
   probed = ["store"],
   mayExit = false,
+  isStarting = () => false,
   conditions = sandbox("True", "2"),
   ...last
 }) {
@@ -34,7 +35,7 @@ function watched({
     logs: { lastWords: async () => ({ words: "", isExpected: false, hasPanicked: false, ...last }) },
     runtime: { clock: { monotonic: () => 0 } },
     nodeOf: () => "n1",
-    ...{ isTakenDown: () => false, isStarting: () => false, hasFault: () => false, mayExit: () => mayExit },
+    ...{ isTakenDown: () => false, isStarting, hasFault: () => false, mayExit: () => mayExit },
   });
   const end = (exitCode, containerID = "first") =>
     subscribe.mock.calls[0][0]({
@@ -80,6 +81,26 @@ it.each([
   expect(await verdictOf(exits)).toBe(verdict);
   expect(exits.ends()).toHaveLength(1);
 });
+
+it.each([
+  [139, {}, "invalid", "invalid"],
+  [2, { hasPanicked: true }, "invalid", "invalid"],
+  [1, {}, "unknown", "invalid"],
+  [1, { probed: ["store"] }, "unknown", "unknown"],
+  [137, {}, "unknown", "unknown"],
+  [1, { isExpected: true }, "valid", "valid"],
+  [2, { events: probe("2") }, "valid", "valid"],
+])(
+  "a start that ends with %i and %j is %s if the store comes back, and else %s",
+  async (code, circumstances, ifBack, otherwise) => {
+    const isStarting = vi.fn(() => true);
+    const { exits, end } = watched({ probed: [], isStarting, ...circumstances });
+    end(code);
+    expect(await verdictOf(exits)).toBe(otherwise);
+    isStarting.mockReturnValue(false);
+    expect([await verdictOf(exits), exits.hasCrash]).toEqual([ifBack, ifBack === "invalid"]);
+  },
+);
 
 it("counts the restarts of a pod", async () => {
   const { exits, end } = watched({ events: probe("2") });

@@ -39,9 +39,11 @@ interface Killing {
 interface Cause extends Pick<NodeEnd, "kind" | "reason"> {
   /** Set if the exit may have been a crash. */
   readonly remedy?: string | undefined;
+  /** Set if nothing but the exit code makes the end a crash. */
+  readonly isPlainError?: boolean;
 }
 
-interface Unplanned extends Omit<Cause, "kind"> {
+interface Unplanned extends Pick<Cause, "reason" | "remedy"> {
   /** The pod or container. */
   readonly subject: string;
 }
@@ -49,8 +51,11 @@ interface Unplanned extends Omit<Cause, "kind"> {
 interface Seen extends Pick<Cause, "remedy"> {
   readonly end: NodeEnd;
   readonly pod: Pod;
-  /** Many programs exit if their peers are away when they start, and rely on the kubelet to try again. */
-  readonly wasStarting: boolean;
+  /**
+   * Whether the store has exited with a plain error before it served again. Many programs do so if their peers or their
+   * own DNS name are missing, and rely on the kubelet to try again. A failed recovery looks the same.
+   */
+  readonly isFailedStart: boolean;
 }
 
 /** The exit codes of SIGKILL and SIGTERM. Somebody else has sent those. */
@@ -60,6 +65,8 @@ const OF_THE_RUNTIME = ["StartError", "ContainerCannotRun", "ContainerStatusUnkn
 const QUOTED = 300;
 /** A program has survived a panic that it has logged longer ago than this when its exit is seen. */
 const PANIC_MS = 10_000;
+const OF_FAILED_START =
+  "the store had not served since a fault, so it may have missed its peers or failed to recover; see its log, and if the exit is deliberate, declare it with logs.expectedExit";
 
 export class Exits {
   readonly unusualShutdowns = new Map<NodeId, Omission>();
@@ -89,7 +96,7 @@ export class Exits {
   }
 
   get hasCrash(): boolean {
-    return this.#seen.some(({ end, wasStarting }) => end.kind === "crash" && !wasStarting);
+    return this.#seen.some(({ end, isFailedStart }) => end.kind === "crash" && !isFailedStart);
   }
 
   /** The name of the first pod that somebody else has deleted, such as a run on another machine. */
@@ -104,7 +111,7 @@ export class Exits {
 
   ends(): NodeEnd[] {
     return this.#seen
-      .map((seen): NodeEnd => (this.#isExcusedStart(seen) ? { ...seen.end, kind: "exit" } : seen.end))
+      .map((seen): NodeEnd => (this.#isDoubtfulStart(seen) ? { ...seen.end, kind: "exit" } : seen.end))
       .sort((a, b) => a.time - b.time);
   }
 
@@ -129,11 +136,11 @@ export class Exits {
 
   #counted(): (Unplanned & { readonly count: number; readonly sentence: string })[] {
     const ofStores = this.#seen
-      .filter((seen) => seen.end.kind === "exit" || this.#isExcusedStart(seen))
+      .filter((seen) => seen.end.kind === "exit" || this.#isDoubtfulStart(seen))
       .map((seen) => ({
         subject: `pod ${seen.pod.name} (${seen.end.node})`,
         reason: seen.end.reason,
-        remedy: this.#isExcusedStart(seen) ? undefined : seen.remedy,
+        remedy: this.#isDoubtfulStart(seen) ? OF_FAILED_START : seen.remedy,
       }));
     const groups = groupBy<Unplanned, string>([...ofStores, ...this.#ofSidecars], (each) =>
       JSON.stringify(each),
@@ -156,14 +163,14 @@ export class Exits {
       if (kind === "unusual") this.unusualShutdowns.set(node, unusualShutdown(node, exitCode, quoted));
       if (kind !== "crash") return;
       const end = { node, time, kind, reason: `${failedShutdown(exitCode)}: ${quoted}` };
-      this.#seen.push({ end, pod, wasStarting: false });
+      this.#seen.push({ end, pod, isFailedStart: false });
     };
     this.#inquiries.push(logs.lastWords(containerID, since).then(note));
   }
 
-  /** A failed start counts only if the node has never come back, and has also failed without an excuse. */
-  #isExcusedStart({ end, pod, wasStarting }: Seen): boolean {
-    return wasStarting && !(this.#witnesses.isStarting(end.node) && this.hasFailed(pod));
+  /** A failed start is a crash only if the node has never come back, and has also failed without an excuse. */
+  #isDoubtfulStart({ end, pod, isFailedStart }: Seen): boolean {
+    return isFailedStart && !(this.#witnesses.isStarting(end.node) && this.hasFailed(pod));
   }
 
   #look(pod: Pod): void {
@@ -180,8 +187,13 @@ export class Exits {
         .map((each) => pods.get(each))
         .every((each) => each && !each.isDeleted && (each.running ?? each.exit));
       if (hasAll && !hasFault() && !OF_THE_RUNTIME.includes(exit?.reason ?? "")) this.#failed.add(uid);
-      const note = ({ remedy, ...cause }: Cause): unknown =>
-        this.#seen.push({ end: { node, time, ...cause }, remedy, pod, wasStarting });
+      const note = ({ remedy, isPlainError = false, ...cause }: Cause): unknown =>
+        this.#seen.push({
+          end: { node, time, ...cause },
+          remedy,
+          pod,
+          isFailedStart: wasStarting && isPlainError,
+        });
       if (isDeleted) note({ kind: "exit", reason: "was deleted or evicted, and not by Faultline" });
       else this.#inquiries.push(this.#causeOf(pod, set.container, exit as Exit).then(note));
     }
@@ -239,7 +251,7 @@ export class Exits {
     if (isExcused) return { kind: "exit", reason: byItself };
     // The kubelet stops every container of a pod before it replaces the sandbox.
     if (pod.sandboxSince !== undefined && pod.sandboxSince < (exit.finishedAt ?? ""))
-      return { kind: "crash", reason: byItself };
+      return { kind: "crash", reason: byItself, isPlainError: true };
     return {
       kind: "exit",
       reason: `exited with code ${exitCode} when its sandbox may have been replaced, and no event says whether the kubelet had stopped it${words}`,
