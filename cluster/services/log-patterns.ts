@@ -2,6 +2,7 @@
 
 import type { Verdict } from "../../core/checker.ts";
 import { template } from "../../core/cluster/template.ts";
+import type { Nanos } from "../../core/history/op.ts";
 import type { LogPattern } from "./program.ts";
 
 /** Lines after a fatal one that may be its stack trace. */
@@ -26,13 +27,15 @@ export interface CheckedLog {
   readonly node: string;
   readonly lines: number;
   readonly fatal: readonly string[];
+  /** When each fatal line was seen, if that is known. */
+  readonly times?: readonly (Nanos | undefined)[];
 }
 
 /** A node that panics, or logs a state that it considers impossible, has reported a bug. */
 export function logsVerdict(logs: readonly CheckedLog[]): Verdict {
   const lines = logs.reduce((sum, log) => sum + log.lines, 0);
-  const found = logs.flatMap(({ node, fatal }) =>
-    fatal.map((line) => ({ node, line, signature: template(line) })),
+  const found = logs.flatMap(({ node, fatal, times }) =>
+    fatal.map((line, i) => ({ node, line, signature: template(line), time: times?.[i] })),
   );
   const first = new Map(found.toReversed().map((each) => [each.signature, each]));
   const shown = found.filter((each, i) => i < SHOWN || first.get(each.signature) === each);
@@ -41,11 +44,12 @@ export function logsVerdict(logs: readonly CheckedLog[]): Verdict {
     validity: found.length > 0 ? "invalid" : "valid",
     reason: lines === 0 ? "nothing was logged" : `${lines} lines checked, ${found.length} of them fatal`,
     checked: lines,
-    anomalies: shown.map((facts) => ({
+    anomalies: shown.map(({ time, ...facts }) => ({
       name: "fatal log entry",
       guarantee: "members: none panics or finds itself in an impossible state",
       explanation: `${facts.node} logged: ${facts.line}`,
       witness: [],
+      ...(time !== undefined && { time }),
       facts,
     })),
   };

@@ -1,7 +1,10 @@
 import { expect, it } from "vitest";
+import { logsVerdict } from "../../cluster/services/log-patterns.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { event } from "../testdata/trace.ts";
+import { NO_FAULT } from "./needs.ts";
 import { storyOf } from "./story.ts";
 
 const powerLoss = (seconds: number, node: string, files: string[]): ClusterEvent[] => [
@@ -52,4 +55,16 @@ it.each([
   const nodeEnds = [{ kind: "crash", node: "n2", time: 1e9, reason: "last words", signal, functions }];
   const run = { history: parseHistory(""), trace: [], messages: [], result: { verdicts: [], nodeEnds } };
   expect(storyOf(run as never)?.headline).toBe(expected);
+});
+
+it.each([
+  [undefined, "Detected on n1.", false],
+  [0, "Detected on n1 at 0.000 s.", true],
+  [2e9, "Detected on n1 at 2.000 s.", false],
+])("places a fatal log entry of the time %s before or after a fault only if it can", (time, step, isSaid) => {
+  const verdicts = [logsVerdict([{ node: "n1", lines: 1, fatal: ["panic: closed twice"], times: [time] }])];
+  const run = { history: parseHistory(""), trace: powerLoss(1, "n1", []), messages: [], plan: parsePlan({}) };
+  const story = storyOf({ ...run, result: { verdicts, nodeEnds: [] } } as never);
+  expect(story?.steps.map(({ text }) => text)).toContain(step);
+  expect(story?.note.includes(NO_FAULT)).toBe(isSaid);
 });

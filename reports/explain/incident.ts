@@ -39,6 +39,8 @@ export interface Incident<Run extends Recording = FinishedRun> {
    */
   readonly from: Nanos;
   readonly until: Nanos;
+  /** True if nothing says when the violation happened. `from` and `until` are then 0, and mean nothing. */
+  readonly isUntimed?: boolean;
   readonly window: Window;
 }
 
@@ -49,7 +51,7 @@ export interface Incident<Run extends Recording = FinishedRun> {
 export function incidentOf<Run extends Recording>(
   run: Run,
   scene: Scene,
-  otherwise: Nanos = 0,
+  otherwise?: Nanos,
 ): Incident<Run> | undefined {
   const checked = strongest(run.result?.verdicts ?? []);
   // A node that has crashed does not recover either. In a cluster, a wrong result matters more than the crash.
@@ -65,7 +67,8 @@ export function incidentOf<Run extends Recording>(
     witness.length > 0
       ? []
       : nemesis.flatMap(({ index, time }) => (anomaly.witness.includes(index) ? time : []));
-  const from = witness[0]?.invokeTime ?? anomaly.time ?? momentOf(verdict) ?? times[0] ?? otherwise;
+  const known = witness[0]?.invokeTime ?? anomaly.time ?? momentOf(verdict) ?? times[0] ?? otherwise;
+  const from = known ?? 0;
   const until = [
     ...times,
     // A write may be applied long after its operation has ended.
@@ -74,7 +77,18 @@ export function incidentOf<Run extends Recording>(
   ].reduce((latest, time) => Math.max(latest, time), from);
   const certificate = certify(run.history, verdict, anomaly);
   const window = windowOf(run, anomaly, witness, { from, until });
-  return { run, scene, anomaly, verdict, witness, certificate, from, until, window };
+  return {
+    run,
+    scene,
+    anomaly,
+    verdict,
+    witness,
+    certificate,
+    from,
+    until,
+    window,
+    ...(known === undefined && { isUntimed: true }),
+  };
 }
 
 /** The wrong results that any checker names on the culprit's key. A read may miss a write long before a final one proves it lost. */

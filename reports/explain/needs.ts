@@ -12,7 +12,7 @@ export const PACKET_LOSS = "The network loses packets.";
  * Whether Faultline had disturbed nothing by the time of the violation, not even in the last stages of the run. Of a
  * history that others recorded, that is not known.
  */
-export function isFaultless({ run, scene, window, until }: Incident<Recording>): boolean {
+export function isFaultless({ run, scene, window, until, isUntimed }: Incident<Recording>): boolean {
   if (run.plan === undefined) return false;
   const beginnings = [
     ...scene.spans.map(({ from }) => from),
@@ -20,7 +20,8 @@ export function isFaultless({ run, scene, window, until }: Incident<Recording>):
     ...turnsIn(run.history).map(({ begin }) => begin.time),
     coreIsolationOf(run.history)?.from ?? Infinity,
   ];
-  return beginnings.every((time) => time > Math.max(until, window.until));
+  const latest = isUntimed ? Number.MAX_VALUE : Math.max(until, window.until);
+  return beginnings.every((time) => time > latest);
 }
 
 /** The note below the steps of a picture. Those steps say themselves which faults are needed. */

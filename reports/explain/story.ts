@@ -167,6 +167,7 @@ function within(period: Narrative["period"], incident: Incident<Recording>): Inc
     ...incident,
     from,
     until,
+    isUntimed: false,
     window: { ...incident.window, from, until, isBounded: true, lastRight: undefined },
   };
 }
@@ -196,14 +197,16 @@ function conclusion(
   { title, isWhole, isConcrete }: Statement,
   stuck: string | undefined,
 ): Row[] {
-  const { anomaly, witness, until } = incident;
+  const { anomaly, witness, until, isUntimed } = incident;
   const { node = stuck, nodes, property } = factsOf(incident);
   const where = witness.length > 0 ? [] : node === undefined ? strings(nodes) : [node];
   const kind = anomaly.name === CRASH ? "crash" : "violation";
-  const events = where.map(
+  const events = (isUntimed ? [] : where).map(
     (each): NodeEvent => ({ node: each, time: until, kind, label: clipped(title, 24) }),
   );
   if (isOfWire(incident.verdict)) return [];
+  if (isWhole === true && isUntimed && where.length > 0)
+    return [{ text: `Detected on ${where.join(", ")}.`, time: Number.MAX_SAFE_INTEGER, rank: 0, marks: [] }];
   if (isWhole === true || kind === "crash")
     return events.length === 0
       ? []

@@ -61,6 +61,7 @@ export class NodeEvents extends LoggedEvents {
     this.#catchUp();
     this.counts = {};
     this.tally = new Tally();
+    for (const log of this.#logs.values()) log.resetTimes();
     this.#runtime.begin();
   }
 
@@ -72,7 +73,7 @@ export class NodeEvents extends LoggedEvents {
   override close(): void {
     for (const watcher of this.#watchers) watcher.close();
     // The last lines get their time, but are no events of the run any more.
-    for (const log of this.#logs.values()) log.newLines();
+    for (const log of this.#logs.values()) log.newLines(this.#runtime.clock.monotonic());
     super.close();
   }
 
@@ -81,7 +82,7 @@ export class NodeEvents extends LoggedEvents {
   }
 
   #read(node: NodeId, log: NodeLog): void {
-    const lines = log.newLines();
+    const lines = log.newLines(this.#runtime.clock.monotonic());
     for (const line of lines) this.#newLogLines.add(node, line);
     for (const line of lines) this.tally.logged(this.#runtime.clock.monotonic(), node, line);
     for (const line of lines) this.logged(node, line, log.patterns);

@@ -5,9 +5,10 @@ import { stripVTControlCharacters } from "node:util";
 import { reasonOfExit, stackOfExit } from "../../../core/cluster/logged-errors.ts";
 import type { Stack } from "../../../core/cluster/logged-stacks.ts";
 import { isPanic } from "../../../core/cluster/shutdown.ts";
+import type { Nanos } from "../../../core/history/op.ts";
 import { timesFileOf } from "../../../core/result/finished-run.ts";
 import { unlessDiskFull } from "../../full-disk.ts";
-import { FOLLOWING, match } from "../../services/log-patterns.ts";
+import { type CheckedLog, FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
 
 /** How many characters of a line are quoted. */
@@ -32,6 +33,8 @@ export class NodeLog {
   #followed = 0;
   /** The lines in those bytes, without the empty ones. */
   #count = 0;
+  /** How many bytes had been searched at which time of the run. */
+  #readings: { readonly bytes: number; readonly time: Nanos }[] = [];
 
   constructor(file: string, patterns: LogPatterns = {}) {
     this.file = file;
@@ -68,7 +71,7 @@ export class NodeLog {
   }
 
   /** The lines that were completed since the last call. It records when they were read. */
-  newLines(): string[] {
+  newLines(time?: Nanos): string[] {
     const { size } = this;
     if (size <= this.#followed) return [];
     const bytes = Buffer.allocUnsafe(size - this.#followed);
@@ -77,6 +80,7 @@ export class NodeLog {
     fs.closeSync(file);
     const whole = bytes.subarray(0, read).lastIndexOf(NEWLINE) + 1;
     this.#followed += whole;
+    if (time !== undefined) this.#readings.push({ bytes: this.#followed, time });
     const lines = bytes.toString("utf8", 0, whole).split("\n").slice(0, -1);
     this.#count += lines.filter((line) => line !== "").length;
     if (lines.length > 0)
@@ -84,12 +88,34 @@ export class NodeLog {
     return lines;
   }
 
+  /** The run's clock starts, so all lines that were read so far belong to its time 0. */
+  resetTimes(): void {
+    this.#readings = [{ bytes: this.#followed, time: 0 }];
+  }
+
   /** Checks the logs of the incarnations that have no excuse. */
-  check(): { readonly lines: number; readonly fatal: readonly string[] } {
-    const lines = this.#lives.flatMap(({ from, excused }, i) =>
-      excused ? [] : this.#lines(from, this.#lives[i + 1]?.from),
+  check(): Omit<CheckedLog, "node"> {
+    const lines: string[] = [];
+    const offsets: number[] = [];
+    const log = fs.existsSync(this.file) ? fs.readFileSync(this.file) : Buffer.alloc(0);
+    for (const [i, { from, excused }] of this.#lives.entries()) {
+      const own = log.subarray(0, excused ? 0 : this.#lives[i + 1]?.from);
+      for (let at = from, end = 0; at < own.length; at = end + 1) {
+        end = own.indexOf(NEWLINE, at);
+        if (end < 0) end = own.length;
+        if (end === at) continue;
+        lines.push(own.toString("utf8", at, end));
+        offsets.push(at);
+      }
+    }
+    const found = this.#matches(lines).flatMap((text, i) =>
+      text === undefined ? [] : { text, offset: offsets[i] as number },
     );
-    return { lines: lines.length, fatal: this.#fatal(lines) };
+    return {
+      lines: lines.length,
+      fatal: found.map(({ text }) => text),
+      times: found.map(({ offset }) => this.#readings.find(({ bytes }) => bytes > offset)?.time),
+    };
   }
 
   /** The last fatal line since the last start, or else the likeliest error. */
@@ -129,16 +155,18 @@ export class NodeLog {
   }
 
   #fatal(lines: readonly string[]): string[] {
-    return lines.flatMap(
-      (line, i) => match(this.patterns.fatal, line, lines.slice(i + 1, i + 1 + FOLLOWING)) ?? [],
-    );
+    return this.#matches(lines).filter((text) => text !== undefined);
   }
 
-  #lines(from = 0, to?: number): string[] {
+  #matches(lines: readonly string[]): (string | undefined)[] {
+    return lines.map((line, i) => match(this.patterns.fatal, line, lines.slice(i + 1, i + 1 + FOLLOWING)));
+  }
+
+  #lines(from = 0): string[] {
     if (!fs.existsSync(this.file)) return [];
     return fs
       .readFileSync(this.file)
-      .toString("utf8", from, to)
+      .toString("utf8", from)
       .split("\n")
       .filter((line) => line !== "");
   }

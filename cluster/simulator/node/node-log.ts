@@ -31,6 +31,8 @@ export interface Life {
   expectsExit: boolean;
   lines: number;
   readonly fatal: string[];
+  /** When each fatal line was logged. */
+  readonly times: Nanos[];
   /** The last fatal line, which a pattern may describe better once it sees the stack trace. */
   last?: { readonly at: number; readonly line: string; readonly following: string[] };
   readonly tail: string[];
@@ -89,7 +91,7 @@ export class NodeLogs {
 
   /** The node starts. */
   begin(node: NodeId, excused: boolean): Life {
-    const life = { excused, expectsExit: false, lines: 0, fatal: [], tail: [], recent: [] };
+    const life = { excused, expectsExit: false, lines: 0, fatal: [], times: [], tail: [], recent: [] };
     this.#lives.get(node)?.push(life);
     // These lines only explain why an incarnation has just ended.
     const past = this.#lives.get(node)?.at(-3);
@@ -114,6 +116,7 @@ export class NodeLogs {
     life.expectsExit ||= match(patterns?.expectedExit, line) !== undefined;
     const fatal = match(patterns?.fatal, line);
     const { last } = life;
+    if (fatal !== undefined) life.times.push(this.#machines.world.now);
     if (fatal !== undefined) life.last = { at: life.fatal.push(fatal) - 1, line, following: [] };
     else if (last !== undefined && last.following.length < FOLLOWING) {
       last.following.push(line);
