@@ -42,6 +42,7 @@ export function checkDeleted<S extends Signature>(
   const deletes = groupBy(effective(history, "delete"), ({ input }) => input as number);
   if (deletes.size === 0) return;
   const adds = groupBy(effective(history, "add"), ({ input }) => input);
+  const isUnfinished = history.columns.unfinished === true;
   let open = [...deletes].map(([element, own]) => {
     const writes = [...own, ...(adds.get(element) ?? [])].map((by) => ({ by, value: by.f === "add" }));
     const from = Math.max(...[own, adds.get(element)].map((all) => all?.[0]?.invokeIndex ?? Infinity));
@@ -51,7 +52,7 @@ export function checkDeleted<S extends Signature>(
     const values = new Set(read.output);
     open = open.filter(({ element, writes, from, allows }) => {
       if (allows(read, values.has(element))) return true;
-      if (read.completeIndex > from) report(element, read, writes, reads, level, findings);
+      if (read.completeIndex > from) report(element, read, writes, reads, level, isUnfinished, findings);
       return false;
     });
   }
@@ -82,6 +83,7 @@ function report(
   writes: readonly BitWrite[],
   reads: readonly Read[],
   level: Level,
+  isUnfinished: boolean,
   findings: Findings,
 ): void {
   const has = read.output.includes(element);
@@ -90,11 +92,12 @@ function report(
     type === "ok" && completeIndex < read.invokeIndex;
   const returns = (): boolean =>
     reads.some((other) => other.invokeIndex > read.completeIndex && differs(other));
+  const freshness = level === "regular" ? "set: regular reads" : "set: linearizability";
   const [name, guarantee] = has
     ? ["deleted element", "set: a deleted element stays deleted"]
     : level !== "eventual" && returns()
-      ? ["stale read", level === "regular" ? "set: regular reads" : "set: linearizability"]
-      : ["lost element", "set: nothing acknowledged is lost"];
+      ? ["stale read", freshness]
+      : ["lost element", isUnfinished ? freshness : "set: nothing acknowledged is lost"];
   findings.addLazily(name, guarantee, () => {
     const write = writes.findLast(({ by, value }) => value !== has && precedes(by))?.by;
     // If the writes alone allow the result, an earlier read has ruled it out.
@@ -105,7 +108,7 @@ function report(
     return {
       witness: [earlier.completeIndex, read.invokeIndex, read.completeIndex],
       explanation: `Element ${element} was ${earlier === write ? wrote : saw} by ${who(earlier)} before ${who(read)} began a read that ${has ? "has" : "lacks"} it.`,
-      facts: { element },
+      facts: { element, ...(isUnfinished && name === "lost element" && { mayReturn: true }) },
     };
   });
 }

@@ -73,6 +73,21 @@ describe("set checker", () => {
     expect(found(check(stale))).toEqual([["stale read", [1, 2, 3]]]);
   });
 
+  it.each([
+    ["", "0 invoke add 1\n0 ok add"],
+    [" after a delete", "0 invoke delete 1\n0 ok delete\n0 invoke add 1\n0 ok add"],
+  ])("claims no loss%s if the final reads are missing", (_, writes) => {
+    const history = parseHistory<SetSignature>(`${writes}\n1 invoke read\n1 ok read []`);
+    const [whole, cut] = [history, history.unfinished()].map((each) =>
+      setChecker({ linearizable: true }).check(each, new Budget(0)),
+    );
+    expect(whole?.anomalies[0]?.facts?.mayReturn).toBeUndefined();
+    expect(cut?.anomalies).toMatchObject([
+      { name: "lost element", guarantee: "set: linearizability", facts: { mayReturn: true } },
+    ]);
+    expect(cut?.evidence).toMatchObject({ lost: 0 });
+  });
+
   it("only counts stale reads where reads may be stale", () => {
     expect(check(stale, false)).toMatchObject({ validity: "valid", evidence: { stale: 1 } });
   });

@@ -6,6 +6,9 @@
  * on none does; the evidence tells how long after it was known that moment came. After Jepsen's set-full
  * (jepsen/src/jepsen/checker.clj).
  *
+ * An unfinished history lacks the final reads, so an element that its last read lacks may yet return. That anomaly has
+ * the fact `mayReturn`. Its name is still "lost element", so that an early end does not make one bug two findings.
+ *
  * Where reads may lag behind, everybody must have caught up in the end: an element is lost if anybody's last read
  * lacks it.
  *
@@ -130,6 +133,8 @@ export function setChecker({
     check(history: History<SetSignature>, budget: Budget) {
       const findings = new Findings();
       const elements = new Elements();
+      const mayReturn = history.columns.unfinished === true;
+      const freshness = isRegular ? "set: regular reads" : "set: linearizability";
       const counts = {
         added: 0,
         failed: 0,
@@ -186,12 +191,12 @@ export function setChecker({
           const kept = ends.find(([{ node }, values]) => node !== gone.node && values.has(element.value));
           losses.push({ element, gone, kept: kept?.[0] });
         }
-        const fate = gone !== undefined ? "lost" : element.firstAbsent === undefined ? "stable" : "stale";
-        if (fate === "stale" && isFresh) reportStale(element, findings, isRegular);
+        const fate = gone && !mayReturn ? "lost" : element.firstAbsent === undefined ? "stable" : "stale";
+        if (fate === "stale" && isFresh && !gone) reportStale(element, findings, freshness);
         counts[fate]++;
         const { knownTime, present, lastAbsent } = element;
         if (fate === "lost") untilLost.add(Math.max(0, (present?.completeTime ?? knownTime) - knownTime));
-        else untilStable.add(Math.max(0, (lastAbsent?.invokeTime ?? knownTime) - knownTime));
+        else if (!gone) untilStable.add(Math.max(0, (lastAbsent?.invokeTime ?? knownTime) - knownTime));
       }
 
       // The earliest proof first, and of those the tightest. Replicas that have diverged are shown where they began to.
@@ -201,9 +206,10 @@ export function setChecker({
           ? a.element.knownAt - b.element.knownAt
           : a.gone.completeIndex - b.gone.completeIndex || b.element.knownAt - a.element.knownAt,
       );
+      const extent = { affected: losses.length, outOf: checked, ...(mayReturn && { mayReturn }) };
       for (const loss of losses)
-        findings.addLazily("lost element", "set: nothing acknowledged is lost", () =>
-          lossOf(loss, isFresh ? reads : undefined, { affected: losses.length, outOf: checked }),
+        findings.addLazily("lost element", mayReturn ? freshness : "set: nothing acknowledged is lost", () =>
+          lossOf(loss, isFresh ? reads : undefined, extent),
         );
 
       const search = (some: readonly Operation[]): Outcome => searchOrder(history, some, elements, budget);
@@ -375,12 +381,13 @@ function lossOf(
   const { value, knownAt } = element;
   const later = reads?.filter(({ invokeIndex }) => invokeIndex > knownAt) ?? [];
   const seen = lastRight(later, gone, ({ output }) => !output.includes(value));
+  const rest = extent.mayReturn ? "no final read shows whether it is lost" : "so does every later one";
   const how =
     reads === undefined
       ? `, yet the last read by ${who(gone)} lacks it`
       : seen === undefined
-        ? `; the read by ${who(gone)} lacks it, and so does every later one`
-        : ` and read by ${who(seen)}; the read by ${who(gone)} lacks it, and so does every later one`;
+        ? `; the read by ${who(gone)} lacks it, and ${rest}`
+        : ` and read by ${who(seen)}; the read by ${who(gone)} lacks it, and ${rest}`;
   const had = seen?.output ?? [];
   const left = new Set(gone.output);
   const isWiped = had.length > 1 && !had.some((each) => left.has(each));
@@ -397,12 +404,12 @@ function lossOf(
   };
 }
 
-function reportStale(element: Element, findings: Findings, isRegular: boolean): void {
+function reportStale(element: Element, findings: Findings, guarantee: string): void {
   const { value, knownAt, present, firstAbsent } = element;
   if (firstAbsent === undefined || present === undefined) return;
   findings.add(
     "stale read",
-    isRegular ? "set: regular reads" : "set: linearizability",
+    guarantee,
     [knownAt, firstAbsent.invokeIndex, firstAbsent.completeIndex],
     () =>
       `Element ${value} was ${origin(element)} before ${who(firstAbsent)} began a read that lacks it; ${who(present)} read it again later.`,

@@ -148,6 +148,13 @@ function entryOf(
       ],
       standard: "replica divergence",
     };
+  if (facts?.mayReturn === true)
+    return {
+      wording: [
+        "Stale read or lost write",
+        "a read missed element {element}, and the run ended before its final reads",
+      ],
+    };
   if (facts?.isWrittenLater === true)
     return {
       wording: ["Future read", "{value} was observed[ in {key}] before its write was invoked"],
@@ -187,7 +194,7 @@ function isMissedToTheEnd({
   scene,
   window: { culprit, against },
 }: Incident<Recording>): boolean {
-  const healed = lastHeal(history);
+  const healed = history.columns.unfinished ? undefined : lastHeal(history);
   if (culprit === undefined || healed === undefined || culprit.invokeIndex < healed.index) return false;
   if (!scene.spans.some(({ until }) => until >= (against?.invokeTime ?? 0))) return false;
   const same = (part: (operation: Operation) => unknown, other: Operation): boolean =>
