@@ -10,6 +10,7 @@ import type { Fault } from "./fault.ts";
 import type { Nanos, NodeId, Op } from "./history/op.ts";
 import type { ServiceNodes } from "./plan/services.ts";
 import type { Plan } from "./plan.ts";
+import type { Handicap } from "./result/hindered.ts";
 import type { MessageRecord, NodeEnd, RunResult } from "./result.ts";
 import type { AssertionLog } from "./runtime/assertions.ts";
 import type { Runtime } from "./runtime/runtime.ts";
@@ -103,7 +104,7 @@ export interface Stage<Api> {
    *
    * @hidden
    */
-  observedSoFar?(): Pick<Observed, "trace" | "nodeEnds" | "hindrance">;
+  observedSoFar?(): Pick<Observed, "trace" | "nodeEnds" | "hindrance" | "handicap">;
   /** What the backend itself observed. Call it after the last `drive`. */
   observed(): Observed;
   /** Stops everything. If `failed`, the backend keeps what the nodes leave behind. */
@@ -123,6 +124,12 @@ export interface Observed {
    * @hidden
    */
   readonly hindrance?: string | undefined;
+  /**
+   * Set if the backend has denied the nodes something that they may have needed.
+   *
+   * @hidden
+   */
+  readonly handicap?: Handicap | undefined;
   /** Verdicts that need internal state: protocol invariants, equal replicas, durability. */
   readonly verdicts: readonly Verdict[];
   readonly nodeEnds: readonly NodeEnd[];

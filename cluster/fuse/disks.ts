@@ -33,6 +33,14 @@ export type Reply =
   | { readonly id: number; readonly result: Json }
   | { readonly id: number; readonly error: string };
 
+/** The first time that a disk has refused an operation which a real disk performs. */
+export interface Refusal {
+  readonly disk: string;
+  readonly operation: string;
+  /** Milliseconds since 1970. */
+  readonly at: number;
+}
+
 /** What is waited for. */
 interface Pending {
   resolve(result: Json): void;
@@ -40,6 +48,9 @@ interface Pending {
 }
 
 export class ServedDisks {
+  readonly refusals: Refusal[] = [];
+  /** Called with each new entry of `refusals`. */
+  onRefusal: ((refusal: Refusal) => void) | undefined;
   readonly #service: Service;
   readonly #server: ChildProcess;
   readonly #pending = new Map<number, Pending>();
@@ -55,7 +66,12 @@ export class ServedDisks {
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       env: { ...process.env, ...environment, UV_THREADPOOL_SIZE: threads },
     });
-    this.#server.on("message", (reply: Reply) => {
+    this.#server.on("message", (reply: Reply | Refusal) => {
+      if ("operation" in reply) {
+        this.refusals.push(reply);
+        this.onRefusal?.(reply);
+        return;
+      }
       const pending = this.#pending.get(reply.id);
       this.#pending.delete(reply.id);
       if ("error" in reply) pending?.reject(new Error(`the server of disks: ${reply.error}`));

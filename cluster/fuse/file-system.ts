@@ -3,6 +3,7 @@ import { constants } from "node:os";
 import type { Nanos } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import { PAGE } from "../disk/contents.ts";
 import { callerOf, type DiskLoss, Drive, type SyncCaller } from "../disk/drive.ts";
 import { Inode } from "../disk/inode.ts";
 import type { Metadata } from "../disk/journal.ts";
@@ -55,12 +56,17 @@ interface Known {
   lookups: number;
 }
 
-type Attributes = { -readonly [field in Exclude<keyof Stat, "size">]: Stat[field] };
+type Attributes = { -readonly [field in Exclude<keyof Stat, "size" | "links">]: Stat[field] } & {
+  /** What a symbolic link points to. It is as durable as the link's name. */
+  readonly target?: string | undefined;
+};
 
 export class FileSystem extends Drive {
   readonly #options: FileSystemOptions;
   readonly #known = new Map<Handle, Known>();
   readonly #attributes = new WeakMap<Inode, Attributes>();
+  /** The ranges for which fallocate has reserved room, so that a full disk does not refuse their writes. */
+  readonly #reserved = new WeakMap<Inode, readonly (readonly [from: number, until: number])[]>();
   #lastHandle = ROOT;
   readonly #open = new Map<Handle, SyncCaller>();
   /** By open file, its synchronous writes whose sync is yet to come. Linux sends one after each, which must not wait again. */
@@ -115,6 +121,8 @@ export class FileSystem extends Drive {
       return answer();
     }
     if (request.kind === "unknown") return refusal(ENOSYS);
+    if (request.kind === "refused") return refusal(request.error);
+    if (request.kind === "constant") return { ...answer(request.body), error: request.error };
     const item = this.#known.get(request.node)?.item;
     if (item === undefined) return refusal(ENOENT);
     return item.key !== undefined
@@ -130,6 +138,8 @@ export class FileSystem extends Drive {
       }
       case "make":
         return this.#make(nameIn(directory, request.name), request);
+      case "link":
+        return this.#link(nameIn(directory, request.name), request.source);
       case "remove": {
         const item = this.names.get(nameIn(directory, request.name));
         if (item === undefined) return refusal(ENOENT);
@@ -157,9 +167,11 @@ export class FileSystem extends Drive {
       return !this.isSpared(file) && this.faults.fails()
         ? refusal(EIO)
         : answer(file.read(request.offset, request.length));
+    if (request.kind === "readlink") return answer(Buffer.from(this.attributesOf(file).target ?? ""));
+    if (request.kind === "allocate") return this.#allocate(file, request);
     if (request.kind !== "write") return this.#answerOfAny(file, request);
     const { offset, bytes, waitsFor, isDirect } = request;
-    if (file.grows(offset, bytes.length) && this.faults.isFull()) return refusal(ENOSPC);
+    if (this.#needsRoom(file, offset, bytes.length) && this.faults.isFull()) return refusal(ENOSPC);
     if (this.faults.fails()) return refusal(EIO);
     file.write(offset, bytes);
     this.journal?.touch(file);
@@ -180,6 +192,11 @@ export class FileSystem extends Drive {
         const { size, mode, uid, gid, modified = this.#options.now() } = request;
         if (size !== undefined && item.key === undefined) {
           if (this.faults.fails()) return refusal(EIO);
+          if (size < item.size)
+            this.#reserved.set(
+              item,
+              (this.#reserved.get(item) ?? []).map(([from, until]) => [from, Math.min(until, size)]),
+            );
           item.truncate(size);
         }
         this.journal?.touch(item);
@@ -206,15 +223,58 @@ export class FileSystem extends Drive {
     }
   }
 
-  #make(place: string, { mode, uid, gid, open }: Extract<Request, { kind: "make" }>): Answer {
+  #make(place: string, { mode, uid, gid, open, target }: Extract<Request, { kind: "make" }>): Answer {
     if (this.names.get(place) !== undefined) return refusal(EEXIST);
     if (this.faults.fails()) return refusal(EIO);
     if (this.faults.isFull()) return refusal(ENOSPC);
     const item = typeOf(mode) === DIRECTORY ? this.names.newDirectory() : new Inode(place);
-    this.#attributes.set(item, { node: ++this.#lastHandle, mode, uid, gid, modified: this.#options.now() });
+    this.#attributes.set(item, {
+      node: ++this.#lastHandle,
+      mode,
+      uid,
+      gid,
+      modified: this.#options.now(),
+      target,
+    });
     this.names.changeInOrder(undefined, place, item);
     const made = entry(this.#introduce(item));
     return answer(open ? Buffer.concat([made, this.#opened(item)]) : made);
+  }
+
+  #link(place: string, source: Handle): Answer {
+    const item = this.#known.get(source)?.item;
+    if (item === undefined) return refusal(ENOENT);
+    if (this.names.get(place) !== undefined) return refusal(EEXIST);
+    if (this.faults.fails()) return refusal(EIO);
+    if (this.faults.isFull()) return refusal(ENOSPC);
+    this.names.changeInOrder(undefined, place, item);
+    return answer(entry(this.#introduce(item)));
+  }
+
+  #allocate(
+    file: Inode,
+    { offset, length, keepsSize, clears }: Extract<Request, { kind: "allocate" }>,
+  ): Answer {
+    const end = offset + length;
+    const isHole = clears && keepsSize;
+    if (!isHole && this.#needsRoom(file, offset, length) && this.faults.isFull()) return refusal(ENOSPC);
+    if (this.faults.fails()) return refusal(EIO);
+    for (const page of clears ? [...file.pages()] : []) {
+      const [from, until] = [Math.max(page, offset), Math.min(page + PAGE, end, file.size)];
+      if (from < until) file.write(from, new Uint8Array(until - from));
+    }
+    if (!keepsSize && end > file.size) file.truncate(end);
+    if (!isHole) this.#reserved.set(file, [...(this.#reserved.get(file) ?? []), [offset, end]]);
+    this.journal?.touch(file);
+    return answer();
+  }
+
+  /** Whether a write needs room that the file neither has nor has reserved. */
+  #needsRoom(file: Inode, offset: number, length: number): boolean {
+    let covered = offset;
+    for (const [from, until] of this.#reserved.get(file) ?? [])
+      if (from <= covered) covered = Math.max(covered, until);
+    return covered < offset + length && file.grows(covered, offset + length - covered);
   }
 
   #change(item: Inode, from: string, to: string | undefined): Answer {
@@ -252,7 +312,10 @@ export class FileSystem extends Drive {
   }
 
   #stat(item: Inode): Stat {
-    return { size: item.size, ...this.attributesOf(item) };
+    const { target, ...own } = this.attributesOf(item);
+    const size = target === undefined ? item.size : Buffer.byteLength(target);
+    // For a directory, 1 says that its subdirectories are not counted.
+    return { size, links: item.key === undefined ? item.links : 1, ...own };
   }
 
   /** Names an item to the kernel, which may ask for it by its handle from now on. */

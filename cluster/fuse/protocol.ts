@@ -1,9 +1,10 @@
 /**
  * The messages between Linux and a file system that is a program: version 7.31 of the protocol of /dev/fuse, as in
  * <linux/fuse.h>, all of it little-endian. Here are the requests that a disk of files and directories has to know.
- * Any other gets ENOSYS, which tells the kernel to do without it.
+ * One that a program would miss is "refused". Any other gets ENOSYS, which tells the kernel to do without it.
  */
 import { constants } from "node:fs";
+import os from "node:os";
 import { type Metadata, syncOfWrites } from "../disk/journal.ts";
 
 /** An item as the kernel knows it. */
@@ -15,7 +16,7 @@ export type Request =
   | { readonly kind: "lookup"; readonly node: Handle; readonly name: string }
   /** Takes back as many of the answers that named an item. It is not answered. */
   | { readonly kind: "forget"; readonly forgotten: readonly (readonly [node: Handle, times: number])[] }
-  | { readonly kind: "getattr" | "open" | "statfs"; readonly node: Handle }
+  | { readonly kind: "getattr" | "open" | "statfs" | "readlink"; readonly node: Handle }
   | {
       readonly kind: "setattr";
       readonly node: Handle;
@@ -25,7 +26,7 @@ export type Request =
       readonly gid?: number;
       readonly modified?: number;
     }
-  /** Makes a file or a directory, by the type in its mode; and opens it, if asked. */
+  /** Makes a file, a directory or a symbolic link, by the type in its mode; and opens it, if asked. */
   | {
       readonly kind: "make";
       readonly node: Handle;
@@ -34,6 +35,19 @@ export type Request =
       readonly uid: number;
       readonly gid: number;
       readonly open: boolean;
+      /** What a symbolic link points to. */
+      readonly target?: string;
+    }
+  /** Gives the item `source` a further name. */
+  | { readonly kind: "link"; readonly node: Handle; readonly name: string; readonly source: Handle }
+  /** Reserves room for a range, or clears the range. */
+  | {
+      readonly kind: "allocate";
+      readonly node: Handle;
+      readonly offset: number;
+      readonly length: number;
+      readonly keepsSize: boolean;
+      readonly clears: boolean;
     }
   | { readonly kind: "remove"; readonly node: Handle; readonly name: string; readonly directory: boolean }
   | {
@@ -66,6 +80,10 @@ export type Request =
   | { readonly kind: "sync"; readonly node: Handle; readonly file: Handle; readonly waitsFor: Metadata }
   /** With `file`, that description is gone. */
   | { readonly kind: "close"; readonly file?: Handle }
+  /** Its answer is the same for every item, since none has extended attributes. */
+  | { readonly kind: "constant"; readonly error: number; readonly body?: Uint8Array }
+  /** A real disk would perform the `operation`, and the kernel has no substitute for it. */
+  | { readonly kind: "refused"; readonly operation: string; readonly error: number }
   | { readonly kind: "unknown" };
 
 export interface Message {
@@ -78,6 +96,8 @@ export interface Message {
 export interface Stat {
   readonly node: Handle;
   readonly size: number;
+  /** How many names it has. */
+  readonly links: number;
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
@@ -92,6 +112,13 @@ const HEADER = 40;
 const FDATASYNC = 1;
 const TYPE = 0o170000;
 export const DIRECTORY = 0o040000;
+const SYMBOLIC_LINK = 0o120000;
+const [KEEP_SIZE, PUNCH_HOLE, ZERO_RANGE] = [1, 2, 16];
+/** The size of an access control list that says no more than a mode. */
+const PLAIN_ACL = 28;
+/** The group of the ioctl requests that concern a file system, as those of chattr do. */
+const OF_FILES = 0x66;
+const { EINVAL, ENODATA, ENOTTY, EOPNOTSUPP } = os.constants.errno;
 
 /** The type in a mode. */
 export function typeOf(mode: number): number {
@@ -128,6 +155,12 @@ function requestOf(
       return { kind: "getattr", node };
     case 4:
       return { kind: "setattr", node, ...changesOf(body) };
+    case 5:
+      return { kind: "readlink", node };
+    case 6: {
+      const [own = "", target = ""] = names(0);
+      return { kind: "make", node, name: own, mode: SYMBOLIC_LINK | 0o777, ...owner, open: false, target };
+    }
     case 8:
       return { kind: "make", node, name: name(16), mode: short(0), ...owner, open: false };
     case 9:
@@ -139,10 +172,12 @@ function requestOf(
     case 45: {
       const flags = opcode === 45 ? short(8) : 0;
       // Beyond "do not replace" there is exchanging two names.
-      if (flags > 1) return { kind: "unknown" };
+      if (flags > 1) return { kind: "refused", operation: "renameat2 with RENAME_EXCHANGE", error: EINVAL };
       const [from = "", to = ""] = names(opcode === 45 ? 16 : 8);
       return { kind: "rename", node, name: from, newNode: long(0), newName: to, exclusive: flags === 1 };
     }
+    case 13:
+      return { kind: "link", node, name: name(8), source: long(0) };
     case 14:
     case 27:
       return { kind: "open", node };
@@ -171,15 +206,40 @@ function requestOf(
     case 20:
     case 30:
       return { kind: "sync", node, file: long(0), waitsFor: short(8) & FDATASYNC ? "layout" : "attributes" };
+    case 21:
+      // Programs that copy a file try this first, and then call chmod.
+      if (name(8).startsWith("system.posix_acl") && short(0) <= PLAIN_ACL)
+        return { kind: "constant", error: EOPNOTSUPP };
+      return { kind: "refused", operation: "setxattr", error: EOPNOTSUPP };
+    case 22:
+    case 24:
+      return { kind: "constant", error: ENODATA };
+    case 23:
+      // A request without room asks for the size of the list.
+      return { kind: "constant", error: 0, body: new Uint8Array(short(0) === 0 ? 8 : 0) };
     case 26:
       return { kind: "init", minor: short(4) };
     case 35:
       return { kind: "make", node, name: name(16), mode: short(4), ...owner, open: true };
+    case 39:
+      return body[13] === OF_FILES
+        ? { kind: "refused", operation: "ioctl", error: ENOTTY }
+        : { kind: "unknown" };
     case 42:
       return {
         kind: "forget",
         forgotten: Array.from({ length: short(0) }, (_, i) => [long(8 + 16 * i), long(16 + 16 * i)] as const),
       };
+    case 43: {
+      // The kernel passes on no other modes.
+      const [keepsSize, clears] = [
+        (short(24) & KEEP_SIZE) !== 0,
+        (short(24) & (PUNCH_HOLE | ZERO_RANGE)) !== 0,
+      ];
+      return { kind: "allocate", node, offset: long(8), length: long(16), keepsSize, clears };
+    }
+    case 51:
+      return { kind: "refused", operation: "open with O_TMPFILE", error: EOPNOTSUPP };
     default:
       return { kind: "unknown" };
   }
@@ -292,7 +352,7 @@ export function names(list: readonly Name[], offset: number, length: number): Ui
   return Buffer.concat(entries);
 }
 
-function writeStat(body: Buffer, at: number, { node, size, mode, uid, gid, modified }: Stat): void {
+function writeStat(body: Buffer, at: number, { node, size, links, mode, uid, gid, modified }: Stat): void {
   body.writeBigUInt64LE(BigInt(node), at);
   body.writeBigUInt64LE(BigInt(size), at + 8);
   body.writeBigUInt64LE(BigInt(Math.ceil(size / 512)), at + 16);
@@ -301,8 +361,7 @@ function writeStat(body: Buffer, at: number, { node, size, mode, uid, gid, modif
     body.writeUInt32LE(Math.floor((modified % 1000) * 1e6), at + 48 + 4 * i);
   }
   body.writeUInt32LE(mode, at + 60);
-  // Names that lead to it: directories and files have one.
-  body.writeUInt32LE(1, at + 64);
+  body.writeUInt32LE(links, at + 64);
   body.writeUInt32LE(uid, at + 68);
   body.writeUInt32LE(gid, at + 72);
   body.writeUInt32LE(4096, at + 80);

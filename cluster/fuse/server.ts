@@ -17,7 +17,7 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { PAGE } from "../disk/contents.ts";
 import type { Inode } from "../disk/inode.ts";
-import type { Command, Reply, Service } from "./disks.ts";
+import type { Command, Refusal, Reply, Service } from "./disks.ts";
 import { type Answer, FileSystem } from "./file-system.ts";
 import { MOUNTING, unmountAll } from "./mounts.ts";
 import { decode, encode, REQUEST_BYTES } from "./protocol.ts";
@@ -36,7 +36,8 @@ interface Disk {
 }
 
 /** Mounts a disk, and serves it as long as it is mounted. */
-async function serve(directory: string, disk: Disk): Promise<void> {
+async function serve(name: string, directory: string, disk: Disk): Promise<void> {
+  const refused = new Set<string>();
   const device = fs.openSync("/dev/fuse", "r+");
   const mounting = spawn("mount", [...MOUNTING, directory], {
     stdio: ["ignore", "ignore", "pipe", device],
@@ -49,6 +50,10 @@ async function serve(directory: string, disk: Disk): Promise<void> {
   const take = (error: NodeJS.ErrnoException | null, length: number): void => {
     if (error === null) {
       const { unique, request } = decode(buffer.subarray(0, length));
+      if (request.kind === "refused" && !refused.has(request.operation)) {
+        refused.add(request.operation);
+        process.send?.({ disk: name, operation: request.operation, at: Date.now() } satisfies Refusal);
+      }
       const answer = disk.files.handle(request);
       if (answer !== undefined)
         wait(answer.after ?? 0, () =>
@@ -88,6 +93,11 @@ function copy(files: FileSystem, item: Inode, path: string): void {
   if (item.key !== undefined) {
     fs.mkdirSync(path);
     for (const [name, inner] of files.entries(item)) copy(files, inner, join(path, name));
+    return;
+  }
+  const { target } = files.attributesOf(item);
+  if (target !== undefined) {
+    fs.symlinkSync(target, path);
     return;
   }
   const file = fs.openSync(path, "w", files.attributesOf(item).mode & 0o777);
@@ -170,7 +180,7 @@ process.once("disconnect", async () => {
 try {
   for (const [name, disk] of served) {
     fs.mkdirSync(join(directory, name));
-    await serve(join(directory, name), disk);
+    await serve(name, join(directory, name), disk);
   }
   process.send?.({ id: 0, result: null } satisfies Reply);
 } catch (error) {

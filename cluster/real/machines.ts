@@ -71,7 +71,7 @@ export interface Machines {
 
 export type NodeDisks = Pick<
   ServedDisks,
-  "inject" | "endFaults" | "heal" | "powerFails" | "powerOff" | "powerOn" | "writeBack"
+  "inject" | "endFaults" | "heal" | "powerFails" | "powerOff" | "powerOn" | "writeBack" | "refusals"
 >;
 
 export interface NodeClocks extends Clocks {

@@ -19,6 +19,7 @@ import { usageOf } from "./host/usage.ts";
 import { Nodes, type NodesOptions } from "./nodes/nodes.ts";
 import { removeUnchanged } from "./project/copy.ts";
 import { RealRuntime } from "./runtime.ts";
+import { handicapOf, refusalsInWords } from "./storage/refusals.ts";
 import { verdictsOf } from "./verdicts.ts";
 
 const NARROWER_LINK: Omission = {
@@ -120,11 +121,17 @@ class RealStage<Api> implements Stage<Api> {
     return usageOf(this.#nodes.get(node).member);
   }
 
-  observedSoFar(): Pick<Observed, "trace" | "nodeEnds" | "hindrance"> {
+  observedSoFar(): Pick<Observed, "trace" | "nodeEnds" | "hindrance" | "handicap"> {
     const fullDisk = this.#fullDisk();
+    const handicap = handicapOf(this.#nodes);
+    const { ends } = this.#nodes;
+    const excused = ends.filter(
+      ({ kind, time }) => kind === "crash" && time >= (handicap?.since ?? Infinity),
+    );
     return {
-      nodeEnds: this.#nodes.ends.map((end) => (fullDisk ? { ...end, kind: "exit" } : end)),
-      hindrance: fullDisk ?? this.#nodes.refusal,
+      nodeEnds: ends.map((end) => (fullDisk || excused.includes(end) ? { ...end, kind: "exit" } : end)),
+      hindrance: fullDisk ?? this.#nodes.refusal ?? (excused.length > 0 ? handicap?.reason : undefined),
+      handicap,
       trace: this.runtime.events,
     };
   }
@@ -133,8 +140,10 @@ class RealStage<Api> implements Stage<Api> {
     const soFar = this.observedSoFar();
     const { search } = this.cluster;
     const states = this.#states === undefined ? [] : [this.#states];
+    // A node that crashes usually logs a fatal entry too.
+    const isExcused = this.#fullDisk() || (soFar.handicap && soFar.hindrance === soFar.handicap.reason);
     return {
-      verdicts: [...(this.#fullDisk() ? [] : verdictsOf(this.#nodes)), ...states, ...search.verdicts()],
+      verdicts: [...(isExcused ? [] : verdictsOf(this.#nodes)), ...states, ...search.verdicts()],
       omissions: { notTried: [...search.notTried(this.#nodes.plan), ...this.#alterations()] },
       ...soFar,
       messages: [],
@@ -160,6 +169,7 @@ class RealStage<Api> implements Stage<Api> {
       ...(wasRelayOverloaded ? [NARROWER_LINK] : []),
       ...[...roundedCpuLimits].map((text) => altered("the CPU limit as it was set", text)),
       ...(machines.remarks?.() ?? []).map((text) => altered("the project's files as they are", text)),
+      ...refusalsInWords(this.#nodes).map((text) => altered("some operations on files", text)),
       ...(clocks.remarks?.() ?? []).map((text) => altered("a part of the clock faults", text)),
     ];
   }

@@ -80,6 +80,7 @@ export class RemoteMachines implements Machines {
     if (needs.has("power")) this.outage = this.links;
     const at = (node: NodeId): Host["channel"] => this.#hostOf(node).channel;
     this.disks = diskSettings(plan, system, needs) && {
+      refusals: [],
       inject: (node, fault) => at(node).call("inject", node, fault),
       endFaults: (node) => at(node).call("endFaults", node),
       heal: (node, ...only) => at(node).call("heal", node, ...only),
@@ -233,6 +234,7 @@ export class RemoteMachines implements Machines {
       local.includes(node) ? this.#members.get(node) : undefined;
     host.channel.serve<Omit<TesterCalls, "piece">>({
       remark: (text) => void this.#remarks.add(text),
+      refused: (disk, operation) => void this.disks?.refusals.push({ disk, operation, at: Date.now() }),
       log: (node, bytes) => member(node)?.log(bytes),
       state: (node, state) => void Object.assign(member(node) ?? {}, { state }),
       ended: (node, how) => member(node)?.ended(how),

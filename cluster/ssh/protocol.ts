@@ -92,7 +92,7 @@ export interface HostCalls extends Receiver {
 }
 
 /** After `build`. */
-export interface NodeCalls extends Clocks, NodeDisks {
+export interface NodeCalls extends Clocks, Omit<NodeDisks, "refusals"> {
   start(spec: MemberSpec, launch: Launch): Promise<Json>;
   signal(node: NodeId, action: "kill" | "stop" | "pause" | "resume"): Promise<Json>;
   exec(node: NodeId, command: readonly string[], timeoutMs: number): Promise<void>;
@@ -112,6 +112,8 @@ export interface NodeCalls extends Clocks, NodeDisks {
 
 export interface TesterCalls extends Receiver {
   remark(text: string): void;
+  /** The node's disk has refused an operation that a real disk performs. */
+  refused(node: NodeId, operation: string): void;
   log(node: NodeId, bytes: Buffer): void;
   state(node: NodeId, state: Member["state"]): void;
   ended(node: NodeId, how: number | string): void;

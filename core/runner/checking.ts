@@ -12,7 +12,7 @@ import { EXITS, unexplainedExits } from "../result/clean-exit.ts";
 import { checkAll } from "../result/compose.ts";
 import { unrecovered, withCut, withoutSignalled } from "../result/cut-short.ts";
 import { faultStarts } from "../result/error-kinds.ts";
-import { withHindrance } from "../result/hindered.ts";
+import { hindranceOf, withHindrance } from "../result/hindered.ts";
 import { livelocksIn } from "../result/livelock/find.ts";
 import { unsuccessfulIn } from "../result/unsuccessful.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
@@ -90,7 +90,7 @@ export function checkedRun(
   const verdicts = withLostHost(
     withHindrance(
       [...unexplainedExits(nodeEnds), ...(declared?.verdicts ?? []), ...found],
-      observed.hindrance,
+      hindranceOf(observed, found, history),
     ),
     observed.trace,
   );

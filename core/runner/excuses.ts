@@ -2,12 +2,12 @@
 import type { Verdict } from "../checker.ts";
 import type { History } from "../history/history.ts";
 import type { Observed } from "../place.ts";
-import { withHindrance } from "../result/hindered.ts";
+import { hindranceOf, withHindrance } from "../result/hindered.ts";
 import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { withLostHost } from "./lost-host.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
 
-export type Circumstances = Pick<Observed, "trace" | "nodeEnds" | "hindrance">;
+export type Circumstances = Pick<Observed, "trace" | "nodeEnds" | "hindrance" | "handicap">;
 
 /** Applies the excuses of the final verdict to the verdicts of a prefix. */
 export function withoutExcused(
@@ -15,8 +15,8 @@ export function withoutExcused(
   history: History,
   circumstances: Circumstances,
 ): readonly Verdict[] {
-  const { trace, hindrance } = circumstances;
+  const { trace } = circumstances;
   const reached = withoutLostEndpoints(verdicts, history, trace);
   const timely = withoutExited(withoutStarved(reached, history, trace), { trace, result: circumstances });
-  return withLostHost(withHindrance(timely, hindrance), trace);
+  return withLostHost(withHindrance(timely, hindranceOf(circumstances, timely, history)), trace);
 }

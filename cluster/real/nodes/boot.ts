@@ -15,6 +15,7 @@ import { Mistakes } from "../../services/mistakes.ts";
 import type { RealSystem } from "../../services/program.ts";
 import { portsAt, type Service } from "../../services/services.ts";
 import { noticingHaste } from "../haste.ts";
+import { refusalsInWords } from "../storage/refusals.ts";
 import { listensOnlyOnLoopback, openPortsOf } from "./listeners.ts";
 import type { Nodes } from "./nodes.ts";
 import type { Probes } from "./probes.ts";
@@ -157,5 +158,9 @@ function endOf(how: number | string): string {
 function failure(nodes: Nodes, node: NodeId, what: string, also: readonly string[] = []): UsageError {
   const lines = nodes.get(node).log.tail(SHOWN);
   const advice = nodes.machines.advice?.(nodes.launch(node), lines);
-  return bootFailure(nodes.system.name, node, what, lines, [...also, ...(advice ?? [])]);
+  return bootFailure(nodes.system.name, node, what, lines, [
+    ...also,
+    ...refusalsInWords(nodes),
+    ...(advice ?? []),
+  ]);
 }

@@ -100,3 +100,39 @@ it.skipIf(missing !== undefined).each([true, false])(
     }
   },
 );
+
+/** Boots one node that runs a script on a disk that can lose power. */
+function bootScript(script: string): ReturnType<Place<undefined>["boot"]> {
+  const program = () => ({ command: ["sh", "-ec", script], ready: ["test", "-e", "up"] });
+  const system = { name: "files", program };
+  const plan = completePlan({ place: "processes", nodes: 1, seed: 1 }, system);
+  return processBackend
+    .place(system, () => undefined)
+    .boot(plan, { messages: false, remains: home }, new Set(["power"]));
+}
+
+const SETXATTR = `python3 -c 'import os; os.setxattr(".", "user.a", b"1")'`;
+
+it.skipIf(missing !== undefined)("has links and reserves room, as a real disk does", async () => {
+  const stage = await bootScript(`
+    printf abc >a; ln a b; ln -s b c; test $(stat -c %h a) = 2; rm a; test $(stat -c %h%s b) = 13
+    test $(readlink c) = b; test $(cat c) = abc; cp -a b d
+    fallocate -l 8192 b; fallocate -p -o 1 -l 1 b; test $(stat -c %s b) = 8192; test $(tr -d '\\0' <b) = ac
+    touch up; exec sleep 999`);
+  const { handicap } = stage.observed();
+  await stage.close(false);
+  expect(handicap).toBeUndefined();
+});
+
+it.skipIf(missing !== undefined)("names a refused operation if the node does not start", async () => {
+  await expect(bootScript(SETXATTR)).rejects.toThrow("has refused setxattr on n1");
+});
+
+it.skipIf(missing !== undefined)("does not count a crash after a refused operation", async () => {
+  const stage = await bootScript(`touch up; sleep 1; ${SETXATTR}`);
+  await expect.poll(() => stage.observed().nodeEnds, { timeout: 10_000 }).toHaveLength(1);
+  const { nodeEnds, hindrance } = stage.observed();
+  await stage.close(false);
+  expect(nodeEnds[0]?.kind).toBe("exit");
+  expect(hindrance).toContain("refused setxattr on n1");
+});

@@ -71,6 +71,7 @@ export async function serveNodes(
   sampleStarvation(runtime, pids, (_span, starvation) => channel.notify("starved", starvation));
   const linkFaults: LinkHandle[] = [];
   const served = disks as ServedDisks;
+  if (disks) disks.onRefusal = ({ disk, operation }) => channel.notify("refused", disk, operation);
 
   channel.serve<NodeCalls>({
     start(spec, launch) {
