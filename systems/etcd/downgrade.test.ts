@@ -37,7 +37,7 @@ it("the first member goes back only when the downgrade has reached the storage",
   const plan = completePlan({ nodes: 2, etcd: { image: OLD }, upgrade: { to: NEW, rollback: true } }, etcd);
   const [members, names, stops] = [{ n1: { spec: {} }, n2: { spec: {} } }, ["n1", "n2"], []];
   const nodes = {
-    ...{ backend: "docker", names, core: new Set(), service: { definition: etcd, plan } },
+    ...{ backend: "docker", plan, names, core: new Set(), service: { definition: etcd, plan } },
     ...{ now: () => now * 1e9, sleep: async () => now++, running: () => names, start() {} },
     get: (node) => members[node],
     inject: () => stops.push([now, connect.mock.calls.length]),
