@@ -39,6 +39,7 @@ it.each([true, false])(
 it.each([
   ["process.exit(1)", [], false],
   ["process.exit(255)", [], true],
+  ["process.kill(process.pid, 'SIGKILL')", [], true],
   ["{ throw new Error('closed twice'); }", ["crash"], false],
   ["process.kill(process.pid, 'SIGABRT')", ["crash"], false],
 ])("checks how a node ends that responds to a stop with %s", async (handler, ends, isNamed) => {
@@ -49,7 +50,7 @@ it.each([
   onTestFinished(() => stage.close(false));
   await (stage.cluster.can.processes as Processes).stop("n1");
   expect(stage.observed().nodeEnds.map(({ kind }) => kind)).toEqual(ends);
-  expect(stage.remarks().some((text) => text.includes("255"))).toBe(isNamed);
+  expect(stage.remarks().some((text) => /255|SIGKILL/.test(text))).toBe(isNamed);
 });
 
 it.each([
@@ -57,13 +58,14 @@ it.each([
   ["SIGSEGV", false],
 ])("a crash by %s is said to be possibly somebody else's doing: %s", async (signal, isNamed) => {
   const serve =
-    "http.createServer((_, response) => response.end(String(process.pid))).listen(7004, process.argv[1])";
+    "console.log('ready'); http.createServer((_, response) => response.end(String(process.pid))).listen(7004, process.argv[1])";
   const program = ({ listen }) => ({ command: [process.execPath, "-e", serve, listen] });
   const stage = await boot({ name: "signalled", ports: [7004], program });
   onTestFinished(() => stage.close(false));
   process.kill(Number(await (await fetch(`http://${stage.cluster.api("n1")}:7004`)).text()), signal);
   await expect.poll(() => stage.observed().nodeEnds.map(({ kind }) => kind)).toEqual(["crash"]);
   expect(stage.remarks().some((text) => text.includes("no fault had sent"))).toBe(isNamed);
+  expect(stage.observed().nodeEnds[0]?.reason.includes("ready")).toBe(!isNamed);
 });
 
 it("runs prepare once and init for each cluster, and counts the nodes' CPU time", async () => {

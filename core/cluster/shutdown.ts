@@ -3,7 +3,7 @@
  * fatal signal or a logged panic proves a crash.
  */
 import type { Omission } from "../scope.ts";
-import { withoutTime } from "./logged-errors.ts";
+import { errorIn, withoutTime } from "./logged-errors.ts";
 
 /** An exit code, or the name of a signal. Shells and containers report a signal as 128 plus its number on Linux. */
 export type Ending = number | string;
@@ -55,8 +55,23 @@ export function unusualShutdown(node: string, how: Ending, words: string): Omiss
   };
 }
 
+/** Whether a stop has ended as it does when the grace period is over. */
+export function isForced(how: Ending): boolean {
+  return how === "SIGKILL" || how === 137;
+}
+
+export function forcedShutdown(node: string): Omission {
+  const why = `${node} did not shut down when it was stopped, and was ended by SIGKILL`;
+  return { what: `a clean shutdown of ${node}`, why, remark: `Warning: ${why}.` };
+}
+
 /** The signals that usually come from outside a program. Linux does not tell its parent who has sent them. */
 const SENT: readonly Ending[] = ["SIGKILL", "SIGTERM", 137, 143];
+
+/** The last words of a crash. Before such a signal, a line that reports no error is just the latest line of the log. */
+export function wordsBefore(how: Ending, words: string): string {
+  return SENT.includes(how) && errorIn(words) === undefined ? "its log gives no reason" : words;
+}
 
 /** What a crash leaves open if it has ended with such a signal. */
 export function unknownSenders(node: string, how: Ending): Omission[] {

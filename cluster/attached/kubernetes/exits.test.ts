@@ -112,6 +112,7 @@ it("counts the restarts of a pod", async () => {
 it.each([
   [2, {}, "valid", 0],
   [255, {}, "valid", 1],
+  [137, {}, "valid", 1],
   [255, { hasPanicked: true }, "invalid", 0],
   [255, { hasPanicked: true, isExpected: true }, "valid", 0],
 ])("a stopped store that exits with %i and %j is %s", async (exitCode, last, verdict, named) => {

@@ -1,7 +1,14 @@
 /** The ends of containers and pods that no fault has caused, and the failures of stores that a fault stops. */
 
 import type { Verdict } from "../../../core/checker.ts";
-import { failedShutdown, isCrash, kindOfShutdown, unusualShutdown } from "../../../core/cluster/shutdown.ts";
+import {
+  failedShutdown,
+  forcedShutdown,
+  isCrash,
+  isForced,
+  kindOfShutdown,
+  unusualShutdown,
+} from "../../../core/cluster/shutdown.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import { EXITS, reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
@@ -160,6 +167,7 @@ export class Exits {
     const note = ({ words, isExpected, hasPanicked }: LastWords): void => {
       const kind = isExpected ? "usual" : kindOfShutdown(exitCode, hasPanicked);
       const quoted = words.slice(0, QUOTED);
+      if (isForced(exitCode)) this.unusualShutdowns.set(node, forcedShutdown(node));
       if (kind === "unusual") this.unusualShutdowns.set(node, unusualShutdown(node, exitCode, quoted));
       if (kind !== "crash") return;
       const end = { node, time, kind, reason: `${failedShutdown(exitCode)}: ${quoted}` };

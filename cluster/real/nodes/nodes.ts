@@ -4,9 +4,12 @@ import { join } from "node:path";
 import {
   type Ending,
   failedShutdown,
+  forcedShutdown,
+  isForced,
   kindOfShutdown,
   unknownSenders,
   unusualShutdown,
+  wordsBefore,
 } from "../../../core/cluster/shutdown.ts";
 import type { LinkHandle } from "../../../core/cluster.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
@@ -144,7 +147,9 @@ export class Nodes implements ManagedNodes {
         const isExcused = log.end();
         const reason =
           refusal ??
-          (how === 0 ? reasonOfCleanExit(isExcused) : `ended by itself (${how}): ${log.lastWords()}`);
+          (how === 0
+            ? reasonOfCleanExit(isExcused)
+            : `ended by itself (${how}): ${wordsBefore(how, log.lastWords())}`);
         if (isExcused || how === 0 || refusal !== undefined)
           this.ends.push({ node: name, time: this.now(), kind: "exit", reason });
         else {
@@ -250,7 +255,9 @@ export class Nodes implements ManagedNodes {
       tookEffect();
       const { size } = log;
       const evidence = await fault(member, tookEffect);
-      this.#checkShutdown(node, (fields(evidence).ends ?? []) as readonly Ending[], log.hasPanicked(size));
+      const { signal = "", ends = [] } = fields(evidence) as { signal?: string; ends?: readonly Ending[] };
+      if ([signal, ...ends].some(isForced)) this.unusualShutdowns.set(node, forcedShutdown(node));
+      this.#checkShutdown(node, ends, log.hasPanicked(size));
       return evidence;
     });
   }

@@ -159,6 +159,7 @@ it("stops a node's children with it, and waits for them", async () => {
 it.each([
   ["process.exit(1)", 0, false],
   ["process.exit(255)", 0, true],
+  ["{}", 0, true],
   ['process.exit((console.error("assertion failed"), 1))', 1, false],
   ['{ throw new Error("closed twice"); }', 1, false],
 ])("checks how a node ends that responds to a stop with %s", async (handler, expected, isNamed) => {

@@ -1,7 +1,13 @@
 /** The nodes of a cluster of programs: starts and stops them, and says what their ends mean, as on real machines. */
 import { dirname, normalize } from "node:path/posix";
 import { isLasting } from "../../../core/cluster/lasting-faults.ts";
-import { failedShutdown, isPanic, kindOfShutdown, unusualShutdown } from "../../../core/cluster/shutdown.ts";
+import {
+  failedShutdown,
+  forcedShutdown,
+  isPanic,
+  kindOfShutdown,
+  unusualShutdown,
+} from "../../../core/cluster/shutdown.ts";
 import type { DiskFault } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
@@ -284,7 +290,10 @@ export class GuestNodes {
     const machines = this.#machines;
     if (machines.state(node) === "dead") return Promise.resolve();
     return new Promise((resolve) => {
-      const timer = machines.runtime.timer(SHUTDOWN, () => machines.kill(node));
+      const timer = machines.runtime.timer(SHUTDOWN, () => {
+        this.guests.surroundings.remarks.omit(forcedShutdown(node));
+        machines.kill(node);
+      });
       const earlier = own.stopped;
       if (earlier === undefined) own.stoppedAt = machines.world.now;
       own.stopped = () => {

@@ -40,7 +40,9 @@ export function trackedOf(
   const plans = [{ ...givenTo(bug, scope), system, place }, ...(cases[0]?.plans.slice(0, 1) ?? [])];
   // With its own seeds, repro may miss what only the seeds of this campaign have shown.
   const seed = cases.length === 0 && presence?.seed ? [`--seed ${presence.seed}`] : [];
-  const flags = [...seed, ...projectFlags(project), ...allowFlags(plans, project)];
+  // These flags would move a bug of any other backend to the user's cluster.
+  const cluster = record.backend === "attached" ? (project.flags ?? []) : [];
+  const flags = [...seed, ...projectFlags(project), ...allowFlags(plans, project), ...cluster];
   return {
     id,
     state: why !== undefined ? "unconfirmed" : isGone ? "gone" : isNew ? "new" : "ongoing",

@@ -46,7 +46,7 @@ export function stepFor(
   isMerge: boolean,
   session: Session,
 ): string {
-  const { backend } = bug.record;
+  const { backend, suite } = bug.record;
   const isShort = !isDeterministic({ place: backend }) && /^(too few runs|the budget)/.test(why ?? "");
   const restore = bug.saved?.isRemoved ? `run ${saveCommand([id], session.store)}, and ` : "";
   const retire = bug.saved
@@ -57,8 +57,9 @@ export function stepFor(
   const runs = counted(evidence?.needed ?? 0, "run");
   if (isMerge && !evidence?.counted)
     return `Only the shards run real scripts, so give them the folder store/findings, or run ${saveCommand([id], session.store)}`;
+  const finder = suite ? `the test "${suite.cell}" of ${quote(suite.file)}` : "the test that found it";
   if (session.project.backends.some((each) => each.name === backend && each.isShared))
-    return `Run the test that found it on the backend ${backend} once with --trials ${evidence?.needed}`;
+    return `It was found on the backend ${backend}, where no suite repeats a stored script, and it counts for every suite of its system with this results folder. Run ${finder} on that backend once with --trials ${evidence?.needed}, or give this suite its own --store`;
   return session.queue === undefined
     ? `Run the suite once with a --budget of ${1 / REAL_SHARE} times the time that ${runs} of the script take`
     : `Run the suite once without --queue, so that this machine makes ${runs} of the script`;
