@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { projectOf } from "../../../src/project/config.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
 import { faultline } from "../../../tests/compatibility/testing/command-line.ts";
@@ -157,7 +157,7 @@ it("stops a node's children with it, and waits for them", async () => {
 });
 
 it.each([
-  ["process.exit(1)", 0, false],
+  ["process.exit(1)", 0, true],
   ["process.exit(255)", 0, true],
   ["{}", 0, true],
   ['process.exit((console.error("assertion failed"), 1))', 1, false],
