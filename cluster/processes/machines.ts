@@ -17,6 +17,7 @@ import { lacksNamespaces } from "./namespaces.ts";
 import { ProcessMember } from "./process.ts";
 import { adviceOn } from "./programs.ts";
 import { watchSystemV } from "./system-v.ts";
+import { isIgnored } from "./user.ts";
 
 export interface Parts {
   /** The nodes that run on this machine. */
@@ -46,6 +47,7 @@ export async function processMachines(resources: RunResources, parts: Parts): Pr
   const preloaded = parts.preloadsClocks
     ? new Map(nodes.map((node) => [node, new PreloadedClock(join(resources.directory, `${node}-clock`))]))
     : undefined;
+  const ignoredUsers = new Set<string>();
   const remarks = new Set<string>();
   const remark = (text: string): void => void remarks.add(text);
 
@@ -56,6 +58,7 @@ export async function processMachines(resources: RunResources, parts: Parts): Pr
       fs.chmodSync(resources.directory, 0o711);
       if (disks !== undefined) fs.chmodSync(disks.path("."), 0o711);
     }
+    if (made.user !== undefined && isIgnored(made.user)) ignoredUsers.add(made.user);
     return made;
   }
 
@@ -90,7 +93,13 @@ export async function processMachines(resources: RunResources, parts: Parts): Pr
     },
     advice: (launch, log) => adviceOn(launch, log, lacksNamespaces() !== undefined),
     remarks: () => [...remarks],
-    omissions: () => systemV?.() ?? [],
+    omissions: () => [
+      ...(systemV?.() ?? []),
+      ...[...ignoredUsers].map((user) => ({
+        what: `the user ${user}`,
+        why: "only root can run a program as another user",
+      })),
+    ],
     async close() {
       await fabric.close();
       await resources.close();

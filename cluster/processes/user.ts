@@ -32,6 +32,12 @@ export function userOf(name: string | undefined): User | undefined {
   };
 }
 
+/** Whether commands run as the tester although `name` is someone else. "nobody" only asks for a user other than root. */
+export function isIgnored(name: string): boolean {
+  const [own, [who = ""]] = [String(process.getuid?.()), name.split(":")];
+  return own !== "0" && who !== "nobody" && (lookUp("passwd", who)[2] ?? who) !== own;
+}
+
 /** The fields of an entry; none if there is no such entry. */
 function lookUp(database: "passwd" | "group", key: string): readonly string[] {
   const { status, stdout } = spawnSync("getent", [database, "--", key], { encoding: "utf8" });

@@ -224,6 +224,8 @@ export function launchOf(
         : withWorkingDirectory(inProject(launch, plan), plan, spec.directory);
     if (plan.place === "simulated" && fitted.project === undefined && commandsOf(launch).some(readsPwd))
       fitted = inProject({ ...launch, worksIn: "directory" }, plan);
+    const unused = unusedFields(fitted, isForeign || image !== undefined);
+    if (unused.length > 0) fitted = { ...fitted, remarks: [...(fitted.remarks ?? []), ...unused] };
     noteSecrets(fitted);
     if (!isForeign && !image)
       for (const text of [...commandsOf(fitted).flat(), ...Object.values(fitted.env)]) usedIn(text);
@@ -233,6 +235,13 @@ export function launchOf(
   } catch (error) {
     throw error instanceof UsageError ? new UsageError(`${what}: ${error.message}`) : error;
   }
+}
+
+/** A sentence for each field that has no effect because of the way the node runs. */
+function unusedFields({ hides = [], worksIn, createDirectory }: Launch, hasImage: boolean): string[] {
+  if (hasImage)
+    return worksIn === "project" ? ["worksIn has no effect, since the node sees the files of its image"] : [];
+  return hides.length > 0 && !createDirectory ? ["hides has no effect, since createDirectory is false"] : [];
 }
 
 function noteSecrets(launch: Launch): void {

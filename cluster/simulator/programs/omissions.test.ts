@@ -18,3 +18,16 @@ it.each([
   const omissions = omissionsOf(system, plan, new Set(needs), launchesOf(system, plan));
   expect(omissions.map(({ what }) => what)).toEqual(named);
 });
+
+it.each([
+  ["daemon", ["the field user of api"]],
+  ["nobody", []],
+])("for a Linux program with the user %s, it names %j", (user, named) => {
+  const api = { ports: [80], program: () => ({ command: ["node", "-e", "1"], user }) };
+  const system = defineSystem({ name: "shop", services: { api } });
+  const plan = completePlan(withServices({ place: "simulated" }, system), system);
+  const launches = [...launchesOf(system, plan)].map(
+    ([node, each]) => [node, { ...each, isLinux: true }] as const,
+  );
+  expect(omissionsOf(system, plan, new Set(), new Map(launches)).map(({ what }) => what)).toEqual(named);
+});

@@ -4,8 +4,11 @@ import type { Plan } from "../../../core/plan.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { playOf } from "../../../core/script/play.ts";
 import { servicesOf } from "../../services/services.ts";
+import { USER } from "../linux/kernel/abi.ts";
 import { kindOf, type launchesOf, type System } from "./launch.ts";
 
+/** The names of the user that Linux programs run as. */
+const NOBODY = new RegExp(`^(?:nobody|${USER})(?::(?:nobody|nogroup|${USER}))?$`);
 const ON_DISK = { power: "power loss", disks: "disk faults" } as const;
 
 export function omissionsOf(
@@ -26,7 +29,13 @@ export function omissionsOf(
           why: "a server in lock-step has no simulated disk",
           remedy: `Add --set linuxPrograms=${name}.`,
         }));
-    const hasUser = nodes.some((node) => launches.get(node)?.isLinux === false && launches.get(node)?.user);
-    return hasUser ? [{ what: `the field user of ${name}`, why: "a guest always runs as user 1000" }] : [];
+    const launch = nodes
+      .map((node) => launches.get(node))
+      .find((each) => each?.user !== undefined && !(each.isLinux && NOBODY.test(each.user)));
+    if (launch === undefined) return [];
+    const why = launch.isLinux
+      ? `a simulated Linux program always runs as user ${USER}`
+      : "a guest always runs as user 1000";
+    return [{ what: `the field user of ${name}`, why }];
   });
 }
