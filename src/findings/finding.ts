@@ -109,6 +109,8 @@ const OnOneBackend = z.object({
   isFaultless: z.boolean().exactOptional(),
   /** The other settings of its runs that differ from their defaults, such as packet loss, and whether it needs them, in words. */
   otherSettings: z.string().exactOptional(),
+  /** If only its stored steps still fail: the settings, as "path=value", that it was found with and this campaign does not set. */
+  formerSettings: z.array(z.string()).readonly().exactOptional(),
   /** For a store, the lines of a plan file that shows it, with a script by roles if one fails. */
   script: z.array(z.string()).readonly().exactOptional(),
   patterns: z.array(StoredPattern).readonly(),

@@ -11,7 +11,7 @@ import type { TrackedFinding } from "./finding.ts";
 import type { Evidence } from "./presence.ts";
 import { ASSUMED_SHARE, type Rate } from "./reproducer.ts";
 
-type Labelled = Pick<TrackedFinding, "state" | "accepted" | "known" | "regressed">;
+type Labelled = Pick<TrackedFinding, "state" | "accepted" | "known" | "regressed" | "formerSettings">;
 
 /** How many files of a commit a sentence names. */
 const MOST_FILES = 5;
@@ -27,6 +27,13 @@ export function labelOf({ state, accepted, known, regressed }: Labelled): (typeo
 
 /** "2 findings: 1 new and 1 passing"; "" if there is none. */
 export function tallyOf(all: readonly Labelled[]): string {
+  const { length } = all.filter(({ formerSettings }) => formerSettings !== undefined);
+  return length === 0
+    ? tallyOfLabels(all)
+    : `${tallyOfLabels(all)} (${length} found earlier with other settings)`;
+}
+
+function tallyOfLabels(all: readonly Labelled[]): string {
   const parts = LABELS.flatMap((label) => {
     const { length } = all.filter((finding) => labelOf(finding) === label);
     return length === 0 ? [] : [{ label, length }];
@@ -159,6 +166,9 @@ export function changesOf(finding: TrackedFinding): string[] {
   return [
     acceptedAs ? `when accepted, it was "${acceptedAs}"` : [],
     excess ? `the bug is much worse than when you accepted it: ${excess}` : [],
+    finding.formerSettings
+      ? `an earlier command found it with ${listed(finding.formerSettings)}, which this command does not set`
+      : [],
     finding.acceptanceGaps ?? [],
     raisedLimit ?? [],
     changedOptions ?? [],

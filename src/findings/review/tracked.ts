@@ -9,7 +9,7 @@ import type { Bug, TrackedFinding } from "../finding.ts";
 import type { Pattern } from "../pattern.ts";
 import { evidenceOf } from "../presence.ts";
 import type { FindingRecord } from "../records.ts";
-import { defaultSettings } from "../settings.ts";
+import { defaultSettings, settingsOf } from "../settings.ts";
 import { hasPassedElsewhere } from "./passed.ts";
 import type { Scope } from "./scope.ts";
 
@@ -35,7 +35,10 @@ export function trackedOf(
   const raisedLimit = isGone && raisedLimitOf(record, givenTo(bug, scope), project);
   const changedOptions = isGone && changedOptionsOf(record, givenTo(bug, scope));
   const isNew = first === started && acceptance === undefined && !(known?.saved && !known.stored);
-  const conditions = conditionsOf(record, cases, defaultSettings({ ...given, system, place }, project));
+  const defaults = defaultSettings({ ...given, system, place }, project);
+  const conditions = conditionsOf(record, cases, defaults);
+  const own = cases.length === 0 && failing && [...defaults, ...settingsOf(failing.given)];
+  const formerSettings = own ? pattern.settings.filter((each) => !own.includes(each)) : [];
   // A record is data, so only what this campaign was given or has run is allowed.
   const plans = [{ ...givenTo(bug, scope), system, place }, ...(cases[0]?.plans.slice(0, 1) ?? [])];
   // With its own seeds, repro may miss what only the seeds of this campaign have shown.
@@ -55,6 +58,7 @@ export function trackedOf(
     seen: { first, last, campaigns, trials },
     ...(acceptance && { accepted: acceptance.reason }),
     ...(acceptance?.headline && acceptance.headline !== headline && { acceptedAs: acceptance.headline }),
+    ...(formerSettings.length > 0 && { formerSettings }),
     ...(raisedLimit && { raisedLimit }),
     ...(changedOptions && { changedOptions }),
     ...(wasGone !== undefined && {
