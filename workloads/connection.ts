@@ -183,7 +183,7 @@ class Reconnecting<Client> implements SystemConnection<Client>, Connectable {
       let sent = false;
       const timer = runtime.timer(Math.max(timeout, limit), () => {
         this.close();
-        resolve({ error: new Error(sent ? TIMED_OUT : "timed out while connecting"), sent });
+        resolve({ error: new Error(sent ? TIMED_OUT : "timed out while opening the client"), sent });
       });
       const send = async (): Promise<Out> => {
         const generation = this.#generation;

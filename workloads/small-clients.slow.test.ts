@@ -557,7 +557,7 @@ describe("outcomes", () => {
       return client;
     };
     expect(await outcome("add", () => {}, slow)).toEqual({
-      outcomes: ["fail: timed out while connecting", "ok"],
+      outcomes: ["fail: timed out while opening the client", "ok"],
       opened: 2,
       closed: 2,
       called: 1,

@@ -26,7 +26,8 @@ export interface ErrorClass {
 /** The forms of `http`, and the usual ones of other clients: "GET /a: 500", "HTTP 500", "status code 500". */
 const STATUS =
   /(?:\b[A-Z]{3,7} (?:\/|http).*?:|\b(?:HTTP|[Ss]tatus(?: code)?|Response code):?) ([2-5]\d\d)\b/;
-const TIMEOUT = /(?:^|: )timed out(?: while connecting)?$|^no answer in time$|^TimeoutError|\bETIMEDOUT\b/;
+const TIMEOUT =
+  /(?:^|: )timed out(?: while (?:connecting|opening the client))?$|^no answer in time$|^TimeoutError|\bETIMEDOUT\b/;
 const CONNECTION =
   /\b(?:ECONN[A-Z]+|EPIPE|HPE_\w+|no connection|socket hang up|fetch failed|other side closed|Connection (?:terminated|is closed))\b/;
 

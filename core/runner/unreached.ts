@@ -14,7 +14,7 @@ import { DEFINITION } from "./interfaces.ts";
 
 /** The errors of a request that has had no address, or has found nobody at the node's address. */
 const NOBODY =
-  /\b(?:ECONNREFUSED|E(?:HOST|NET)UNREACH|ENOTFOUND|EAI_AGAIN|EADDRNOTAVAIL|ERR_SOCKET_BAD_PORT|no connection|No connection established|[Cc]onnection refused|fetch failed)\b|timed out while connecting|has no port/;
+  /\b(?:ECONNREFUSED|E(?:HOST|NET)UNREACH|ENOTFOUND|EAI_AGAIN|EADDRNOTAVAIL|ERR_SOCKET_BAD_PORT|no connection|No connection established|[Cc]onnection refused|fetch failed)\b|timed out while (?:connecting|opening the client)|has no port/;
 
 /** No verdict, unless every request to some node has failed to connect, also while no fault could be the reason. */
 export function unreachedNodes({ events }: Pick<History, "events">): Verdict[] {

@@ -26,6 +26,8 @@ export interface DataLoss {
 
 /** Further files are only counted. */
 const MOST_FILES = 8;
+/** The characters for the names of one loss. Reports shorten long steps, and the verb comes after the names. */
+const ROOM = 110;
 
 /**
  * The power losses that destroyed something, by time. The simulator traces them; real backends have them in a fault's
@@ -62,19 +64,22 @@ export function dataLosses({ trace }: Traced, spans: readonly FaultSpan[]): Data
 function taken({ lostPages = 0, tornPages = 0, lostNames = 0, files, gone }: Fields): string | undefined {
   const pages = Number(lostPages) + Number(tornPages);
   const amount = `${Number(lostPages) === 0 ? "part of " : ""}${pages === 1 ? "a page" : `${pages} pages`}`;
+  const [vanished, damaged] = [strings(gone), pages > 0 ? strings(files) : []];
+  const room = vanished.length > 0 && damaged.length > 0 ? ROOM / 2 : ROOM;
   const parts = [
-    ...(strings(gone).length > 0 ? [`${named(strings(gone))} vanished`] : []),
-    ...(pages > 0 && strings(files).length > 0 ? [`${named(strings(files))} lost ${amount}`] : []),
+    ...(vanished.length > 0 ? [`${named(vanished, room)} vanished`] : []),
+    ...(damaged.length > 0 ? [`${named(damaged, room)} lost ${amount}`] : []),
   ];
   if (parts.length > 0) return parts.join(" and ");
   if (Number(lostNames) === 0) return undefined;
   return `${counted(Number(lostNames), "unsynced rename or creation was", "unsynced renames or creations were")} undone`;
 }
 
-function named(files: readonly string[]): string {
-  const shown = files.slice(0, files.length > MOST_FILES ? MOST_FILES - 1 : undefined).map(shortPath);
+function named(files: readonly string[], room: number): string {
+  const first = files.slice(0, files.length > MOST_FILES ? MOST_FILES - 1 : undefined).map(shortPath);
+  const shown = first.filter((_, i) => i === 0 || first.slice(0, i + 1).join(", ").length <= room);
   return listed(
-    shown.length < files.length ? [...shown, `${files.length - shown.length} other files`] : shown,
+    shown.length < files.length ? [...shown, counted(files.length - shown.length, "other file")] : shown,
   );
 }
 

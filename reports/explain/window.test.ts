@@ -77,7 +77,7 @@ describe("a lost element", () => {
     ];
     const trace = [outage(3, "kill"), outage(4, "kill")].flat();
     expect(storyOf(runOf(set, [...added, kill, gone[0]], { trace }))?.pasts[0]?.text).toContain(
-      "n1 had an extra restart for atStartup at 3.000 s, was killed at 4.000 s",
+      "n1 was killed to set up a fault during startup at 3.000 s, was killed at 4.000 s",
     );
   });
 

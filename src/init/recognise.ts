@@ -8,7 +8,7 @@ import { ownEtcd } from "./etcd/definition.ts";
 import { clusterOf, FEWEST_NODES, type FoundCluster, typedCommands } from "./replicated/commands.ts";
 import { replicatedStore } from "./replicated/definition.ts";
 import { clusterIn } from "./replicated/nodes.ts";
-import { observedCluster } from "./replicated/script.ts";
+import { observedCluster, SingleServer } from "./replicated/script.ts";
 
 export interface Terminal {
   say(line: string): void;
@@ -49,8 +49,10 @@ export async function recognise(
   if (observed && !(observed instanceof UsageError)) return replicatedStore(tree, observed, terminal.say);
   const listed = isStore && !isKnown ? clusterIn(tree, true) : cluster;
   if (listed?.nodes.length) return replicatedStore(tree, listed, terminal.say);
-  if (observed && isStore && (!terminal.ask || kind === undefined))
-    throw new UsageError(`${observed.message}\nCorrect that and run init again, or ${AS_STORE}`);
+  if (observed && isStore && (!terminal.ask || kind === undefined)) {
+    const lead = observed instanceof SingleServer ? "For a cluster," : "Correct that and run init again, or";
+    throw new UsageError(`${observed.message}\n${lead} ${AS_STORE}`);
+  }
   if (observed && kind === "store") terminal.say(observed.message.split("\n")[0] as string);
   if (kind === "store") return replicatedStore(tree, await askedCluster(tree, terminal), terminal.say);
   const isRead = !(application instanceof Error);

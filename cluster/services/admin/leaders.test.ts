@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { LeaderSearch } from "./leaders.ts";
 
 const typo = () => Promise.reject(new TypeError("info is undefined"));
-const aimed = { faultSchedule: [{ target: "db:leaders" }] };
+const aimed = { nodes: 3, faultSchedule: [{ target: "db:leaders" }] };
 
 it("puts the newest term first, and takes no answer for no claim", async () => {
   const claims = { n1: 1, n2: false, n4: 2 };
@@ -17,6 +17,7 @@ it("blames a defect, and misses the leader, only until one is found", async () =
     { validity: "unknown", reason: expect.stringContaining("info is") },
   ]);
   expect([search.notTried(aimed).length, search.notTried({ target: "one" }).length]).toEqual([1, 0]);
+  expect(search.notTried({ ...aimed, nodes: 1 })).toEqual([]);
   await search.among(["n1"], async () => true);
   await search.among(["n1"], typo);
   expect([search.verdicts(), search.notTried(aimed)]).toEqual([[], []]);

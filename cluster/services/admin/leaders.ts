@@ -1,6 +1,7 @@
 /** Asks nodes whether they lead. A fault that finds no leader hits a random node, so a run has to say if it never found one. */
 import type { Verdict } from "../../../core/checker.ts";
 import type { NodeId } from "../../../core/history/op.ts";
+import { nodesOf } from "../../../core/plan/services.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { aimsAtLeaders } from "../../../core/runner/store/leaders.ts";
 import type { Omission } from "../../../core/scope.ts";
@@ -44,7 +45,8 @@ export class LeaderSearch {
   }
 
   notTried(plan: Plan): Omission[] {
-    if (!this.isInVain || !aimsAtLeaders(plan)) return [];
+    // The only node is hit, whether it leads or not.
+    if (!this.isInVain || !aimsAtLeaders(plan) || nodesOf(plan).length === 1) return [];
     const why = "no node ever said that it leads, so the faults hit random nodes";
     return [
       {

@@ -185,7 +185,8 @@ export class Store {
   }
 
   omissions(history: History): Omissions {
-    const notTried = this.leaders.misaimedFaults.map((fault) => ({
+    const misaimed = this.#setting.cluster.nodes.length > 1 ? this.leaders.misaimedFaults : [];
+    const notTried = misaimed.map((fault) => ({
       what: SOME_INJECTIONS + fault,
       why: "the node that was taken for the leader only refused requests",
       remedy: "Give the system a function `leads` that is true for its leader.",

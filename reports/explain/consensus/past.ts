@@ -66,6 +66,8 @@ const ENDS: { readonly [cause in Outage["cause"]]: string } = {
   paused: "was paused",
 };
 
+const AS_PREPARATION = "to set up a fault during startup";
+
 /** `culprit` is the node that the violation is about, if the anomaly does not name that node itself. */
 export function pastsOf(incident: Incident<Recording>, culprit: NodeId | undefined): Past[] {
   const { run, scene, window, witness } = incident;
@@ -189,7 +191,7 @@ function outageMilestones(incident: Incident<Recording>, node: NodeId): Mileston
       if (kind === "paused") return [{ words: ENDS[cause], time, until: back <= until ? back : Infinity }];
       const loss = scene.losses.find((each) => each.node === node && each.time >= time && each.time <= back);
       const damage = loss ? ` (${loss.text})` : "";
-      if (preparing.includes(time)) return [{ words: `had an extra restart for atStartup${damage}`, time }];
+      if (preparing.includes(time)) return [{ words: `${ENDS[cause]}${damage} ${AS_PREPARATION}`, time }];
       const end = { words: `${ENDS[cause]}${damage}`, time };
       return back <= until ? [end, { words: "restarted", time: back }] : [end];
     });

@@ -132,6 +132,9 @@ function arePeers({ nodes }: FoundCluster): boolean {
   return groups(nodes, ({ text }) => stemOf(text)).some(({ length }) => length >= FEWEST_NODES);
 }
 
+/** The script has started one server without an error, so it may have nothing to correct. */
+export class SingleServer extends UsageError {}
+
 interface ScriptRun {
   readonly trace: ScriptTrace;
   readonly status: number;
@@ -203,7 +206,8 @@ async function clusterOfScript(
     const obstacle = status === 0 ? undefined : await oldData();
     if (obstacle) return obstacle;
     const count = nodes.length === 0 ? "no server" : "only one server";
-    return new UsageError(
+    const Failure = nodes.length === 1 && status === 0 ? SingleServer : UsageError;
+    return new Failure(
       [
         `in the simulator, ${name} started ${count} with a TCP port${ending}.`,
         ...output,
