@@ -20,6 +20,7 @@ import { Nodes, type NodesOptions } from "./nodes/nodes.ts";
 import { removeUnchanged } from "./project/copy.ts";
 import { RealRuntime } from "./runtime.ts";
 import { handicapOf, refusalsInWords } from "./storage/refusals.ts";
+import { unseenSyncsOf } from "./storage/unseen-syncs.ts";
 import { verdictsOf } from "./verdicts.ts";
 
 const NARROWER_LINK: Omission = {
@@ -123,7 +124,11 @@ class RealStage<Api> implements Stage<Api> {
 
   observedSoFar(): Pick<Observed, "trace" | "nodeEnds" | "hindrance" | "handicap"> {
     const fullDisk = this.#fullDisk();
-    const handicap = handicapOf(this.#nodes);
+    const handicaps = [unseenSyncsOf(this.#nodes), handicapOf(this.#nodes)].flatMap((each) => each ?? []);
+    const handicap = handicaps[0] && {
+      ...handicaps[0],
+      since: Math.min(...handicaps.map(({ since }) => since)),
+    };
     const { ends } = this.#nodes;
     const excused = ends.filter(
       ({ kind, time }) => kind === "crash" && time >= (handicap?.since ?? Infinity),

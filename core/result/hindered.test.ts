@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Verdict } from "../checker.ts";
-import { hindranceOf } from "./hindered.ts";
+import { hindranceOf, withHindrance } from "./hindered.ts";
 
 it.each([
   ["liveness", 6, "refused"],
@@ -12,4 +12,15 @@ it.each([
   expect(hindranceOf({ handicap: { since: 5, reason: "refused" } }, [verdict], { events: [] })).toBe(
     expected,
   );
+});
+
+it.each([
+  [true, 6, "unknown"],
+  [true, 4, "invalid"],
+  [false, 6, "invalid"],
+])("if a handicap since 5 loses data (%s), a lost write at %i is %s", (losesData, time, expected) => {
+  const [handicap, history] = [{ since: 5, reason: "unseen", losesData }, { events: [] }];
+  const verdicts = [{ validity: "invalid", anomalies: [{ guarantee: "durability", time, witness: [] }] }];
+  const reason = hindranceOf({ handicap }, verdicts, history);
+  expect(withHindrance(verdicts, reason, handicap, history).at(-1)?.validity).toBe(expected);
 });

@@ -91,6 +91,8 @@ export function checkedRun(
     withHindrance(
       [...unexplainedExits(nodeEnds), ...(declared?.verdicts ?? []), ...found],
       hindranceOf(observed, found, history),
+      observed.handicap,
+      history,
     ),
     observed.trace,
   );

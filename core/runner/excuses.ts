@@ -18,5 +18,6 @@ export function withoutExcused(
   const { trace } = circumstances;
   const reached = withoutLostEndpoints(verdicts, history, trace);
   const timely = withoutExited(withoutStarved(reached, history, trace), { trace, result: circumstances });
-  return withLostHost(withHindrance(timely, hindranceOf(circumstances, timely, history)), trace);
+  const hindrance = hindranceOf(circumstances, timely, history);
+  return withLostHost(withHindrance(timely, hindrance, circumstances.handicap, history), trace);
 }

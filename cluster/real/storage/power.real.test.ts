@@ -136,3 +136,16 @@ it.skipIf(missing !== undefined)("does not count a crash after a refused operati
   expect(nodeEnds[0]?.kind).toBe("exit");
   expect(hindrance).toContain("refused setxattr on n1");
 });
+
+it.skipIf(missing !== undefined).each([
+  ["sync -f .", true],
+  ["true", false],
+])("after %j, a loss by a power loss is in doubt: %s", async (sync, isInDoubt) => {
+  const stage = await bootScript(`seq 99999 >a; ${sync}; touch up; exec sleep 999`);
+  const before = stage.observed().handicap;
+  const loss = await stage.cluster.can.power.off("n1");
+  const { handicap } = stage.observed();
+  await stage.close(false);
+  expect(loss).not.toMatchObject({ files: [], gone: [] });
+  expect([before, handicap?.losesData === true]).toEqual([undefined, isInDoubt]);
+});
