@@ -4,7 +4,7 @@ import { z } from "zod";
 import { Decoded } from "./cluster/traffic/decoded.ts";
 import type { Json } from "./history/op.ts";
 import { StandInFields } from "./plan/services.ts";
-import type { Plan, PlanInput } from "./plan.ts";
+import { concludes, type Plan, type PlanInput } from "./plan.ts";
 import { Cause } from "./result/cause.ts";
 import { Livelock } from "./result/livelock/livelock.ts";
 import { OutageSummary } from "./result/outage.ts";
@@ -283,7 +283,9 @@ export const RunResult: z.ZodType<RunResult> = RunResultFields;
 /** Whether a run reached its final reads. A script chooses its own operations, and need not have any. */
 export function cameToItsEnd({ script }: Pick<Plan, "script">, phases: RunResult["phases"]): boolean {
   if (phases.cut !== undefined) return false;
-  return script !== undefined || (phases.final !== undefined && phases.abandoned === undefined);
+  // With failFast, a script may stop before the recovery that it asks for.
+  if (script !== undefined) return !concludes(script) || phases.recovery !== undefined;
+  return phases.final !== undefined && phases.abandoned === undefined;
 }
 
 /** Exit code of the command line. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { History } from "../../../core/history/history.ts";
 import type { Call } from "../../../core/history/op.ts";
 import type { Plan } from "../../../core/plan.ts";
-import { failureOf, isUnasked, shows } from "../../../core/result/failure.ts";
+import { anomaliesOf, failureOf, isUnasked, shows } from "../../../core/result/failure.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
@@ -362,4 +362,20 @@ systemTest("does not take an operation that failed by itself for one that was no
   const both = parsePlan({ workload: "lock", faults: [], timeout: 0.001, script });
   const { plan } = await shrink(both, within(150));
   expect(plan.script?.map(({ f }) => f)).toContain("acquire");
+});
+
+it("claims no lost element that the original run has not proved", async () => {
+  const load = { workload: "set", nodes: 3, concurrency: 3, rate: 10, duration: 8, faultInterval: 1 };
+  const plan = resolvePlan({
+    ...load,
+    bug: "follower-reads-locally",
+    faults: ["partition"],
+    failFast: true,
+    seed: 6,
+  });
+  const anomaliesIn = async (each: Plan) => anomaliesOf((await play(each)).result, "set");
+  expect(await anomaliesIn(plan)).toMatchObject([{ name: "lost element", facts: { mayReturn: true } }]);
+  const small = await shrink(plan, { ...within(60), costly: true });
+  expect(small.size.operations).toBeLessThan(10);
+  expect(await anomaliesIn(small.plan)).toMatchObject([{ name: "stale read" }]);
 });

@@ -26,6 +26,7 @@ import {
   THINNED,
   TOLERABLE,
 } from "./shrinking.ts";
+import { withoutUnprovenLoss } from "./unproven-loss.ts";
 
 export type { ShrinkOptions };
 
@@ -70,9 +71,10 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   const [failure] = failures;
   if (failure === undefined) throw new UsageError("the run has no violation: there is nothing to shrink");
   const sorted = plan.script === undefined ? plan : { ...plan, script: joined([plan.script]) };
-  const shrinking = new Shrinking(options, failures, { plan: sorted, run: first, failure });
+  const original = { plan: sorted, run: first, failure };
+  const shrinking = new Shrinking(options, failures, original);
   const byRoles = await search(shrinking);
-  const { plan: smallest, failure: left, run } = shrinking.best;
+  const { plan: smallest, failure: left, run } = await withoutUnprovenLoss(shrinking, original);
   const script = smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity);
   const isLoaded = smallest.scriptSteps?.some(({ load }) => load);
   const size = {
