@@ -11,6 +11,7 @@ import { mayHideOutage } from "./brief-outages.ts";
 import { caughtUpAt } from "./catch-up.ts";
 import { findsDeadConnection } from "./dead-connections.ts";
 import { withoutHabits } from "./habits.ts";
+import { withoutLockWaits } from "./lock-waits.ts";
 import { periodsWithoutMajority, victimsOf } from "./majority.ts";
 import { type Duration, isPrecise, type Outage, outagesIn, REACH } from "./outages.ts";
 import { calmPeriods, loadPeriods, Moments, type Period, periodAt, union } from "./periods.ts";
@@ -50,7 +51,9 @@ export class Timeline {
     const unconditional = history.nemesis.flatMap(({ f, value }) =>
       f === "heal-all" ? strings(fields(value).unconditional) : [],
     );
-    this.tracks = withoutHabits(tracksOf(history, this.load, this.calm), this.calm, unconditional);
+    this.tracks = withoutHabits(tracksOf(history, this.load, this.calm), this.calm, unconditional).map(
+      (track) => withoutLockWaits(track, history),
+    );
     const all = outagesIn({
       tracks: this.tracks,
       load: this.load,

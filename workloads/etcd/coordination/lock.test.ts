@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { TAKEN } from "../../../checkers/coordination/lock.ts";
 import { BEHIND, BEHIND_ANOTHER, GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
+import { parseHistory } from "../../../core/history/notation.ts";
 import { historyOf, steady } from "../../../core/timeline/testing/model-server.ts";
 import { timelineOf } from "../../../core/timeline/timeline.ts";
 import { builtins } from "../../../src/registry.ts";
@@ -25,3 +26,28 @@ it.each([`${GAVE_UP}${BEHIND}7`, GAVE_UP + BEHIND_ANOTHER, TAKEN])(
     expect(outagesWith(GAVE_UP)).not.toEqual([]);
   },
 );
+
+it.each([
+  ["lock", "acquire", "release", { ttl: 5 }],
+  ["election", "campaign", "resign", { ttl: 5, value: 1 }],
+])("a wait behind a holder is no outage in a script of %s", async (workload, f, release, value) => {
+  const waiting = [2, 2.2].map((at, i) => ({ at, thread: 3 * i, f, value }));
+  const script = [...waiting, { at: 4.5, thread: 0, f: release, value: null }];
+  const plan = { workload, faults: [], nodes: 3, seed: 1, availability: { outage: 1 }, script };
+  const { history } = await runInMemory(plan, builtins);
+  expect(history.client[1]).toMatchObject({ type: "ok", completeTime: expect.closeTo(4.5e9, -9) });
+  expect(timelineOf(history).outages).toEqual([]);
+});
+
+it("a wait for a lock is an outage from the time of the release", () => {
+  const { outages } = timelineOf(
+    parseHistory(`
+      1s     0@n1 invoke acquire {"ttl":9}
+      1010ms 0@n1 ok     acquire {"ttl":9}
+      2s     1@n1 invoke acquire {"ttl":9}
+      4s     0@n1 invoke release
+      4010ms 0@n1 ok     release
+      7s     1@n1 ok     acquire {"ttl":9}`),
+  );
+  expect(outages.map(({ length }) => Math.round(length / 1e9))).toEqual([3]);
+});
