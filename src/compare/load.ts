@@ -8,6 +8,7 @@ import { rankOf } from "../../core/statistics/rank.ts";
 import { type Interval, meanOf, median, resampled, sumOf } from "../../core/statistics.ts";
 import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
 import { Measured } from "../metrics/measured.ts";
+import { UNTIMED } from "../metrics/measurements.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
 import { fewestRequests } from "../metrics/statistics/percentile.ts";
 import { COMPARED, type ComparedMetric } from "../metrics/table.ts";
@@ -42,6 +43,8 @@ export interface Observed {
   readonly blocks: readonly number[];
   /** Set for a percentile that the run has too few requests to bound. */
   readonly lacksRequests?: boolean;
+  /** Why the figure may be far higher than the blocks show. */
+  readonly blindSpot?: string;
   figureOf(blocks: readonly number[]): number;
 }
 
@@ -52,6 +55,8 @@ export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference
     const [x, y] = [before(figure), after(figure)];
     if (x.blocks.length + y.blocks.length === 0) return [];
     const row = compareObserved(figure, x, y);
+    if (y.blindSpot !== undefined && row.standing !== "worse")
+      return { ...row, standing: "other", doubt: `the ${figure.noun} of B is unknown, since ${y.blindSpot}` };
     const hasTimedOut = (side: "a" | "b"): boolean => {
       const [latency, { plan }] = [row[side], side === "a" ? a : b];
       return typeof latency === "object" && reachesTimeout(latency.value, plan.timeout);
@@ -93,7 +98,11 @@ function observedIn(run: FinishedRun): (metric: ComparedMetric) => Observed {
   const load = loadOf(run);
   const measured = run.result && new Measured({ ...run, result: run.result });
   const inBlocks: { readonly [metric: string]: Observed } = {
-    failover: { blocks: measured?.failovers ?? [], figureOf: (lengths) => median(lengths) / SECOND },
+    failover: {
+      blocks: measured?.failovers ?? [],
+      figureOf: (lengths) => median(lengths) / SECOND,
+      ...(measured?.mayHideSlowFailovers && { blindSpot: UNTIMED }),
+    },
     outage: {
       blocks: measured?.faults.map((fault) => measured.timeline.outageOf(fault).length) ?? [],
       figureOf: (lengths) => (meanOf(lengths) ?? 0) / SECOND,

@@ -7,6 +7,7 @@ import type { Json, Nanos } from "../../core/history/op.ts";
 import { endOfLoad } from "../../core/result/finished-run.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { median } from "../../core/statistics.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
@@ -18,6 +19,9 @@ import { AFTERMATH } from "./measurements.ts";
 import { isOfClients, type Sample } from "./metric.ts";
 import { type Request, requestsOf } from "./requests.ts";
 import { findMetric, kindOf } from "./table.ts";
+
+/** By this share, failovers of unknown length may raise a median that is not called a lower bound. */
+const UNTIMED_SHARE = 0.1;
 
 type MeasuredRun = Pick<Run, "history" | "trace" | "result" | "arrivals">;
 
@@ -138,17 +142,36 @@ export class Measured {
     return timeline.outages.filter(({ inner }) => inner.from >= fault.from && inner.from < end);
   }
 
-  /** The length of each failover. */
+  /**
+   * The length of each failover. The clients of a study keep asking during an outage. Those of other runs may all hang,
+   * and then show only a timeout. Such a failover counts as a usual one, as far as its bounds allow.
+   */
   get failovers(): readonly Nanos[] {
-    return this.finishedFailovers.map(({ length }) => length);
+    const { timed, untimed } = this.#failoversByPrecision;
+    const usual = median(timed) || 0;
+    const guessed = untimed.map(({ least, length, most }) =>
+      Math.min(most, Math.max(least, usual) || length),
+    );
+    return [...timed, ...guessed];
   }
 
-  /** The clients of a study keep asking during an outage. Those of other runs may all hang, and then show only a timeout. */
+  /** Whether the failovers that no client could time may make the median clearly longer than that of `failovers`. */
+  get mayHideSlowFailovers(): boolean {
+    const { timed, untimed } = this.#failoversByPrecision;
+    if (timed.length === 0) return untimed.length > 0;
+    const longest = median([...timed, ...untimed.map(({ most }) => most)]);
+    return longest > (1 + UNTIMED_SHARE) * median(this.failovers);
+  }
+
+  get #failoversByPrecision(): { readonly timed: readonly Nanos[]; readonly untimed: readonly Outage[] } {
+    const all = this.finishedFailovers;
+    const untimed = this.options.duration === undefined ? all.filter((each) => !isPrecise(each)) : [];
+    return { timed: all.filter((each) => !untimed.includes(each)).map(({ length }) => length), untimed };
+  }
+
   get finishedFailovers(): readonly Outage[] {
     if (this.timeline.longestOutage === undefined) return [];
-    const elections = electionsAmong(this.#leadersUntil(this.run.history.end));
-    const all = this.timeline.failovers(elections);
-    return this.options.duration === undefined ? all.filter(isPrecise) : all;
+    return this.timeline.failovers(electionsAmong(this.#leadersUntil(this.run.history.end)));
   }
 
   /**

@@ -24,6 +24,7 @@ import { limitedBy, RENEWED_LATE } from "./blind-spots.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
 import { byLatency, fallsBehind, hasResult, initialLatency, type Request } from "./requests.ts";
+import { hasUnresumedCache, hasUnresumedWatch } from "./unresumed.ts";
 
 const HOUR: Nanos = 3_600 * SECOND;
 /** How long after a fault an outage, an election or a suspicion is attributed to that fault. */
@@ -72,6 +73,8 @@ function meanDuration(durations: readonly Duration[]): Sample | undefined {
 }
 
 const UNENDED = "an outage had not ended when the load ended; end the faults earlier, or raise the duration";
+export const UNTIMED =
+  "too few requests were sent during some failovers to time them; lower the timeout, or raise the concurrency or the rate";
 const UNOBSERVED = "no request succeeded or failed after a fault; lower the timeout, or raise the rate";
 const UNRECOVERED =
   "a recovery had not ended when the next fault began or the load ended; leave more time after each fault";
@@ -89,15 +92,15 @@ export function unfinishedOutage(measured: Measured, outages: readonly Duration[
 }
 
 /** The median, in which a failover that never ended counts with the time that it had lasted. */
-export function medianFailover({ finishedFailovers, unfinishedFailovers }: Measured): Sample | undefined {
-  const failovers = finishedFailovers.map(({ length }) => length);
+export function medianFailover(measured: Measured): Sample | undefined {
+  const { failovers, finishedFailovers, unfinishedFailovers, mayHideSlowFailovers } = measured;
   const waits = unfinishedFailovers.map(({ length }) => length);
   if (failovers.length + waits.length === 0) return undefined;
   const [least, most] = [waits, waits.map(() => Number.MAX_SAFE_INTEGER)].map((own) =>
     median([...failovers, ...own]),
   ) as [number, number];
   const sample = { value: least / SECOND, ...(!finishedFailovers.every(isPrecise) && { isRough: true }) };
-  return limitedBy(most > least ? UNENDED : undefined, sample);
+  return limitedBy(most > least ? UNENDED : mayHideSlowFailovers ? UNTIMED : undefined, sample);
 }
 
 /** The mean of some outages. It is rough if no client was free when one of them may have ended. */
@@ -330,6 +333,9 @@ export function watchLag(
   return limitedBy(isLagOpen(percent / 100, overdue, count) ? UNDELIVERED : undefined, { value });
 }
 
+const UNRESUMED =
+  "a broken watch was not resumed before the load ended; end the faults earlier, or raise the duration";
+
 /** How many watches per hour the store ended, because it had compacted the revisions that they needed. */
 export function watchesCompacted(
   measured: Measured,
@@ -353,7 +359,8 @@ export function watchesCompacted(
   );
   // The watch of a cache outlives its client's operations, so only the client's notes show how it ended.
   const broken = new Map<Process, Nanos>();
-  const noted = notesIn(run.trace).flatMap((note) => {
+  const notes = notesIn(run.trace);
+  const noted = notes.flatMap((note) => {
     if (note.did !== "unwatch") return [];
     const { process, time, why } = note;
     const from = broken.get(process) ?? time;
@@ -361,7 +368,8 @@ export function watchesCompacted(
     if (why !== "broken") broken.delete(process);
     return why === "compacted" && measured.during(time) ? { from, until: time } : [];
   });
-  return rateOf(measured, [...recorded, ...noted], periods);
+  const isOpen = hasUnresumedWatch(ofWatches, measured.sentUntil) || hasUnresumedCache(notes, measured.until);
+  return limitedBy(isOpen ? UNRESUMED : undefined, rateOf(measured, [...recorded, ...noted], periods));
 }
 
 const UNREAD = "no read of the counter followed the last increment; end the faults earlier";

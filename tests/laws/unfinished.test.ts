@@ -127,6 +127,36 @@ const secondWatch: Story = (ending) => {
   return { lines: [...puts, ...watch(1, 0.02), ...second] };
 };
 
+/** A watch breaks. Its successor is served, or finds its revisions compacted, or cannot connect. */
+const brokenWatch: Story = (ending) => {
+  const ended = (why: string, ...responses: object[]) => ({ watches: [{ responses, ended: why }] });
+  const created = { kind: "created", at: 0, compactRevision: 0 };
+  const compacted = ended("compacted", created, { kind: "canceled", at: 0, compactRevision: 9 });
+  const end = {
+    well: `ok watch ${JSON.stringify(ended("stopped", created))}`,
+    badly: `ok watch ${JSON.stringify(compacted)}`,
+    never: "fail watch ! UNAVAILABLE",
+  }[ending];
+  const first = call(1, 0, "watch", {}, ended("connection lost", created));
+  return { lines: [...first, [50, '0 invoke watch {"resumes":0}'], [51, `0 ${end}`]] };
+};
+
+/** The same for the watch of a cache, of which only the trace tells. */
+const brokenCache: Story = (ending) => {
+  const broken = { did: "unwatch", why: "broken" };
+  const later = {
+    well: [{ did: "watch" }],
+    badly: [{ did: "watch" }, { did: "unwatch", why: "compacted" }],
+    never: [broken],
+  }[ending];
+  const trace = [broken, ...later].map((note, i) => ({
+    time: (10 + i) * SECOND,
+    kind: "client-note",
+    detail: { ...note, process: 0 },
+  }));
+  return { lines: call(1, 0, "look", null, {}), trace };
+};
+
 const elections: Story = (ending) => ({
   lines: [],
   trace: {
@@ -175,6 +205,7 @@ const STORIES: { readonly [metric: string]: { readonly [what: string]: Story } }
   "latency-p99": REQUESTS,
   "watch-lag": { "a watch": secondWatch },
   "watch-lag-p99": { "a watch": secondWatch },
+  "watches-compacted": { "a broken watch": brokenWatch, "the broken watch of a cache": brokenCache },
   "leases-lost": {
     "the renewal of a lock": holder("acquire", "keepalive", { ttl: 0 }),
     "the renewal of a campaign": holder("campaign", "keepalive", { ttl: 0 }),
@@ -186,7 +217,6 @@ const STORIES: { readonly [metric: string]: { readonly [what: string]: Story } }
   // These count only what a node or a client has reported, and a report has no end.
   "false-detections": {},
   "watch-errors": {},
-  "watches-compacted": {},
 };
 
 function readingOf(metric: string, { lines, trace = [], verdicts }: ReturnType<Story>) {

@@ -149,8 +149,9 @@ export function decide(
     cutB.times > 0 && (cutA.times === 0 || (isRarer(cutA, cutB) && pValue(cutA, cutB) < LEVEL));
   if (isCutInB || isProven || isCutMore) {
     const side = isProven && !isCutInB ? "a" : "b";
-    const cause =
-      metric.percentile === undefined ? "lasted until the load ended" : "reached the clients' timeout";
+    const ofOutages =
+      metric.name === "failover" ? "had too few requests to be timed" : "lasted until the load ended";
+    const cause = metric.percentile === undefined ? ofOutages : "reached the clients' timeout";
     const why = `it has ${cause} in ${count[side].bounds} of ${counted(count[side].times, "run")} of ${sides[side]}, so its true value is unknown`;
     return open("lower bound", why, !isCutInA && (ratio.value > bound || !isCutInB), side);
   }
