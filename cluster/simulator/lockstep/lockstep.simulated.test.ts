@@ -93,3 +93,16 @@ it.each([
   const { status, stderr } = await start(`run --place simulated ${flags}`).ended;
   expect([status, stderr.trim().split("\n")]).toEqual([254, [expect.stringMatching(message)]]);
 });
+
+it("names a stop that has ended in SIGKILL", async () => {
+  const file = join(home, "deaf.mjs");
+  const source = new URL("../../../dist/systems/redis/system.js", import.meta.url);
+  writeFileSync(
+    file,
+    `import { redis } from "${source}";
+    export default { ...redis, name: "deaf", lockstep: (...given) => ({ ...redis.lockstep(...given), stopSignal: "SIGHUP" }) };`,
+  );
+  const line = `run --system ${file} --place simulated --seed 1 --duration 3 --rate 5 --faults stop --fault-interval 1`;
+  const { stdout, stderr } = await start(line).ended;
+  expect(stdout + stderr).toContain("n1 did not shut down when it was stopped, and was ended by SIGKILL");
+});

@@ -1,5 +1,6 @@
 /** The nodes of one service in lock-step: starts and stops them, and says what their ends mean. */
 import { constants } from "node:os";
+import { forcedShutdown } from "../../../core/cluster/shutdown.ts";
 import type { NodeId } from "../../../core/history/op.ts";
 import type { Watching } from "../../../core/place.ts";
 import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
@@ -129,7 +130,10 @@ export class LockstepNodes {
     if (incarnation?.alive !== true) simulation.kill(node);
     if (simulation.state(node) === "dead") return Promise.resolve();
     return new Promise((resolve) => {
-      const timer = simulation.runtime.timer(SHUTDOWN, () => simulation.kill(node));
+      const timer = simulation.runtime.timer(SHUTDOWN, () => {
+        incarnation?.surroundings.remarks.omit(forcedShutdown(node));
+        simulation.kill(node);
+      });
       stopped.push(() => {
         timer.cancel();
         simulation.runtime.timer(0, resolve);
