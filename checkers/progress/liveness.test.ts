@@ -52,10 +52,11 @@ describe("liveness", () => {
     const told = (more: string) =>
       check(healed.replace("13s", "33s").replace('"recovered": 500000000', `"recovered": null${more}`))
         .anomalies[0]?.explanation;
-    expect(told(', "unserving": ["n1", "n3"]')).toBe(
+    expect(told(', "unserving": ["n1", "n3"]')).toContain(
       "by 13.000 s every fault had been healed, but 20.000 s later n1, n3 did not serve.",
     );
-    expect(told("")).toBe(
+    expect(told("")).toContain("raise --timeout");
+    expect(told("")).toContain(
       "by 13.000 s every fault had been healed, but 20.000 s later not all nodes served.",
     );
   });

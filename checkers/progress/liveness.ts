@@ -30,6 +30,8 @@ const HEALS: readonly string[] = ["heal-core", "heal-all"];
 const ONLY_PROBED =
   "after the healing every node passed the readiness probe, which without one means only that it runs; no operation of a client followed";
 
+const IF_SLOW = "If the system is only slow, raise --timeout: a recovery may take at least twice that long.";
+
 type Healed = {
   readonly bound: Nanos;
   readonly recovered: Nanos | null;
@@ -83,7 +85,7 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
       () => {
         const { bound, unserving } = healed;
         const lack = unserving.length > 0 ? `${unserving.join(", ")} did not serve` : "not all nodes served";
-        return `by ${seconds(event.time - bound)} ${what}, but ${seconds(bound)} later ${lack}${lastError === undefined ? "" : `; clients last got: ${lastError}`}.`;
+        return `by ${seconds(event.time - bound)} ${what}, but ${seconds(bound)} later ${lack}${lastError === undefined ? "" : `; clients last got: ${lastError}`}. ${IF_SLOW}`;
       },
       { limitNs: healed.bound, ...(healed.unserving.length > 0 && { nodes: healed.unserving }), lastError },
     );

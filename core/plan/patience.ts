@@ -15,3 +15,11 @@ export function patienceOf(plan: Plan, own: Nanos): Nanos {
   const usual = playOf(plan).kind === "load" ? PlanFields.shape.timeout.parse(undefined) : SCRIPT_TIMEOUT;
   return plan.timeout > usual ? Math.max(own, Math.round(plan.timeout * SECOND)) : own;
 }
+
+/**
+ * The least bound on a recovery; 0 with the usual timeout. A request that a fault has swallowed must have time to time
+ * out, and the next request to be served.
+ */
+export function leastRecoveryOf(plan: Plan): Nanos {
+  return 2 * patienceOf(plan, 0);
+}

@@ -1,4 +1,5 @@
 /** What the stages of one run share: the cluster, the recording, and what has become of the run so far. */
+
 import { Budget, type Checker, type Validity, type Verdict } from "../checker.ts";
 import type { Cluster } from "../cluster.ts";
 import type { History } from "../history/history.ts";
@@ -8,6 +9,7 @@ import { PROBE, type Probed } from "../history/probed.ts";
 import { UNMET } from "../history/unmet.ts";
 import type { Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
+import { leastRecoveryOf } from "../plan/patience.ts";
 import { extraRoundTrip } from "../plan/regions.ts";
 import { checkAll, worst } from "../result/compose.ts";
 import type { Cut } from "../result/cut-short.ts";
@@ -35,6 +37,8 @@ import type { RunTasks } from "./tasks.ts";
 const GRACE: Nanos = 900 * SECOND;
 /** Extra grace, in round trips between regions: enough for two recoveries of 30 slow elections each. */
 const GRACE_ROUND_TRIPS = 1_500;
+/** Extra grace, in bounds that a long timeout has raised: for the heals, two recoveries, the final reads and the probes. */
+const GRACE_RECOVERIES = 8;
 /** The share of the plan's budget that a check in mid-run may take. */
 const MID_RUN = 1 / 20;
 /** The titles of the phases that are announced, by their short names. */
@@ -122,6 +126,7 @@ export class OngoingRun {
       () => recording.injectors.all,
       test.plan.availability.outage !== undefined,
       extraRoundTrip(test.plan),
+      leastRecoveryOf(test.plan),
     );
     this.minority = new MinorityCalls(test, cluster, recording, this.healer);
     this.memory = new MemoryGuard(sink.replayed, () => workload.isFull?.() === true);
@@ -135,7 +140,8 @@ export class OngoingRun {
 
   /** The time that each round gets beyond the limits of its stages. */
   get grace(): Nanos {
-    return GRACE + GRACE_ROUND_TRIPS * extraRoundTrip(this.test.plan);
+    const { plan } = this.test;
+    return GRACE + GRACE_ROUND_TRIPS * extraRoundTrip(plan) + GRACE_RECOVERIES * leastRecoveryOf(plan);
   }
 
   /** The steps of the script, or the entries of the schedule, that did not happen in some round. */

@@ -46,6 +46,7 @@ export class Healer {
     injectors: () => readonly Injector[],
     limitsOutages = false,
     roundTrip: Nanos = 0,
+    leastBound: Nanos = 0,
   ) {
     this.#limitsOutages = limitsOutages;
     this.#cluster = cluster;
@@ -53,7 +54,7 @@ export class Healer {
     this.#injectors = injectors;
     this.#faultyDisks = faults.some(({ needs }) => needs.includes("disks"));
     const { bound = USUAL_BOUND, patience } = cluster.can.recovery ?? {};
-    this.#usualBound = bound + ROUND_TRIPS.bound * roundTrip;
+    this.#usualBound = Math.max(bound, leastBound) + ROUND_TRIPS.bound * roundTrip;
     this.#bound = this.#usualBound;
     this.#patience = patience === undefined ? undefined : patience + ROUND_TRIPS.patience * roundTrip;
   }

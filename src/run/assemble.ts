@@ -19,6 +19,7 @@ import type { NodeId, Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { isFaultlessRace } from "../../core/plan/case.ts";
 import { survivesPowerLoss } from "../../core/plan/hints.ts";
+import { leastRecoveryOf } from "../../core/plan/patience.ts";
 import { extraRoundTrip } from "../../core/plan/regions.ts";
 import { nodeNames } from "../../core/plan/services.ts";
 import { concludes, type Plan } from "../../core/plan.ts";
@@ -360,7 +361,8 @@ export function checkersFor(
     within: () => Math.max(0, ...(probes?.() ?? []).map(({ within = 0 }) => within)),
     unconditional: () => unconditionalAmong(probes?.()),
     // A journal is checked without its cluster, on which any other bound depends.
-    ...(plan.place === "simulated" && plan.regions === undefined && { bound: USUAL_BOUND }),
+    ...(plan.place === "simulated" &&
+      plan.regions === undefined && { bound: Math.max(USUAL_BOUND, leastRecoveryOf(plan)) }),
     backsOff: plan.services !== undefined,
     destructive: destructiveAmong(registry.faults),
   });
