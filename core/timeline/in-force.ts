@@ -47,7 +47,6 @@ export function faultsInForce(
     const hit = span.effect === undefined ? firstHit(span, calls) : undefined;
     if (hit !== undefined) return { ...span, from: hit, doneBy: hit };
     if (span.effect === "stalled") return whileHeld(span, trace);
-    if (span.fault === "reset") return untilHealBegins(span, history);
     const own = outages.filter(({ node, from }) => span.nodes.includes(node) && isCausedBy(span, node, from));
     return own.length > 0 ? byOutages(span, own) : byLinks(span, links, history);
   };
@@ -56,14 +55,6 @@ export function faultsInForce(
     const inForce = outsideOf(isolation, timed(span));
     return span.isOpen && inForce.until < span.until ? { ...inForce, isOpen: false } : inForce;
   });
-}
-
-/** The heal of `reset` ends the resets at once, and completes only after the pause that follows the last one. */
-function untilHealBegins(span: FaultSpan, { nemesis }: History): FaultSpan {
-  const done = nemesis.findIndex(
-    ({ f, type, time }) => f === "heal-reset" && type === "ok" && time === span.until,
-  );
-  return { ...span, until: Math.max(span.from, nemesis[done - 1]?.time ?? span.until) };
 }
 
 /** From the first change of a victim's clock until the last of them is right again. */

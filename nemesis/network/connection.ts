@@ -13,7 +13,6 @@ import { CLIENTS } from "../../core/plan/regions.ts";
 import { asGiven } from "../../core/runner/faults/unused.ts";
 import type { Random } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
-import { wait } from "../../core/runtime/wait.ts";
 import { type Damage, damageLinks, goOn, nthOf, type SpanFault, spanFault } from "../spans.ts";
 import { namesNodes } from "../targets.ts";
 import { drawEnds, type Ends, resolveEnds } from "./ends.ts";
@@ -178,20 +177,28 @@ export const reset: Fault = spanFault({
       return value.clients === true && random.chance(0.5) ? [CLIENTS, a] : b === undefined ? b : [a, b];
     };
     let resets = 0;
+    let wake: (() => void) | undefined;
     const end = goOn(async (over) => {
       while (!over()) {
         const pair = next();
         const broken = pair === undefined ? 0 : await resetBetween(cluster, pair);
         // Nodes always have connections to each other, but a client may have none.
         resets += onlyClients ? broken : 1;
-        await wait(runtime, Number(value.everyMs) * MILLISECOND);
+        if (over()) break;
+        await new Promise<void>((resolve) => {
+          wake = resolve;
+          runtime.timer(Number(value.everyMs) * MILLISECOND, resolve);
+        });
       }
     });
     return {
       evidence: { ...asGiven(value), ...(ends && { nodes: ends.victims }) },
       hits: () => resets,
       async heal() {
-        await end();
+        const ended = end();
+        // The pause before the next reset is no part of the fault.
+        wake?.();
+        await ended;
         return { evidence: { resets }, hits: resets };
       },
     };
