@@ -28,8 +28,8 @@ export interface Criteria {
   readonly isFinal: boolean;
   /** Set if the caller looks after every run, and will look again. A limit then holds only by an interval that allows for that. */
   readonly looksAgain?: boolean;
-  /** Set if the caller will decide again, with enough runs to show rare slow runs. */
-  readonly isProvisional?: boolean;
+  /** Set if the limit needs no room for rare slow runs: the caller will decide again, or a recorded reference fixes the seeds. */
+  readonly needsNoRoom?: boolean;
   /** Set if both sides are known to have the same code and options. */
   readonly isSameCode?: boolean | undefined;
 }
@@ -172,7 +172,7 @@ export function decide(
       side,
     );
   }
-  const roomFor = (length: number): number => (criteria.isProvisional ? 1 : roomForRareRuns(metric, length));
+  const roomFor = (length: number): number => (criteria.needsNoRoom ? 1 : roomForRareRuns(metric, length));
   // A change may act only in some runs, so equal figures need as many seeds as any other figures.
   const { length: alike } = behavesAlike(runs) ? sharedSeeds(runs) : [];
   const isUnchanged = criteria.isSameCode ? alike > 0 : alike >= fewestPairs(1) && roomFor(alike) <= bound;

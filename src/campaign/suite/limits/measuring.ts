@@ -201,8 +201,11 @@ export class Measuring {
       // The first run of a real cluster may fail on one side, and the next may pass.
       const isEarly = seeds.length < FEWEST_REAL && !isLast;
       for (const limit of check.limits.filter((each) => wantsRuns(check.decisions.get(each)))) {
-        const isProvisional = isSimulated(check.cell) && least === 0 && seeds.length < SEEDS_FOR_RARE_EVENTS;
-        const decision = this.#decision(check, limit, runs, isLast, isProvisional);
+        const isProvisional = least === 0 && seeds.length < SEEDS_FOR_RARE_EVENTS;
+        // A night that has repeated every seed of a recorded reference says what so few seeds can miss.
+        const isWhole = check.source.runs !== undefined && isLast && !check.isOutOfTime;
+        const needsNoRoom = isSimulated(check.cell) && (isProvisional || isWhole);
+        const decision = this.#decision(check, limit, runs, isLast, needsNoRoom);
         const goesOn = !isLast && !check.isOutOfTime && (isEarly || wantsRuns(decision));
         check.decisions.set(limit, "wantsRuns" in decision ? { ...decision, wantsRuns: goesOn } : decision);
       }
@@ -259,7 +262,7 @@ export class Measuring {
     { metric, percent }: Limit,
     runs: Runs,
     isFinal: boolean,
-    isProvisional = false,
+    needsNoRoom = false,
   ): Decision {
     const { cell, source, isOutOfTime } = check;
     if (!source.checkout && !isComparable(source, metric.name)) {
@@ -270,7 +273,7 @@ export class Measuring {
     const criteria = { margin, limit: percent, rivals: this.#rivals, looksOnce: false, isFinal };
     const looksAgain = !isSimulated(cell) && source.checkout !== undefined && !isFinal && !isOutOfTime;
     const isSameCode = !source.checkout && !source.runs;
-    return decide(metric, runs, { ...criteria, looksAgain, isProvisional, isSameCode }, SIDES);
+    return decide(metric, runs, { ...criteria, looksAgain, needsNoRoom, isSameCode }, SIDES);
   }
 
   async #runCheckout(

@@ -250,7 +250,8 @@ function resultOf(check: Check, limit: Limit, references: References, measuring:
         ? "Open the report of the test, and fix what keeps its runs from passing."
         : `A run lacks that metric if, for example, a failover outlasts its fault. Look for such a slowdown, or change the test so that more of its runs measure the metric. ${renewal}`;
     const most = isSimulated(cell) ? SEEDS.most : SEEDS.mostReal;
-    const seeds = `\`seeds: ${2 * Math.max(most, cell.seeds.length)}\``;
+    const made = source.runs?.length ?? Math.max(most, cell.seeds.length);
+    const seeds = `\`seeds: ${Math.max(2 * made, SEEDS_FOR_RARE_EVENTS)}\``;
     return source.runs
       ? `The reference has no further runs. Give the test ${seeds}, and ${references.renewalFor(cell)}.`
       : `Give the test ${seeds}, or raise the limit.`;
@@ -265,16 +266,14 @@ function lentOptionsIn({ cell, source }: Check): Omission[] {
   return lent.length === 0 ? [] : [{ what: `the cost of ${listed(lent)} in ${nameOfTest(cell.id)}`, why }];
 }
 
-/** Real nodes stop at the first runs that keep a limit with room to spare. Slow runs that have not occurred may exceed that room. */
+/** A limit can hold with few runs: on real nodes, when the time ends, or against a small recorded reference. */
 function rareRunsIn(results: readonly Result[]): Omission[] {
-  const seeds = results.flatMap(({ cell, decision, source }) =>
-    decision.result === "held" && !isSimulated(cell) && (source?.checkout || source?.runs)
-      ? decision.seeds
-      : [],
+  const seeds = results.flatMap(({ decision, source }) =>
+    decision.result === "held" && (source?.checkout || source?.runs) ? decision.seeds : [],
   );
   const fewest = Math.min(...seeds);
   return fewest < SEEDS_FOR_RARE_EVENTS
-    ? [{ what: "slowdowns of only some runs on real nodes", why: missedInWords(fewest) }]
+    ? [{ what: "slowdowns of only some runs", why: missedInWords(fewest) }]
     : [];
 }
 
