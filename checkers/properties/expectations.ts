@@ -130,7 +130,7 @@ function unsureWrite(
   return undefined;
 }
 
-/** An expected map need not name all fields. */
+/** An expected map need not name all fields, but an empty map expects none. A field that is missing counts as null. */
 function matches(result: Json | undefined, expected: Json): boolean {
   if (Array.isArray(expected))
     return (
@@ -139,5 +139,8 @@ function matches(result: Json | undefined, expected: Json): boolean {
       expected.every((each, i) => matches(result[i], each))
     );
   if (!isObject(expected)) return result === expected;
-  return isObject(result) && Object.entries(expected).every(([field, each]) => matches(result[field], each));
+  if (!isObject(result)) return false;
+  const fields = Object.entries(expected);
+  if (fields.length === 0) return Object.keys(result).length === 0;
+  return fields.every(([field, each]) => matches(Object.hasOwn(result, field) ? result[field] : null, each));
 }
