@@ -103,7 +103,7 @@ export const kvWorkload: WorkloadFactory<KvApi> = {
 
 function create(
   { keys: count, watch, ...weights }: Options,
-  { concurrency, timeout, initialRevisions = 0 }: WorkloadOptions,
+  { concurrency, timeout, initialRevisions = 0, isScripted = false }: WorkloadOptions,
 ): Workload<EtcdSignature, KvApi> {
   const keys = Array.from({ length: count }, (_, i) => `${PREFIX}${i}`);
   const follower = concurrencyLimit(
@@ -114,7 +114,11 @@ function create(
   const ranges = [ALL_KEYS, ...keys.map((key) => ({ key }))].map((value) =>
     finalRead<EtcdSignature>({ f: "range", value }),
   );
-  const rest = followAll<EtcdSignature>(ALL_KEYS, { f: "range", value: { ...ALL_KEYS, countOnly: true } });
+  const rest = followAll<EtcdSignature>(
+    ALL_KEYS,
+    { f: "range", value: { ...ALL_KEYS, countOnly: true } },
+    isScripted,
+  );
   return {
     name: "kv",
     functions: kvFunctions,

@@ -14,7 +14,13 @@ import { stateful } from "../../stateful.ts";
 type Watching = Signature & Pick<WatchSignature, "watch">;
 type Keys = Pick<WatchRequest, "key" | "end">;
 
-function watching<S extends Watching>(keys: Keys, start: number, lifetime: Nanos, until: number): Call<S> {
+function watching<S extends Watching>(
+  keys: Keys,
+  start: number,
+  lifetime: Nanos,
+  until: number,
+  firstAsk = 0,
+): Call<S> {
   const request: WatchRequest = {
     ...keys,
     start,
@@ -23,7 +29,7 @@ function watching<S extends Watching>(keys: Keys, start: number, lifetime: Nanos
     fragment: false,
     filters: [],
   };
-  const ask = Array.from({ length: 8 }, (_, i) => Math.floor((i * lifetime) / 8));
+  const ask = Array.from({ length: 8 - firstAsk }, (_, i) => Math.floor(((firstAsk + i) * lifetime) / 8));
   const value = { watches: [request], lifetime, ask, until, continues: false, keep: false };
   return { f: "watch", value } as Call<Watching> as Call<S>;
 }
@@ -62,15 +68,28 @@ type Last = { readonly head: number; readonly start: number; readonly attempts: 
 
 const FINAL_LIFETIME = 4_000 * MILLISECOND;
 const FINAL_ATTEMPTS = 10;
+/**
+ * The eighth of its lifetime at which the watch after a script first requests progress, if it still lacks an event. A
+ * request during the catch-up provokes etcd#15220, and a script should provoke only what its steps ask for.
+ */
+const LATE_ASK = 6;
 
 /** `read` tells the store's revision, and `start` is the first revision to follow. */
-export function followAll<S extends Watching>(keys: Keys, read: Call<S>, start = 1): OpGenerator<S> {
+export function followAll<S extends Watching>(
+  keys: Keys,
+  read: Call<S>,
+  isScripted: boolean,
+  start = 1,
+): OpGenerator<S> {
   return stateful<S, Last>(
     { head: 0, start, attempts: 0 },
     {
       draw(last) {
         if (last.start === 0 || last.attempts === FINAL_ATTEMPTS) return undefined;
-        const call = last.head === 0 ? read : watching<S>(keys, last.start, FINAL_LIFETIME, last.head);
+        const call =
+          last.head === 0
+            ? read
+            : watching<S>(keys, last.start, FINAL_LIFETIME, last.head, isScripted ? LATE_ASK : 0);
         return { call, memory: { ...last, attempts: last.attempts + 1 } };
       },
       learn(last, event) {

@@ -128,7 +128,7 @@ export const watch: WorkloadFactory<KvApi> = {
       kept: [0.2, 0.6, 0.9],
     },
   },
-  create({ options, concurrency, timeout, isShared = false, clientsMove = false }) {
+  create({ options, concurrency, timeout, isShared = false, isScripted = false, clientsMove = false }) {
     const asked = parseOptions("watch", Options, { ...(isShared && { compactions: 0 }), ...options });
     if (isShared && asked.compactions > 0)
       throw new UsageError(
@@ -184,7 +184,9 @@ export const watch: WorkloadFactory<KvApi> = {
       readBack: inStages<WatchSignature>(
         awaitOpen(),
         inOnePass(() =>
-          eachThread(followAll({ key: PREFIX, end: PREFIX_END }, { f: "read", value: null }, oldest)),
+          eachThread(
+            followAll({ key: PREFIX, end: PREFIX_END }, { f: "read", value: null }, isScripted, oldest),
+          ),
         ),
         awaitUnfinished(),
       ),
