@@ -97,6 +97,7 @@ export function watchForm(key: string): FunctionForm<WatchSignature["watch"]["in
   return {
     isRead: true,
     listens: true,
+    leastTimeout: ({ lifetime }) => lifetime,
     argument: z.strictObject({
       watches: z.array(request),
       lifetime: time,

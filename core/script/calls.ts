@@ -4,30 +4,41 @@ import type { Call, Json, NodeId, Op } from "../history/op.ts";
 import type { StepCall } from "../history/step-calls.ts";
 import { UsageError } from "../usage-error.ts";
 import type { Probe } from "../workload.ts";
-import { expectedOf, formOf, isValueExpected } from "./functions.ts";
+import type { Damage } from "./damage.ts";
+import { expectedOf, formOf, isValueExpected, whyOverlong } from "./functions.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
+import { whyUnheard } from "./unheard.ts";
 
 /** Above the serials of a load, and of the runner's own writes. */
 const BESIDE_LOAD = 2_000_000;
 
-/** The errors of a call that found no process listening. */
-const NOT_LISTENING = /\b(?:ECONNREFUSED|no connection)\b/;
+/** Where a call of a step is sent. */
+export interface Sent {
+  readonly asked: NodeId;
+  /** All nodes that the step has named. */
+  readonly named?: readonly NodeId[];
+  /** Whether a fault holds the asked node. */
+  readonly isHeld?: boolean;
+  readonly isRepeat?: boolean;
+}
 
 export class Calls {
   /** The keys that the script has written, the latest last. */
   readonly keys = new Set<string>();
   readonly expectsResults: boolean;
   readonly #scene: Scene;
+  readonly #damage: Damage;
   readonly #outcomes: Outcomes;
   readonly #steps: readonly Step[];
   readonly #made: Promise<StepCall>[] = [];
   #serial: number;
 
-  constructor(scene: Scene, outcomes: Outcomes) {
+  constructor(scene: Scene, damage: Damage, outcomes: Outcomes) {
     const steps = scene.plan.scriptSteps;
     this.#scene = scene;
+    this.#damage = damage;
     this.#outcomes = outcomes;
     this.#steps = steps ?? [];
     this.expectsResults = this.#steps.some((step) => expectedOf(step, scene.functions) !== undefined);
@@ -75,30 +86,42 @@ export class Calls {
     return { f, value: null, ...drawn, ...(value !== undefined && { value }) };
   }
 
-  /** Returns the `completion`. `held` is the node of the call, if a fault holds that. */
-  noted(step: Step, completion: Promise<Op>, held?: NodeId): Promise<Op> {
-    const stateOf = () => (held && this.#scene.cluster.can.processes?.state(held)) || "running";
-    const wasDown = stateOf() === "dead";
+  /** Returns the `completion`. */
+  noted(step: Step, completion: Promise<Op>, sent: Sent): Promise<Op> {
+    const { asked, named, isHeld = false, isRepeat = false } = sent;
+    const { cluster, functions, nodes, plan, probes } = this.#scene;
+    const damage = this.#damage;
+    const stateOf = () => cluster.can.processes?.state(asked) ?? "running";
+    const isExcused = (): boolean => damage.spans.length > 0 && !damage.isTolerable;
+    const [wasDown, wasExcused, rest] = [stateOf() === "dead", isExcused(), damage.rest];
     const position = this.#steps.indexOf(step);
-    const whyUnheard = (outcome: Op): string | undefined => {
-      if (!("error" in outcome)) return undefined;
-      const { f, type, node, error } = outcome;
-      if (wasDown) return `${held} was down during its ${f}`;
-      // A write that waits at a paused node is still applied when the node resumes.
-      if (stateOf() === "paused" && this.isRead(f)) return `${held} stayed paused during its ${f}`;
-      if (held === undefined && NOT_LISTENING.test(error)) return `${node} did not hear its ${f} (${error})`;
-      // Other functions may be refused for what they ask, as when a lock is taken.
-      const isPlain = this.isRead(f) || (type === "fail" && this.#scene.probes.some((each) => each.f === f));
-      return isPlain && (step.on ?? "any") === "any" ? `no node served its ${f} (${error})` : undefined;
+    const [form, isRead] = [formOf(functions, step.f), this.isRead(step.f)];
+    const on = step.on === "any" ? undefined : step.on;
+    const judge = (outcome: Op): string | undefined => {
+      const { node = asked } = outcome;
+      const isElsewhere = on !== undefined && nodes.includes(node) && !named?.includes(node);
+      if (on !== undefined) this.#outcomes.noteServer(position, isElsewhere ? node : undefined);
+      return whyUnheard(outcome, {
+        asked,
+        on,
+        other: isElsewhere ? { node, isAway: !rest.includes(node) } : undefined,
+        held: wasDown ? "down" : !isHeld ? undefined : stateOf() === "paused" ? "paused" : "cut off",
+        mayStaySilent: wasExcused || isExcused(),
+        isRead,
+        isPlain: isRead || probes.some(({ f }) => f === step.f),
+        listens: form?.listens === true,
+        isRepeat,
+        overlong: whyOverlong(form, step.value, plan.timeout),
+      });
     };
-    this.#outcomes.noteCall(position, completion.then(whyUnheard));
+    this.#outcomes.noteCall(position, completion.then(judge));
     if (this.expectsResults)
       this.#made.push(
         completion.then(({ index }) => ({
           step: position,
           completion: index,
-          isHeld: held !== undefined,
-          ...((wasDown || stateOf() !== "running") && { isUnheard: true }),
+          isHeld,
+          ...(isHeld && (wasDown || stateOf() !== "running") && { isUnheard: true }),
         })),
       );
     return completion;

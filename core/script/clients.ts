@@ -12,6 +12,7 @@ import { Outages } from "./outages.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
 import { StrandedCalls } from "./stranded.ts";
+import { isUnserved } from "./unheard.ts";
 
 /** A call that may hang is waited for so many usual latencies. */
 const LATENCIES_OF_PATIENCE = 4;
@@ -83,7 +84,7 @@ export class Clients {
       this.calls.of(step).map((call) => {
         const isHeld = !rest.includes(node) || this.#damage.isAlone(node);
         const invoked = this.#invoke(node, call, isFirst ? Infinity : MOST_PENDING);
-        const completion = this.calls.noted(step, invoked, isHeld ? node : undefined);
+        const completion = this.calls.noted(step, invoked, { asked: node, named: nodes, isHeld });
         if (!isHeld)
           return this.#damage.hasStall ? Promise.race([completion, this.#sleep(this.patience)]) : completion;
         this.stranded.add(step, node, completion);
@@ -95,7 +96,7 @@ export class Clients {
 
   /** Makes the step's calls on a node that serves. Resolves to the probe that no node has served, if there is one. */
   async callAnywhere(step: Step): Promise<Probe | undefined> {
-    const { now, bound } = this.#scene;
+    const { now, bound, cluster } = this.#scene;
     const isRead = this.calls.isRead(step.f);
     const { session } = formOf(this.#scene.functions, step.f) ?? {};
     if (session === "continues" && this.#inSession !== undefined)
@@ -105,18 +106,27 @@ export class Clients {
       return this.#writeWithoutProbe(step);
     const probe = isRead ? this.read : this.write;
     const began = now();
-    for (;;) {
+    const isLate = (): boolean => now() - began >= (this.outages.limit ?? bound);
+    for (let turn = 0; ; turn++) {
       if (!this.#damage.rest.some((node) => node === this.server)) this.server = undefined;
       if (this.server !== undefined && (await this.#mayLackLeader())) this.server = undefined;
       if (this.server === undefined && probe && !(await this.awaitService(probe))) return probe;
-      const node = this.server ?? this.#damage.rest[0] ?? (this.#scene.nodes[0] as NodeId);
-      const outcomes = await this.#outcomesOn(node, step);
+      const { rest } = this.#damage;
+      const node = this.server ?? rest[turn % rest.length] ?? (this.#scene.nodes[0] as NodeId);
+      // A write on the old connection of a dead node would have an unknown outcome, and could not be repeated.
+      if (cluster.can.processes?.state(node) === "dead" && !isLate()) {
+        await this.#sleep(this.patience);
+        continue;
+      }
+      const outcomes = await this.#outcomesOn(node, step, turn > 0);
       // A given value may be written only once.
       const mayRepeat = isRead || step.value === undefined || outcomes.every(({ type }) => type === "fail");
-      const isOver = (outcome: Op): boolean => !("error" in outcome) || namesDefect(outcome.error);
-      if (outcomes.every(isOver) || !probe || !mayRepeat) return undefined;
+      // Without a probe, only the error tells an outage from a refusal of what the call asks.
+      const isOver = (outcome: Op): boolean =>
+        !("error" in outcome) || namesDefect(outcome.error) || !(probe || isUnserved(outcome, turn > 0));
+      if (outcomes.every(isOver) || !mayRepeat) return undefined;
       // A store with shards may serve the probe, but not the step's key.
-      if (now() - began >= (this.outages.limit ?? bound)) return void this.outages.excuse();
+      if (isLate()) return void this.outages.excuse();
       this.server = undefined;
       await this.#sleep(this.patience);
     }
@@ -138,8 +148,11 @@ export class Clients {
     }
   }
 
-  #outcomesOn(node: NodeId, step: Step): Promise<Op[]> {
-    return Promise.all(this.calls.of(step).map((call) => this.calls.noted(step, this.#invoke(node, call))));
+  #outcomesOn(asked: NodeId, step: Step, isRepeat = false): Promise<Op[]> {
+    const { calls } = this;
+    return Promise.all(
+      calls.of(step).map((call) => calls.noted(step, this.#invoke(asked, call), { asked, isRepeat })),
+    );
   }
 
   /** Repeats a probe on the nodes that the faults leave. Resolves to whether one has served it within the bound. */

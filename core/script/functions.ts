@@ -1,7 +1,8 @@
 /** What a workload declares of its functions, so that a script's calls can be checked before the run. */
 import type { z } from "zod";
-import type { Json, Signature } from "../history/op.ts";
+import type { Json, Nanos, Signature } from "../history/op.ts";
 import type { Random } from "../runtime/random.ts";
+import { SECOND } from "../runtime/runtime.ts";
 
 /**
  * How a script may call one function of a {@link Workload}.
@@ -28,6 +29,12 @@ export interface FunctionForm<In extends Json = Json, Out extends Json = Json> {
    * @hidden
    */
   readonly listens?: boolean;
+  /**
+   * The least `timeout` with which a call can wait for as long as its `value` says.
+   *
+   * @hidden
+   */
+  leastTimeout?(value: In): Nanos;
   /** The schema of what a step may `expect`. If the function takes no argument, the step's `value` is expected too. */
   readonly result?: z.ZodType;
   /** The part of its output that is compared with `expect`; all of it by default. */
@@ -62,6 +69,18 @@ export function formOf(functions: Functions | undefined, f = ""): FunctionForm |
 /** Whether a `value` says what the function returns. Null never does, since histories give it to every read. */
 export function isValueExpected(form: FunctionForm | undefined): boolean {
   return form?.result !== undefined && form.argument === undefined;
+}
+
+/** The remedy if a call's `value` needs more time than the plan's `timeout`, which is in seconds. */
+export function whyOverlong(
+  form: FunctionForm | undefined,
+  value: Json | undefined,
+  timeout: number,
+): string | undefined {
+  const least = value === undefined || value === null ? 0 : (form?.leastTimeout?.(value) ?? 0) / SECOND;
+  return least > timeout
+    ? `timeout is ${timeout} s, which is too short for its value; set timeout: ${Math.floor(least) + 1}`
+    : undefined;
 }
 
 /** The result that a step or a call expects, if any. */

@@ -2,17 +2,19 @@
  * Records what each step of a script did, so that a step which did not happen does not count towards a valid run.
  *
  * A fault has happened if its own span had a visible effect, whatever the other spans of that fault did. A heal has
- * happened if its fault is over afterwards. A call has happened if a node heard it, and one without `on` only if a node
- * served it. A node that is cut off passes by refusing, so a request to such a node has happened once it is sent. A
- * condition needs no record here, since a condition that never holds ends the script.
+ * happened if its fault is over afterwards, and a heal that is no step is a part of its fault's step.
+ * unheard.ts has the rule for calls. A node that is cut off passes by refusing, so a request to such a node has happened
+ * once it is sent. A condition needs no record here, since a condition that never holds ends the script.
  */
 import { fields, strings } from "../history/fault-spans.ts";
 import type { NodeId } from "../history/op.ts";
 import type { MissedStep } from "../result.ts";
 import { STALL } from "../runtime/stalls.ts";
+import type { Omission } from "../scope.ts";
 import type { Span } from "./damage.ts";
 import type { Scene } from "./scene.ts";
 import { whyUnplayable } from "./schedule.ts";
+import { nameOfStep } from "./step-scope.ts";
 import type { Step } from "./steps.ts";
 
 interface Injection {
@@ -35,6 +37,8 @@ export class Outcomes {
   readonly #failedHeals = new Map<number, string>();
   /** For each step, how many of its calls may have been heard, and why another was not. */
   readonly #calls = new Map<number, { heard: number; why?: string }>();
+  /** For each step with `on`, the other node at which its calls have ended. Undefined once a named node has had one. */
+  readonly #servers = new Map<number, NodeId | undefined>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -44,8 +48,24 @@ export class Outcomes {
     this.#injections.set(position, injection);
   }
 
-  noteFailedHeal(position: number, { fault, error }: Span): void {
-    this.#failedHeals.set(position, `the heal of ${fault} failed (${error})`);
+  /** `position` is that of the step with `heal`. Any other heal belongs to the step that has injected the fault. */
+  noteFailedHeal(span: Span, position?: number): void {
+    const step = position ?? [...this.#injections].find(([, each]) => each.span === span)?.[0];
+    if (step !== undefined) this.#failedHeals.set(step, `the heal of ${span.fault} failed (${span.error})`);
+  }
+
+  noteServer(position: number, other: NodeId | undefined): void {
+    if (other === undefined || !this.#servers.has(position)) this.#servers.set(position, other);
+  }
+
+  /** The steps that have happened, although their nodes have only passed the calls on. */
+  passedOn(steps: readonly Step[]): Omission[] {
+    return steps.flatMap((step, position) => {
+      const other = this.#servers.get(position);
+      if (other === undefined || this.#calls.get(position)?.heard === 0) return [];
+      const what = `${nameOfStep({ path: `script.${position}`, step })} on ${step.on}`;
+      return { what, why: `the call went on to ${other}` };
+    });
   }
 
   /** The call counts as heard until `whyUnheard` resolves to a reason. */
@@ -68,11 +88,11 @@ export class Outcomes {
     return steps.flatMap(({ fault }, step) => {
       const calls = this.#calls.get(step);
       const why =
-        fault !== undefined
+        (fault !== undefined
           ? this.#whyNotInjected(step, fault, isHealed, unseen)
           : calls?.heard === 0
             ? calls.why
-            : this.#failedHeals.get(step);
+            : undefined) ?? this.#failedHeals.get(step);
       return why === undefined ? [] : { step, why };
     });
   }

@@ -71,7 +71,7 @@ export class Player {
     this.#damage = new Damage(scene, this.feed);
     this.#outcomes = new Outcomes(scene);
     this.#pauses = pausesOf(scene.plan);
-    const calls = new Calls(scene, this.#outcomes);
+    const calls = new Calls(scene, this.#damage, this.#outcomes);
     this.#clients = new Clients(scene, this.feed, this.#damage, calls, sleep, this.#pauses.settling);
     this.#cast = new Cast(scene, this.#damage, this.#clients, sleep);
   }
@@ -84,7 +84,9 @@ export class Player {
       if (ends.length > 0 && !this.#scene.isViolated()) await this.#sleepUntil(Math.max(...ends));
       this.isLoading = false;
       await this.#clients.stranded.awaitAll();
-      await this.#heal("all");
+      // The recovery goes on adding a member.
+      for (const span of await this.#heal("all"))
+        if (!span.changesMembers) this.#outcomes.noteFailedHeal(span);
       if (calls.expectsResults)
         await this.feed.perform([NEMESIS], { f: IDLE, value: { stepCalls: await calls.made() } });
       this.#makeCalls(script);
@@ -120,7 +122,10 @@ export class Player {
 
   /** What the steps that did happen have left untested. */
   get omissions(): readonly Omission[] {
-    return this.#clients.stranded.omissions;
+    return [
+      ...this.#clients.stranded.omissions,
+      ...this.#outcomes.passedOn(this.#scene.plan.scriptSteps ?? []),
+    ];
   }
 
   /** Ends the script wherever it is. */
@@ -213,7 +218,7 @@ export class Player {
     if (wait !== undefined) return this.#sleep(wait * SECOND);
     if (heal !== undefined) {
       const [failed] = await this.#heal(heal);
-      return failed && this.#outcomes.noteFailedHeal(position, failed);
+      return failed && this.#outcomes.noteFailedHeal(failed, position);
     }
     if (load !== undefined) {
       this.isLoading = load;
@@ -366,7 +371,8 @@ export class Player {
     const { now } = this.#scene;
     while (time > now()) await this.#sleep(time - now());
     for (const [span, end] of this.#due)
-      if (end <= now() && this.#due.delete(span)) await this.#damage.heal(span);
+      if (end <= now() && this.#due.delete(span) && !(await this.#damage.heal(span)))
+        this.#outcomes.noteFailedHeal(span);
   }
 
   #sleep(time: Nanos): Promise<void> {

@@ -1,6 +1,7 @@
 /** Scripts by roles, played on the simulated Raft KV. */
 import { describe, expect, it } from "vitest";
 import { faultSpans } from "../../core/history/fault-spans.ts";
+import type { Json } from "../../core/history/op.ts";
 import { unmetIn } from "../../core/history/unmet.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { failuresOf } from "../../core/result/failure.ts";
@@ -233,6 +234,93 @@ describe("a step that did not happen", () => {
       summary: expect.stringContaining("faultSchedule.0 did not"),
     });
   });
+});
+
+describe("a call of a workload without probes", () => {
+  const lease: Script = [
+    { f: "grant", value: { ttl: 60, lease: "7" } },
+    { f: "put", value: { lease: "7", key: "lease/a" } },
+  ];
+  const late = { f: "put", value: { lease: "7", key: "lease/b" } };
+  const outage = { fault: "kill", target: "all" };
+
+  it("is repeated until the cluster is back, and does not count if it stays down", async () => {
+    const back = await play([...lease, { ...outage, duration: 1 }, late], { workload: "lease" });
+    expect(back.history.byFunction("put").at(-1)?.type).toBe("ok");
+    const down = await play([...lease, outage, late], { workload: "lease", outageWait: 1 });
+    expect(down.result).toMatchObject({ vacuous: true, missedSteps: [{ step: 3 }] });
+  });
+
+  it("is made once if the store refuses what it asks", async () => {
+    const unknown = { f: "put", value: { lease: "8", key: "lease/b" } };
+    const { history, result } = await play([...lease, unknown], { workload: "lease" });
+    expect(history.byFunction("put").map(({ type }) => type)).toEqual(["ok", "fail"]);
+    expect(result.missedSteps).toBeUndefined();
+  });
+
+  it.each<[Json, string]>([
+    [{}, "invalid"],
+    [{ "lease/a": null }, "invalid"],
+    [{ "lease/b": null }, "valid"],
+  ])("can expect that a key is absent: %j is %s", async (leases, validity) => {
+    const { result } = await play([...lease, { f: "read", expect: { leases } }], { workload: "lease" });
+    expect(result.validity).toBe(validity);
+  });
+
+  const watches = [
+    { key: "watch/a", end: "", start: 1, previous: false, progress: false, fragment: false, filters: [] },
+  ];
+  const watch = { watches, lifetime: 10e9, ask: [], until: 0, continues: false, keep: false };
+  const acquire = { f: "acquire", value: { ttl: 60 }, on: "n1" };
+
+  it.each<[string, Script]>([
+    ["watch", [{ f: "put" }, { f: "watch", on: "leader", value: watch }]],
+    ["lock", [acquire, { f: "increment", on: "n1", value: { think: 10e9 } }]],
+    ["lock", [acquire, { f: "acquire", on: "n2", value: { ttl: 5, patienceMs: 10_000 } }]],
+  ])("does not count if the timeout cuts it short: %s %j", async (workload, script) => {
+    const { missedSteps } = (await play(script, { workload })).result;
+    expect(missedSteps).toEqual([{ step: 1, why: expect.stringContaining("set timeout: ") }]);
+    expect((await play(script, { workload, timeout: 14 })).result.missedSteps).toBeUndefined();
+  });
+
+  it("is followed by a closing watch that has ended before it would request progress", async () => {
+    const { history } = await play([{ f: "put" }], { workload: "watch" });
+    const lengths = history.byFunction("watch").map((each) => Number(each.completeTime) - each.invokeTime);
+    const asks = history.byFunction("watch").flatMap(({ input }) => Object(input).ask);
+    expect(lengths).not.toEqual([]);
+    expect(Math.max(...lengths)).toBeLessThan(Math.min(...asks));
+  });
+
+  it("is followed by a closing watch that notices a lost last event", async () => {
+    const script = [
+      { f: "put", value: { key: "watch/a", value: "v1" } },
+      { f: "delete", value: { key: "watch/a", end: "" } },
+      { f: "compact", value: { revision: 3 } },
+    ];
+    const { result } = await play(script, { workload: "watch", bug: "compaction-drops-tombstone" });
+    expect(failuresOf(result)).toContainEqual({ checker: "watch", anomaly: "missed event" });
+  });
+});
+
+it.each<[Script, number]>([
+  [[{ fault: "kill", target: "follower", duration: 1 }, { wait: 2 }], 0],
+  [[{ fault: "kill", target: "follower" }, { heal: "kill" }], 1],
+  [[{ fault: "kill", target: "follower" }], 0],
+])("counts no heal that fails: %j", async (script, step) => {
+  const test = assemble(resolve({ nodes: 3, script }));
+  let heals = 0;
+  const faults = test.faults.map((fault): typeof fault => ({
+    ...fault,
+    open(...given) {
+      const injector = fault.open(...given);
+      const heal = injector.heal.bind(injector);
+      // A start heals first, and the recovery tries again.
+      injector.heal = () => (++heals === 2 ? Promise.reject(new Error("refused")) : heal());
+      return injector;
+    },
+  }));
+  const { result } = await run({ ...test, faults }, { record() {}, messages: false });
+  expect(result.missedSteps).toEqual([{ step, why: expect.stringContaining("the heal of kill failed") }]);
 });
 
 it("runs the workload's load only while the script asks for it", async () => {

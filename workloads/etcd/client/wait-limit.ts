@@ -13,3 +13,8 @@ const WAITING = 0.75;
 export function patience(ms: number, timeout: Nanos): Nanos {
   return Math.round(Math.min(ms * MILLISECOND, WAITING * timeout));
 }
+
+/** The least `timeout` with which a client waits for all of `ms`. */
+export function timeoutFor(ms: number): Nanos {
+  return (ms * MILLISECOND) / WAITING;
+}

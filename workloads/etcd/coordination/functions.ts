@@ -7,6 +7,7 @@ import type { RegistrySignature } from "../../../checkers/coordination/registry.
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import type { FunctionForm, Functions } from "../../../core/script/functions.ts";
 import { keyUnder, natural, PLAIN_READ, whole } from "../../functions.ts";
+import { timeoutFor } from "../client/wait-limit.ts";
 
 export const leaseId = z.string().regex(/^-?[1-9]\d{0,18}$/, 'expected the id of a lease, such as "7"');
 const abandons = z.boolean().exactOptional();
@@ -16,6 +17,7 @@ export function followForm(): FunctionForm<{ readonly lifetime: number }> {
   return {
     isRead: true,
     listens: true,
+    leastTimeout: ({ lifetime }) => lifetime,
     argument: z.strictObject({ lifetime: natural }),
     draw: () => ({ lifetime: SECOND }),
   };
@@ -59,9 +61,14 @@ export function lockFunctions(): Functions<LockSignature> {
     acquire: {
       argument: z.strictObject({ ttl, patienceMs: z.number().min(0).optional() }),
       example: { ttl: 5 },
+      leastTimeout: ({ patienceMs = 0 }) => timeoutFor(patienceMs),
     },
     keepalive: {},
-    increment: { argument: z.strictObject({ think: natural, abandons }), draw: () => ({ think: 0 }) },
+    increment: {
+      argument: z.strictObject({ think: natural, abandons }),
+      draw: () => ({ think: 0 }),
+      leastTimeout: ({ think }) => think,
+    },
     release: {},
     read: { isRead: true, result: natural },
   };
