@@ -24,6 +24,7 @@ export function describeOutage(outage: OutageSummary | null): string {
 /** "3.3 s", "roughly 3.3 s" or "at least 3.3 s" */
 export function lengthOfOutage(outage: OutageSummary): string {
   const isLowerBound = outage.most === undefined || outage.rival !== undefined;
+  if (isLowerBound && outage.length === 0) return "length unknown";
   return `${isLowerBound ? "at least " : isRough(outage) ? "roughly " : ""}${lasting(outage.length)}`;
 }
 

@@ -27,6 +27,8 @@ export interface CheckedLog {
   readonly node: string;
   readonly lines: number;
   readonly fatal: readonly string[];
+  /** The number of further fatal lines, which the node logged while it had a reason to exit. */
+  readonly excusedFatal?: number;
   /** When each fatal line was seen, if that is known. */
   readonly times?: readonly (Nanos | undefined)[];
 }
@@ -39,10 +41,16 @@ export function logsVerdict(logs: readonly CheckedLog[]): Verdict {
   );
   const first = new Map(found.toReversed().map((each) => [each.signature, each]));
   const shown = found.filter((each, i) => i < SHOWN || first.get(each.signature) === each);
+  const excused = logs.reduce((sum, log) => sum + (log.excusedFatal ?? 0), 0);
+  const beside =
+    excused > 0 ? `; fatal lines of nodes that had a reason to exit, not counted: ${excused}` : "";
   return {
     checker: "logs",
     validity: found.length > 0 ? "invalid" : "valid",
-    reason: lines === 0 ? "nothing was logged" : `${lines} lines checked, ${found.length} of them fatal`,
+    reason:
+      lines + excused === 0
+        ? "nothing was logged"
+        : `${lines} lines checked, ${found.length} of them fatal${beside}`,
     checked: lines,
     anomalies: shown.map(({ time, ...facts }) => ({
       name: "fatal log entry",

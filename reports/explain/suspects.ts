@@ -284,6 +284,8 @@ function sharedStep(incident: Incident<Recording>, { inWindow, likeliest: spans 
   const until = all.reduce((last, span) => Math.max(last, span.isOpen ? Infinity : span.until), 0);
   const end = until > window.until ? "" : ` to ${at(until)}`;
   const when = window.from > 0 && hasTimes(run.history) ? ` from ${at(from)}${end}` : " before";
+  const lastStart = all.reduce((last, span) => Math.max(last, span.from), 0);
+  const apart = all.some((span) => !span.isOpen && span.until < lastStart) ? " at different times" : "";
   const needed = [...new Set(spans.map(({ fault }) => fault))].filter((fault) => isNeeded(incident, fault));
   const verdict =
     needed.length > 0
@@ -297,7 +299,7 @@ function sharedStep(incident: Incident<Recording>, { inWindow, likeliest: spans 
   });
   const shown = kinds.length > 5 ? [...kinds.slice(0, 4), "…"] : kinds;
   return {
-    text: `${all.length} faults were active${when}${all.length > spans.length ? ", among them" : ":"} ${shown.join(", ")}. ${verdict}`,
+    text: `${all.length} faults were active${when === " before" ? "" : apart}${when}${all.length > spans.length ? ", among them" : ":"} ${shown.join(", ")}. ${verdict}`,
     marks: spans.length > MOST_DRAWN ? [] : spans.map((fault) => ({ fault })),
     time: spans[0]?.from ?? 0,
     rank: 1.5,

@@ -65,7 +65,7 @@ describe("a lost element", () => {
     const trace = kills.flatMap((at) => [event(at, "n1", "kill"), event(at + 0.01, "n1", "start")]);
     expect(stepsOf(runOf(set, [...added, ...[3, 4, 5].map(restart), gone[0]], { trace }))).toEqual([
       expect.stringContaining("add 2"),
-      expect.stringContaining("3 faults were active from 3.000 s to 5.500 s"),
+      expect.stringContaining("3 faults were active at different times from 3.000 s to 5.500 s"),
       expect.stringContaining("read → [1]"),
     ]);
   });

@@ -23,6 +23,7 @@ it("gives each fatal line without an excuse the time at which it was read", () =
   write("panic: cut o", 4);
   expect(log.check()).toEqual({
     lines: 4,
+    excusedFatal: 1,
     fatal: ["panic: at boot", "panic: later", "panic: cut o"],
     times: [0, 3, undefined],
   });

@@ -98,8 +98,18 @@ export class NodeLog {
     const lines: string[] = [];
     const offsets: number[] = [];
     const log = fs.existsSync(this.file) ? fs.readFileSync(this.file) : Buffer.alloc(0);
+    let excusedFatal = 0;
     for (const [i, { from, excused }] of this.#lives.entries()) {
-      const own = log.subarray(0, excused ? 0 : this.#lives[i + 1]?.from);
+      const own = log.subarray(0, this.#lives[i + 1]?.from);
+      if (excused) {
+        excusedFatal += this.#fatal(
+          own
+            .toString("utf8", from)
+            .split("\n")
+            .filter((line) => line !== ""),
+        ).length;
+        continue;
+      }
       for (let at = from, end = 0; at < own.length; at = end + 1) {
         end = own.indexOf(NEWLINE, at);
         if (end < 0) end = own.length;
@@ -113,6 +123,7 @@ export class NodeLog {
     );
     return {
       lines: lines.length,
+      excusedFatal,
       fatal: found.map(({ text }) => text),
       times: found.map(({ offset }) => this.#readings.find(({ bytes }) => bytes > offset)?.time),
     };

@@ -128,7 +128,9 @@ export class NodeLogs {
   checked(): CheckedLog[] | undefined {
     if ([...this.#patterns.values()].every(({ fatal }) => fatal === undefined)) return undefined;
     return [...this.#lives].flatMap(([node, lives]) =>
-      lives.filter(({ excused }) => !excused).map((life) => ({ node, ...life })),
+      lives.map((life) =>
+        life.excused ? { node, lines: 0, fatal: [], excusedFatal: life.fatal.length } : { node, ...life },
+      ),
     );
   }
 

@@ -39,6 +39,7 @@ export function readPrinted(source: TextSource, recorder: Recorder): void {
  * and lost, which is an observation. Throws FormatError and MalformedHistory.
  */
 export function readLog(source: TextSource, recorder: Recorder, casCompares = false): void {
+  let unread: string | undefined;
   for (let line = source.nextLine(); line !== undefined; line = source.nextLine()) {
     const logger = LOGGER.exec(line);
     if (logger === null) {
@@ -47,7 +48,10 @@ export function readLog(source: TextSource, recorder: Recorder, casCompares = fa
       continue;
     }
     const text = line.slice(logger.index + logger[0].length).replace(COLOUR, "");
-    if (!ATTEMPT.test(text)) continue;
+    if (!ATTEMPT.test(text)) {
+      if (/:invoke\b/.test(text)) unread ??= text.trim();
+      continue;
+    }
     const event = parseLine(text, source);
     if (event === undefined) return;
     // The lines have the order: threads take their time stamps before they write.
@@ -55,6 +59,10 @@ export function readLog(source: TextSource, recorder: Recorder, casCompares = fa
     const lost = casCompares && event.type === "fail" && event.f === "cas" && event.error === undefined;
     recorder.add({ ...event, index: recorder.length, time, ...(lost && { type: "ok", value: false }) });
   }
+  if (recorder.isEmpty && unread !== undefined)
+    throw new FormatError(
+      `its operations have an unknown layout: expected PROCESS :TYPE :FUNCTION VALUE, not ${excerpt(unread)}; check the test's history.edn instead`,
+    );
 }
 
 /** Undefined for a last line that was cut off. */

@@ -233,6 +233,7 @@ function openingStep(
     kind === "progress" ? revision : events.map((event) => event.revision),
   );
   const time = opening.invokeTime;
+  const whose = time >= (run.result?.phases?.final ?? Infinity) ? ", as one of Faultline's final reads" : "";
   return old === own && reached.at(-1) === start - 1
     ? eventStep(
         watch,
@@ -242,7 +243,7 @@ function openingStep(
     : eventStep(
         watch,
         { time, label: `watch from ${first}` },
-        `Client ${process} watches ${keys} from revision ${first}`,
+        `Client ${process} watches ${keys} from revision ${first}${whose}`,
       );
 }
 
