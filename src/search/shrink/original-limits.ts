@@ -26,6 +26,15 @@ export function outlastsLimit(found: Found, original: Found): boolean {
   return longestFault(found) > Math.max(maxFaultDuration * SECOND, longestFault(original)) + MILLISECOND;
 }
 
+/** Whether only the time that the faults made unavoidable breaks a limit, as when all nodes are killed. No fix could pass that. */
+export function isUnavoidable({ run, failure }: Found): boolean {
+  const { anomalies = [] } = run.result.verdicts.find(({ checker }) => checker === failure.checker) ?? {};
+  return anomalies.some(({ name, facts = {} }) => {
+    const { elapsedNs, unavoidableNs, limitNs } = facts;
+    return name === failure.anomaly && Number(elapsedNs) - Number(unavoidableNs) <= Number(limitNs);
+  });
+}
+
 function longestFault({ run, failure }: Found): Nanos {
   const shown = shownAt(run, failure);
   const lengths = faultSpans(run.history).map(({ from, until }) => Math.min(until, shown) - from);

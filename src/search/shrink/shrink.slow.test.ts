@@ -379,3 +379,15 @@ it("claims no lost element that the original run has not proved", async () => {
   expect(small.size.operations).toBeLessThan(10);
   expect(await anomaliesIn(small.plan)).toMatchObject([{ name: "stale read" }]);
 });
+
+it("shrinks the outage of slow elections to steps that quick elections pass", async () => {
+  const plan = resolvePlan({
+    ...{ nodes: 3, duration: 20, rate: 20, concurrency: 60, seed: 1, availability: { outage: 3 } },
+    ...{ faults: ["partition"], target: "isolate-leader", faultInterval: 10, faultDuration: 7 },
+    raftkv: { electionTicks: 40 },
+  });
+  const { plan: small, failure } = await shrink(plan, within(150));
+  expect(failure.anomaly).toBe("long outage");
+  const fixed = await play({ ...small, raftkv: { ...small.raftkv, electionTicks: 5 } });
+  expect(fixed.result.validity).not.toBe("invalid");
+});
