@@ -1,6 +1,6 @@
 /** How a campaign of any kind is started, resumed, and merged from its shards. */
 
-import { realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
@@ -153,9 +153,12 @@ export async function merge<Settings, Entry, Outcome, Event>(
 
 const NOTHING: Spent = { seconds: 0, cpuSeconds: 0 };
 
-/** The store that holds a campaign's directory. Throws UsageError. */
-export function storeOfResumed(path: string): string {
-  const { store } = CampaignDirectory.open(path);
+/** The store that holds the directory of a campaign or a night, or else the `usual` store. Throws UsageError. */
+export function storeOfResumed(path: string, usual: string): string {
+  const isCampaign = CampaignDirectory.isAt(path);
+  const store = isCampaign ? CampaignDirectory.open(path).store : join(path, "..", "..", "..");
+  const isNight = existsSync(path) && basename(resolve(path, "..", "..")) === "suites";
+  if (!isCampaign && (!isNight || resolve(store) === resolve(usual))) return usual;
   const link = linkedFolder(store);
   if (link === undefined) return store;
   throw new UsageError(

@@ -14,7 +14,6 @@ import { holdReports, renderHeldReports } from "../../../run/held-reports.ts";
 import type { CampaignEvent, Session } from "../../../run/session.ts";
 import { parseShard, shardName } from "../../../settings/shard.ts";
 import { seconds } from "../../../settings/spellings.ts";
-import { CampaignDirectory } from "../../../store/campaign-directory.ts";
 import { deferSignals, interruption } from "../../interrupt.ts";
 import { givenOptions, warnIfGiven } from "../../options/options.ts";
 import { printJson } from "../../output/output.ts";
@@ -84,8 +83,9 @@ export function campaignFlags(command: Command, mayChange: readonly string[] = [
     given.find((option) => !free.includes(option.attributeName()) && !isAttachOption(option))?.long;
   if (fixed !== undefined)
     throw new UsageError(`${fixed}: a ${command.name()} that is resumed keeps its settings; leave it out`);
-  if (!CampaignDirectory.isAt(path) || given.some(({ long }) => long === "--store")) return command.opts();
-  return { ...command.opts<CampaignFlags>(), store: storeOfResumed(path) };
+  const flags = command.opts<CampaignFlags>();
+  if (given.some(({ long }) => long === "--store")) return flags;
+  return { ...flags, store: storeOfResumed(path, flags.store) };
 }
 
 /**

@@ -120,8 +120,10 @@ describe("a suite", () => {
     expect(existsSync(join(home, directory, "summary.json"))).toBe(false);
     const done = trials();
     expect(done).toBeLessThan(16);
-    const resumed = suite(["--resume", directory, "--store", "halves", "--jobs", "1"]);
+    const resumed = suite(["--resume", directory, "--jobs", "1"]);
     expect(resumed.status).toBe(1);
+    expect(resumed.stdout).toContain("report: halves/");
+    expect(resumed.stdout).not.toContain("report: store/");
     const [whole] = directories("whole") as [string];
     expect(essence(summaryOf(directory))).toEqual(essence(summaryOf(whole)));
   });
