@@ -97,7 +97,7 @@ export class Calls {
     const position = this.#steps.indexOf(step);
     const [form, isRead] = [formOf(functions, step.f), this.isRead(step.f)];
     const on = step.on === "any" ? undefined : step.on;
-    const judge = (outcome: Op): string | undefined => {
+    const assess = (outcome: Op): string | undefined => {
       const { node = asked } = outcome;
       const isElsewhere = on !== undefined && nodes.includes(node) && !named?.includes(node);
       if (on !== undefined) this.#outcomes.noteServer(position, isElsewhere ? node : undefined);
@@ -114,7 +114,7 @@ export class Calls {
         overlong: whyOverlong(form, step.value, plan.timeout),
       });
     };
-    this.#outcomes.noteCall(position, completion.then(judge));
+    this.#outcomes.noteCall(position, completion.then(assess));
     if (this.expectsResults)
       this.#made.push(
         completion.then(({ index }) => ({
