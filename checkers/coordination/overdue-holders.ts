@@ -2,10 +2,12 @@
  * Finds the leaders and the holders of locks whose leases should have expired. Their responses name no term of the store,
  * so every fault and every error starts a lease's time afresh (expiry.ts).
  */
+
 import type { Verdict } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { GAVE_UP } from "../../core/timeline/latency.ts";
 import type { Findings } from "../findings.ts";
 import { withBound } from "../tried-bound.ts";
 import type { ElectionSignature } from "./election.ts";
@@ -13,8 +15,8 @@ import { Expiry, type LeaseLife } from "./expiry.ts";
 import type { Overlap, Tenure } from "./lease-lifetime.ts";
 import type { LockSignature } from "./mutual-exclusion.ts";
 
-/** The error of a client that has waited in line in vain, and has revoked its lease. */
-export const GAVE_UP = "gave up waiting";
+export { GAVE_UP };
+
 /** Follows that error, with an id, if the client has seen the lease at the head of the line shortly before. */
 export const BEHIND = " behind lease ";
 /** Follows that error if the client has seen a key ahead of its own, and has not looked at that key's lease. */

@@ -6,7 +6,7 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { rankOf } from "../../core/statistics/rank.ts";
 import { type Interval, meanOf, median, resampled, sumOf } from "../../core/statistics.ts";
-import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
+import { handshakesIn, ranked, timedAmong, timesOf } from "../../core/timeline/latency.ts";
 import { Measured } from "../metrics/measured.ts";
 import { UNTIMED } from "../metrics/measurements.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
@@ -139,7 +139,7 @@ function loadOf(run: FinishedRun): Load {
     if (type === "ok") (succeeded[stretchAt(invokeTime)] as number)++;
   }
   const handshakes = handshakesIn(operations, history.nemesis[0]?.time ?? Infinity);
-  const timed = operations.filter((each) => !handshakes.has(each));
+  const timed = timedAmong(operations).filter((each) => !handshakes.has(each));
   const sorted = sumOf(succeeded) > 0 ? ranked(timesOf(timed)) : [];
   const step = Math.max(1, sorted.length / KEPT);
   const latencies = Array.from({ length: Math.min(KEPT, sorted.length) }, (_, i) => {

@@ -45,6 +45,7 @@ const WEIGHTS = { open: 0.2, suspect: 2, failover: 6 };
 /** A test with its valid trials. A run that fails may end early, so its figures do not count. */
 interface Test {
   readonly id: string;
+  readonly workload: string | undefined;
   readonly isReal: boolean;
   readonly isFormer: boolean | undefined;
   readonly hasFaults: boolean;
@@ -91,7 +92,10 @@ export function compareFigures(a: ComparedSuite, b: ComparedSuite, rules: Rules)
   const isSettled = isUntouched(a, b);
   const assessments = all.map((series): Assessment => {
     const { figure, isWhole } = series;
-    if (methodOf(figure.name, a.summary.methods) !== methodOf(figure.name, b.summary.methods)) {
+    const isAlike = ({ workload }: Test): boolean =>
+      methodOf(figure.name, a.summary.methods, workload) ===
+      methodOf(figure.name, b.summary.methods, workload);
+    if (!series.tests.every(isAlike)) {
       const doubt = `different releases of Faultline have measured ${subjectOf(series)} in different ways`;
       return isWhole
         ? {
@@ -140,13 +144,22 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
   const [before, after] = [validIn(a), validIn(b)];
   return b.summary.cells.flatMap(({ id, tested, isFormer }) => {
     const [x, y] = [before.get(id), after.get(id)];
-    const { kind = "plan", place = "simulated", faults } = tested ?? {};
+    const { kind = "plan", place = "simulated", faults, workload } = tested ?? {};
     const timeouts = {
       a: a.summary.cells.find((each) => each.id === id)?.tested?.timeout,
       b: tested?.timeout,
     };
     return x && y && kind === "plan"
-      ? { id, isReal: place !== "simulated", isFormer, hasFaults: faults?.length !== 0, a: x, b: y, timeouts }
+      ? {
+          id,
+          workload,
+          isReal: place !== "simulated",
+          isFormer,
+          hasFaults: faults?.length !== 0,
+          a: x,
+          b: y,
+          timeouts,
+        }
       : [];
   });
 }

@@ -36,7 +36,7 @@ interface Yardstick {
   readonly tests: number;
   readonly looksOnce: boolean;
   /** Whether both releases have measured a metric by the same method. */
-  hasOneMethod(metric: string): boolean;
+  hasOneMethod(metric: string, workload: string | undefined): boolean;
 }
 
 /** Release 0.8 stored no methods with a study, and had these. */
@@ -121,7 +121,7 @@ function yardstickOf(a: Tuning, b: Tuning): Yardstick {
     margin: b.study.margin ?? a.study.margin ?? MARGIN.simulated,
     tests: Math.max(2, shared.length * goals.length),
     looksOnce: !a.study.addsSeeds && !b.study.addsSeeds,
-    hasOneMethod: (metric) => methodOf(metric, x) === methodOf(metric, y),
+    hasOneMethod: (metric, workload) => methodOf(metric, x, workload) === methodOf(metric, y, workload),
   };
 }
 
@@ -185,7 +185,8 @@ function differences(
         ...decisive,
       } as const;
       const isAlike =
-        yardstick.hasOneMethod(name.split(".")[0] ?? name) && (!metric?.ofRequests || areMeasuredAlike(a, b));
+        yardstick.hasOneMethod(name.split(".")[0] ?? name, (b ?? a)?.plan?.workload) &&
+        (!metric?.ofRequests || areMeasuredAlike(a, b));
       return isAlike ? row : acrossMethods(row);
     });
   return [

@@ -23,7 +23,14 @@ import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
 import { limitedBy, RENEWED_LATE } from "./blind-spots.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
-import { byLatency, fallsBehind, hasResult, initialLatency, type Request } from "./requests.ts";
+import {
+  byLatency,
+  fallsBehind,
+  hasResult,
+  initialLatency,
+  type Request,
+  timedRequests,
+} from "./requests.ts";
 import { hasUnresumedCache, hasUnresumedWatch } from "./unresumed.ts";
 
 const HOUR: Nanos = 3_600 * SECOND;
@@ -205,12 +212,13 @@ export function latency(
 
 /** A request that timed out while it waited for a free client counts like the slowest request. */
 function asTaken(requests: readonly Request[], share: number): Percentile | undefined {
-  const slowest = requests.reduce((most, { latency }) => Math.max(most, latency), 0);
+  const counted = timedRequests(requests);
+  const slowest = counted.reduce((most, { latency }) => Math.max(most, latency), 0);
   const timed = ({ outcome, latency, error }: Request): Timed =>
     outcome === "unsent"
       ? { latency: slowest, isServed: false, error: TIMED_OUT }
       : { latency, isServed: outcome === "served", error };
-  return percentileOf(ranked(requests.filter(({ hasHandshake }) => !hasHandshake).map(timed)), share);
+  return percentileOf(ranked(counted.map(timed)), share);
 }
 
 function withFailuresAsTimeout(requests: readonly Request[], share: number): Percentile | undefined {

@@ -8,9 +8,13 @@ export type Methods = z.infer<typeof Methods>;
 /** The methods of this release, as nights and studies store them. */
 export const METHODS: Methods = Object.fromEntries(metrics.map(({ name, method }) => [name, method]));
 
-/** Release 0.7 stored no methods, and had the first of each. A method that is close to today's counts as today's. */
-export function methodOf(metric: string, methods: Methods | undefined): number {
+/**
+ * Release 0.7 stored no methods, and had the first of each. A method that is close to today's for this workload counts as
+ * today's. The workload is undefined if the plan has the default one.
+ */
+export function methodOf(metric: string, methods: Methods | undefined, workload: string | undefined): number {
   const [stored, today] = [methods?.[metric] ?? 1, findMetric(metric)];
+  if (today?.changedWorkloads?.includes(workload ?? "")) return stored;
   return today?.closeMethods?.includes(stored) ? today.method : stored;
 }
 
@@ -18,6 +22,7 @@ export function methodOf(metric: string, methods: Methods | undefined): number {
 export function isComparable(
   { methods }: { readonly methods?: Methods | undefined },
   metric: string,
+  workload: string | undefined,
 ): boolean {
-  return methodOf(metric, methods) === METHODS[metric];
+  return methodOf(metric, methods, workload) === METHODS[metric];
 }

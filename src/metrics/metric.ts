@@ -66,6 +66,8 @@ export interface Metric {
   readonly method: number;
   /** The earlier methods whose values differ by far less than the margin, and so can still be compared with today's. */
   readonly closeMethods?: readonly number[];
+  /** The workloads for which `closeMethods` does not hold. */
+  readonly changedWorkloads?: readonly string[];
   /** The greatest value that it can have, if there is one. */
   readonly most?: number;
   /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */

@@ -16,7 +16,7 @@ import { isResponse } from "../../core/result/error-kinds.ts";
 import { type Arrivals, hasTimedOut } from "../../core/runner/arrivals.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
-import { handshakesIn } from "../../core/timeline/latency.ts";
+import { handshakesIn, hasQueued, pauseIn, untimedKindsIn } from "../../core/timeline/latency.ts";
 import { symptomOf } from "../../core/timeline/symptoms.ts";
 
 export interface Request {
@@ -33,6 +33,12 @@ export interface Request {
   readonly error?: string | undefined;
   /** Set if its latency includes the handshake of its client, and so does not count. */
   readonly hasHandshake?: boolean;
+  /** Set if its kind has no latency, as a watch has none. */
+  readonly isUntimed?: boolean;
+  /** Set if it waited for other holders of a lock, so that it counts only in the latency of its own kind. */
+  readonly isQueued?: boolean;
+  /** The part of `latency` for which the workload paused on purpose. */
+  readonly pause?: Nanos;
   /** The end of the planned duration of its load. */
   readonly deadline: Nanos;
 }
@@ -69,6 +75,7 @@ export function requestsOf(
   const isOrdinary = ordinaryErrors(operations, timeout, firstFault);
   const refused = refusedAmong(operations, timeout, isOrdinary);
   const misdirected = misdirectedAmong(operations, refused);
+  const untimed = untimedKindsIn(operations);
   const outcomeOf = (operation: Operation): Request["outcome"] => {
     if (hasResult(operation)) return "served";
     if (misdirected.has(operation)) return "misdirected";
@@ -83,12 +90,19 @@ export function requestsOf(
     const { f, invokeTime } = operation;
     const attempts = [operation, ...retries].sort((a, b) => a.completeTime - b.completeTime);
     const response = attempts.find(hasResult) ?? attempts.find((each) => outcomeOf(each) === "rejected");
-    const { completeTime, error } = response ?? (attempts.at(-1) as Operation);
+    const last = response ?? (attempts.at(-1) as Operation);
+    const { completeTime, error } = last;
     const due = isReal && invokeTime - planned < TIMER_SLACK ? invokeTime : planned;
     const elapsed = Number.isFinite(completeTime) ? completeTime - due : 0;
     const outcome = response || retries.length === 0 ? outcomeOf(response ?? operation) : "lost";
     const latency = outcome === "lost" ? Math.max(timeout, elapsed - (invokeTime - due)) : elapsed;
-    return { f, due, waited: invokeTime - due, latency, outcome, error, deadline };
+    const pause = pauseIn(last);
+    return {
+      ...{ f, due, waited: invokeTime - due, latency, outcome, error, deadline },
+      ...(untimed.has(f) && { isUntimed: true }),
+      ...(hasQueued(last) && { isQueued: true }),
+      ...(pause > 0 && { pause }),
+    };
   };
   if (arrivals.length === 0) {
     const handshakes = handshakesIn(operations, firstFault);
@@ -109,7 +123,8 @@ export function requestsOf(
     // The workload never drew these requests, so they get the same mix of kinds as the others.
     const dropped = unsent.map((due, i): Request => {
       const f = made[i % made.length]?.f ?? "";
-      return { f, due, waited: timeout, latency: timeout, outcome: "unsent", deadline };
+      const request: Request = { f, due, waited: timeout, latency: timeout, outcome: "unsent", deadline };
+      return untimed.has(f) ? { ...request, isUntimed: true } : request;
     });
     return [...made, ...dropped].sort((a, b) => a.due - b.due);
   });
@@ -178,10 +193,20 @@ function misdirectedAmong(
   return misdirected;
 }
 
+/** The requests whose time says how fast the system is, without their pauses. Queued ones count only within their kind. */
+export function timedRequests(requests: readonly Request[]): Request[] {
+  const isOneKind = requests.every(({ f }) => f === requests[0]?.f);
+  return requests
+    .filter(
+      ({ hasHandshake, isUntimed, isQueued }) => !hasHandshake && !isUntimed && (isOneKind || !isQueued),
+    )
+    .map((each) => (each.pause ? { ...each, latency: each.latency - each.pause, pause: 0 } : each));
+}
+
 /** The requests that have a latency, fastest first. */
 export function byLatency(requests: readonly Request[]): readonly Request[] {
-  return requests
-    .filter(({ outcome, hasHandshake }) => outcome !== "misdirected" && !hasHandshake)
+  return timedRequests(requests)
+    .filter(({ outcome }) => outcome !== "misdirected")
     .sort((a, b) => a.latency - b.latency);
 }
 

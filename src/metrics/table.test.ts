@@ -4,7 +4,9 @@ import type { ClusterEvent } from "../../core/cluster.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { real } from "../../systems/raftkv/explain/testdata/stories.ts";
+import { latenciesByKind, PooledLatencies } from "../campaign/tune/load/latencies.ts";
 import { Measured } from "./measured.ts";
+import { isComparable } from "./methods.ts";
 import { metricOf } from "./table.ts";
 
 interface Told {
@@ -59,6 +61,43 @@ it("the p99 of a load that did not connect ahead leaves out the first request of
     `${second}s ${process} invoke read\n${1_000 * second + ms}ms ${process} ok read 1`;
   const history = Array.from({ length: 40 }, (_, i) => read(i % 2, i + 1, i < 2 ? 90 : 30)).join("\n");
   expect(measured("latency-p99", { history })).toEqual({ value: 30 });
+});
+
+describe("the latency", () => {
+  const put = "1s 0 invoke put\n1010ms 0 ok put";
+  const beside = (f: string, input: string, ms: number, end: string) => ({
+    history: `${put}\n2s 1 invoke ${f} ${input}\n${2_000 + ms}ms 1 ${end}`,
+  });
+  const held = '{"ttl":2,"renewed":0}';
+
+  it.each([
+    ["the lifetime of a watch", "watch", '{"lifetime":3e9}', 3_000, "ok watch {}", undefined],
+    ["the time for which a client follows", "follow", '{"lifetime":3e9}', 3_000, "ok follow []", undefined],
+    ["a read of a cache", "look", "null", 0, 'ok look {"revision":1,"entries":[]}', undefined],
+    ["the wait for a lock", "acquire", '{"ttl":2}', 3_000, `ok acquire ${held}`, 3_000],
+    ["a wait in vain", "campaign", '{"ttl":2}', 3_000, "fail campaign ! gave up waiting", 3_000],
+    ["a holder's pause", "increment", '{"think":2e9}', 2_010, 'ok increment {"written":true}', 10],
+  ])("leaves out %s", (_, f, input, ms, end, ofKind) => {
+    const told = beside(f, input, ms, end);
+    expect(["latency", "latency-p99"].map((name) => measured(name, told)?.value)).toEqual([10, 10]);
+    expect(measured(`latency.${f}`, told)?.value).toBe(ofKind);
+    const run = { history: parseHistory(told.history), trace: [], result: { phases: { end: 9e9 } } };
+    const runs = [latenciesByKind(new Measured(run, { failuresAsTimeout: 5 * SECOND }).requests)];
+    const pooled = [undefined, f].map((kind) => new PooledLatencies(runs, kind).percentile(0.99));
+    expect(pooled).toEqual([10, ofKind ?? Number.NaN]);
+  });
+
+  it.each([
+    ["a user's own request of the same name", "look", '"a"', "ok look 1"],
+    ["a request for a lock that timed out", "acquire", '{"ttl":2}', "info acquire ! timeout"],
+  ])("includes %s", (_, f, input, end) => {
+    expect(measured("latency-p99", beside(f, input, 3_000, end))?.value).toBe(3_000);
+  });
+
+  it("of an earlier release is comparable only for a workload without such operations", () => {
+    const are = ["register", "mirror"].map((workload) => isComparable({}, "latency", workload));
+    expect(are).toEqual([true, false]);
+  });
 });
 
 describe("false elections", () => {

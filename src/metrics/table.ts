@@ -7,6 +7,7 @@
 import { overstayIn } from "../../checkers/coordination/expiry.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { type Interval, sumOf } from "../../core/statistics.ts";
+import { WAITING_WORKLOADS } from "../../core/timeline/latency.ts";
 import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
 import { hiddenElections, limitedBy } from "./blind-spots.ts";
 import {
@@ -39,6 +40,8 @@ const LEASING = ["keepalive", "acquire", "resume"];
 const CALM = `a time without faults that lasts over ${AFTERMATH / SECOND} s or precedes the first fault`;
 const NEEDS_FAULT = "a fault after which requests succeed or fail; inject faults earlier, or raise the rate";
 const NEEDS_REQUESTS = "such requests under load; raise the rate or the duration";
+const NEEDS_TIMED =
+  "such requests under load, other than watches and reads of a cache; raise the rate or the duration, or measure watch-lag";
 const NEEDS_WATCH = "watches that deliver events; use the workload watch";
 
 function withoutCalm(remedy: string): (planned: Planned) => string | undefined {
@@ -219,11 +222,12 @@ const TABLE = {
     unit: "ms",
     summary: "median time from when a request was due to be sent until its response",
     better: "less",
-    needs: NEEDS_REQUESTS,
+    needs: NEEDS_TIMED,
     isDiluted: true,
-    method: 2,
-    // Of the two requests in the middle, the first method took the slower one.
-    closeMethods: [1],
+    method: 3,
+    // Of the two requests in the middle, the first method took the slower one. The first two counted a workload's own waits.
+    closeMethods: [1, 2],
+    changedWorkloads: WAITING_WORKLOADS,
     ofRequests: true,
     percentile: 0.5,
     compared: {
@@ -240,9 +244,11 @@ const TABLE = {
     unit: "ms",
     summary: "99th percentile of the time from when a request was due to be sent until its response",
     better: "less",
-    needs: NEEDS_REQUESTS,
+    needs: NEEDS_TIMED,
     isDiluted: true,
-    method: 2,
+    method: 3,
+    closeMethods: [2],
+    changedWorkloads: WAITING_WORKLOADS,
     ofRequests: true,
     percentile: 0.99,
     compared: {

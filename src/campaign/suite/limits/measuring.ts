@@ -265,7 +265,7 @@ export class Measuring {
     needsNoRoom = false,
   ): Decision {
     const { cell, source, isOutOfTime } = check;
-    if (!source.checkout && !isComparable(source, metric.name)) {
+    if (!source.checkout && !isComparable(source, metric.name, cell.plan.workload)) {
       const why = "another release of Faultline has measured the reference, and in another way";
       return { result: "open", obstacle: "other method", side: "a", why, wantsRuns: false };
     }
@@ -302,7 +302,11 @@ export class Measuring {
           );
           if (reason !== undefined)
             check.failure = new Unavailable(`${SIDES[side]} cannot run the test: ${reason}`);
-          else if (check.limits.some(({ metric }) => !isComparable({ methods }, metric.name)))
+          else if (
+            check.limits.some(
+              ({ metric }) => !isComparable({ methods }, metric.name, check.cell.plan.workload),
+            )
+          )
             check.failure = new Unavailable(
               "the reference has a release of Faultline that measures in another way",
             );
