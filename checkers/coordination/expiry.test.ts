@@ -4,7 +4,7 @@ import { History } from "../../core/history/history.ts";
 import { type Json, NEMESIS, type Op } from "../../core/history/op.ts";
 import { scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { EXPIRY_SLACK, overstayIn } from "./expiry.ts";
+import { EXPIRY_SLACK, Expiry, overstayIn } from "./expiry.ts";
 import { leaseChecker } from "./lease.ts";
 import { lockChecker, TAKEN } from "./lock.ts";
 import { mutualExclusionChecker } from "./mutual-exclusion.ts";
@@ -149,6 +149,26 @@ it.each<[ttl: number, keys: string[], term: number, names: string[]]>([
     ...op(10, 0, "read", { settled: false }, { revision: 2, term, leases: { k: "7" } }),
   ];
   expect(namesIn(leaseChecker({ clockSlack: 0, expirySlack: EXPIRY_SLACK }), events)).toEqual(names);
+});
+
+it.each([
+  ["its TTL ends under load", 8, true, { longestNs: 2 * SECOND, isLowerBound: true }],
+  ["its TTL ends after the load", 5, true, { longestNs: 0, isLowerBound: false }],
+  ["no lease has expired under load", 5, false, { longestNs: 0, isLowerBound: true }],
+])("the time after the load is no overstay of a lease if %s", (_, end, hasExpiry, overstay) => {
+  const at = (second: number) =>
+    ({
+      type: "ok",
+      invokeIndex: second,
+      completeIndex: second,
+      invokeTime: second * SECOND,
+      completeTime: second * SECOND,
+    }) as const;
+  const nemesis = [{ f: "heal-core", type: "invoke", time: end * SECOND, index: end, value: null }];
+  const expiry = new Expiry({ nemesis, end: 20 * SECOND }, EXPIRY_SLACK, { writes: [] });
+  if (hasExpiry) expiry.foundGone({ ttl: SECOND, renewals: [at(1)] }, at(2));
+  expiry.foundAlive({ ttl: 5 * SECOND, renewals: [at(1)] }, at(12));
+  expect(overstayIn([expiry.addedTo({ checker: "lease", validity: "valid", reason: "" })])).toEqual(overstay);
 });
 
 describe("a lease with a TTL of 5 s that is granted at 1 s and never renewed", () => {

@@ -11,6 +11,7 @@ import { coreIsolationOf, type FaultSpan, faultSpans, fields } from "../../core/
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { partsOf } from "../../core/result/excused.ts";
+import { loadPeriods } from "../../core/timeline/periods.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
 import { type Act, firstHeardOf, seconds } from "./lease-lifetime.ts";
@@ -24,7 +25,7 @@ const HINDERED = "a fault or an error had hindered the store";
 const UNKNOWN_RENEWAL = "a renewal had an unknown outcome";
 type Excuse = typeof NEW_LEADER | typeof HINDERED | typeof UNKNOWN_RENEWAL;
 
-/** The longest time for which a client has found a lease alive beyond its TTL, as the `overstay` of a verdict's evidence. */
+/** The longest time under load for which a lease was alive beyond its TTL, as the `overstay` of a verdict's evidence. */
 export type Overstay = {
   readonly longestNs: Nanos;
   /** True if that lease was still there when the load ended. */
@@ -91,7 +92,10 @@ export class Expiry {
   readonly #openFrom: Nanos;
   /** By the invocation of its grant, each lease that was gone in time, or that has needed an excuse. */
   readonly #outcomes = new Map<number | undefined, Excuse | "in time">();
+  readonly #loads: readonly Span[];
   #overstay: Overstay | undefined;
+  /** Whether a lease has expired under load, and whether one has overstayed after the load. */
+  readonly #seen = { expiry: false, laterOverstay: false };
 
   constructor(
     history: Pick<History, "nemesis" | "end">,
@@ -110,6 +114,7 @@ export class Expiry {
     const isolation = coreIsolationOf(history as History);
     const failures = errors.map(({ invokeTime: from, completeTime: until }) => ({ from, until }));
     this.#slack = slack;
+    this.#loads = loadPeriods(history);
     this.#steady = new Greatest([
       ...[...hindrances, ...(isolation ? [isolation] : []), ...failures].map(
         ({ from, until }): [Nanos, Nanos] => [from, nextWrite(until)?.completeTime ?? Infinity],
@@ -152,10 +157,13 @@ export class Expiry {
     if (last === undefined) return;
     const overstay =
       look.invokeTime <= last.completeTime + life.ttl ? 0 : look.invokeTime - endOf(life, look);
-    if (overstay > (this.#overstay?.longestNs ?? -Infinity))
+    const afterLoad = overstay > 0 ? Math.max(0, look.invokeTime - this.#endOfLoad(last)) : 0;
+    const underLoad = Math.max(0, overstay - afterLoad);
+    this.#seen.laterOverstay ||= afterLoad > 0;
+    if (underLoad > (this.#overstay?.longestNs ?? -Infinity))
       this.#overstay = {
-        longestNs: Math.max(0, overstay),
-        isLowerBound: overstay > 0 && look.invokeTime >= this.#openFrom,
+        longestNs: underLoad,
+        isLowerBound: underLoad > 0 && (afterLoad > 0 || look.invokeTime >= this.#openFrom),
       };
     if (overstay <= this.#slack || this.overdue(life, look) > 0) return;
     const isExcusedBy = (steady: Nanos): boolean => this.#overdueSince(steady, life, look) <= 0;
@@ -163,10 +171,16 @@ export class Expiry {
     this.#outcomes.set(life.renewals[0]?.invokeIndex, isExcusedBy(-Infinity) ? UNKNOWN_RENEWAL : byLeader);
   }
 
+  /** The end of the load that this renewal belongs to. Faultline then cuts off and restarts nodes, which prolongs leases. */
+  #endOfLoad({ invokeTime }: Act): Nanos {
+    return this.#loads.findLast(({ from }, i) => i === 0 || from <= invokeTime)?.until ?? Infinity;
+  }
+
   /** Notes that `look` was the first to find a lease gone whose end no client had requested. */
   foundGone(life: LeaseLife, look: Act): void {
     const grant = life.renewals[0]?.invokeIndex;
     this.#overstay ??= { longestNs: 0, isLowerBound: false };
+    this.#seen.expiry ||= look.invokeTime < this.#endOfLoad(look);
     if (!this.#outcomes.has(grant) && look.completeTime <= endOf(life, look) + this.#slack)
       this.#outcomes.set(grant, "in time");
   }
@@ -176,8 +190,10 @@ export class Expiry {
    * names what the checker has still checked if most leases were excused.
    */
   addedTo(verdict: Verdict, rest?: string): Verdict {
-    const overstay = this.#overstay;
-    if (overstay === undefined) return verdict;
+    if (this.#overstay === undefined) return verdict;
+    // A load that is shorter than the TTLs says nothing against an overstay that came later.
+    const isUntested = this.#overstay.longestNs === 0 && this.#seen.laterOverstay && !this.#seen.expiry;
+    const overstay = isUntested ? { longestNs: 0, isLowerBound: true } : this.#overstay;
     const counts = { "in time": 0, [NEW_LEADER]: 0, [HINDERED]: 0, [UNKNOWN_RENEWAL]: 0 };
     for (const outcome of this.#outcomes.values()) counts[outcome]++;
     const { "in time": checked, ...causes } = counts;

@@ -15,10 +15,13 @@ export interface Period {
  * The load lasts until the runner begins to heal the faults. A later round lies between two recoveries. The last period
  * has no end if the run was never healed.
  */
-export function loadPeriods({ nemesis, columns }: History): Period[] {
+export function loadPeriods({
+  nemesis,
+  columns,
+}: Pick<History, "nemesis"> & Partial<Pick<History, "columns">>): Period[] {
   const periods: Period[] = [];
   const began = Math.min(
-    columns.length > 0 ? (columns.invokeTime[0] as Nanos) : 0,
+    columns?.length ? (columns.invokeTime[0] as Nanos) : 0,
     nemesis[0]?.time ?? Infinity,
   );
   let from: Nanos | undefined = began;

@@ -322,12 +322,12 @@ const TABLE = {
   },
   "lease-overstay": {
     unit: "s",
-    summary: "the longest time for which a lease was still alive after its TTL had passed",
+    summary: "the longest time under load for which a lease was still alive after its TTL had passed",
     heading: "longest lease overstay",
     better: "less",
     needs: "a client that finds an abandoned lease; use the workload lease or registry, or longer runs",
     isMaximum: true,
-    method: 1,
+    method: 2,
     compared: {
       noun: "longest lease overstay per run",
       shortName: "overstay",
