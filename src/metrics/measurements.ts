@@ -429,8 +429,16 @@ export function leasesLost(measured: Measured, _: unknown, periods?: readonly Pe
 /** A lease is "unconfirmed" if it may have been lost, and has "lapsed" if its owner slept for longer than the TTL. */
 type Fate = "lost" | "unconfirmed" | "lapsed";
 
-/** The period begins with the last renewal. Its owner counts as asleep only from the end of the period. */
+/** The period begins when the last renewal was sent. Its owner counts as asleep only from the end of the period. */
 type KeptLease = Period & { readonly ttl: Nanos; readonly hasFailed?: boolean };
+
+/** A renewal is late if less than its usual latency is left of the TTL, unless this share of the TTL is left. */
+const MOST_TRANSIT = 0.1;
+
+/** An owner has to allow for the usual time of its requests. Only a wait of over half the TTL is the store's doing. */
+function hangIn(waited: Nanos, ttl: Nanos): Nanos {
+  return waited > ttl / 2 ? waited : 0;
+}
 
 /** For each lease that had such a fate, the time from its last renewal until its last attempt. */
 function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly Period[]> {
@@ -446,6 +454,8 @@ function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly 
     ),
   );
   const revoked = new Set(operations.filter(({ f }) => f === "revoke").map(leaseOf));
+  const renewals = operations.filter(({ f, type }) => f === "keepalive" && type === "ok");
+  const usual = median(renewals.map(({ invokeTime, completeTime }) => completeTime - invokeTime)) || 0;
   const kept = new Map<Json, KeptLease>();
   const replaced: KeptLease[] = [];
   const [lost, lapsed]: [Period[], Period[]] = [[], []];
@@ -455,7 +465,7 @@ function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly 
     if (held) {
       // The time to think is a pause that the holder makes on purpose.
       const waited = Math.max(0, completeTime - invokeTime - (Object(input).think ?? 0));
-      const until = held.until + waited;
+      const until = held.until + hangIn(waited, held.ttl);
       // The store refuses the write of a holder whose lease is gone.
       const { accepted, written } = Object(output);
       if (accepted === false || written === false) {
@@ -471,12 +481,15 @@ function fatesOfLeases(operations: readonly Operation[]): Record<Fate, readonly 
     const seconds = type === "ok" ? Object(output).ttl : 0;
     const before = kept.get(lease);
     if (seconds > 0) {
-      const from = WAITING.includes(f) ? completeTime : invokeTime;
+      // A client that waits for its turn says when it last renewed.
+      const { renewed = completeTime - invokeTime } = Object(output);
+      const [from, ttl] = [invokeTime + (WAITING.includes(f) ? renewed : 0), seconds * SECOND];
       if (f !== "keepalive" && before !== undefined) replaced.push(before);
-      kept.set(lease, { from, until: completeTime, ttl: seconds * SECOND });
+      kept.set(lease, { from, until: from + hangIn(completeTime - from, ttl), ttl });
     } else if (f === "keepalive" && before !== undefined) {
       // An owner that waits for a response is not asleep.
-      const isGivenUp = invokeTime - before.until > before.ttl || revoked.has(lease);
+      const arrival = invokeTime + Math.min(usual, MOST_TRANSIT * before.ttl);
+      const isGivenUp = arrival - before.until > before.ttl || revoked.has(lease);
       if (type === "ok" && !isGivenUp) lost.push({ from: before.from, until: completeTime });
       if (isGivenUp && !revoked.has(lease)) lapsed.push({ from: before.from, until: completeTime });
       if (type === "ok" || isGivenUp) kept.delete(lease);

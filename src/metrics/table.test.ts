@@ -321,6 +321,18 @@ describe("operations", () => {
     expect(measured("leases-lost", { history })?.value).toBeCloseTo(lost);
   });
 
+  it.each([
+    ["more than a TTL after the previous renewal was sent", "grant", 1_400, "", 6_200, 0],
+    ["too late to arrive in time", "grant", 1_400, "", 5_990, 0],
+    ["in time", "grant", 1_400, "", 5_400, 36],
+    ["late, since the previous response hung", "grant", 7_000, "", 7_100, 36],
+    ["more than a TTL after the last renewal in the queue", "acquire", 4_000, ',"renewed":2e9', 8_500, 0],
+  ])("count a lease as lost only by the store, if it is renewed %s", (_, f, answered, more, sent, lost) => {
+    const history = `1s 0 invoke ${f}\n${answered}ms 0 ok ${f} {"ttl":5${more}}
+      ${sent}ms 0 invoke keepalive\n9s 0 ok keepalive {"ttl":0}`;
+    expect(measured("leases-lost", { history })?.value).toBeCloseTo(lost);
+  });
+
   const holding = (think: number, ...lines: string[]) => ({
     history: [
       `1s 0 invoke acquire\n1s 0 ok acquire {"ttl":5}\n3s 0 invoke increment {"think":${think * SECOND}}`,

@@ -316,7 +316,7 @@ const TABLE = {
     better: "less",
     needs: "clients that renew leases; use the workload lease, or longer runs",
     isDiluted: true,
-    method: 2,
+    method: 3,
     obstacle: withoutOperation("keepalive"),
     measure: leasesLost,
   },
