@@ -21,6 +21,7 @@ import { type Duration, isPrecise, type Outage } from "../../core/timeline/outag
 import { lengthOf, type Period, periodAt } from "../../core/timeline/periods.ts";
 import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
 import { limitedBy, RENEWED_LATE } from "./blind-spots.ts";
+import { compactedAmong } from "./compacted.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
 import {
@@ -353,18 +354,7 @@ export function watchesCompacted(
   const { operations, run } = measured;
   if (!operations.some(({ f }) => f === "watch" || f === "look")) return undefined;
   const ofWatches = operations.filter(({ f }) => f === "watch");
-  const opened = new Map(ofWatches.map(({ invokeIndex, invokeTime }) => [invokeIndex, invokeTime]));
-  // A watch that replaces a broken one has been falling behind since the time of that one.
-  const recorded = ofWatches.flatMap(({ input, output, invokeTime }) =>
-    ((output as Partial<WatchSignature["watch"]["out"]> | undefined)?.watches ?? []).flatMap(
-      ({ responses }) => {
-        const end = responses.find(({ compactRevision }) => compactRevision > 0);
-        if (end === undefined) return [];
-        const until = invokeTime + end.at;
-        return { from: Math.min(until, opened.get(Object(input).resumes) ?? invokeTime), until };
-      },
-    ),
-  );
+  const recorded = compactedAmong(ofWatches);
   // The watch of a cache outlives its client's operations, so only the client's notes show how it ended.
   const broken = new Map<Process, Nanos>();
   const notes = notesIn(run.trace);

@@ -363,6 +363,36 @@ describe("operations", () => {
   });
 });
 
+describe("a watch that a compaction ends", () => {
+  const [created, events] = ["created", "events"].map((kind) => ({ kind, at: 0, compactRevision: 0 }));
+  const canceled = { kind: "canceled", at: 0, compactRevision: 9 };
+  const watch = (input: object, ended: string, ...responses: object[]) => [
+    `invoke watch ${JSON.stringify({ watches: [{ key: "a", start: 3 }], ...input })}`,
+    `ok watch ${JSON.stringify({ watches: [{ responses, ended }] })}`,
+  ];
+  const refused = (input = {}) => watch(input, "compacted", created, canceled);
+
+  it.each([
+    ["it is new, and asks for a compacted revision", 0, refused()],
+    ["its refusal comes in the next operation", 0, watch({}, "", created), refused({ continues: true })],
+    ["its client had closed it", 0, watch({}, "stopped", created, events), refused()],
+    ["it has delivered events", 1, watch({}, "compacted", created, events, canceled)],
+    ["it was kept open", 1, watch({}, "", created, events), refused({ continues: true })],
+    ["it began at the present", 1, refused({ watches: [{ key: "a", start: 0 }] })],
+    ["its client has moved", 1, watch({}, "lost", created), refused({ resumes: 0 })],
+    ["it is opened again after a break", 1, watch({}, "lost", created, events), refused()],
+  ])("if %s, counts %d times", (_, count, ...operations) => {
+    const history = operations.flat().map((line, i) => `${i + 1}s 0 ${line}`);
+    expect(measured("watches-compacted", { history: history.join("\n") })?.value).toBeCloseTo(36 * count);
+  });
+
+  it("is not broken if the other watches of its stream go on", () => {
+    const lines = [...refused(), ...watch({ continues: true }, "compacted")];
+    const history = lines.map((line, i) => `${i + 1}s 0 ${line}`).join("\n");
+    expect(measured("watches-compacted", { history })).toEqual({ value: 0, exposure: expect.any(Number) });
+  });
+});
+
 it("takes the longest overstay of a lease from whichever checker has measured it", () => {
   const evidence = {
     checker: "registry",

@@ -299,11 +299,12 @@ const TABLE = {
   },
   "watches-compacted": {
     unit: "/h",
-    summary: "watches that the store ended because it had compacted the revisions that they needed",
+    summary:
+      "running or resumed watches that the store ended because it had compacted the revisions that they needed",
     better: "less",
     needs: "clients that watch; use the workload watch or mirror",
     isDiluted: true,
-    method: 1,
+    method: 2,
     obstacle: ({ operations }) =>
       operations?.some((f) => f === "watch" || f === "look") === false
         ? "needs a workload with watches, such as watch or mirror; choose another workload"

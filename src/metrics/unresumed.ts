@@ -9,14 +9,18 @@ export function hasUnresumedWatch(watches: readonly Operation[], sentUntil: Nano
   /** A client that resumes a watch names the invocation that first opened it. */
   const broken = new Set<number>();
   const openedBy = new Map<Process, number>();
+  /** The watches that the store has canceled. Each later operation on their stream repeats why they ended. */
+  const canceled = new Set<string>();
   for (const { process, type, input, output, invokeIndex, completeTime } of watches) {
     const { resumes, continues }: Partial<WatchSignature["watch"]["in"]> = Object(input);
     const first = (continues ? openedBy.get(process) : resumes) ?? invokeIndex;
     openedBy.set(process, first);
     const { watches: outcomes = [] }: Partial<WatchSignature["watch"]["out"]> = Object(output);
+    for (const [i, { responses }] of outcomes.entries())
+      if (responses.some(({ kind }) => kind === "canceled")) canceled.add(`${process} ${i}`);
+      else if (!continues) canceled.delete(`${process} ${i}`);
     const hasBroken = outcomes.some(
-      ({ ended, responses }) =>
-        ended !== "" && ended !== STOPPED && responses.every(({ kind }) => kind !== "canceled"),
+      ({ ended }, i) => ended !== "" && ended !== STOPPED && !canceled.has(`${process} ${i}`),
     );
     if (type === "ok" && !hasBroken) broken.delete(first);
     // A new watch that could not be opened has no position to fall behind from.

@@ -39,7 +39,10 @@ it("takes the absence of elections as the answer to a limit on them", async () =
 });
 
 it("counts the watches that compactions have ended, although the study has not asked for them", async () => {
-  const base = { workload: "watch", duration: 6 };
+  // The dead node catches up by a snapshot, which lacks the revisions that its clients need.
+  const faultSchedule = [{ at: 1, fault: "kill", target: "follower", duration: 3 }];
+  const load = { workload: "mirror", duration: 6, concurrency: 6, clientFailover: false };
+  const base = { ...load, faults: ["kill"], faultSchedule, raftkv: { snapshotEvery: 10, catchUpEntries: 2 } };
   const { answer, rated } = await studied({ "workloadOptions.compactions": [0, 0.4] }, base);
   const ended = rated.map(({ readings }) =>
     readings.some(({ samples }) => samples["watches-compacted"].value > 0),

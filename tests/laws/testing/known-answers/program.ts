@@ -33,7 +33,7 @@ export interface Program {
   readonly watchLagMs?: number;
   readonly slowWatchEvery?: number;
   readonly slowWatchMs?: number;
-  /** At these intervals, the next new watch is ended as if its revisions had been compacted. */
+  /** At these intervals, the next new watch that asks for no past revision is ended as if its revisions had been compacted. */
   readonly compactionEveryMs?: number;
   /** One in so many watch events is wrong in this way. */
   readonly watchErrorEvery?: number;

@@ -61,7 +61,9 @@ export class ProgrammedData {
         const number = this.#hub.create(message.request);
         numbers.set(message.id, number);
         this.#watchers.set(number, { id: message.id, send, lastAt: 0 });
-        if (message.request.rangeEnd !== undefined && this.#isDue("compactionEveryMs"))
+        const { rangeEnd, startRevision = 0 } = message.request;
+        const isAtHead = startRevision === 0 || startRevision >= this.#store.revision;
+        if (rangeEnd !== undefined && isAtHead && this.#isDue("compactionEveryMs"))
           this.#endAsCompacted(number);
       } else if (message.kind === "watch-cancel") this.#hub.cancel(numbers.get(message.id) ?? 0);
       else if (message.kind === "watch-progress")
