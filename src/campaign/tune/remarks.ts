@@ -107,8 +107,10 @@ export function observationsOf(rated: readonly Rated[], leastShare = 0): string[
   ].filter((sentence) => sentence !== false);
 }
 
+/** A run that the budget has cut has neither errors nor requests. */
 function errorShare({ commonestError, load, readings }: Rated): number {
-  return (commonestError?.requests ?? 0) / ((load?.requests || 1) * readings.length);
+  const whole = readings.filter(({ isLate }) => !isLate).length;
+  return (commonestError?.requests ?? 0) / ((load?.requests ?? 0) * whole || 1);
 }
 
 /** `readings` are those of all configurations, as their trials gave them. */
