@@ -1,7 +1,7 @@
 /**
  * The messages between Linux and a file system that is a program: version 7.31 of the protocol of /dev/fuse, as in
  * <linux/fuse.h>, all of it little-endian. Here are the requests that a disk of files and directories has to know.
- * One that a program would miss is "refused". Any other gets ENOSYS, which tells the kernel to do without it.
+ * An operation that a program would miss is "refused". Any other operation gets ENOSYS, which tells the kernel to do without it.
  */
 import { constants } from "node:fs";
 import os from "node:os";

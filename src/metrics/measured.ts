@@ -143,7 +143,7 @@ export class Measured {
   }
 
   /**
-   * The length of each failover. The clients of a study keep asking during an outage. Those of other runs may all hang,
+   * The length of each failover. The clients of a study keep asking during an outage. The clients of other runs may all hang,
    * and then show only a timeout. Such a failover counts as a usual one, as far as its bounds allow.
    */
   get failovers(): readonly Nanos[] {

@@ -4,7 +4,7 @@ import type { ClientNote } from "../../core/cluster/client-notes.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 
-/** `watches` are the operations of that name. One that is still under way when the clients stop sending has not broken. */
+/** `watches` are the operations of that name. A watch that is still under way when the clients stop sending has not broken. */
 export function hasUnresumedWatch(watches: readonly Operation[], sentUntil: Nanos): boolean {
   /** A client that resumes a watch names the invocation that first opened it. */
   const broken = new Set<number>();
