@@ -22,7 +22,16 @@ export type Term = {
   readonly after: number;
   /** Its latest effect. Missing in runs of earlier releases. */
   readonly last?: number;
+  /** Set if its effects may be those of a second leader, which they do not prove. */
+  readonly doubt?: keyof typeof DOUBTS;
 };
+
+const DOUBTS = {
+  shared:
+    "was sent by two loops at once, which may be two leaders; put the program's name into the term, and let each call await the one before",
+  unproven:
+    "kept having effects without after while another term led, so it may be a second leader; let each call name the id in the previous response as after",
+} as const;
 
 /** How long an election may stay without a leader while there is no fault, unless the workload's options say otherwise. */
 export const LONGEST_VACANCY: Nanos = 60 * SECOND;
@@ -73,9 +82,10 @@ function check(history: History, within: Nanos, services: readonly ServiceNodes[
       { elapsedNs: vacancy.elapsed, limitNs: within },
     );
   const unobserved = unobservedIn(history, services);
+  const doubted = reads.flatMap((read) => termsIn(read).find(({ doubt }) => doubt) ?? []).at(0);
   const verdict = findings.verdict("one-leader", checked, "terms", {
     reads: findings.anomalies[0]?.name === "overlapping terms" ? reads : [],
-    doubt: unobserved?.doubt,
+    doubt: doubted?.doubt ? `term ${shown(doubted.term)} ${DOUBTS[doubted.doubt]}` : unobserved?.doubt,
     // The clients read only the effects service, so their success says nothing about the liveness of the election.
     ...(isLedAfterHealing(history) === false && { excused: [UNLED] }),
   });
@@ -85,8 +95,10 @@ function check(history: History, within: Nanos, services: readonly ServiceNodes[
     : verdict;
 }
 
-/** Two terms of which each began before the other ended. `terms` are in the order of their first effects. */
-function overlapping(terms: readonly Term[]): readonly [Term, Term] | undefined {
+/** Two terms of which each began before the other ended. */
+export function overlapping<Span extends Pick<Term, "first" | "after">>(
+  terms: readonly Span[],
+): readonly [Span, Span] | undefined {
   for (const [i, newer] of terms.entries()) {
     const older = terms.slice(0, i).find(({ first, after }) => after >= newer.first && newer.after >= first);
     if (older !== undefined) return [older, newer];

@@ -1,25 +1,24 @@
 /** One leader at a time. The system's leaders call the effects service by themselves; clients only read its record. */
 import { z } from "zod";
 import { isLedAfterHealing, termsIn, vacancyIn } from "../../checkers/effects/leaderless.ts";
-import { LONGEST_VACANCY, oneLeaderWith, type Term } from "../../checkers/effects/one-leader.ts";
+import { LONGEST_VACANCY, oneLeaderWith } from "../../checkers/effects/one-leader.ts";
 import { repeat } from "../../core/generator/combinators.ts";
 import { delay } from "../../core/generator/timing.ts";
-import { fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { LONGEST_BACKOFF } from "../../core/runner/patience.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../core/system.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
-import { isInteger } from "../client-errors.ts";
 import { OWN_CLIENT } from "../clients.ts";
 import { connection } from "../connection.ts";
 import { Wait } from "../defined/parse.ts";
 import { finalRead, settled } from "../final-reads.ts";
 import { PLAIN_READ } from "../functions.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../options.ts";
-import { type Effect, effectsUrl } from "./record.ts";
+import { effectsUrl } from "./record.ts";
 import { selectedEffects, selectionOptions } from "./selection.ts";
+import { termsOf } from "./terms.ts";
 
 const Options = z.strictObject({
   withinMs: Wait.default(LONGEST_VACANCY / MILLISECOND).describe(
@@ -73,17 +72,4 @@ function awaitsLeader(history: History, within: Nanos): boolean {
 /** The pauses grow, since every read is a line of the history. */
 function pauseMs(pass: number, within: Nanos): number {
   return Math.min(500 * (pass + 1) * (pass + 1), Math.max(500, within / MILLISECOND / 6));
-}
-
-function termsOf(effects: readonly Effect[]): Term[] {
-  const terms = new Map<string, Term>();
-  for (const { id, body } of effects) {
-    const { term = null, after } = fields(body);
-    if (term === null) continue;
-    const known = terms.get(JSON.stringify(term)) ?? { term, first: id, after: 0 };
-    // Only an effect that came earlier can have been seen.
-    const seen = isInteger(after) && after < id ? after : 0;
-    terms.set(JSON.stringify(term), { ...known, after: Math.max(known.after, seen), last: id });
-  }
-  return [...terms.values()];
 }
