@@ -109,6 +109,14 @@ it.each([undefined, null, "", { position: 1 }, { position: 1, parts: {} }])(
   },
 );
 
+it.each([{ digest: null }, { digest: "" }, { data: null }, { parts: { keys: null } }])(
+  "does not call replicas equal that all return %j",
+  async (blank) => {
+    const state = { position: 7, ...blank };
+    expect(await compared(state, state, state)).toMatchObject({ validity: "unknown", checked: 0 });
+  },
+);
+
 const at = (position: number, more = {}) => ({ position, digest: position, ...more });
 const down = () => Promise.reject(new Error("down"));
 

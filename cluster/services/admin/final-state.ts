@@ -116,6 +116,12 @@ function behind(groups: readonly (readonly [Replica, ...Replica[]])[], waited: N
 
 function agreement(replicas: readonly Replica[]): Verdict {
   const [{ position, parts }] = replicas as [Replica];
+  const values = Object.values(parts);
+  if (values.length > 0 && values.every((value) => value === null || value === ""))
+    return undecided(
+      "admin.state returned no data",
+      `admin.state returned only ${clipped(JSON.stringify(parts))} on every node; let it return the replicated data, or their digest`,
+    );
   const notCompared = differing(replicas.map(({ others }) => others)).map((name) => ({
     what: `the field ${name} of admin.state`,
     why: "it differs between nodes, but may describe the node rather than its data",
