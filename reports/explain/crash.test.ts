@@ -24,6 +24,19 @@ it("names the file that the crashed node lost, and not those of others", () => {
   expect(headline(powerLoss(1, "n1", ["a"]), 2.1)).not.toMatch(/lost/);
 });
 
+it.each([
+  ["processes", ["b"], true],
+  ["processes", [], false],
+  ["simulated", ["b"], false],
+])("says which syncs the disk cannot see, on %s after a loss of %j", (place, files, isSaid) => {
+  const result = {
+    verdicts: [],
+    nodeEnds: [{ kind: "crash", node: "n2", time: 2.1e9, reason: "SyntaxError" }],
+  };
+  const run = { history: parseHistory(""), trace: powerLoss(1, "n2", files), messages: [], result };
+  expect(storyOf({ ...run, plan: parsePlan({ place }) } as never)?.note.includes("syncfs")).toBe(isSaid);
+});
+
 it("prefers the file that the error names", () => {
   const trace = powerLoss(1, "n2", ["data/a", "data/b", "data/wal.0"]);
   expect(headline(trace, 2.1, "cannot open /srv/data/wal.0: bad checksum")).toMatch(/its data\/wal\.0 lost/);

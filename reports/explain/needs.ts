@@ -24,6 +24,14 @@ export function isFaultless({ run, scene, window, until, isUntimed }: Incident<R
   return beginnings.every((time) => time > latest);
 }
 
+/** Linux does not pass these calls on to a FUSE mount, and a program's use of them cannot always be seen. */
+export function unseenSyncsNote({ run, scene, until, isUntimed }: Incident<Recording>): string | undefined {
+  const isReal = run.plan !== undefined && run.plan.place !== "simulated";
+  return isReal && scene.losses.some(({ time }) => isUntimed || time <= until)
+    ? "On real nodes, Faultline's disk sees fsync and fdatasync, but not sync or syncfs. If the program relies on one of the last two, this loss is not its fault."
+    : undefined;
+}
+
 /** The note below the steps of a picture. Those steps say themselves which faults are needed. */
 export function needsNote(incident: Incident<Recording>): string {
   const settings = causeOf(incident)?.settings ?? [];

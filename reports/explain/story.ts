@@ -25,7 +25,7 @@ import { factsOf, type Incident, incidentOf, listedOperations, type Recording } 
 import { culpritTurnStep, turnStep, turnsIn } from "./last-stage.ts";
 import { narrativeOf } from "./narratives/index.ts";
 import { contradictionIn, type Narrative } from "./narratives/narrative.ts";
-import { needsNote } from "./needs.ts";
+import { needsNote, unseenSyncsNote } from "./needs.ts";
 import { breachIn, periodOfBreach, raftSteps } from "./raft.ts";
 import {
   best,
@@ -145,7 +145,7 @@ function storyAbout<Run extends Recording>(
     headline,
     form: account ? "table" : cycle ? "ring" : "lanes",
     steps,
-    note: account?.noteOn(steps) ?? needsNote(whole),
+    note: [account?.noteOn(steps) ?? needsNote(whole), unseenSyncsNote(whole)].filter(Boolean).join(" "),
     operations: marksIn(contradiction.rows, (mark) => "call" in mark),
     faults: faults.toSorted((a, b) => a.from - b.from).map((fault) => ({ fault })),
     edges: [...contradiction.edges, ...conflicts],
