@@ -42,7 +42,7 @@ class Injector {
     const { hooks, system, regions, links, plan } = this.#machines;
     const { services } = plan;
     const { members, admin, maintenance, snapshots, logs, systemCalls, stalls, events } = hooks;
-    const hasCore = hooks.startCore !== undefined || system.simulation?.quorum !== undefined;
+    const hasCore = (hooks.startCore ?? quorumOf(this.#machines)) !== undefined;
     return {
       ...this.#hardware(this.#machines),
       ...(services && { traffic: links.traffic }),
@@ -282,13 +282,25 @@ class Injector {
   }
 }
 
-/** A random quorum. Nodes that ended themselves come last: starting them again may not help. */
+/** How many nodes are enough to serve, if the system says so. */
+function quorumOf({ nodes, system, options }: Machines): number | undefined {
+  if (system.simulation?.quorum !== undefined)
+    return Math.ceil(system.simulation.quorum(nodes.length, options));
+  return system.quorum === "majority" && system.services === undefined
+    ? Math.floor(nodes.length / 2) + 1
+    : undefined;
+}
+
+/** A random quorum with the essential nodes. Nodes that ended themselves come last: starting them again may not help. */
 function startQuorum(machines: Machines): readonly NodeId[] {
-  const { nodes, system, options } = machines;
-  const size = system.simulation?.quorum?.(nodes.length, options) ?? nodes.length;
-  const shuffled = machines.runtime.random.fork("core").shuffle(nodes);
-  const exited = shuffled.filter((node) => machines.hasExited(node));
-  const chosen = [...shuffled.filter((node) => !exited.includes(node)), ...exited].slice(0, Math.ceil(size));
+  const { nodes, plan } = machines;
+  const essential = nodes.filter((node) => plan.essentialNodes?.includes(node));
+  const rank = (node: NodeId): number => (essential.includes(node) ? 0 : machines.hasExited(node) ? 2 : 1);
+  const ranked = machines.runtime.random
+    .fork("core")
+    .shuffle(nodes)
+    .toSorted((a, b) => rank(a) - rank(b));
+  const chosen = ranked.slice(0, Math.max(quorumOf(machines) ?? nodes.length, essential.length));
   const core = nodes.filter((node) => chosen.includes(node));
   for (const node of core) {
     machines.disk(node).endFaults();

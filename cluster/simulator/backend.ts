@@ -21,7 +21,7 @@ const SUMMARY = "one process in virtual time, deterministic: the same plan gives
 const SOURCES: { readonly [ability in Ability]?: string } = {
   events: "declare simulation.events",
   traffic: "have services",
-  recovery: "give simulation.quorum",
+  recovery: 'say quorum: "majority", or give simulation.quorum',
   members: "return members from simulation.attach",
   memberChanges: "return members from simulation.attach",
   transfers: "return members from simulation.attach",

@@ -19,6 +19,8 @@ import type { RunVerdict } from "./world/world.ts";
 
 /** The fields of a system whose nodes are written for the simulator. */
 export interface SimulatedSystem<Options = unknown> extends SystemOfServices<Options> {
+  /** The nodes that must be up and connected for the system to serve; "all" by default. Recovery is checked with these. */
+  readonly quorum?: "all" | "majority";
   /**
    * Starts one incarnation of a node: at boot, and again after every kill. Only `runtime.disk` survives a kill. It may
    * return a {@link NodeHandle}.

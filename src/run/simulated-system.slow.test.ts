@@ -79,6 +79,15 @@ describe("a simulated system of a user's", () => {
     },
   );
 
+  it("recovers with a majority that has the essential nodes, if it declares only quorum", async () => {
+    const { test } = tester({ simulation: undefined, quorum: "majority" });
+    for (const seed of [1, 2, 3]) {
+      const { history } = await test({ faults: ["kill"], nodes: 5, essentialNodes: ["n4", "n5"], seed });
+      const { core } = history.nemesis.findLast(({ f }) => f === "heal-core").value;
+      expect(core).toEqual([expect.any(String), "n4", "n5"]);
+    }
+  });
+
   it("repeats, and shows its messages", async () => {
     const [first, second] = [await tester().test(), await tester().test()];
     expect(second.result.traceHash).toBe(first.result.traceHash);
