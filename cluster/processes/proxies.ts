@@ -10,24 +10,23 @@
 import net from "node:net";
 import { parentPort, workerData } from "node:worker_threads";
 import type { LinkFault, Turn } from "../../core/cluster.ts";
-import type { NodeId } from "../../core/history/op.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { ActiveFault, aimAt, isDelaying, refuses } from "../link-faults.ts";
+import { delayUnder, lossUnder, Retransmissions } from "../retransmission.ts";
 import { dialersOf, otherEndOf } from "./dialers.ts";
 import type { Effects, Fronts, Order } from "./loopback.ts";
 import { reset } from "./reset.ts";
 
-/** TCP's minimum retransmission timeout. */
-const RETRANSMISSION_MS = 200;
 /** How many chunks may be in flight in one direction before the sender has to wait. */
 const MOST = 64;
 
 interface Piece {
-  readonly at: number;
+  at: number;
   /** If it is a late request or reply: when it arrives, unless that fault is healed first. */
-  readonly lateUntil: number;
+  lateUntil: number;
   /** Returns whether the sink has room for more. */
   readonly pass: () => boolean;
 }
@@ -59,6 +58,7 @@ class Stream {
   readonly #connection: Connection;
   readonly #turn: Turn;
   readonly #queue: Piece[] = [];
+  readonly #retransmissions = new Retransmissions<Piece>(random, (piece, by) => postpone(piece, -by));
   #last = 0;
   #timer: NodeJS.Timeout | undefined;
 
@@ -106,13 +106,27 @@ class Stream {
   }
 
   #send(pass: () => boolean, delay = 0): void {
-    const at = this.#arrival(performance.now());
-    this.#queue.push({ at, lateUntil: at + delay / MILLISECOND, pass });
+    const now = performance.now();
+    const at = this.#arrival(now);
+    const piece = { at, lateUntil: at + delay / MILLISECOND, pass };
+    postpone(piece, this.#waitForLoss(piece, now * MILLISECOND));
+    this.#queue.push(piece);
     if (this.#queue.length >= MOST) this.source.pause();
     this.advance();
   }
 
-  /** When what is sent now arrives: never before what was sent earlier. */
+  #waitForLoss(piece: Piece, now: Nanos): Nanos {
+    const [there, back] = [faultsOn(this.link), faultsOn(this.back?.link ?? "")];
+    const losing = there.filter(({ fault }) => !isCut(fault) && random.chance(fault.loss ?? 0));
+    for (const active of losing) active.count("dropped");
+    return this.#retransmissions.send(piece, now, losing.length > 0, {
+      loss: lossUnder(there),
+      lossBack: lossUnder(back),
+      roundTrip: delayUnder(there) + delayUnder(back),
+    });
+  }
+
+  /** When what is sent now arrives unless it is lost: never before what was sent earlier. */
   #arrival(now: number): number {
     const inForce = faultsOn(this.link);
     let at = now;
@@ -124,14 +138,13 @@ class Stream {
     }
     at = Math.max(at, this.#last);
     for (const active of inForce) {
-      const { loss = 0, rate = Number.POSITIVE_INFINITY } = active.fault;
+      const { rate = Number.POSITIVE_INFINITY } = active.fault;
       const free = this.#last + 1_000 / rate;
       if (free > at) {
         at = free;
         active.count("dropped");
       }
       if (isCut(active.fault)) active.count("dropped");
-      else for (; random.chance(loss); active.count("dropped")) at += RETRANSMISSION_MS;
     }
     this.#last = at;
     return at;
@@ -154,6 +167,11 @@ class Stream {
     }
     this.source.resume();
   }
+}
+
+function postpone(piece: Piece, by: Nanos): void {
+  piece.at += by / MILLISECOND;
+  piece.lateUntil += by / MILLISECOND;
 }
 
 function faultsOn(link: string): ActiveFault[] {

@@ -10,6 +10,7 @@ import type { Random } from "../../../core/runtime/random.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { Bottleneck } from "../../limits.ts";
 import type { ActiveFault, LinkEffect } from "../../link-faults.ts";
+import { delayUnder, lossUnder, Retransmissions, SHORTEST_RETRANSMISSION } from "../../retransmission.ts";
 import type { EventHandler, Lane } from "../world/agenda.ts";
 
 /** The time a message takes: base of the pair, plus jitter (exponential), plus now and then a tail (exponential). */
@@ -45,8 +46,6 @@ export interface NetworkConditions {
   readonly loss: number;
   /** Probability that a datagram arrives twice. */
   readonly duplicate: number;
-  /** Time after which a lost segment of a stream is sent again; doubled while that is lost too. */
-  readonly retransmit: Nanos;
   /** What the way between two hosts' regions adds to every message. */
   readonly distance?: (from: string, to: string) => Nanos;
   /** Called with what happens to messages. */
@@ -162,34 +161,45 @@ export class Link<Q extends Queue = Queue> {
     return Math.ceil(latency) + this.drag;
   }
 
-  /** When a segment of a stream that is sent now arrives. It always does: loss is delay. */
+  /** When a segment of a stream that is sent now arrives, unless it is lost. */
   segmentArrival(now: Nanos): Nanos {
     let arrival = now + this.latency();
-    if (this.#conditions.loss > 0 && this.#random.chance(this.#conditions.loss)) {
-      arrival += this.retransmission();
-      this.#conditions.reached?.("segment-sent-again");
-    }
-    return this.#faults.length === 0 ? arrival : this.#faultyArrival(now, arrival);
-  }
-
-  #faultyArrival(now: Nanos, usual: Nanos): Nanos {
-    let arrival = usual;
-    for (const active of this.#faults) {
-      arrival += this.#faultDelay(active);
-      const { loss } = active.fault;
-      if (loss !== undefined && this.#chaos.chance(loss)) {
-        arrival += this.#lostSegment(loss);
-        this.#conditions.reached?.("segment-sent-again");
-        active.count("delayed");
-      }
-    }
+    if (this.#faults.length === 0) return arrival;
+    for (const active of this.#faults) arrival += this.#faultDelay(active);
     return this.#limited(now, arrival, Infinity) as Nanos;
   }
 
-  /** Time until a segment that was lost once is tried again. */
+  /** The probability that a packet is lost, whether to the network's own loss or to a fault. */
+  get loss(): number {
+    return this.#faults.length === 0 ? this.#conditions.loss : lossUnder(this.#faults, this.#conditions.loss);
+  }
+
+  /** The time that a message takes on average. */
+  get usualLatency(): Nanos {
+    return this.#base + Math.ceil(this.#conditions.latency.jitter) + delayUnder(this.#faults);
+  }
+
+  /** Draws whether a segment of a stream is lost when it is first sent. */
+  losesSegment(): boolean {
+    let isLost = this.#conditions.loss > 0 && this.#chaos.chance(this.#conditions.loss);
+    for (const active of this.#faults) {
+      const { loss } = active.fault;
+      if (loss === undefined || !this.#chaos.chance(loss)) continue;
+      isLost = true;
+      active.count("delayed");
+    }
+    if (isLost) this.#conditions.reached?.("segment-sent-again");
+    return isLost;
+  }
+
+  /** For one direction of a connection over this link. */
+  retransmissions<P>(hasten: (packet: P, by: Nanos) => void): Retransmissions<P> {
+    return new Retransmissions(this.#chaos, hasten);
+  }
+
+  /** The time until the next attempt of a sender whose segments have not got through for a while. */
   retransmission(): Nanos {
-    const { retransmit } = this.#conditions;
-    return Math.ceil(retransmit / 2 + this.#random.next() * retransmit);
+    return Math.ceil(SHORTEST_RETRANSMISSION / 2 + this.#random.next() * SHORTEST_RETRANSMISSION);
   }
 
   /** When the copies of a datagram that is sent now arrive; empty if it is lost. A blocked link is not considered. */
@@ -277,17 +287,6 @@ export class Link<Q extends Queue = Queue> {
     if (delay === 0 && jitter === 0) return 0;
     active.count("delayed");
     return Math.ceil(delay + (jitter > 0 ? this.#chaos.exponential(jitter) : 0));
-  }
-
-  /** Doubles the wait while the repetition is lost too, as TCP does, up to six times. */
-  #lostSegment(loss: number): Nanos {
-    let wait = this.#conditions.retransmit;
-    let total = wait;
-    for (let tries = 0; tries < 6 && this.#chaos.chance(loss); tries++) {
-      wait *= 2;
-      total += wait;
-    }
-    return total;
   }
 
   /** Enough to be overtaken by a few later messages. */

@@ -105,7 +105,9 @@ class Pair {
   /** A connection that is open at both ends. */
   connect(): { client: Witness; server: Witness } {
     const client = this.dial();
-    this.world.runFor(SECOND);
+    // A lost SYN is sent again after a second.
+    do this.world.runFor(SECOND);
+    while (client.openedAt === undefined && client.closed_ === undefined);
     expect(client.openedAt).toBeDefined();
     return { client, server: this.accepted.at(-1) as Witness };
   }
@@ -435,6 +437,35 @@ describe("stream", () => {
     expect((server.times.at(-1) as number) - start).toBeGreaterThan(200 * MILLISECOND);
     expect(loss.heal()).toEqual({ delayed: expect.any(Number) });
   });
+
+  /** Linux's mean delay in milliseconds, with a round trip of 10 ms, for messages of 100 bytes that the peer echoes. */
+  const LINUX = [
+    { loss: 0.02, everyMs: 1_000, meanMs: 10 },
+    { loss: 0.1, everyMs: 20, meanMs: 29 },
+    { loss: 0.1, everyMs: 100, meanMs: 24 },
+    { loss: 0.2, everyMs: 20, meanMs: 177 },
+    { loss: 0.2, everyMs: 100, meanMs: 88 },
+    { loss: 0.2, everyMs: 1_000, meanMs: 109 },
+    { loss: 0.5, everyMs: 100, meanMs: 2_862 },
+  ];
+  it.each(LINUX.flatMap((each) => ["fault", "setting"].map((source) => ({ ...each, source }))))(
+    "delays a message every $everyMs ms as Linux does, under a $source of $loss loss",
+    ({ loss, everyMs, meanMs, source }) => {
+      const latency = { mean: 5 * MILLISECOND, isUniform: true, jitter: 0, tailProbability: 0, tail: 0 };
+      const pair = new Pair({ latency, connectTimeout: 60 * SECOND, loss: source === "setting" ? loss : 0 });
+      const { client } = pair.connect();
+      const back = [["n2", "n1"] as const];
+      if (source === "fault") pair.network.inject([["n1", "n2"], ...back], { loss });
+      const delays: number[] = [];
+      pair.network.onMessage(({ sentAt, deliveredAt = Infinity }) => delays.push(deliveredAt - sentAt));
+      for (let number = 1; number <= 5_000; number++) {
+        send(client, number);
+        pair.world.runFor(everyMs * MILLISECOND);
+      }
+      const ratio = delays.reduce((sum, delay) => sum + delay) / delays.length / MILLISECOND / meanMs;
+      expect(Math.max(ratio, 1 / ratio)).toBeLessThan(2.5);
+    },
+  );
 
   it.each<LinkFault>([{ loss: 0.9 }, { delay: 60 * SECOND }, { jitter: 60 * SECOND }, { rate: 1 }])(
     "is rid of the delays of %o once that has healed",

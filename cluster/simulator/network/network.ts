@@ -9,7 +9,6 @@ import {
   type Connection,
   type ConnectionHandlers,
   type DatagramPort,
-  MILLISECOND,
   type Network,
   type Protocol,
   SECOND,
@@ -33,7 +32,6 @@ export interface NetworkOptions {
   readonly loss: number;
   /** Probability that a datagram arrives twice. */
   readonly duplicate: number;
-  readonly retransmit: Nanos;
   /** A dial that has no answer ends after this. Like the next, it does not apply to connections that carry bytes. */
   readonly connectTimeout: Nanos;
   /** A connection whose peer cannot be reached breaks after this, at each end by itself, up to a tenth later. */
@@ -44,7 +42,7 @@ export interface NetworkOptions {
   readonly codec: boolean;
   /** Called with what happens to messages and connections. */
   readonly reached: (site: LinkSite | "held-released" | "connection-reset" | "connection-gave-up") => void;
-  /** Called for each tail of a latency. */
+  /** Called for each tail of a latency, and for a segment that the network's own loss holds up for unusually long. */
   readonly late?: (delay: Nanos) => void;
   /** Called with each message that arrives, as it has travelled. */
   readonly delivered?: (link: Link<Pipe>, message: unknown) => void;
@@ -54,7 +52,6 @@ const DEFAULTS: NetworkOptions = {
   latency: LOCAL_AREA,
   loss: 0,
   duplicate: 0,
-  retransmit: 200 * MILLISECOND,
   connectTimeout: 5 * SECOND,
   breakAfter: 15 * SECOND,
   window: 64,

@@ -15,15 +15,22 @@ import {
   type Protocol,
 } from "../../../core/runtime/runtime.ts";
 import { aimAt, refuses } from "../../link-faults.ts";
+import {
+  LONGEST_RETRANSMISSION,
+  type Retransmissions,
+  SHORTEST_RETRANSMISSION,
+} from "../../retransmission.ts";
 import { type EventHandle, NO_EVENT } from "../world/agenda.ts";
 import type { Actor } from "../world/world.ts";
 import { type Link, SEGMENT_SIZE } from "./link.ts";
 import type { Endpoint, Listener, SimulatedNetwork } from "./network.ts";
-import { type ByteProtocol, LONGEST_RETRANSMISSION, TcpState } from "./tcp.ts";
+import { type ByteProtocol, TcpState } from "./tcp.ts";
 import type { Gate } from "./traffic/gate.ts";
 
 /** The connections over a narrow link take turns. Each turn lasts for so many seconds, or for one packet. */
 const TURN = 0.005;
+/** No more than observers of progress allow for a lost segment. */
+const USUAL_RETRANSMISSION: Nanos = 1.5 * SHORTEST_RETRANSMISSION;
 const SYN = Symbol("syn");
 const OPEN = Symbol("open");
 const FIN = Symbol("fin");
@@ -361,6 +368,8 @@ export class Pipe {
   #event: EventHandle = NO_EVENT;
   /** Whether this is among the pipes of the link, which it is until its source is closed and nothing is left. */
   #registered = false;
+  /** Only once the link has been lossy. */
+  #retransmissions: Retransmissions<Segment> | undefined;
 
   constructor(network: SimulatedNetwork, link: Link<Pipe>, source: End) {
     this.#network = network;
@@ -417,10 +426,41 @@ export class Pipe {
   #depart(segment: Segment, now: Nanos): void {
     const { link, source } = this;
     segment.arrivesAt = link.segmentArrival(now);
+    if (link.loss > 0) this.#riskLoss(segment, now);
     if (segment.mark !== "turn" || !link.faulty) return;
     const delay = aimAt(link.faults, source.dialler === source ? "request" : "reply");
     if (delay === "lost") segment.mark = "lost";
     else segment.arrivesAt += delay;
+  }
+
+  /** A stream is reliable, so a segment that is lost is late. */
+  #riskLoss(segment: Segment, now: Nanos): void {
+    const { link } = this;
+    const back = this.source.other.out.link;
+    const { world, options } = this.#network;
+    this.#retransmissions ??= link.retransmissions((lost, by) => this.#hasten(lost, by));
+    const wait = this.#retransmissions.send(segment, now, link.losesSegment(), {
+      loss: link.loss,
+      lossBack: back.loss,
+      roundTrip: link.usualLatency + back.usualLatency,
+      isHandshake: segment.message === SYN || segment.message === OPEN,
+    });
+    segment.arrivesAt += wait;
+    // A later segment may still cut the wait short, so the wait counts as unusual only once it has lasted.
+    if (wait <= USUAL_RETRANSMISSION || link.faulty) return;
+    const { sentAt } = segment;
+    const fire = (): void => {
+      if (segment.sentAt === sentAt && segment.arrivesAt > world.now)
+        options.late?.(segment.arrivesAt - world.now);
+    };
+    world.at(now + USUAL_RETRANSMISSION, link.lane, { kind: "retransmission", fire });
+  }
+
+  #hasten(segment: Segment, by: Nanos): void {
+    segment.arrivesAt -= by;
+    if (segment !== this.#head || this.#event === NO_EVENT) return;
+    this.#stop();
+    this.resume();
   }
 
   /** Goes on, unless it is going. To be called when the receiver was paused and reads again, or has ended. */
@@ -437,6 +477,7 @@ export class Pipe {
    * TCP would first sit out its last timeout (RFC 6298, 5.5), up to as long as the fault lasted.
    */
   heal(waited: boolean, retransmit: boolean): void {
+    this.#retransmissions?.forget();
     const head = this.#head;
     if (head === undefined || head.arrivesAt === Infinity) return;
     const latest =

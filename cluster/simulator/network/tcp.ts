@@ -4,6 +4,7 @@
  */
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, type Protocol, SECOND } from "../../../core/runtime/runtime.ts";
+import { SHORTEST_RETRANSMISSION } from "../../retransmission.ts";
 import { type EventHandle, NO_EVENT } from "../world/agenda.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { End } from "./stream.ts";
@@ -17,14 +18,10 @@ export interface ByteProtocol<M> extends Protocol<M> {
 /** The default of `tcp_syn_retries`. The waits double from a second, and after so many they stay at `LONGEST_WAIT`. */
 const SYN_RETRIES = 6;
 const LONGEST_WAIT: Nanos = 120 * SECOND;
-/** Linux counts the user timeout from the first retransmission or window probe, which comes after this time. */
-const SHORTEST_WAIT: Nanos = 200 * MILLISECOND;
 /** How many bytes a receiver takes while its process does not read, before its buffer has grown. */
 export const RECEIVE_BUFFER = 125_000;
 /** Fifteen retransmissions (`tcp_retries2`). */
 const RETRANSMISSION_TIMEOUT: Nanos = 924_600 * MILLISECOND;
-/** The longest time between two retransmissions, as the real backends set it. */
-export const LONGEST_RETRANSMISSION: Nanos = SECOND;
 
 export interface KeepAlive {
   /** Silence before the first probe. */
@@ -193,7 +190,8 @@ export class TcpState {
       if (isStalled) this.#end.giveUp();
       else this.#watchStall();
     };
-    const time = Math.max(world.now, since + SHORTEST_WAIT + userTimeout);
+    // Linux counts the user timeout from the first retransmission or window probe.
+    const time = Math.max(world.now, since + SHORTEST_RETRANSMISSION + userTimeout);
     this.#stallTimer = world.at(time, this.#end.endpoint.lane, { kind: "tcp-timer", fire });
   }
 

@@ -16,7 +16,7 @@ export const SAMPLE = 4;
 /** After this a leader proposes again what it did for a lease, if that was not applied. */
 export const LEASE_RETRY: Nanos = 3 * SECOND;
 const NEGLIGIBLE = 1e-12;
-/** The longest time until a stream sends a lost segment again. */
+/** The time until a stream sends a lost segment again. The calm clock stands still for any longer wait. */
 const RETRANSMISSION: Nanos = 300 * MILLISECOND;
 /** Ticks that a node waits at most: before it dials again, repeats a question, gives up a snapshot. */
 const REDIAL = 8;
