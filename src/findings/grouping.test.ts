@@ -136,6 +136,37 @@ it("without shrinking, one name in several workloads is one finding", async () =
   expect(await grouped(rows, [], false)).toEqual(["new 1,2"]);
 });
 
+describe("outages that were not shrunk", () => {
+  type Outage = readonly [faults: string, error: string, detail?: string];
+  const sighting = ([faults, error, detail]: Outage, trial: number): Sighting => {
+    const { violation, ...rest } = evidence("liveness: no recovery", faults);
+    return { ...rest, violation: { ...violation, error, detail }, trials: [trial], plans: [{}] };
+  };
+  const lab: Lab = {
+    shrink: async () => undefined,
+    without: async () => [],
+    withOnly: async () => [],
+    hasOwnFunctions: () => false,
+  };
+
+  it.each<[string, Outage, Outage, number]>([
+    ["other faults and another error", ["kill", "corrupt"], ["disk", "locked"], 2],
+    ["one common fault and another error", ["kill pause", "corrupt"], ["disk pause", "locked"], 2],
+    ["other faults, of one operation and of all", ["kill", "closed", "add"], ["disk", "closed"], 2],
+    ["other faults and the same error", ["kill", "corrupt"], ["disk", "corrupt"], 1],
+    ["the same faults and another error", ["kill", "corrupt"], ["kill", "timeout"], 1],
+    ["one more fault and another error", ["kill", "corrupt"], ["kill pause", "timeout"], 1],
+  ])("with %s are grouped alike in one night or two, in any order", async (_, a, b, findings) => {
+    for (const cases of [[a, b].map(sighting), [b, a].map(sighting)]) {
+      expect(await group(cases, [], lab)).toHaveLength(findings);
+      let known: Bug[] = [];
+      for (const night of [...cases, ...cases])
+        known = (await group([night], known, lab)).map(({ patterns }) => ({ patterns, cases: [] }));
+      expect(known).toHaveLength(findings);
+    }
+  });
+});
+
 it("shrinks a finding that never was, and then tells another bug from it", async () => {
   const rows: Row[] = [
     ["set: lost", "kill", "kill", [1]],

@@ -19,6 +19,7 @@ import {
   needsAlike,
   type Pattern,
   patternOf,
+  seemsApart,
 } from "./pattern.ts";
 import type { Sighting } from "./sightings.ts";
 import type { Simulator } from "./simulator.ts";
@@ -212,7 +213,7 @@ class Grouping {
               explains(its, other) &&
               (isMinimal
                 ? needsAlike(pattern, comparable(bug, its))
-                : isEqual(pattern.settings, its.settings)) &&
+                : isEqual(pattern.settings, its.settings) && !seemsApart(its, failing)) &&
               this.#isSymptom(failing, other, isMinimal),
           ),
         ),
@@ -244,13 +245,15 @@ class Grouping {
     return patternOf([evidence], this.#lab.hasOwnFunctions(plans[0]));
   }
 
-  /** Without a minimal run, the pattern is what all unexplained cases of the signature have in common. */
+  /** Without a minimal run, the pattern is what all unexplained cases that may be the same bug have in common. */
   #commonPattern(failing: Sighting): Pattern {
+    const own = this.#patternOf(failing, failing);
     const others = this.#cases.filter(
       (other) =>
         kindOf(other.violation) === kindOf(failing.violation) &&
         isEqual(other.settings, failing.settings) &&
         isSubset(exploredIn(failing), other.traits.functions) &&
+        !seemsApart(own, other) &&
         !this.#explaining(other),
     );
     return patternOf([failing, ...others], this.#lab.hasOwnFunctions(failing.plans[0]));
@@ -258,13 +261,14 @@ class Grouping {
 
   /**
    * Whether two patterns are one bug. Checkers of several workloads see one bug under one name, and a wrong recovery
-   * from a fault shows through every function. Only needs that shrinking has proved can separate two patterns.
+   * from a fault shows through every function. Needs alone separate two patterns only if shrinking has proved them.
    */
   #isSame(pattern: Pattern, other: Pattern, failing: Sighting, isMinimal: boolean): boolean {
     const { violation } = failing;
     // Two operations that each break a property alone have a bug each.
     const explored = other.functions.length > 0 ? exploredIn(failing) : [];
     if (explored.length > 0 && !explored.some((f) => other.functions.includes(f))) return false;
+    if (!isMinimal && seemsApart(other, failing)) return false;
     const isOwn = isOfKind(other, violation);
     if (!isOwn && violation.detail !== undefined) return false;
     const checker = `${violation.failure.checker}: `;

@@ -24,6 +24,8 @@ export const Pattern = z.strictObject({
   detail: z.string().optional(),
   /** Stands in for a message that the detail lacks: what the headline quotes of the check, the crash or the log. */
   quote: z.string().optional(),
+  /** The error that an outage was seen with. It is no need, since one bug may cause several errors. */
+  error: z.string().optional(),
   faults: names,
   services: names,
   functions: names,
@@ -134,13 +136,14 @@ export function withQuote(pattern: Pattern, headline = ""): Pattern {
 export function patternOf(all: readonly [Sighting, ...Sighting[]], hasOwnFunctions: boolean): Pattern {
   const common = (of: (evidence: Sighting) => readonly string[]): string[] =>
     of(all[0]).filter((name) => all.every((each) => of(each).includes(name)));
-  const { signature, detail, failure } = all[0].violation;
+  const { signature, detail, error, failure } = all[0].violation;
   const isGeneral = !namesSite(failure) && !isInvariant(failure);
   const faults = namesSite(failure) ? [] : common(({ traits }) => traits.faults);
   const services = common(({ traits }) => traits.services);
   return {
     signature,
     ...(detail !== undefined && { detail }),
+    ...(error !== undefined && { error }),
     faults: faults.filter((fault) => isGeneral || !TIMING.includes(fault)),
     // A fault that hit several services does not say which one matters.
     services: isGeneral && services.length === 1 ? services : [],
@@ -158,6 +161,18 @@ export function isExact({ violation: { failure, requests, detail } }: Sighting):
 /** Whether violations of two kinds are two bugs even in a minimal run. */
 export function areApart(a: Sighting, b: Sighting): boolean {
   return [a, b].some(({ violation }) => namesSite(violation.failure)) || (isExact(a) && isExact(b));
+}
+
+/**
+ * Whether a run that was not shrunk shows another bug than the pattern. Other faults alone do not say so, since the bug may
+ * need none of them, and neither does another error alone. So one bug has at most as many findings as it has errors.
+ */
+export function seemsApart(pattern: Pattern, { violation, traits }: Sighting): boolean {
+  if (isSubset(pattern.faults, faultsIn(traits)) || isSubset(traits.faults, pattern.faults)) return false;
+  if (pattern.signature !== violation.signature || violation.formerKinds?.includes(kindOf(pattern)))
+    return false;
+  const errors = new Set([pattern.error ?? [], violation.error ?? []].flat());
+  return pattern.detail !== violation.detail || errors.size > 1;
 }
 
 export function needsAlike(a: Pattern, b: Pattern): boolean {

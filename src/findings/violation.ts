@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { classOf } from "../../checkers/classes.ts";
-import { detailOf } from "../../checkers/details.ts";
+import { detailOf, withoutData } from "../../checkers/details.ts";
 import { type Anomaly, familyOf, precedence } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
@@ -27,6 +27,12 @@ export const ViolationFields = z.object({
    * @hidden
    */
   formerKinds: z.array(z.string()).readonly().exactOptional(),
+  /**
+   * The error with which the system refused to serve, without its data.
+   *
+   * @hidden
+   */
+  error: z.string().exactOptional(),
   /** The same violation in the shrinker's terms. */
   failure: Failure,
   summary: z.string(),
@@ -174,6 +180,7 @@ function instancesIn({ result, history }: Checked): readonly Instance[] {
       }
       const quotes = (facts?.property ?? facts?.errorBody) !== undefined;
       const detail = detailOf(facts, quotes ? data() : undefined);
+      const error = LIVENESS.has(checker) && (facts?.probeError ?? facts?.lastError ?? facts?.error);
       const formerKinds = (facts?.formerly as [string, string][] | undefined)?.map(([former, its]) =>
         kindOf({ signature: signatureOf({ checker, anomaly: former }), detail: its }),
       );
@@ -182,6 +189,7 @@ function instancesIn({ result, history }: Checked): readonly Instance[] {
         violation: {
           ...violation,
           ...(detail !== undefined && { detail }),
+          ...(typeof error === "string" && { error: withoutData(error.split("\n", 1)[0] as string, data()) }),
           ...(formerKinds && { formerKinds }),
         },
       };
