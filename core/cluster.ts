@@ -27,6 +27,8 @@ export interface Cluster<Api> {
   canIn?(service: string): Abilities;
   /** Resolves when a client could write through every one of `nodes`; keeps trying as long as it takes. */
   ready(nodes: readonly NodeId[]): Promise<void>;
+  /** The error of the last attempt that `ready` made on the node, if that attempt failed. */
+  whyUnready?(node: NodeId): string | undefined;
   stop(): Promise<void>;
   /**
    * The leader, for display alone. Unlike `leaders`, it does not retry, and leaves nothing in the trace or the verdict.

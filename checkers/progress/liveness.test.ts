@@ -120,3 +120,12 @@ describe("liveness", () => {
     expect(verdict.validity).toBe("unknown");
   });
 });
+
+it("names the error of the last readiness probe of a node that did not serve", () => {
+  const history = parseHistory(`1s nemesis invoke heal-all
+    61s nemesis ok heal-all {"bound":60000000000,"recovered":null,"unserving":["n1"],"probeError":"500 no table"}`);
+  expect(liveness.check(history, new Budget(0)).anomalies[0]).toMatchObject({
+    explanation: expect.stringContaining("n1 did not serve; the last readiness probe failed: 500 no table"),
+    facts: { lastError: "500 no table" },
+  });
+});

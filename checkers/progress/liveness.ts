@@ -37,6 +37,8 @@ type Healed = {
   readonly recovered: Nanos | null;
   /** Empty if the history does not tell. */
   readonly unserving: readonly NodeId[];
+  /** Why the last readiness probe of the first of them failed. */
+  readonly probeError: string | undefined;
 };
 
 /**
@@ -77,17 +79,25 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
       event.f === "heal-core"
         ? "the faults of a quorum of the nodes had been healed"
         : "every fault had been healed";
-    const lastError = lastErrorOf(history, healed.unserving, event.time);
+    const { bound, unserving, probeError } = healed;
+    const clientError = lastErrorOf(history, unserving, event.time);
     findings.add(
       "no recovery",
       "liveness",
       [begun, event.index],
       () => {
-        const { bound, unserving } = healed;
         const lack = unserving.length > 0 ? `${unserving.join(", ")} did not serve` : "not all nodes served";
-        return `by ${seconds(event.time - bound)} ${what}, but ${seconds(bound)} later ${lack}${lastError === undefined ? "" : `; clients last got: ${lastError}`}. ${IF_SLOW}`;
+        const ofClients = clientError === undefined ? "" : `; clients last got: ${clientError}`;
+        const isNew = probeError !== undefined && probeError !== clientError;
+        const ofProbe = isNew ? `; the last readiness probe failed: ${probeError}` : "";
+        return `by ${seconds(event.time - bound)} ${what}, but ${seconds(bound)} later ${lack}${ofClients}${ofProbe}. ${IF_SLOW}`;
       },
-      { limitNs: healed.bound, ...(healed.unserving.length > 0 && { nodes: healed.unserving }), lastError },
+      {
+        limitNs: bound,
+        ...(unserving.length > 0 && { nodes: unserving }),
+        lastError: clientError ?? probeError,
+        ...(probeError && { probeError }),
+      },
     );
   }
   if (checked === 0) usualBound = allowances.bound ?? Infinity;
@@ -246,7 +256,12 @@ function lastErrorOf(history: History, nodes: readonly NodeId[], before: Nanos):
 }
 
 function healedOf(value: Json): Healed | undefined {
-  const { bound, recovered, unserving } = fields(value);
+  const { bound, recovered, unserving, probeError } = fields(value);
   if (typeof bound !== "number" || (typeof recovered !== "number" && recovered !== null)) return undefined;
-  return { bound, recovered, unserving: strings(unserving) };
+  return {
+    bound,
+    recovered,
+    unserving: strings(unserving),
+    probeError: typeof probeError === "string" ? probeError : undefined,
+  };
 }

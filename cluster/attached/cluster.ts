@@ -44,6 +44,7 @@ export class AttachedCluster<Api> implements Cluster<Api> {
   readonly entry: readonly NodeId[];
   readonly can: Abilities;
   readonly search: LeaderSearch = new LeaderSearch();
+  readonly #errors = new Map<NodeId, string>();
   readonly #parts: ClusterParts<Api>;
   /** No service's `setup` runs: it migrates or configures a server that Faultline has started. */
   readonly #hooks: { readonly [Hook in "setup" | "ready" | "leads"]: SystemBase[Hook] };
@@ -94,11 +95,19 @@ export class AttachedCluster<Api> implements Cluster<Api> {
   async ready(nodes: readonly NodeId[]): Promise<void> {
     const { runtime, noteFailure } = this.#parts;
     const probe = (node: NodeId): Promise<void> =>
-      this.serves(node).catch((error: unknown) => {
-        noteFailure(node);
-        throw error;
-      });
+      this.serves(node).then(
+        () => void this.#errors.delete(node),
+        (error: unknown) => {
+          this.#errors.set(node, error instanceof Error ? error.message : String(error));
+          noteFailure(node);
+          throw error;
+        },
+      );
     await Promise.all(nodes.map((node) => retried(runtime, () => probe(node))));
+  }
+
+  whyUnready(node: NodeId): string | undefined {
+    return this.#errors.get(node);
   }
 
   /** Rejects with the reason why the node does not serve. */

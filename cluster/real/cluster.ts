@@ -106,6 +106,10 @@ export class RealCluster<Api> implements Cluster<Api> {
     await Promise.all(nodes.map((node) => this.#probes.ready(node, () => this.#recovery.help(node))));
   }
 
+  whyUnready(node: NodeId): string | undefined {
+    return this.#probes.errors.get(node);
+  }
+
   /** Undefined if the system does not show the state of its nodes, or it could not be compared. */
   async compareStates(hurry?: AbortSignal): Promise<Verdict | undefined> {
     const { admin } = this.#nodes.system;

@@ -154,11 +154,13 @@ export class Healer {
     const took = runtime.clock.monotonic() - from;
     const restarted = [...revived, ...stop()];
     if (ending === "late") this.#late = true;
+    const [error] = [...unserving].flatMap((node) => cluster.whyUnready?.(node)?.split("\n", 1) ?? []);
+    const lack = { unserving: [...unserving], ...(error && { probeError: error }) };
     const outcomes: { readonly [ending in Ending]: Fields } = {
       done: { recovered: took, ...(this.#limitsOutages && { firstRecovered }) },
-      late: { recovered: null, unserving: [...unserving] },
+      late: { recovered: null, ...lack },
       // Without `recovered`: the bound was not waited for, so nothing is known of it.
-      abandoned: { abandonedAfter: took, unserving: [...unserving] },
+      abandoned: { abandonedAfter: took, ...lack },
     };
     return { bound, ...outcomes[ending], ...(restarted.length > 0 && { restarted }) };
   }

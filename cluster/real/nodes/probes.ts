@@ -17,6 +17,8 @@ export class Probes extends Requests {
   #addresses: ServiceAddresses | undefined;
   /** For each node, the timeout of its next probe. */
   readonly #timeouts = new Map<NodeId, Nanos>();
+  /** Why the last attempt of `ready` failed, for each node that has not served since. */
+  readonly errors = new Map<NodeId, string>();
 
   constructor(nodes: Nodes) {
     super(nodes);
@@ -99,8 +101,11 @@ export class Probes extends Requests {
       events.tally.probes.count(runtime.clock.monotonic(), true);
       try {
         await help();
-        return await this.serves(node);
-      } catch {
+        await this.serves(node);
+        this.errors.delete(node);
+        return;
+      } catch (error) {
+        this.errors.set(node, error instanceof Error ? error.message : String(error));
         await this.#nodes.sleep(PROBE_PAUSE);
       }
     }
