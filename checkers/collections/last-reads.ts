@@ -68,6 +68,16 @@ export function lastReads<Out extends Json>(
   return { due, early: [] };
 }
 
+/** The doubt about a run whose system could not be read after the healing. Earlier reads do not show what the last faults took. */
+export function doubtOfEnd<Out extends Json>(history: History<Adding<Out>>): string | undefined {
+  const healed = history.nemesis.findLast(({ f, type }) => f === "heal-all" && type !== "invoke");
+  if (healed === undefined) return undefined;
+  const reads = history.byFunction("read").filter(({ invokeIndex }) => invokeIndex > healed.index);
+  const isUnreadable =
+    reads.length === 0 ? "unserving" in fields(healed.value) : reads.every(({ type }) => type !== "ok");
+  return isUnreadable ? "no final read succeeded, so a loss may have gone unseen" : undefined;
+}
+
 /** Lets `check` examine the early reads. If it objects, this returns the doubt, and the evidence that {@link mayBeStale} reads. */
 export function doubtOfEarly<S extends Signature>(
   history: History<S>,

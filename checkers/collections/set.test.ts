@@ -15,6 +15,16 @@ function found(verdict: Verdict): readonly (readonly [string, readonly number[]]
 }
 
 describe("set checker", () => {
+  it.each([
+    ["the system did not recover", '{"recovered": null, "unserving": ["n1"]}', "", "unknown"],
+    ["every final read failed", '{"recovered": 1}', "1 invoke read\n1 fail read ! refused", "unknown"],
+    ["a final read succeeded", '{"recovered": 1}', "1 invoke read\n1 ok read [1]", "valid"],
+  ])("counts as checked only with a final read: %s", (_, healed, final, validity) => {
+    const load = "0 invoke add 1\n0 ok add\n1 invoke read\n1 ok read [1]";
+    const healing = `nemesis invoke heal-all\nnemesis ok heal-all ${healed}`;
+    expect(check(`${load}\n${healing}\n${final}`).validity).toBe(validity);
+  });
+
   it("accepts reads of everything that was added", () => {
     const verdict = check(`
       0 invoke add 1

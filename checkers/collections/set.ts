@@ -28,7 +28,7 @@ import { Findings, lastRight, who } from "../findings.ts";
 import { causalReverse } from "../ordering/causal-reverse.ts";
 import { narrowed, type Outcome, unsearched, withinSteps } from "../ordering/single-order.ts";
 import { checkDeleted, firstDeletes, ignoredDeletes } from "./deletes.ts";
-import { doubtOfEarly, lastReads } from "./last-reads.ts";
+import { doubtOfEarly, doubtOfEnd, lastReads } from "./last-reads.ts";
 import { orderOfSet } from "./set-order.ts";
 
 export type SetSignature = {
@@ -228,7 +228,9 @@ export function setChecker({
       });
       const when = isFresh ? "" : " after all adds had ended";
       const doubt =
-        last.length + early.length === 0 ? `no read succeeded${when}, so no loss could show` : lag.doubt;
+        last.length + early.length === 0
+          ? `no read succeeded${when}, so no loss could show`
+          : (lag.doubt ?? doubtOfEnd(history));
       const verdict = findings.verdict("set", checked, "elements", {
         doubt,
         evidence: {
