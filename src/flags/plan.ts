@@ -111,13 +111,13 @@ export function planInput(
   const input = planOf(layers, flags.plan ?? "plan", complete);
   if (flags.upgradeTo !== undefined && (input.faults === undefined || Array.isArray(input.faults)))
     input.faults = [...new Set([...(input.faults ?? []), "upgrade"])];
-  if (flags.rollback === true && Object(input.upgrade).to === undefined)
+  if (flags.rollback === true && (Object(input.upgrade).to ?? system?.defaults?.upgrade?.to) === undefined)
     throw new UsageError("--rollback: there is no upgrade to roll back; add --upgrade-to VERSION");
   parsePlan({ system: system?.name, ...input }, flags.plan ?? "plan");
   const own = [...Object.entries(given), ...assignments];
   const plan: PlanInput = isData ? gate.allowing(own).admit(input, flags.plan ?? "plan") : input;
   requireDependencies(plan, project);
-  const { plan: whole } = frameOf(plan, project);
+  const { plan: whole, input: completed } = frameOf(plan, project);
   if (Number.parseFloat(flags.shrinkBudget ?? "") > 0) {
     if (project.backends.some(({ name, isShared }) => isShared && name === whole.place))
       warn(`--shrink-budget has no effect: this command does not shrink runs on backend ${whole.place}`);
@@ -130,7 +130,11 @@ export function planInput(
     ...assignments.map(([path, value]) => layerOfSet({ [path]: value })),
   ];
   for (const warning of idleSettings([{ plan, layers: stated, isSearched }], project)) warn(warning);
-  return flags.faults === undefined ? plan : excusingAllBut(plan.faults ?? [], plan);
+  if (flags.faults === undefined) return plan;
+  // The schedule may be that of the system's defaults, which a search excuses by itself.
+  const { faultSchedule, faults = [] } = completed;
+  const hasOthers = !isSearched && faultSchedule?.some(({ fault }) => !faults.includes(fault));
+  return excusingAllBut(faults, hasOthers ? { ...plan, faultSchedule } : plan);
 }
 
 function flagOf(path: string): string {

@@ -3,13 +3,14 @@ import type { Plan, PlanInput } from "../../core/plan.ts";
 import { playedFaults, playOf } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
-/** A plan that names no faults has those of its steps. */
-export function withScheduledFaults(input: PlanInput): PlanInput {
+/** A plan that names no faults has those of its steps. So has one that takes its steps from `defaults` that name none. */
+export function withScheduledFaults(input: PlanInput, defaults: PlanInput): PlanInput {
+  const steps = defaults.faults === undefined && playedFaults(defaults) ? defaults : input;
   // Calls that name a fault keep the default faults, on which released scripts rely.
   const namesFault = (call: unknown): boolean => /^(start-|heal-(?!all$|core$))/.test(Object(call).f);
-  const play = playOf(input);
+  const play = playOf(steps);
   const keepsDefault = play.kind === "calls" && [play.calls].flat().some(namesFault);
-  const faults = input.faults === undefined && !keepsDefault && playedFaults(input);
+  const faults = input.faults === undefined && !keepsDefault && playedFaults(steps);
   return faults ? { ...input, faults } : input;
 }
 

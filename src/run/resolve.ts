@@ -39,7 +39,7 @@ export function withDefaults(stated: PlanInput, registry: Registry): PlanInput {
 function withDefaultsOf(system: SystemDefinition, stated: PlanInput, registry: Registry): PlanInput {
   declarePlan(stated);
   const place = placeIn(stated, registry);
-  const named = withScheduledFaults(stated);
+  const named = withScheduledFaults(stated, defaultsUnder(stated, system));
   const input = registry.backends.find(({ name }) => name === place)?.complete?.(named, system) ?? named;
   if (isNative(system)) return withSupervised(withServices(input, system), system, registry.faults);
   const given: PlanInput = {
@@ -134,10 +134,19 @@ export function withSystem<Base extends object>(
   return implied === systemOf({}, builtins) ? base : { system: implied.name, ...base };
 }
 
-/** Groups of settings are merged field by field; the workload's options go with the workload they were written for. */
-export function withOwnDefaults(input: PlanInput, { defaults = {}, services }: SystemDefinition): PlanInput {
+/** Groups of settings are merged field by field. */
+export function withOwnDefaults(input: PlanInput, system: SystemDefinition): PlanInput {
+  return merged(defaultsUnder(input, system), input);
+}
+
+/** The fields that say what a plan plays. A plan that has one of them overrides all of them. */
+const PLAYED = ["faultSchedule", "script", "scriptSteps", "exploredCase"] as const;
+
+/** The defaults that apply to `input`. The workload's options go with the workload they were written for. */
+function defaultsUnder(input: PlanInput, { defaults = {}, services }: SystemDefinition): PlanInput {
   const all: PlanInput = { ...(services && SERVICE_DEFAULTS), ...defaults };
   if (input.workload !== undefined && input.workload !== (defaults.workload ?? input.workload))
     delete all.workloadOptions;
-  return merged(all, input);
+  if (PLAYED.some((field) => input[field] !== undefined)) for (const field of PLAYED) delete all[field];
+  return all;
 }

@@ -76,9 +76,10 @@ export async function assertValid<Options>(
     throw new UsageError(`seeds: ${seeds} is not a whole number of at least 1`);
   const { input: first, project } = prepare(request, options);
   warnIfIdle(first, project);
-  const repeats = isDeterministic(withDefaults(first, project));
+  const whole = withDefaults(first, project);
+  const repeats = isDeterministic(whole);
   for (let i = 0; i < seeds; i++) {
-    const input = { ...first, seed: (first.seed ?? 0) + i };
+    const input = { ...first, seed: (whole.seed ?? 0) + i };
     // A deterministic run can be repeated, so it is stored only if it fails.
     if (repeats && exitCode((await runInMemory(input, project)).result) === 0) continue;
     const found = await runAndStore(input, project, store);

@@ -80,7 +80,11 @@ export function planOf(
   source: string,
   complete: Complete = (plan) => plan,
 ): Record<string, unknown> {
-  const settings = layered(layers, source);
+  const stated = layered(layers, source);
+  // Paths into a schedule that no layer has change the schedule of the system's defaults.
+  const system = typeof stated.system === "string" ? stated.system : undefined;
+  const defaults = isObject(stated.faultSchedule) ? complete({ system, faults: [] }) : {};
+  const settings = withChangedSchedule(defaults, stated, source);
   requireSchedule(settings, source);
   return normalized(settings, source, complete);
 }

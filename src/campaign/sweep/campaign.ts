@@ -87,8 +87,9 @@ export function sweepSettings(asked: PlanInput, choices: SweepChoices, project: 
   if (guided && asked.swarm === false)
     throw new UsageError("--guided needs swarm testing: leave --no-swarm out");
   if (guided && pairs) throw new UsageError("--guided picks its own faults: leave --pairs out");
-  const isSimulated = isDeterministic(withDefaults({ ...asked, faults: [] }, project));
-  const input = { ...asked, swarm: asked.swarm ?? isSimulated };
+  const whole = withDefaults({ ...asked, faults: [] }, project);
+  const isSimulated = isDeterministic(whole);
+  const input = { ...asked, swarm: (guided ? asked : whole).swarm ?? isSimulated };
   requireRunnable(input, project);
   const count = choices.seeds ?? (pairs ? RUNS_PER_PAIR : budget === undefined ? SEEDS : UNLIMITED);
   // A short run with dense faults may leave too little to check: the other runs of its pair are still worth making.

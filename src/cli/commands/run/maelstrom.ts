@@ -70,7 +70,7 @@ export function maelstromCommand(): Command {
 }
 
 async function runOnce(asked: PlanInput, flags: TestFlags): Promise<void> {
-  const seed = asked.seed ?? randomInt(1_000_000_000);
+  const seed = withDefaults(asked, project()).seed ?? randomInt(1_000_000_000);
   const run = await execute({ ...asked, seed }, flags.store);
   const words = argv.slice(2).toSpliced(2, 0, ...(asked.seed === undefined ? ["--seed", `${seed}`] : []));
   const broken = run.result.verdicts.find(({ checker }) => checker === PROTOCOL)?.anomalies[0];

@@ -5,6 +5,7 @@ import { Command } from "commander";
 import { exitCode } from "../../../../core/result.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { isDeterministic } from "../../../registry.ts";
+import { withDefaults } from "../../../run/resolve.ts";
 import type { ShrunkRun } from "../../../run/shrunk-run.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { execute } from "../../execute.ts";
@@ -55,7 +56,7 @@ export function runCommand(): Command {
     .addOption(storeOption())
     .action(async (flags: PlanFlags & ShrinkFlags & { readonly coverage?: boolean }) => {
       const asked = planInput(flags, context());
-      const input = asked.seed === undefined ? { ...asked, seed: randomInt(1_000_000_000) } : asked;
+      const input = { ...asked, seed: withDefaults(asked, project()).seed ?? randomInt(1_000_000_000) };
       await confirmFaults([input], project());
       const print = (run: StoredRun): void => {
         const isShrunkNext = willShrink(run, flags);
