@@ -26,6 +26,12 @@ export interface Omission {
    * the omission if any of its other runs has checked the same thing.
    */
   readonly kind?: Checked["kind"];
+  /**
+   * The fault that usually tests `what`. A campaign drops the omission if another run has had that fault without it.
+   *
+   * @hidden
+   */
+  readonly ofFault?: string;
   /** True if a pass depends on this. Neither the run nor a campaign that includes the run passes, whatever other runs did. */
   readonly isRequired?: boolean;
   /**
@@ -117,6 +123,7 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
     for (const each of scopes.flatMap((scope) => omissionsOf(scope, part))) {
       const key = each.kind === undefined ? `${part} ${each.why}\n${each.what}` : `${each.kind} ${each.what}`;
       const known = kept.get(key);
+      if (each.ofFault !== undefined && scopes.some((scope) => hasTested(scope, each))) continue;
       if (!listed.has(key) && (known === undefined || tellsMore(each, known))) kept.set(key, each);
     }
     for (const key of kept.keys()) listed.add(key);
@@ -125,6 +132,16 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
   // What ran in one run was tried, whatever the others say.
   const notCompared = remaining("notCompared");
   return { checked: [...checked.values()], notCompared, notTried: remaining("notTried") };
+}
+
+function hasTested(
+  { checked = [], notTried = [] }: Partial<Scope> = {},
+  { what, ofFault }: Omission,
+): boolean {
+  return (
+    checked.some((each) => each.kind === "fault" && each.what === ofFault) &&
+    notTried.every((each) => each.what !== what)
+  );
 }
 
 function isPartOf(checked: Iterable<Checked>, { what }: Omission): boolean {

@@ -57,6 +57,7 @@ export const OmissionSchema = schemaOf<Omission>()({
   isRequired: z.boolean().exactOptional(),
   isRoutine: z.boolean().exactOptional(),
   isFixed: z.boolean().exactOptional(),
+  ofFault: z.string().exactOptional(),
   kind: CheckedKind.exactOptional(),
 });
 

@@ -37,6 +37,7 @@ import {
   scopeOfUnsuccessful,
   scopeOfVerdicts,
   withRoutineFailures,
+  withUntestedDurability,
 } from "./run-scope.ts";
 import type { RunStage } from "./stage.ts";
 import { WRITES, withoutWrites } from "./stages/unwritten.ts";
@@ -122,7 +123,7 @@ export function checkedRun(
     ...(store?.remarks ?? []),
     ...(workload.remarks?.(history) ?? []),
   ];
-  const scope = scopeOfRun({ verdicts, faults, standIns }, [
+  const parts = scopeOfRun({ verdicts, faults, standIns }, [
     { notTried: ofSteps, notCompared: hasFailed ? [] : undecidedRecovery(run, history, verdicts) },
     unwritten.omissions,
     declared?.omissions,
@@ -136,6 +137,7 @@ export function checkedRun(
     { notTried: [...lateHeals(history.nemesis, plan), ...unskewedIn(observed.trace)] },
     { notTried: unusedIn(run.runtime, plan, test.omissions?.notTried) },
   ]);
+  const scope = hasFailed ? parts : withUntestedDurability(parts, history);
   const play = playOf(plan);
   const result: RunResult = {
     ...overall,

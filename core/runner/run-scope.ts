@@ -2,6 +2,7 @@
 
 import type { Verdict } from "../checker.ts";
 import { TYPES } from "../history/columns.ts";
+import { faultSpans, tookEffect } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import { withNodeNames } from "../plan/services.ts";
 import { partsOf } from "../result/excused.ts";
@@ -124,6 +125,21 @@ export function withRoutineFailures(scope: Scope, faults: readonly FaultSummary[
       : each,
   );
   return { ...scope, notTried };
+}
+
+/** Says so if every node that went down did so before it had a write to lose. */
+export function withUntestedDurability(scope: Scope, history: History): Scope {
+  const last = faultSpans(history).findLast((span) => span.effect === "down" && tookEffect(span));
+  if (last === undefined) return scope;
+  const writes = history.client.filter(({ f, type }) => type === "ok" && f !== "read");
+  if (writes.length === 0 || writes.some(({ completeTime }) => completeTime <= last.doneBy)) return scope;
+  const omission = {
+    what: "durability of writes",
+    why: `no write was acknowledged before the last ${last.fault}`,
+    remedy: "Inject the fault later.",
+    ofFault: last.fault,
+  };
+  return { ...scope, notTried: [...scope.notTried, omission] };
 }
 
 /** Counts the operations that succeeded, and names the functions that never did. */

@@ -1,0 +1,30 @@
+import { expect, it } from "vitest";
+import { parseHistory } from "../history/notation.ts";
+import { mergeScopes, type Scope } from "../scope.ts";
+import { withUntestedDurability } from "./run-scope.ts";
+
+const KILL = `nemesis invoke start-kill
+nemesis ok start-kill {"nodes": ["n1"]}
+nemesis invoke heal-kill
+nemesis ok heal-kill {"bites": 1}`;
+const [READ, WRITE] = ["0 invoke read\n0 ok read []", "0 invoke add 1\n0 ok add"];
+
+function scopeOf(...parts: string[]): Scope {
+  const scope: Scope = {
+    checked: [{ kind: "fault", what: "kill", count: 1 }],
+    notCompared: [],
+    notTried: [],
+  };
+  return withUntestedDurability(scope, parseHistory(parts.join("\n")));
+}
+
+it("says that durability was not tested if every kill came before the first write", () => {
+  expect(scopeOf(READ, KILL, WRITE).notTried).toMatchObject([{ what: "durability of writes" }]);
+  expect(scopeOf(KILL, WRITE, KILL).notTried).toEqual([]);
+});
+
+it("says so of a campaign only if none of its runs had a kill after a write", () => {
+  const [early, late] = [scopeOf(KILL, WRITE), scopeOf(WRITE, KILL)];
+  expect(mergeScopes([early, {}, early]).notTried).toHaveLength(1);
+  expect(mergeScopes([mergeScopes([early, late]), early]).notTried).toEqual([]);
+});
