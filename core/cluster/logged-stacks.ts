@@ -16,6 +16,7 @@ const FOREIGN = [
 ];
 /** What lies between an error and its frames, or between those: also Go's headings and functions. */
 const WITHIN = /^(?:\s|$|goroutine \d|\[signal |created by |\S+\(.*\)$)/;
+const CONTINUATION = /^(?:\s+at \S|\s+\.\.\. \d+ |Caused by: |goroutine \d|created by |\S+\.\S+\([^()]*\)$)/;
 const MOST_LINES = 400;
 /** The function in a frame of Java or Python. Go has it on the line before, after the directory of its package. */
 const FUNCTION = /(?:^\s+at (?:\S+\/)?|, in )([^\s(]+)/;
@@ -36,6 +37,11 @@ export interface Stack {
 
 export function isFrame(line: string): boolean {
   return FRAMES.some((pattern) => pattern.test(line));
+}
+
+/** Whether a line continues a stack trace: a frame, with or without a file, a function of Go, or the cause of an error. */
+export function isInStack(line: string): boolean {
+  return isFrame(line) || CONTINUATION.test(line);
 }
 
 /** The user's lines among these of a stack trace. */

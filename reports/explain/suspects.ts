@@ -1,5 +1,6 @@
 /** Chooses the faults that the steps name: those in the window that evidence singles out, or else just their number. */
 
+import { familyOf } from "../../core/checker.ts";
 import {
   coreIsolationOf,
   type FaultSpan,
@@ -52,6 +53,8 @@ export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspec
   if (run.plan?.script !== undefined && earlier.length <= MOST_NAMED) return { inWindow, likeliest: earlier };
   if (inWindow.length === 0) {
     if (essentialFaults(incident, []).length > 0) return { inWindow, likeliest: [] };
+    const damaging = lastDamaging(incident, earlier);
+    if (window.lastRight && damaging) return { inWindow, likeliest: [damaging] };
     const before = earlier.filter(({ until }) => !window.isBounded || until >= window.from - SHORTLY);
     return {
       inWindow,
@@ -63,6 +66,21 @@ export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspec
   // That a fault hit a node concerned is no reason to hide the only other one.
   const isOpen = most < 2 && inWindow.length <= MOST_NAMED;
   return { inWindow, likeliest: inWindow.filter((_, i) => isOpen || weights[i] === most) };
+}
+
+/** A node may serve for a while before it meets the damage that a kill or a disk fault has left in its files. */
+function lastDamaging(incident: Incident<Recording>, earlier: readonly FaultSpan[]): FaultSpan | undefined {
+  if (familyOf(incident.anomaly.guarantee) !== "liveness") return undefined;
+  return earlier.findLast(
+    (span) => (span.effect === "down" || span.fault.startsWith("disk-")) && !isNeedless(incident, span),
+  );
+}
+
+function isNeedless(incident: Incident<Recording>, span: FaultSpan): boolean {
+  const tested = causeOf(incident)?.faults ?? [];
+  return tested.some(
+    ({ fault, isNeeded, without }) => fault === span.fault && !isNeeded && without.failed > 0,
+  );
 }
 
 /**
@@ -157,15 +175,15 @@ export function faultSteps(incident: Incident<Recording>, { inWindow, likeliest 
   const { run, scene, window, from, until } = incident;
   const others = inWindow.filter((span) => !likeliest.includes(span)).length;
   const [first, second] = likeliest;
-  const tested = causeOf(incident)?.faults ?? [];
-  const isNeedless = (span: FaultSpan): boolean =>
-    tested.some(({ fault, isNeeded, without }) => fault === span.fault && !isNeeded && without.failed > 0);
   // The few faults of a script are what that script is about.
   const scripted =
     run.plan?.script !== undefined && faultsUpTo(incident).length <= MOST_NAMED ? likeliest : [];
   const essential = [
     ...essentialFaults(incident, likeliest),
-    ...scripted.filter((span) => !isNeedless(span)),
+    ...likeliest.filter(
+      (span) => inWindow.length === 0 && window.lastRight && lastDamaging(incident, [span]),
+    ),
+    ...scripted.filter((span) => !isNeedless(incident, span)),
   ];
   const plain =
     likeliest.length > MOST_NAMED

@@ -164,3 +164,12 @@ describe("takes for no livelock", () => {
     expect(sentences(snapshots, { guarantee: "linearizability" })).toEqual([]);
   });
 });
+
+it.each([
+  "\tat org.h2.mvstore.MVStore.readStoreHeader(MVStore.java:1052)",
+  "\tat org.example.Node.startElection(Native Method)",
+  "    at restoreSnapshot (/app/store.js:10:5)",
+  "main.(*Node).installSnapshot(0xc000010000)",
+])("takes no frame of a stack trace for a loop: %s", (frame) => {
+  expect(sentences(({ tally }) => every(10, 10, 40, (time) => tally.logged(time, "n1", frame)))).toEqual([]);
+});

@@ -4,6 +4,7 @@ import { faultSpans, fields, strings } from "../../history/fault-spans.ts";
 import type { History } from "../../history/history.ts";
 import { AWAIT_MAJORITY } from "../../history/minority.ts";
 import type { Nanos, NodeId } from "../../history/op.ts";
+import { probedIn } from "../../history/probed.ts";
 import { SECOND } from "../../runtime/runtime.ts";
 import { victimsOf } from "../../timeline/majority.ts";
 import type { Period } from "../../timeline/periods.ts";
@@ -13,7 +14,7 @@ export interface Outage {
   readonly until: Nanos;
   /** The nodes that a fault kept down or apart. Whatever they repeat, the fault explains it. */
   readonly away: readonly NodeId[];
-  /** How many operations the clients invoked meanwhile. */
+  /** How many operations the clients and the last probes invoked meanwhile. */
   readonly requests: number;
   /** The beginnings of the first seconds in which the cluster served, before the outage. */
   readonly healthy: readonly Nanos[];
@@ -42,15 +43,24 @@ export function outagesIn(
     const served = client.flatMap(({ type, completeTime }) =>
       type === "ok" && completeTime < from ? Math.floor(completeTime / SECOND) * SECOND : [],
     );
+    const invoked = client.filter(
+      ({ invokeTime, completeTime }) => invokeTime < until && completeTime > from,
+    );
     return {
       from,
       until,
       away: awayAt((from + until) / 2, history, nodes),
-      requests: client.filter(({ invokeTime, completeTime }) => invokeTime < until && completeTime > from)
-        .length,
+      requests: invoked.length + probesIn(history, { from, until }),
       healthy: [...new Set(served)].sort((a, b) => a - b).slice(0, HEALTHY_SECONDS),
     };
   });
+}
+
+/** The history has only the number of the last probes. A node that logs an error for each of them is in no loop. */
+function probesIn(history: History, { from, until }: Period): number {
+  const probed = probedIn(history);
+  if (probed === undefined || probed.event.time <= from || probed.event.time > until) return 0;
+  return probed.unserved.reduce((sum, { attempts }) => sum + attempts, 0);
 }
 
 /** The period that a checker took from the timeline of service, or else the period in which the runner waited. */

@@ -1,5 +1,6 @@
 /** Counts what the nodes do while a run goes on, and how much of it is new. It never acts on the run. */
 
+import { isInStack } from "../../cluster/logged-stacks.ts";
 import { template } from "../../cluster/template.ts";
 import type { Nanos, NodeId } from "../../history/op.ts";
 import { hashLabel } from "../../runtime/random.ts";
@@ -100,8 +101,9 @@ export class Tally {
     return series;
   }
 
+  /** The frames of a stack trace are left out: they belong to an error, and say nothing that the node did. */
   logged(time: Nanos, node: NodeId, line: string): void {
-    if (line !== "") this.of(node, "line", template(line)).read(time, line);
+    if (line !== "" && !isInStack(line)) this.of(node, "line", template(line)).read(time, line);
   }
 
   /** Writes, syncs and sends are left out, since those of a node that gets ahead look all alike. */

@@ -166,7 +166,8 @@ function logMilestones({ run, until }: Incident<Recording>, node: NodeId): Miles
       if (kind === SNAPSHOT_FILE && !hasSnapshots) {
         const isNew = time - written > ONE_SNAPSHOT;
         written = time;
-        return isNew ? { words: "wrote a snapshot file", time } : [];
+        // Only the name suggests a snapshot, and the file may as well be a marker or a lock.
+        return isNew ? { words: `wrote the file ${shortPath(String(path))}`, time } : [];
       }
       const words = kind === "snapshot-saved" && kinds.has("snapshot-begun") ? undefined : EVENTS.get(kind);
       return words === undefined ? [] : { words, time };

@@ -91,7 +91,7 @@ it("goes by the files if the store declares no events", () => {
     { time: 4e9, node: "n2", call: "truncate", path: "log.bolt" },
   ];
   expect(told(SERVED_WITHOUT_N2, { files })?.pasts[0]?.text).toBe(
-    "Before the violation, n2 wrote a snapshot file at 1.000 s, and resized the file raft.log at 2.000 s.",
+    "Before the violation, n2 wrote the file snapshot.tmp at 1.000 s, and resized the file raft.log at 2.000 s.",
   );
 });
 
@@ -134,4 +134,20 @@ it("names the election during the faults if replicas differ, and not that of the
   ];
   const story = storyOf({ plan: {}, history, trace, messages: [], result } as never);
   expect(story?.pasts.at(-1)?.text).toMatch(/n2 became leader at 5.000 s/);
+});
+
+it("names an earlier kill before an outage, although the node has served since", () => {
+  const history = parseHistory(`1s nemesis invoke start-kill
+    1s nemesis ok start-kill {"nodes":["n1"]}
+    2s nemesis invoke heal-kill
+    2s nemesis ok heal-kill {"bites":1}
+    9s 0@n1 invoke add 1
+    9s 0@n1 ok add
+    10s 0@n1 invoke add 2
+    10s 0@n1 fail add ! file corrupted`);
+  const facts = { culprit: 7, lastRight: 5, f: "add", replica: "n1", error: "file corrupted", limitNs: 60e9 };
+  const anomalies = [{ name: "no recovery", guarantee: "liveness", explanation: "", witness: [6, 7], facts }];
+  const result = { verdicts: [{ checker: "liveness", validity: "invalid", anomalies }], nodeEnds: [] };
+  const steps = storyOf({ plan: {}, history, trace: [], messages: [], result } as never)?.steps;
+  expect(steps?.map(({ text }) => text)).toContainEqual(expect.stringMatching(/^Earlier fault.*kill on n1/));
 });
