@@ -106,6 +106,25 @@ it("cannot tell if its plan cannot be run, or a limit comes first", async () => 
   });
 });
 
+it.each([
+  ["pass", { state: "unknown", counted: 0, why: expect.stringContaining("takes a request id") }],
+  ["bug", { state: "there" }],
+])("after a script that is refused, takes only a failure from the next reproducer: %s", async (next, is) => {
+  const lab = labOf(({ workload }) => {
+    if (workload === "set") return next;
+    throw new UsageError("script: repeat requires that the client's add takes a request id");
+  });
+  expect(await presenceOf([often, rare], lab)).toMatchObject(is);
+});
+
+it("goes on with the next reproducer if only a variation of a passing script is refused", async () => {
+  const lab = labOf(({ workload, seed }) => {
+    if (workload === "set" || seed === 0) return "pass";
+    throw new UsageError("the timing does not fit");
+  });
+  expect(await presenceOf([often, rare], lab)).toMatchObject({ state: "gone", isFallback: true });
+});
+
 it("blames no limit if none of its runs could count", async () => {
   let runs = 0;
   const lab = labOf(() => "vacuous", { limit: () => (++runs > 2 ? "enough" : undefined) });

@@ -63,6 +63,8 @@ export interface Presence extends Evidence {
   readonly why?: string | undefined;
   /** Set if it is unknown because the script misses its moment, as when a fix has removed the call that it aims at. */
   readonly isMoot?: boolean;
+  /** Set if it is unknown because the script cannot be run at all. Other plans may lack the very step that was refused. */
+  readonly isRefused?: boolean;
 }
 
 /** A reproducer decides nothing once so many runs did not count, beyond three for each that did. */
@@ -78,16 +80,20 @@ export const NO_PLAN: Presence = {
   ...{ runs: 0, counted: 0, needed: 0, rate: { failed: 0, runs: 0 } },
 };
 
-/** The first of the reproducers that decides anything decides. */
+/** The first of the reproducers that decides anything decides. After a refused one, the others can only show the bug. */
 export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): Promise<Presence> {
   let first: Presence | undefined;
+  let refused: Presence | undefined;
   let runs = 0;
   for (const reproducer of reproducers) {
     const presence: Presence = { ...(await presenceBy(reproducer, lab)), ...(first && { isFallback: true }) };
     runs += presence.runs;
-    if (presence.state !== "unknown") return { ...presence, runs };
+    if (presence.state === "there") return { ...presence, runs };
+    if (presence.state === "gone") return { ...(refused ?? presence), runs };
+    if (presence.isRefused) refused ??= presence;
     // Why the best reproducer decided nothing says more than a limit that has left the next one no pass.
-    if (lab.limit?.() !== undefined) return { ...((presence.counted === 0 && first) || presence), runs };
+    if (lab.limit?.() !== undefined)
+      return { ...(refused ?? ((presence.counted === 0 && first) || presence)), runs };
     first ??= presence;
   }
   return { ...(first ?? NO_PLAN), runs };
@@ -126,7 +132,7 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   };
   const answer = (
     state: Presence["state"],
-    rest: Pick<Presence, "why" | "failing" | "isMoot"> = {},
+    rest: Pick<Presence, "why" | "failing" | "isMoot" | "isRefused"> = {},
   ): Presence => ({
     ...{ state, runs, counted: passes + fresh, needed, rate },
     ...rest,
@@ -142,8 +148,11 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
       aims.shift() ??
       variationOf(bases[i % bases.length] ?? plan, i && i + (lab.first ?? 0), lab.keepsTimings);
     const outcome = await attempt(varied, lab);
-    if (outcome instanceof UsageError)
-      return answer("unknown", { why: whyLimited() ?? `its plan cannot be run: ${reasonOf(outcome)}` });
+    if (outcome instanceof UsageError) {
+      const cause = whyLimited();
+      const isRefused = cause === undefined && fresh === 0;
+      return answer("unknown", { why: cause ?? `its plan cannot be run: ${reasonOf(outcome)}`, isRefused });
+    }
     runs++;
     if (lab.shows(outcome, varied)) return answer("there", { failing: varied });
     if (i === 0) {

@@ -241,7 +241,8 @@ class FindingLab implements Lab {
       this.shown = { sighting: { ...failing, trials: [] }, failing: failing.plans[0] };
       return { ...undecided, state: "there", why: undefined };
     }
-    return doubt === undefined ? { ...undecided, state: "gone", why: undefined, explored: cases } : undecided;
+    if (doubt !== undefined || undecided.isRefused) return undecided;
+    return { ...undecided, state: "gone", why: undefined, explored: cases };
   }
 
   #ownAmong(sightings: readonly Sighting[]): Sighting | undefined {
