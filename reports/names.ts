@@ -35,6 +35,7 @@ export function withNames(run: FinishedRun, { keepsNodes = false } = {}): Finish
   const renamed = {
     ...columns,
     nodes: columns.nodes.map(name),
+    ...(columns.clusterNodes && { clusterNodes: columns.clusterNodes.map(name) }),
     keys: columns.keys.map(name),
     errors: columns.errors.map((error) => named(error)),
   };

@@ -43,6 +43,8 @@ export interface Columns {
   readonly untimed?: true;
   /** More happened than is known: what is missing in the end may have come later. */
   readonly unfinished?: true;
+  /** All nodes of the run, if it is known. `nodes` has only those that the operations name. */
+  readonly clusterNodes?: readonly NodeId[];
   readonly functions: readonly string[];
   readonly keys: readonly string[];
   readonly nodes: readonly NodeId[];

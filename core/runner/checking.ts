@@ -1,6 +1,7 @@
 /** The last phase of a run: from its history, and what the backend saw inside, to its verdict. */
 
 import { Budget, type Checker, type Verdict } from "../checker.ts";
+import { withClusterNodes } from "../history/cluster-nodes.ts";
 import { History } from "../history/history.ts";
 import { type Json, NEMESIS, type Op } from "../history/op.ts";
 import { probedIn } from "../history/probed.ts";
@@ -64,7 +65,7 @@ export function checkedRun(
   const { events } = recording;
   const observed = booted.observed();
   run.close();
-  const known = new History(events);
+  const known = withClusterNodes(new History(events), booted.cluster.nodes);
   const history = cameToItsEnd(plan, run.starts) ? known : known.unfinished();
   const checkers = [...workload.checkers, ...test.checkers].map((each) =>
     run.cut ? afterCut(each, run) : each,

@@ -1,4 +1,5 @@
 /** Masks the parts of a run. Their structure and their verdicts stay as they are. */
+import { withClusterNodes } from "../history/cluster-nodes.ts";
 import { History } from "../history/history.ts";
 import type { Op } from "../history/op.ts";
 import { MASK, type Secrets, type TextChange, withTexts } from "./secrets.ts";
@@ -47,7 +48,8 @@ export function withMaskedError(event: Op, secrets: Secrets): Op {
 export function withEvents(history: History, change: (event: Op) => Op): History {
   const events = history.events.map(change);
   if (events.every((event, i) => event === history.events[i])) return history;
-  return history.columns.unfinished ? new History(events).unfinished() : new History(events);
+  const changed = withClusterNodes(new History(events), history.columns.clusterNodes);
+  return history.columns.unfinished ? changed.unfinished() : changed;
 }
 
 /** Masks are numbered in `found`, so that values that differ stay different for whatever explains the history. */

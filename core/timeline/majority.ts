@@ -1,5 +1,6 @@
 /** When the faults left a system no majority of nodes that ran and reached each other. */
-import { type FaultSpan, fields, strings } from "../history/fault-spans.ts";
+import { clusterNodesOf } from "../history/cluster-nodes.ts";
+import type { FaultSpan } from "../history/fault-spans.ts";
 import { groupBy } from "../history/group.ts";
 import type { History } from "../history/history.ts";
 import type { NodeId } from "../history/op.ts";
@@ -9,7 +10,8 @@ import { type Period, union } from "./periods.ts";
 
 /**
  * In a system of services, some node that clients connect to has to reach a majority of each service. A node without
- * peers is its own majority, and `sparesLoneNodes` leaves out what the faults did to such nodes.
+ * peers is its own majority. `sparesLoneNodes` leaves out what the faults did to such nodes, and lets the clients use the
+ * peers that they never asked, so that only the loss of a true majority remains.
  */
 export function periodsWithoutMajority(
   history: History,
@@ -17,10 +19,9 @@ export function periodsWithoutMajority(
   sparesLoneNodes = false,
 ): Period[] {
   const harmful = faults.filter((fault) => takesDown(fault) || fault.cut.length > 0);
-  const entry = history.columns.nodes;
+  const entry = sparesLoneNodes ? askedWithPeers(history) : history.columns.nodes;
   const nodes = new Set([
-    ...entry,
-    ...history.nemesis.flatMap(({ f, value }) => (f === "heal-all" ? strings(fields(value).nodes) : [])),
+    ...clusterNodesOf(history),
     ...harmful.flatMap((fault) => [...fault.nodes, ...fault.cut.flat()]),
   ]);
   nodes.delete(CLIENTS);
@@ -53,6 +54,12 @@ export function periodsWithoutMajority(
       return hasMajority([...active]) ? [] : { from: time, until: changes[i + 1]?.time ?? time };
     }),
   );
+}
+
+/** All nodes of the services that clients have asked. */
+export function askedWithPeers(history: History): NodeId[] {
+  const services = new Set(history.columns.nodes.map(serviceOf));
+  return clusterNodesOf(history).filter((node) => services.has(serviceOf(node)));
 }
 
 /** The nodes that these faults name, or cut off from half of all nodes. */

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { withClusterNodes } from "../history/cluster-nodes.ts";
 import { longestOutageIn } from "./summary.ts";
 import {
   closedLoop,
@@ -86,6 +87,20 @@ it.each([
     const respond = ({ at }: Request) => (at > 5 && at < 11 ? DEAD : {});
     const outage = longestOutageIn(historyOf(steady(20, 0.1, nodes), respond, killed(victims, 5, 9)));
     expect([seconds(outage?.unavoidable), outage?.isOfLoneNode]).toEqual([4, isLone]);
+  },
+);
+
+it.each([
+  [["n1", "n2"], ["n1"], [0, undefined]],
+  [["n1"], ["n1"], [4, true]],
+  [["n1"], ["n1", "n2"], [4, undefined]],
+])(
+  "counts the nodes that no event names: of three nodes, clients use %j, and %j die",
+  (nodes, victims, is) => {
+    const respond = ({ at }: Request) => (at > 5 && at < 11 ? DEAD : {});
+    const history = historyOf(steady(20, 0.1, nodes), respond, killed(victims, 5, 9));
+    const outage = longestOutageIn(withClusterNodes(history, NODES));
+    expect([seconds(outage?.unavoidable), outage?.isOfLoneNode]).toEqual(is);
   },
 );
 

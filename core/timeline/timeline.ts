@@ -12,7 +12,7 @@ import { caughtUpAt } from "./catch-up.ts";
 import { findsDeadConnection } from "./dead-connections.ts";
 import { withoutHabits } from "./habits.ts";
 import { withoutLockWaits } from "./lock-waits.ts";
-import { periodsWithoutMajority, victimsOf } from "./majority.ts";
+import { askedWithPeers, periodsWithoutMajority, victimsOf } from "./majority.ts";
 import { type Duration, isPrecise, type Outage, outagesIn, REACH } from "./outages.ts";
 import { calmPeriods, loadPeriods, Moments, type Period, periodAt, union } from "./periods.ts";
 import { RELAPSE, type Recovery, recoveryIn } from "./recovery.ts";
@@ -133,7 +133,7 @@ export class Timeline {
     return this.unavoidableParts(outage).reduce((sum, { from, until }) => sum + until - from, 0);
   }
 
-  /** Whether some of that time is due to a node without peers, so that words about a majority would be wrong. */
+  /** Whether some of that time is due to a node without peers, or to the only nodes that were asked, so that words about a majority would be wrong. */
   isOfLoneNode(outage: Outage): boolean {
     const parts = this.unavoidableParts(outage);
     if (parts.length === 0) return false;
@@ -221,7 +221,8 @@ export class Timeline {
   }
 
   #victimsOf(fault: FaultSpan): NodeId[] {
-    return [...victimsOf([fault], [...this.#history.columns.nodes])];
+    const { nodes: asked } = this.#history.columns;
+    return victimsOf([fault], askedWithPeers(this.#history)).filter((node) => asked.includes(node));
   }
 
   /** For a time after a load: the last fault, unless that load has seen the system recover from the fault for good. */

@@ -41,7 +41,9 @@ import { unlessThrown } from "../../core/attempt.ts";
 import type { FileOperation } from "../../core/cluster/call-site.ts";
 import { UsageSample } from "../../core/cluster/usage.ts";
 import type { ClusterEvent } from "../../core/cluster.ts";
+import { withClusterNodes } from "../../core/history/cluster-nodes.ts";
 import { History } from "../../core/history/history.ts";
+import { nodesOf } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
 import { Cause } from "../../core/result/cause.ts";
 import { CrossCheck } from "../../core/result/cross-check.ts";
@@ -404,8 +406,15 @@ export class RunDirectory {
 
   /** Throws UsageError, also if a part does not fit in the heap. */
   read(known: RunParts = {}): FinishedRun {
-    const { history, torn } = known.history ? { history: known.history, torn: false } : this.readJournal();
+    const { history: recorded, torn } = known.history
+      ? { history: known.history, torn: false }
+      : this.readJournal();
     const plan = this.plan();
+    const planned = nodesOf(plan);
+    // A system may give its nodes other names than the plan does.
+    const lacksNodes =
+      !recorded.columns.clusterNodes && recorded.columns.nodes.every((node) => planned.includes(node));
+    const history = lacksNodes ? withClusterNodes(recorded, planned) : recorded;
     const result = this.result();
     const cause = result && this.#cause();
     return {
