@@ -360,6 +360,20 @@ describe("a package of the repository that npm installs", { timeout: 120_000 }, 
     expect(await outputs(made.top, "HEAD", `node -r ${name} -e 0`)).toEqual(OWN);
   });
 
+  it.each([
+    ["a shell", 'cp "$(echo $TREE | rev)/lib/index.js" built.js'],
+    [
+      "Node",
+      `node -e "fs.copyFileSync([...process.env.TREE].reverse().join('') + '/lib/index.js', 'built.js')"`,
+    ],
+  ])("is not built from the working tree by %s in an install script", async (_, prepare) => {
+    const made = changed({ dependencies: { lib: "file:lib" } }, { ...BUILT, scripts: { prepare } });
+    vi.stubEnv("TREE", [...made.top].reverse().join(""));
+    install(made);
+    const [first] = await outputs(made.top, "HEAD", "node -r lib -e 0");
+    expect(first).toMatch(/^old$|has used .*lib\/index\.js of your working tree/);
+  });
+
   it.each(["lib", ".pnpm/file+lib/node_modules/lib", ".store/lib-file-1/package"])(
     "is not taken from a copy in %s that nothing declares",
     async (place) => {

@@ -17,7 +17,7 @@ import {
 } from "../project/package-manager.ts";
 import { excludes } from "../project/versions.ts";
 import { Relocation } from "./relocation.ts";
-import type { Repository } from "./repository.ts";
+import { Repository } from "./repository.ts";
 import { type Scratch, Untestable } from "./scratch.ts";
 
 const MANIFEST = "package.json";
@@ -33,6 +33,8 @@ const DECLARING = [
 ];
 /** The scripts that an installation runs. */
 const HOOK = /^((pre|post)?(install|prepare)|prepublish|dependencies)$/;
+/** The files that an installation runs or builds although no script names them. */
+const IMPLICIT_HOOKS = ["binding.gyp", ".pnpmfile.cjs"];
 /** The usual hooks that change no package: Git's hooks, and a build that each commit gets anyway. */
 const HARMLESS = { always: /^husky( install)?$/, ifBuilt: /^npm run( -s| --silent)? build$/ };
 
@@ -110,6 +112,17 @@ export class Packages {
     this.#installed = isReusable ? wanted : undefined;
   }
 
+  /** Whether an installation in the checkout may run a script of the repository, such as `prepare`. */
+  get hasScripts(): boolean {
+    const manifests = new Repository(this.#target).filesNamed([MANIFEST]);
+    const folders = [...this.#packages, ...manifests.map((file) => dirname(file))];
+    return folders.some(
+      (folder) =>
+        this.#hasHook(this.#target, folder, [HARMLESS.always]) ||
+        IMPLICIT_HOOKS.some((name) => fs.existsSync(join(this.#target, folder, name))),
+    );
+  }
+
   /** The innermost folder around the project whose packages Yarn has installed with Plug'n'Play. */
   get plugAndPlay(): string | undefined {
     return this.#above.map((folder) => join(this.#target, folder)).findLast(hasPlugAndPlay);
@@ -128,8 +141,11 @@ export class Packages {
     );
   }
 
-  #hasHook(top: string, folder: string): boolean {
-    const harmless = [HARMLESS.always, ...(this.#built.includes(join(folder)) ? [HARMLESS.ifBuilt] : [])];
+  #hasHook(
+    top: string,
+    folder: string,
+    harmless = [HARMLESS.always, ...(this.#built.includes(join(folder)) ? [HARMLESS.ifBuilt] : [])],
+  ): boolean {
     return Object.entries(Object(manifestIn(join(top, folder)).scripts)).some(
       ([name, line]) => HOOK.test(name) && !harmless.some((pattern) => pattern.test(String(line))),
     );

@@ -105,7 +105,8 @@ export class WorkingCopy {
     redirectPaths(this.#relocation, ownFiles);
     // A project that commits its packages has got them with its files.
     if (![this.top, this.cwd].some((each) => checkout.tracks(join(each, "node_modules")))) {
-      const run = (failure: string, line: Line, cwd: string) => this.#run(failure, line, cwd);
+      const run = (failure: string, line: Line, cwd: string) =>
+        this.#run(failure, line, cwd, this.#packages.hasScripts);
       await this.#packages.provide({ run, signal }, sibling ? sibling.#packages : undefined);
     }
     if (this.#isClone && (build === undefined || this.cwd !== this.top))
@@ -203,7 +204,9 @@ export class WorkingCopy {
     writeFileSync(file, JSON.stringify(survey));
     const line = [process.execPath, join(this.#main(), "../../bisect/survey.js"), file];
     try {
-      await this.#runBuild(this.#variables, () => line);
+      await this.#watched("build", this.#variables, (all) =>
+        this.#scratch.run(UNBUILT, line, this.cwd, [0], all),
+      );
     } catch (error) {
       if (error instanceof Untestable && !(error instanceof ForeignCode)) return outsiders;
       throw error;
@@ -225,19 +228,7 @@ export class WorkingCopy {
     // The line may name sources by their paths in the working tree, but also tools that only the working tree has.
     const given = build && this.#relocation.text(build, (_, moved) => existsSync(moved));
     const line = given ?? (hasScript && !isBuilt ? buildIn(this.cwd) : undefined);
-    if (!line || NO_BUILD.test(String(line))) return;
-    await this.#runBuild(this.#variablesFor("build"), (all) => {
-      const cover = coverOfBuild(all);
-      if (typeof line !== "string") return [...cover, ...line];
-      return cover.length === 0 ? line : `exec ${quoted([...cover, "/bin/sh", "-c", line])}`;
-    });
-  }
-
-  /** `lineFor` gets the variables of the watched command. */
-  #runBuild(variables: NodeJS.ProcessEnv, lineFor: (all: NodeJS.ProcessEnv) => Line): Promise<void> {
-    return this.#watched("build", variables, (all) =>
-      this.#scratch.run(UNBUILT, lineFor(all), this.cwd, [0], all),
-    );
+    if (line && !NO_BUILD.test(String(line))) await this.#run(UNBUILT, line, this.cwd);
   }
 
   #watched(
@@ -279,8 +270,13 @@ export class WorkingCopy {
     if (!this.#warnings.has(warning) && this.#warnings.add(warning)) this.#recipe.warn(warning);
   }
 
-  #run(failure: string, line: Line, cwd: string): Promise<void> {
-    return this.#scratch.run(failure, line, cwd, [0], this.#variablesFor("build"));
+  /** Runs a build or an installation. Only a command that runs the project's own scripts can compute a path into the working tree. */
+  #run(failure: string, line: Line, cwd: string, runsScripts = true): Promise<void> {
+    const variables = this.#variablesFor("build");
+    if (!runsScripts) return this.#scratch.run(failure, line, cwd, [0], variables);
+    return this.#watched("build", variables, (all) =>
+      this.#scratch.run(failure, covered(line, coverOfBuild(all)), cwd, [0], all),
+    );
   }
 
   #variablesFor(purpose: Purpose): NodeJS.ProcessEnv {
@@ -341,4 +337,10 @@ export class WorkingCopy {
     const needsOwn = this.#recipe.code === "faultline" || this.#packages.plugAndPlay !== undefined;
     return (needsOwn && installed.find((file) => existsSync(file))) || program(MAIN);
   }
+}
+
+/** Puts the words of `cover` before the command. */
+function covered(line: Line, cover: readonly string[]): Line {
+  if (typeof line !== "string") return [...cover, ...line];
+  return cover.length === 0 ? line : `exec ${quoted([...cover, "/bin/sh", "-c", line])}`;
 }
