@@ -31,6 +31,8 @@ const CellReadings = z.object({
   figures: z.record(z.string(), z.array(z.tuple([z.number(), z.number().min(0)]).readonly()).readonly()),
   /** For a metric, the seeds whose readings are only lower bounds. Missing before release 0.9. */
   lowerBounds: z.record(z.string(), z.array(z.number()).readonly()).exactOptional(),
+  /** How many further runs have not passed. Missing before release 0.9. */
+  dropped: z.int().min(0).exactOptional(),
   /** What the runs have run from outside the repository, if anything. Missing before release 0.9. */
   outside: z.array(OutsideCode).readonly().exactOptional(),
 });
@@ -82,12 +84,12 @@ export function measurementOf(trial: Trial): Measurement {
 }
 
 export function readingsOf(
-  tests: readonly (readonly [Cell, readonly Measurement[], (readonly OutsideCode[])?])[],
+  tests: readonly (readonly [Cell, readonly Measurement[], (readonly OutsideCode[])?, number?])[],
   suite: Suite,
   project: Registry,
 ): readonly CellReadings[] {
   const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));
-  return tests.flatMap(([cell, runs, outside = []]) => {
+  return tests.flatMap(([cell, runs, outside = [], dropped]) => {
     const { id, plan } = cell;
     const settings = digestOfSettings(
       written.get(id) ?? {},
@@ -111,6 +113,7 @@ export function readingsOf(
           isReal: !isSimulated(cell),
           figures,
           lowerBounds,
+          ...(dropped !== undefined && { dropped }),
           ...(outside.length > 0 && { outside }),
         };
   });

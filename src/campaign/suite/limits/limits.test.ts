@@ -121,6 +121,32 @@ describe("a limit of 20% on a test with two seeds", () => {
     expect(await night(reference, tonight)).toMatchObject({ result: "open", obstacle });
   });
 
+  describe("with a file as the reference", () => {
+    /** So large a share of the runs has no verdict. Each `change` makes other seeds inconclusive. */
+    const flaky = (change, share) => (seed) =>
+      seededRandom(seed).fork(`verdict ${change}`).below(100) < share
+        ? { status: "unknown" }
+        : store(change)(seed);
+    const resultOf = (reference, tonight) => night(reference, tonight, {}, Infinity, true);
+
+    it.each([0, 10])("does not hold if inconclusive runs have risen from %d% to 50%", async (share) => {
+      expect(await resultOf(flaky("a", share), flaky("a", 50))).toMatchObject({
+        result: "open",
+        obstacle: "not measured",
+      });
+    });
+
+    it.each([0, 10, 30])(
+      "is not kept open by the %d% of inconclusive runs that both sides have",
+      async (share) => {
+        for (let i = 0; i < 20; i++) {
+          const decision = await resultOf(flaky(`before ${i}`, share), flaky(`after ${i}`, share));
+          expect(decision.obstacle).not.toBe("not measured");
+        }
+      },
+    );
+  });
+
   it("hands the first further run that fails on to the night", async () => {
     const lost = { status: "invalid", failures: [{ checker: "set", anomaly: "lost" }] };
     const { failures } = await night(store("a"), (seed) => (seed % 5 === 4 ? lost : store("a")(seed)));

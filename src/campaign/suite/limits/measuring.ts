@@ -111,6 +111,12 @@ export class Measuring {
     return passing([...this.#tableOf(cell).values()].sort((x, y) => x.seed - y.seed)).slice(0, most);
   }
 
+  /** How many runs have not passed, among the seeds up to the last that `runsOf` gives. */
+  droppedOf(cell: Cell): number {
+    const last = this.runsOf(cell).at(-1)?.seed ?? Infinity;
+    return [...this.#tableOf(cell).values()].filter(({ seed, figures }) => !figures && seed <= last).length;
+  }
+
   /**
    * For a night whose trials ran in other processes, as those of shards do. This process makes further runs of a simulated
    * test only if it repeats one of those trials, and of a real test only if no variable is `differing` from theirs.
@@ -252,9 +258,13 @@ export class Measuring {
       const [a, b] = [passing(made.a), passing(made.b)];
       return { a, b, dropped: { a: made.a.length - a.length, b: made.b.length - b.length } };
     }
-    const b = passing(at(this.#tableOf(cell)));
-    const wanted = new Set(seeds);
-    return { a: source.runs?.filter(({ seed }) => !isSimulated(cell) || wanted.has(seed)) ?? b, b };
+    const [made, wanted] = [at(this.#tableOf(cell)), new Set(seeds)];
+    const b = passing(made);
+    const a = source.runs?.filter(({ seed }) => !isSimulated(cell) || wanted.has(seed)) ?? b;
+    if (!source.runs?.length || source.dropped === undefined) return { a, b };
+    // Any change may make other seeds inconclusive, so the reference counts with the share of its runs that did not pass.
+    const ofReference = Math.ceil((source.dropped * a.length) / source.runs.length);
+    return { a, b, dropped: { a: ofReference, b: made.length - b.length } };
   }
 
   #decision(

@@ -102,7 +102,10 @@ export async function checkLimits(
     const byId = new Map(tests.map(({ cell }) => [cell.id, cell]));
     const saved = outlinesOf(suite).map((outline) => {
       const cell = byId.get(outline.id);
-      return { ...outline, place: cell?.plan.place ?? "simulated", runs: cell ? measuring.runsOf(cell) : [] };
+      const measured = cell
+        ? { dropped: measuring.droppedOf(cell), runs: measuring.runsOf(cell) }
+        : { runs: [] };
+      return { ...outline, place: cell?.plan.place ?? "simulated", ...measured };
     });
     if (!isInterrupted(session))
       writeFigures(session.saveReference, {
@@ -115,7 +118,9 @@ export async function checkLimits(
   const checking = () => decided(limited, night, references, measuring, evidenceOf, session);
   const checks = await asTask("checking the limits", checking).finally(() => references.close());
   for (const trial of measuring.failures) night.record(trial);
-  const measured = tests.map(({ cell }) => [cell, measuring.runsOf(cell), evidenceOf(cell).code] as const);
+  const measured = tests.map(
+    ({ cell }) => [cell, measuring.runsOf(cell), evidenceOf(cell).code, measuring.droppedOf(cell)] as const,
+  );
   night.writeJson(READINGS, readingsOf(measured, suite, session.project));
   if (checks.some(({ source }) => source.checkout))
     night.writeJson(REFERENCE_FIGURES, measuring.figuresOfCommits);

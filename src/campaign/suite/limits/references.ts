@@ -26,6 +26,8 @@ import type { NightName, Reference } from "./trend.ts";
 export interface Source extends Pick<Reference, "kind" | "night" | "file"> {
   readonly checkout?: Checkout;
   readonly runs?: readonly Measurement[];
+  /** How many further runs were made with the `runs`, and have not passed. */
+  readonly dropped?: number | undefined;
   readonly methods?: Methods | undefined;
   /** The flags with which the `runs` were made. */
   readonly overrides?: readonly string[] | undefined;
@@ -135,9 +137,9 @@ export class References {
     const matches = counterparts(this.#outlines, tests);
     const byId = new Map(tests.map((test) => [test.id, test]));
     return ({ id, plan }) => {
-      const { runs = [], place, outside } = byId.get(matches.get(id) ?? "") ?? {};
+      const { runs = [], dropped, place, outside } = byId.get(matches.get(id) ?? "") ?? {};
       const isUsable = runs.length > 0 && place === (plan.place ?? "simulated");
-      return isUsable ? { ...measured, kind: "night", runs, outside } : undefined;
+      return isUsable ? { ...measured, kind: "night", runs, dropped, outside } : undefined;
     };
   }
 

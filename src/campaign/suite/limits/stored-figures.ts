@@ -25,6 +25,8 @@ const Figures = z.object({
     .array(
       Outline.extend({
         place: z.string(),
+        /** How many further runs have not passed. */
+        dropped: z.int().min(0).optional(),
         runs: z.array(Measurement).readonly(),
         outside: z.array(OutsideCode).readonly().optional(),
       }),
@@ -65,7 +67,9 @@ export function figuresOfNight(
 ): Figures {
   const directory = SuiteDirectory.open(path);
   const measured = new Map(
-    directory.read(READINGS).map((each) => [each.id, { runs: measurementsIn(each), outside: each.outside }]),
+    directory
+      .read(READINGS)
+      .map((each) => [each.id, { runs: measurementsIn(each), dropped: each.dropped, outside: each.outside }]),
   );
   const places = new Map(cells.map(({ id, tested }) => [id, tested?.place]));
   const tests = outlinesOf(directory.suite).map((outline) => ({

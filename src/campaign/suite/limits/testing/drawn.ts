@@ -15,13 +15,17 @@ import { type Check, Measuring, REFERENCE_FIGURES, type RunCells } from "../meas
 /** What one version of the code does with a seed. */
 export type Version = (seed: number) => Partial<Trial>;
 
-/** `stored` are the figures of the reference from an earlier night. Each run of the reference takes one of the `seconds`. */
+/**
+ * `stored` are the figures of the reference from an earlier night. Each run of the reference takes one of the `seconds`.
+ * If the reference `isFile`, it is measured beforehand, as `--save-reference` does.
+ */
 export async function drawnNight(
   suite: Suite,
   reference: Version,
   tonight: Version,
   stored = {},
   seconds = Infinity,
+  isFile = false,
 ) {
   const cell = cellsOf(suite, () => {})[0] as Cell;
   const limits = limitsOn(cell, suite);
@@ -45,21 +49,23 @@ export async function drawnNight(
       };
     },
   } as unknown as Checkout;
-  const runCells: RunCells = async (cells) =>
-    cells.flatMap(({ seeds }) => {
-      runs.tonight += seeds.length;
-      return trialsOf(tonight, seeds.first, seeds.length);
-    });
+  const runnerOf =
+    (version: Version, side: keyof typeof runs): RunCells =>
+    async (cells) =>
+      cells.flatMap(({ seeds }) => {
+        runs[side] += seeds.length;
+        return trialsOf(version, seeds.first, seeds.length);
+      });
   const earlier = [{ outcome: () => REFERENCE_FIGURES.schema.parse(stored) } as unknown as CampaignFiles];
   const evidenceOf = () => new Evidence(cell, [], { project: builtins } as Session);
-  const measuring = new Measuring([], earlier, {
-    runCells,
-    evidenceOf,
-    limits: 1,
-    seconds,
-    signal: undefined,
-  });
-  const check = { cell, limits, source: { checkout }, decisions: new Map() } as Check;
+  const options = { evidenceOf, limits: 1, seconds, signal: undefined };
+  const measuring = new Measuring([], earlier, { ...options, runCells: runnerOf(tonight, "tonight") });
+  const saving = new Measuring([], [], { ...options, runCells: runnerOf(reference, "reference") });
+  if (isFile) await saving.fill([{ cell, limits }]);
+  const source = isFile
+    ? { runs: saving.runsOf(cell), dropped: saving.droppedOf(cell), methods: METHODS }
+    : { checkout };
+  const check = { cell, limits, source, decisions: new Map() } as Check;
   await measuring.decide([check]);
   return {
     ...(check.decisions.get(limits[0] as Limit) as Decision),
