@@ -86,7 +86,7 @@ function ofCleanHunt(hunt: HuntEvidence, isPass: boolean): string[] {
     ...gaps,
     ...(hasNamedFaults
       ? [
-          "The hunt used only the faults that you named. To try more, list the faults that the system survives in its swarm.faults.",
+          "The hunt kept to the faults of the test or command that found the bug. To try more, list the faults that the system survives in its swarm.faults.",
         ]
       : []),
     ...(isPass ? [`A partial fix can pass this check. ${remedy}`] : []),

@@ -16,8 +16,11 @@ import { systemOf } from "../registry.ts";
 import { withOverrides } from "../settings/spellings.ts";
 import { overridesOf, suiteWith } from "./overrides.ts";
 import type { FlagContext } from "./plan.ts";
+import { suiteFileOf } from "./suite-file.ts";
 
-export interface Located extends Pick<Terms, "given">, Pick<KnownBug, "record" | "source" | "further"> {
+export interface Located
+  extends Pick<Terms, "given">,
+    Pick<KnownBug, "record" | "source" | "further" | "saved"> {
   readonly isOnlyInStore: boolean;
   /** The suite file whose cell gave the settings. Without one, they are those that the finding was seen with. */
   readonly suite?: string | undefined;
@@ -26,15 +29,20 @@ export interface Located extends Pick<Terms, "given">, Pick<KnownBug, "record" |
 /** `set` are the texts of `--set`. Throws UsageError. */
 export function locate(name: string, store: string, set: readonly string[], context: FlagContext): Located {
   const bug = requireBug(name, store);
-  const { source, further } = bug;
+  const { source, further, saved } = bug;
   const record = underPresentName(bug.record, context.project);
   const { name: system } = systemOf(record, context.project);
-  const ofSuite = cellOf(record, source, context);
+  const file = suiteFileOf(record, store, context.project);
+  if (record.suite !== undefined && file === undefined)
+    context.warn(
+      `${record.suite.file}, the suite that found ${record.id}, is gone, and it is unclear which file has its test "${record.suite.cell}" now. The bug's script keeps the settings that it was seen with, so give any setting that your fix changes with --set`,
+    );
+  const ofSuite = file === undefined ? undefined : cellOf(record, file, source, context);
   const recorded = (ofSuite ? record.suite?.set : record.patterns[0]?.settings) ?? [];
   const seen = withOverrides({ system }, overridesOf({ set: recorded }, system, context));
   const { place: _, ...stated } = { ...(ofSuite ?? seen), system };
   // A record is data, and so is a suite file that may have come with it.
-  context.gate.require([ofSuite && !isOwn(record.suite?.file ?? "", store) ? stated : seen], source);
+  context.gate.require([ofSuite && !isOwn(file ?? "", store) ? stated : seen], source);
   const overrides = overridesOf({ set }, system, context);
   const given = withOverrides(stated, overrides);
   for (const warning of unappliedIn(withOverrides({}, overrides), record)) context.warn(warning);
@@ -42,9 +50,10 @@ export function locate(name: string, store: string, set: readonly string[], cont
     record,
     source,
     further,
+    saved,
     isOnlyInStore: isOnlyInStore(bug),
     given,
-    suite: ofSuite && record.suite?.file,
+    suite: ofSuite && file,
   };
 }
 
@@ -64,9 +73,13 @@ function isOwn(file: string, store: string): boolean {
   return isIn(".") && !(existsSync(store) && isIn(store));
 }
 
-function cellOf(record: FindingRecord, source: string, context: FlagContext): PlanInput | undefined {
-  if (record.suite === undefined || !existsSync(record.suite.file)) return undefined;
-  const { file, set } = record.suite;
+function cellOf(
+  record: FindingRecord,
+  file: string,
+  source: string,
+  context: FlagContext,
+): PlanInput | undefined {
+  const { cell, set = [] } = record.suite ?? {};
   const written = suiteOf(file, { system: record.system }, context.project);
   const suite = suiteWith(written, set.length > 0 ? { set } : {}, context);
   const cells = cellsOf(suite, () => {}).map((each) => ({ ...each, given: each.plan }));
@@ -74,7 +87,7 @@ function cellOf(record: FindingRecord, source: string, context: FlagContext): Pl
     ({ plan }) => unlessThrown(() => systemOf(plan, context.project).name) === record.system,
   );
   const home = homeOf(record, own, cells);
-  if (home === undefined || (home.id === record.suite.cell && mayShow(home, record))) return home?.given;
+  if (home === undefined || (home.id === cell && mayShow(home, record))) return home?.given;
   // Any other test lends only its settings, since a hunt within its limits might never meet the bug.
   const limits = limitsOf(home.given);
   const rest = Object.entries(home.given).filter(([field]) => !(field in withoutGroups(limits)));

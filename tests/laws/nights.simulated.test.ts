@@ -277,6 +277,18 @@ it("every command that reads a saved bug works in a clone without a store", () =
     }
   }));
 
+it("repro follows a suite's file that was moved, and says so if it cannot", () =>
+  NightlyProject.open(async (project) => {
+    const id = await savedBug(project);
+    const repro = () => project.command(`repro ${id} --no-hunt --json`, 1);
+    const { suite } = JSON.parse((await repro()).out);
+    mkdirSync("ci");
+    project.git("mv", suite, "ci/moved.yaml");
+    expect(JSON.parse((await repro()).out).suite).toBe("ci/moved.yaml");
+    rmSync("ci", { recursive: true });
+    expect((await repro()).err).toContain(`${suite}, the suite that found ${id}, is gone`);
+  }));
+
 it.each(["--no-hunt", "--jobs 1"])("runs the seed with which repro %s has seen a script fail", (flags) =>
   NightlyProject.open(async (project) => {
     const id = await savedBug(project);

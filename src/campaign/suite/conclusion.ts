@@ -5,7 +5,7 @@ import { readAccepted } from "../../findings/accepted.ts";
 import type { FindingRecord } from "../../findings/records.ts";
 import { isOnlyInStore, readBugs } from "../../findings/set/bug-set.ts";
 import { unreadHistory } from "../../findings/set/removed.ts";
-import { saveCommand } from "../../findings/set/save.ts";
+import { saveCommand, whySaveAgain } from "../../findings/set/save.ts";
 import { builtins, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
@@ -146,11 +146,12 @@ function unsavedIn(
   const isExperiment = ({ id, gone }: FindingRecord): boolean =>
     gone === undefined &&
     tracked.flatMap((each) => [each, ...(each.onRealBackends ?? [])]).every((each) => each.id !== id);
-  const ids = readBugs(store)
-    .bugs.filter((bug) => isOnlyInStore(bug) && !isExperiment(bug.record))
-    .map(({ record }) => record.id)
-    .filter(isOfNight);
-  return ids.length === 0 ? {} : { unsaved: { ids, command: saveCommand(ids, store) } };
+  const bugs = readBugs(store).bugs.filter(
+    (bug) => isOnlyInStore(bug) && !isExperiment(bug.record) && isOfNight(bug.record.id),
+  );
+  if (bugs.length === 0) return {};
+  const [ids, purpose] = [bugs.map(({ record }) => record.id), whySaveAgain(bugs)];
+  return { unsaved: { ids, command: saveCommand(ids, store), ...(purpose && { purpose }) } };
 }
 
 /** Whether an ignored file is stale cannot be told from its time, since nothing says what it was built from. */

@@ -186,6 +186,31 @@ describe("a night that has become slower", () => {
     ]);
   });
 
+  it("comes before a passing finding in the headline", () => {
+    const trend = { nights: 2, compared: [], uncompared: [], unchecked: ["failover"], slowdowns: [] };
+    const declarations = [
+      notChecked({ kind: "limit", name: "failover" }, "no run has measured it", "Add a test."),
+    ];
+    const night = withLimits({ ...third, planned: third.done }, { trend, declarations });
+    const seen = { first: third.started, last: third.started, campaigns: 1, trials: 1 };
+    const tracked = [
+      {
+        ...finding,
+        id: "F-1",
+        headline: "Stale read",
+        state: "gone",
+        fails: false,
+        trials: 0,
+        cells: [],
+        settings: [],
+        seen,
+      },
+    ];
+    expect(summaryOfSuite({ ...night, tracked }, "").headline).toMatch(
+      /limit on failover time.*; 1 passing finding/,
+    );
+  });
+
   it("fails only beyond its limit", async () => {
     expect([await shown(), await shown(20)].map(({ exitCode }) => exitCode)).toEqual([0, 1]);
     expect(renderJUnit(await shown(20))).toMatch(

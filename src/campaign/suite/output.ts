@@ -137,11 +137,9 @@ function scriptFacts({ declarations = [], scripts = [], tracked = [] }: SuiteSum
     : [`${length === 1 ? "the script" : "the scripts"} of ${counted(length, "earlier bug")} passed`];
 }
 
-export function savingFact({ ids, command }: NonNullable<SuiteSummary["unsaved"]>): Caveat {
-  return [
-    `to keep ${ids.length === 1 ? "the bug as a test" : `${ids.length} bugs as tests`} even if the store is lost: `,
-    span("code", command),
-  ];
+export function savingFact({ ids, command, purpose }: NonNullable<SuiteSummary["unsaved"]>): Caveat {
+  const bugs = ids.length === 1 ? "the bug as a test" : `${ids.length} bugs as tests`;
+  return [`${purpose ?? `to keep ${bugs} even if the store is lost`}: `, span("code", command)];
 }
 
 /** A bug says in its own lines what settles it, and the facts say why a test is inconclusive. */
@@ -293,9 +291,13 @@ function headlineOf(suite: SuiteSummary): string {
   const isExplained = parts.length > 0 || Boolean(suite.trend?.unchecked.length);
   if (done > 0 && (suite.isInterrupted || (suite.state === "unknown" && !isExplained)))
     parts.push(INTERRUPTED);
-  const all = [findingsInWords(findingsIn(suite)), listed(parts)].filter((part) => part !== "");
-  const slower = slowdownTally(suite.trend);
-  if (all.length > 0) return [...all, slower].filter((part) => part !== "").join("; ");
+  const findings = findingsIn(suite);
+  const [tally, slower] = [findingsInWords(findings), slowdownTally(suite.trend)];
+  // What has kept the night from passing comes first.
+  const isHarmless = findings.every(({ fails, isUndecided }) => !fails && !isUndecided);
+  const isLast = isHarmless && suite.state !== "valid";
+  const all = isLast ? [listed(parts), slower, tally] : [tally, listed(parts), slower];
+  if (tally !== "" || parts.length > 0) return all.filter((part) => part !== "").join("; ");
   if (done === 0) return "nothing was run";
   return slower === "" ? passesInWords(cells) : `no violation, but ${slower}`;
 }

@@ -164,7 +164,12 @@ export const SuiteSummary = z
     scripts: z.array(ScriptPasses).readonly().exactOptional(),
     /** The bugs that a lost store would lose, and the command that saves them into the repository. */
     unsaved: z
-      .object({ ids: z.array(z.string()).readonly(), command: z.string() })
+      .object({
+        ids: z.array(z.string()).readonly(),
+        command: z.string(),
+        /** What the command achieves, if all these bugs were saved before. */
+        purpose: z.string().exactOptional(),
+      })
       .readonly()
       .exactOptional(),
     /** It is valid only if all `declarations` have held. */

@@ -20,6 +20,15 @@ export function saveCommand(ids: readonly string[], store: string): string {
   return ["npx faultline save", ...ids, ...(store === "store" ? [] : ["--store", quote(store)])].join(" ");
 }
 
+/** What the command achieves for bugs that were all saved before. It is undefined if any of them never was. */
+export function whySaveAgain(bugs: readonly Pick<KnownBug, "saved">[]): string | undefined {
+  if (bugs.some(({ saved }) => saved === undefined)) return undefined;
+  const files = bugs.length === 1 ? "file of a saved bug" : `files of ${bugs.length} saved bugs`;
+  const removed = bugs.filter(({ saved }) => saved?.isRemoved).length;
+  if (removed === 0) return `to add newer failing steps to the ${files}`;
+  return removed === bugs.length ? `to restore the removed ${files}` : `to restore or update the ${files}`;
+}
+
 function fileFor({ record, further, saved }: KnownBug): SavedBug {
   const { id, headline, system, definedIn, backend, suite, by, foundBy, patterns } = record;
   const scripts = reproducersIn(record).map(({ plan, failed, runs, keepsTimings }) => ({

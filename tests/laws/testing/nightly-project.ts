@@ -135,12 +135,15 @@ export class NightlyProject {
   }
 
   /** Runs the command line, which loads the project's config file. It must end with one of the `exitCodes`. */
-  async command(line: string, ...exitCodes: readonly number[]): Promise<{ code: number; out: string }> {
+  async command(
+    line: string,
+    ...exitCodes: readonly number[]
+  ): Promise<{ code: number; out: string; err: string }> {
     const { code, out, err } = await inProcess(line.split(" "), process.cwd());
     // Otherwise `--json` would stay in force.
     resetCommandState();
     expect(exitCodes, `${line}\n${out}${err}`).toContain(code);
-    return { code, out };
+    return { code, out, err };
   }
 
   /** Runs a night. One that is killed has no outcome. */

@@ -61,7 +61,7 @@ export function stepFor(
   if (session.project.backends.some((each) => each.name === backend && each.isShared))
     return `It was found on the backend ${backend}, where no suite repeats a stored script, and it counts for every suite of its system with this results folder. Run ${finder} on that backend once with --trials ${evidence?.needed}, or give this suite its own --store`;
   return session.queue === undefined
-    ? `Run the suite once with a --budget of ${1 / REAL_SHARE} times the time that ${runs} of the script take`
+    ? `The script needs ${runs} in one night, and scripts are sure of only ${100 * REAL_SHARE}% of --budget, so run the suite once with a larger --budget`
     : `Run the suite once without --queue, so that this machine makes ${runs} of the script`;
 }
 

@@ -15,7 +15,7 @@ import { huntedPlanOf, type Question, questionOf } from "../../../findings/quest
 import { type Rechecked, readPlan, recheck, withConditions } from "../../../findings/recheck.ts";
 import { reproducersIn } from "../../../findings/records.ts";
 import type { StoredPlan } from "../../../findings/reproducer.ts";
-import { saveCommand } from "../../../findings/set/save.ts";
+import { saveCommand, whySaveAgain } from "../../../findings/set/save.ts";
 import { Simulator } from "../../../findings/simulator.ts";
 import { type Located, locate } from "../../../flags/located.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
@@ -200,7 +200,7 @@ export async function locatedBy(name: string, command: Command): Promise<Located
 }
 
 function blocksOf(
-  { record, suite, given, isOnlyInStore }: Located,
+  { record, suite, given, saved, isOnlyInStore }: Located,
   presence: Answer,
   shown: StoredRun | undefined,
   command: Command,
@@ -224,7 +224,9 @@ function blocksOf(
         ? `to find the commit: ${line(`bisect ${id}`)}`
         : `repeat: ${shown?.repeat}`,
     ],
-    gone: isOnlyInStore ? [`keep it as a test: ${saveCommand([id], store)}`] : [],
+    gone: isOnlyInStore
+      ? [`${whySaveAgain([{ saved }]) ?? "keep it as a test"}: ${saveCommand([id], store)}`]
+      : [],
     unknown: newFailure ? [`report: ${shown?.report}`, `repeat: ${shown?.repeat}`] : [],
   };
   const nodes = reproducersIn(record)[0]?.plan.nodes;
