@@ -104,6 +104,7 @@ export class Machines implements Simulation {
       loss: plan.network.loss,
       duplicate: plan.network.duplicate,
       window: plan.network.window,
+      resendsMessages: plan.network.steady === true,
       // A message that is shared and then changed would reach its receiver without the network.
       codec: plan.network.codec || settings.immutableMessages !== true,
       reached: (point) => this.reach(point),

@@ -103,8 +103,9 @@ export class Recording<Api> {
    * its own, so hardly any request would reach the node that is back. A client with a session has to find out by itself.
    */
   #replaceDeadClients({ process, type, f, value }: Op): void {
-    const { plan, faults } = this.#test;
-    if (process !== NEMESIS || type !== "ok" || plan.clientFailover !== true || this.#mover) return;
+    if (process !== NEMESIS || type !== "ok" || this.#mover) return;
+    const { plan, faults, workload } = this.#test;
+    if (plan.clientFailover !== true && workload.hasStatelessClients !== true) return;
     if (faults.some((fault) => f === `heal-${fault.name}` && isPowerLoss(fault)))
       this.driver.replaceIdleClients(Object.keys(fields(fields(value).back ?? null)));
   }

@@ -2,11 +2,13 @@
  * A client that is idle while its node goes down may learn of that only with its next request, which fails even if the
  * node serves again. Such a request says nothing about the node, and a load with more clients makes more of them.
  */
+import { isPowerLoss } from "../fault.ts";
 import { NONE, TYPES } from "../history/columns.ts";
+import type { FaultSpan } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
 import type { Nanos } from "../history/op.ts";
 import type { Period } from "./periods.ts";
-import type { Miss } from "./tracks.ts";
+import type { Miss, Track } from "./tracks.ts";
 
 const LOST =
   /\b(?:connection (?:lost|reset|terminated|is closed)|ECONNRESET|EPIPE|socket hang up|other side closed)\b/i;
@@ -37,6 +39,26 @@ export function findsDeadConnection(history: History, window: Period): (miss: Mi
     // A steady load connects each client as soon as it exists, so a client without requests may be old too.
     return threads !== undefined && (clients.get(process - threads)?.replacedAt ?? -Infinity) < window.from;
   };
+}
+
+/** The tracks without the requests that have only found, after a power loss was over, that their connection is gone. */
+export function withoutDeadConnections(
+  tracks: readonly Track[],
+  history: History,
+  faults: readonly FaultSpan[],
+): readonly Track[] {
+  const finders = faults
+    .filter(({ effect, needs = [], isOpen }) => !isOpen && isPowerLoss({ effect, needs }))
+    .map(({ until: from }) => {
+      const until = faults.find((next) => next.from >= from)?.from ?? Infinity;
+      const finds = findsDeadConnection(history, { from, until });
+      return (miss: Miss): boolean => miss.sent >= from && miss.sent < until && finds(miss);
+    });
+  if (finders.length === 0) return tracks;
+  return tracks.map((track) => ({
+    ...track,
+    misses: track.misses.filter((miss) => !finders.some((finds) => finds(miss))),
+  }));
 }
 
 function clientsOf({ columns, rows }: History, window: Period): Map<number, Client> {

@@ -9,7 +9,7 @@ import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
 import { mayHideOutage } from "./brief-outages.ts";
 import { caughtUpAt } from "./catch-up.ts";
-import { findsDeadConnection } from "./dead-connections.ts";
+import { findsDeadConnection, withoutDeadConnections } from "./dead-connections.ts";
 import { withoutHabits } from "./habits.ts";
 import { withoutLockWaits } from "./lock-waits.ts";
 import { askedWithPeers, periodsWithoutMajority, victimsOf } from "./majority.ts";
@@ -55,7 +55,7 @@ export class Timeline {
       (track) => withoutLockWaits(track, history),
     );
     const all = outagesIn({
-      tracks: this.tracks,
+      tracks: withoutDeadConnections(this.tracks, history, this.faults),
       load: this.load,
       faults: this.faults,
       faultStarts: new Moments(this.faults.map(({ doneBy }) => doneBy)),

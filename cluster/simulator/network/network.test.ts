@@ -240,6 +240,18 @@ describe("stream", () => {
       expect(pair.accepted.flatMap(({ numbers }) => numbers)).toEqual([]);
     });
 
+    it("is reset within a second of the peer's boot, if a message is sent again until then", () => {
+      const pair = new Pair({ ...STEADY, resendsMessages: true });
+      const { client } = pair.connect();
+      pair.n2.powerOff();
+      send(client, 1);
+      pair.world.runFor(2_500 * MILLISECOND);
+      expect(client.closed_).toBeUndefined();
+      pair.serve();
+      pair.world.runFor(SECOND);
+      expect(client.closed_).toBe("reset by peer");
+    });
+
     it("happens to the end that is left when the other has run out of patience", () => {
       const pair = new Pair({ ...STEADY, breakAfter: 2 * SECOND });
       const { client, server } = pair.connect();

@@ -40,6 +40,11 @@ export interface NetworkOptions {
   readonly window: number;
   /** Sends every message through its protocol's `encode` and `decode` instead of by reference. */
   readonly codec: boolean;
+  /**
+   * Whether a message to a host without power is sent again, so that the host resets the connection once it is back. Bytes
+   * always are. Otherwise the message is lost, and its sender has to rely on its own timeouts.
+   */
+  readonly resendsMessages: boolean;
   /** Called with what happens to messages and connections. */
   readonly reached: (site: LinkSite | "held-released" | "connection-reset" | "connection-gave-up") => void;
   /** Called for each tail of a latency, and for a segment that the network's own loss holds up for unusually long. */
@@ -56,6 +61,7 @@ const DEFAULTS: NetworkOptions = {
   breakAfter: 15 * SECOND,
   window: 64,
   codec: false,
+  resendsMessages: false,
   reached: () => {},
 };
 

@@ -622,10 +622,12 @@ export class Pipe {
 
   /** The receiver has no power. A SYN, or bytes, are retransmitted until their sender times out. */
   #intoTheVoid(segment: Segment): void {
-    const { now } = this.#network.world;
+    const { world, options } = this.#network;
+    const { now } = world;
     const { tcp, open } = this.source;
     if (segment.message === SYN) segment.arrivesAt = now + this.link.retransmission();
-    else if (tcp !== undefined && open) segment.arrivesAt = now + LONGEST_RETRANSMISSION;
+    else if (open && (tcp !== undefined || options.resendsMessages))
+      segment.arrivesAt = now + LONGEST_RETRANSMISSION;
     else this.keep(0);
   }
 

@@ -33,6 +33,23 @@ it("measures the same recovery from a power loss with any number of idle clients
   expect(Math.abs(many.value - few.value)).toBeLessThan(0.2);
 });
 
+it.each([
+  { workload: "register", concurrency: 6, most: 1 },
+  { workload: "register", most: 0.3 },
+  { workload: "set", most: 0.3 },
+])(
+  "adds no time of pinned clients' dead connections to an outage of all nodes (%j)",
+  async ({ most, ...load }) => {
+    const after = (fault: string) => {
+      const faultSchedule = [{ at: 2, fault, target: "all", duration: 2 }];
+      return sampleOf("outage", { ...load, duration: 12, clientFailover: false, faultSchedule, seed: 0 });
+    };
+    const [kill, power] = [await after("kill"), await after("power")];
+    expect(power.value).toBeLessThan(kill.value + most);
+    if (!power.isLowerBound) expect(power.value).toBeGreaterThan(kill.value - 0.3);
+  },
+);
+
 it("tells runs without a value, without a visible outage and without its end apart", () => {
   const unseen = { outage: { value: 0, isRough: true, isLowerBound: true, most: 0.4 } };
   const seen = { outage: { value: 2, isRough: true }, failover: { value: 2 } };
