@@ -114,6 +114,14 @@ describe("a study", () => {
     expect(act).toThrow(message);
   });
 
+  it("names the network, and not the regions that imitate it, if real nodes cannot have it", () => {
+    const refuse = () => {
+      throw new UsageError("regions: backend docker cannot delay packets here; leave regions out");
+    };
+    const real = parseStudy({ ...study, base: { place: "docker" }, networks: ["10ms"] });
+    expect(() => candidatesOf(real, refuse)).toThrow(/networks: 10ms: backend docker .*use the network lan$/);
+  });
+
   it.each(builtinStudies)("that comes with Faultline can be run: $name", (builtin) => {
     expect(candidates(builtin).length).toBeGreaterThan(1);
   });

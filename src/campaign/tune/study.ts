@@ -149,6 +149,14 @@ function networkNames({ networks: listed, regions = {} }: z.infer<typeof Study>,
   return names.length > 0 ? names : ["lan"];
 }
 
+/** Real nodes get the round trip of a network through regions, which the study's author has never written. */
+function inTermsOf(network: string, refusal: string): string {
+  return refusal
+    .replace(/^regions: (?=backend )/, `networks: ${network}: `)
+    .replace("leave regions out", "use the network lan")
+    .replace("for these regions", `for the network ${network}`);
+}
+
 /** Network by network. Throws UsageError that names the configuration if its plan is invalid, or `require` refuses it. */
 export function candidatesOf(
   study: Study,
@@ -181,6 +189,7 @@ export function candidatesOf(
         (plan.faults ?? plan.faultSchedule ?? plan.script ?? plan.scriptSteps) === undefined
       )
         plan = { ...plan, faults: [] };
+      let isImitated = false;
       try {
         const { network: _, ...real } = plan;
         const isSimulated = isDeterministic(complete({ ...real, faults: [] }));
@@ -190,15 +199,18 @@ export function candidatesOf(
           (realRoundTripMs === undefined || (realRoundTripMs && real.regions))
         )
           throw new UsageError(
-            `networks: ${name} is simulated; on a real cluster use lan or regions, or simulate the study and add --confirm ${real.place ?? "processes"}`,
+            `networks: ${name} is simulated; on a real cluster use ${real.regions ? "lan, since the plan's regions set the round trips" : "lan or a round trip such as 10ms"}, or simulate the study and add --confirm ${real.place ?? "processes"}`,
           );
-        if (!isSimulated && realRoundTripMs)
+        if (!isSimulated && realRoundTripMs) {
           real.regions = uniformRegions(parsePlan(complete(real)).nodes, realRoundTripMs);
+          isImitated = true;
+        }
         const whole = complete(isSimulated ? plan : real);
         plan = { ...whole, faults: [...new Set([...parsePlan(whole).faults, ...networkFaults])] };
         require(plan);
       } catch (error) {
-        throw error instanceof UsageError ? new UsageError(`${source}: ${error.message}`) : error;
+        if (!(error instanceof UsageError)) throw error;
+        throw new UsageError(`${source}: ${isImitated ? inTermsOf(name, error.message) : error.message}`);
       }
       // An attached cluster may serve others, whom an overload would hit too.
       const isRamped = isRateOpen && study.metrics.some(isThroughput) && plan.place !== "attached";
