@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { UNMOVED } from "../../../core/cluster.ts";
+import { unskewedIn } from "../../../core/runner/faults/unskewed.ts";
 import { tracedClocks } from "./traced.ts";
 
 it("traces a change when it is done, and one that a node did not confirm only if a reading shows it", async () => {
@@ -24,4 +25,16 @@ it("traces a change when it is done, and one that a node did not confirm only if
     [3, "paused", { offset: 7, since: 2 }],
     [3, "up", { offset: 0, rate: 1 }],
   ]);
+});
+
+it("lets a run say that a drift has spared the monotonic clock", async () => {
+  const trace = [];
+  const clocks = tracedClocks(
+    { jump: async (_, offset) => ({ offset }), drift: async (_, rate) => ({ rate }) },
+    { traceAt: (node, kind, detail) => trace.push({ node, kind, detail }) },
+  );
+  await clocks.jump("n1", 7);
+  expect(unskewedIn(trace)).toEqual([]);
+  await clocks.drift("n1", 3);
+  expect(unskewedIn(trace)).toMatchObject([{ remark: expect.stringContaining("only in its wall clock") }]);
 });

@@ -21,7 +21,7 @@ export function tracedClocks(clocks: Clocks, runtime: Pick<RealRuntime, "clock" 
       const evidence = await clocks.jump(node, by);
       return changed(node, evidence, fields(evidence));
     },
-    drift: async (node, rate) => changed(node, await clocks.drift(node, rate), { rate }),
+    drift: async (node, rate) => changed(node, await clocks.drift(node, rate), { rate, clocks: "wall" }),
     async reset(node) {
       const evidence = await clocks.reset(node);
       // The moved clock may have prolonged a wait.

@@ -10,7 +10,7 @@ import { Conclusion, upgraded } from "./conclusion.ts";
 import { isAlone } from "./impossible.ts";
 import { detailsOf } from "./page/details.ts";
 import { overviewOf, repeatWord, wasInterrupted } from "./page/overview.ts";
-import { isOpen, isUnchecked, type Rated, violationIn } from "./rating.ts";
+import { isOpen, isUnchecked, type Rated, serverLimitIn, violationIn } from "./rating.ts";
 import type { Study } from "./study.ts";
 import { isLateViolation } from "./unfinished.ts";
 
@@ -48,7 +48,8 @@ export function summaryOfTuning(conclusion: Conclusion): Summary {
     !isAlone(study, conclusion.skipped) &&
     rated.every(({ incomplete }) => incomplete === undefined) &&
     (study.goal === undefined
-      ? !rated.some(isUnchecked) && rated.some(({ standing }) => standing !== "bad")
+      ? !rated.some((each) => isUnchecked(each) && !serverLimitIn(each)) &&
+        rated.some(({ standing }) => standing !== "bad")
       : rated.some(({ standing }) => standing === "best"));
   const isWhole = !wasInterrupted(conclusion) && outOfTime === undefined;
   const hasFailed =

@@ -31,6 +31,7 @@ import { Exercise } from "./mechanisms.ts";
 import { FaultOutages, hasMoreOutages, outagesByFault } from "./outages.ts";
 import { Reading } from "./reading.ts";
 import { Server } from "./server.ts";
+import type { ServerLimit } from "./server-limits.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
 import { isRepeatable, type Study } from "./study.ts";
 import { compared, Figures, figure, limitText, named } from "./words.ts";
@@ -166,7 +167,7 @@ export function rate(
       pareto: axes.length > 0 && front[i] === true && rating.standing !== "bad" && !isVacuous && !incomplete,
       ...(load && { load, curves: curvesOfAll(readings) }),
       readings: readings.map((reading) => {
-        const { seed, samples, validity, summary, stored, capacity, outages, isLate } = reading;
+        const { seed, samples, validity, summary, stored, capacity, outages, isLate, serverLimit } = reading;
         const report = stored && isShown(reading) && { report: stored.report };
         return {
           ...report,
@@ -177,6 +178,7 @@ export function rate(
           ...(capacity && { capacity }),
           ...(outages && { outages }),
           ...(isLate && { isLate }),
+          ...(serverLimit && { serverLimit }),
         };
       }),
     };
@@ -407,9 +409,16 @@ function blindSpotOf(metric: string, { readings }: Measurement): string | undefi
   return readings.map(({ samples }) => samples[metric]?.blindSpot).find(Boolean);
 }
 
-/** Its first run that broke a guarantee. */
+/** Its first run that broke a guarantee, or else the first that is invalid for lack of space. */
 export function violationIn({ readings }: Pick<Rated, "readings">): Reading | undefined {
-  return readings.find(({ validity }) => validity === "invalid");
+  const invalid = readings.filter(({ validity }) => validity === "invalid");
+  return invalid.find(({ serverLimit }) => serverLimit === undefined) ?? invalid[0];
+}
+
+/** The limit of the server that rules it out, unless it has broken a guarantee too. */
+export function serverLimitIn(own: Pick<Rated, "readings">): ServerLimit | undefined {
+  const telling = violationIn(own) ?? (isUnchecked(own) ? own.readings[0] : undefined);
+  return telling?.serverLimit;
 }
 
 function unreachedIn(readings: readonly Reading[]): string[] {
@@ -434,6 +443,14 @@ function whyUntested({ plan, readings }: Measurement): string | undefined {
 /** Why a candidate is ruled out, whatever the others do. */
 function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
   const broken = violationIn(candidate);
+  const reached = serverLimitIn(candidate);
+  if (reached !== undefined)
+    return {
+      standing: "bad",
+      reason: broken
+        ? `out of space with seed ${broken.seed}, and refused writes from then on: ${reached.error}`
+        : `the server refused requests for their size: ${reached.error}`,
+    };
   if (broken !== undefined)
     return {
       standing: "bad",

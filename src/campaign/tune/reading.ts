@@ -10,6 +10,7 @@ import { Curves, LoadFigures } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { InjectionOutage } from "./outages.ts";
 import { Server } from "./server.ts";
+import { ServerLimit } from "./server-limits.ts";
 import { GivenUp } from "./weakenings.ts";
 
 /** What a run has measured in a part of its load. */
@@ -42,6 +43,8 @@ export const Reading = z
     givenUp: z.array(GivenUp).readonly().exactOptional(),
     /** If it is the first invalid run of its candidate, the line that names its violation. */
     headline: z.string().exactOptional(),
+    /** The limit of the server that alone has kept the run from being valid. Missing before release 0.9. */
+    serverLimit: ServerLimit.exactOptional(),
     /** Where the run is stored, if it is. */
     stored: StoredFinding.exactOptional(),
     /** In a conclusion, the path of its report, if it was stored. */

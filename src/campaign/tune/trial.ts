@@ -19,6 +19,7 @@ import { runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import { watchEventLoop } from "../executor/event-loop.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { scopeOfTrial } from "../scope.ts";
+import { stepBeforeViolation } from "./clock-steps.ts";
 import { fingerprintOf, joinFingerprints } from "./effect.ts";
 import { withLeaderChanges } from "./figures.ts";
 import { duringFaults, incidentOf } from "./incident.ts";
@@ -30,6 +31,7 @@ import { exercisesIn, mergeExercises } from "./mechanisms.ts";
 import { outagesOfRun } from "./outages.ts";
 import type { Reading } from "./reading.ts";
 import { serverOf } from "./server.ts";
+import { serverLimitOf } from "./server-limits.ts";
 import { isRepeatable } from "./study.ts";
 import { withoutFigures } from "./unfinished.ts";
 import { omissionsOf } from "./unreached-limits.ts";
@@ -100,7 +102,7 @@ async function withCapacity(
     hasFixedClients,
   });
   const broken = steps.find(({ reading }) => reading.validity === "invalid");
-  const { stored: _, ...unstored } = first.reading;
+  const { stored: _, serverLimit: __, ...unstored } = first.reading;
   const withThroughputs = <Part extends Pick<Reading, "samples">>(part: Part, ofBest: Part): Part => {
     const throughputs = Object.entries(ofBest.samples)
       .filter(([metric]) => isThroughput(metric))
@@ -140,8 +142,14 @@ async function withCapacity(
   };
 }
 
-function verdictOf({ validity, summary, headline, stored }: Reading): Partial<Reading> {
-  return { validity, summary, ...(headline && { headline }), ...(stored && { stored }) };
+function verdictOf({ validity, summary, headline, stored, serverLimit }: Reading): Partial<Reading> {
+  return {
+    validity,
+    summary,
+    ...(serverLimit && { serverLimit }),
+    ...(headline && { headline }),
+    ...(stored && { stored }),
+  };
 }
 
 /** Makes one run. With a `load` in place of the plan's own, it is stored only for a violation. */
@@ -176,6 +184,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
   const always = withLeaderChanges(COMPARED.map(({ name }) => name));
   const samples = measured.samples([...withKinds(wanted, measured.kinds), ...always, "watches-compacted"]);
   const headline = stored && headlineOf(stored, context.project);
+  const serverLimit = serverLimitOf(run);
   const reading: Reading = {
     seed,
     ...(isExample && {
@@ -186,7 +195,8 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     ...(measured.faults.length > 0 && { outages: outagesOfRun(measured, plan) }),
     validity,
     summary,
-    ...(headline && { headline }),
+    ...(headline && { headline: `${headline}${stepBeforeViolation(run)}` }),
+    ...(serverLimit && { serverLimit }),
     ...(stored && { stored: locationOf(stored) }),
     ...omissionsOf(run, plan),
     ...(assertions && { assertions }),

@@ -1,6 +1,7 @@
 /** What a study says of the seeds that a budget or an interruption has kept some configurations from running. */
 import { UsageError } from "../../../core/usage-error.ts";
 import type { Reading } from "./reading.ts";
+import { SERVER_LIMITS } from "./server-limits.ts";
 
 /** A confirmation or an interrupted study has too few runs for a comparison. A violation in one of them is reported all the same. */
 export class UnfinishedStudy extends UsageError {
@@ -14,8 +15,9 @@ export class UnfinishedStudy extends UsageError {
   }
 }
 
-export function violationSentence(setting: string, { seed, headline, summary, stored }: Reading): string {
-  return `${setting} broke a guarantee with seed ${seed}: ${headline ?? summary}${stored ? `; report: ${stored.report}` : ""}`;
+export function violationSentence(setting: string, reading: Reading): string {
+  const { seed, headline, summary, stored, serverLimit } = reading;
+  return `${setting} ${serverLimit ? SERVER_LIMITS[serverLimit.kind] : "broke a guarantee"} with seed ${seed}: ${serverLimit?.error ?? headline ?? summary}${stored ? `; report: ${stored.report}` : ""}`;
 }
 
 /** Whether the run broke a guarantee in the part of a study that was cut short. */

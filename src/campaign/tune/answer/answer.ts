@@ -6,7 +6,8 @@ import { noDataFor } from "../../../metrics/table.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { isAlone } from "../impossible.ts";
 import { axesOf, mentionOf, namesOf, shortPath } from "../labels.ts";
-import { isUnchecked, leading, type Rated, ranked, violationIn } from "../rating.ts";
+import { isUnchecked, leading, type Rated, ranked, serverLimitIn, violationIn } from "../rating.ts";
+import { SERVER_LIMITS } from "../server-limits.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
 import { untestedAmong } from "../untested.ts";
@@ -118,14 +119,19 @@ export function vacuousAnswer(study: Study, paths: readonly string[], rated: rea
 /** The sentence that comes before any figure, if a configuration broke a guarantee in some network. */
 export function warningOf(rated: readonly Rated[]): string[] {
   const count = (some: readonly Rated[]): number => new Set(some.map(({ setting }) => setting)).size;
-  const invalid = count(rated.filter(violationIn));
+  const others = rated.filter((each) => !serverLimitIn(each));
+  const invalid = count(others.filter(violationIn));
   const all = counted(count(rated), "configuration");
   const incomplete = count(rated.filter((each) => each.incomplete !== undefined));
   const unchecked = count(
-    rated.filter((each) => each.incomplete === undefined && each.readings.length > 0 && isUnchecked(each)),
+    others.filter((each) => each.incomplete === undefined && each.readings.length > 0 && isUnchecked(each)),
   );
   return [
     ...(invalid === 0 ? [] : [`${invalid} of ${all} broke a guarantee.`]),
+    ...Object.entries(SERVER_LIMITS).flatMap(([kind, words]) => {
+      const reached = count(rated.filter((each) => serverLimitIn(each)?.kind === kind));
+      return reached === 0 ? [] : `${reached} of ${all} ${words}.`;
+    }),
     ...(incomplete === 0 ? [] : [`${incomplete} of ${all} could not be tested as planned.`]),
     ...(unchecked === 0 ? [] : [`${unchecked} of ${all} had no run that could be checked.`]),
   ];

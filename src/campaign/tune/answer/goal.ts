@@ -9,7 +9,16 @@ import { metricOf } from "../../../metrics/table.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { isSound } from "../baseline.ts";
 import { mentionOf, namesOf } from "../labels.ts";
-import { isOpen, type Rated, ranked, type Standing, unprovenLimits, violationIn } from "../rating.ts";
+import {
+  isOpen,
+  type Rated,
+  ranked,
+  type Standing,
+  serverLimitIn,
+  unprovenLimits,
+  violationIn,
+} from "../rating.ts";
+import { SERVER_LIMITS } from "../server-limits.ts";
 import type { Study } from "../study.ts";
 import { compared, few, figure, limitText, measure, subjectOf } from "../words.ts";
 import { variesConditions } from "./conditions.ts";
@@ -102,7 +111,9 @@ function caveatsOf(best: Rated, { study, all, rated }: Context): string[] {
   const elsewhere = rated.find((each) => each.setting === best.setting && violationIn(each));
   return [
     ...(elsewhere
-      ? [`${best.setting} broke a guarantee in ${elsewhere.network}, and may do so here too.`]
+      ? [
+          `${best.setting} ${serverLimitIn(elsewhere) ? SERVER_LIMITS.space : "broke a guarantee"} in ${elsewhere.network}, and may do so here too.`,
+        ]
       : []),
     ...doubtsAboutLimits(study, best),
     ...longTail(study, best, all),

@@ -15,7 +15,17 @@ import { differingPaths, valuesOf } from "../effect.ts";
 import { withLeaderChanges } from "../figures.ts";
 import { coordinatesOf, fullNameOf, nameOf, withShortNames } from "../labels.ts";
 import { flagsOf } from "../overrides.ts";
-import { isUnchecked, isUnseen, label, leading, type Rated, ranked, violationIn } from "../rating.ts";
+import {
+  isUnchecked,
+  isUnseen,
+  label,
+  leading,
+  type Rated,
+  ranked,
+  serverLimitIn,
+  violationIn,
+} from "../rating.ts";
+import { SERVER_LIMITS } from "../server-limits.ts";
 import type { Study } from "../study.ts";
 import {
   compared,
@@ -112,6 +122,8 @@ export function mainMetric(study: Study, all: readonly Rated[]): string | undefi
 /** What speaks against a configuration, whatever the others have measured. */
 function flawOf(study: Study, own: Rated): Text {
   const { standing, incomplete, stored } = own;
+  const reached = serverLimitIn(own);
+  if (reached) return { ...span("invalid", SERVER_LIMITS[reached.kind]), path: stored?.report };
   if (violationIn(own)) return { ...span("invalid", "broke a guarantee"), path: stored?.report };
   if (incomplete === undefined && !isUnchecked(own) && standing !== "bad" && standing !== "doubtful")
     return undefined;
