@@ -44,6 +44,9 @@ export const LOSSES: readonly string[] = [
   "non-monotonic read",
 ];
 
+/** The faults that may leave damaged files without taking a node down. */
+const DAMAGING: readonly string[] = ["disk-error", "disk-full", "sync-error", "bit-flip", "truncate"];
+
 /** `standard` is the class of the anomaly. */
 export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspects {
   const { run, window } = incident;
@@ -72,7 +75,7 @@ export function suspectsOf(incident: Incident<Recording>, standard = ""): Suspec
 function lastDamaging(incident: Incident<Recording>, earlier: readonly FaultSpan[]): FaultSpan | undefined {
   if (familyOf(incident.anomaly.guarantee) !== "liveness") return undefined;
   return earlier.findLast(
-    (span) => (span.effect === "down" || span.fault.startsWith("disk-")) && !isNeedless(incident, span),
+    (span) => (span.effect === "down" || DAMAGING.includes(span.fault)) && !isNeedless(incident, span),
   );
 }
 
