@@ -122,6 +122,39 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     expect([status, output.includes("outside its volumes")], output).toEqual([expected, expected === 2]);
   });
 
+  it("a node keeps its CPU limit while it shuts down", () => {
+    const measure = `process.on("SIGTERM", () => {
+      const [began, before] = [performance.now(), process.cpuUsage()];
+      while (performance.now() < began + 2000);
+      const { user, system } = process.cpuUsage(before);
+      console.log("share " + (user + system) / 1000 / (performance.now() - began));
+      process.exit();
+    });`;
+    const preload = JSON.stringify(`--import=data:text/javascript,${encodeURIComponent(measure)}`);
+    const program = `program: ({ directory }) => ({ command: ["node", ${preload}, "/app/server.mjs", directory, 8470] })`;
+    const plan = write(
+      "limited.yaml",
+      `{ nodes: 1, rate: 5, duration: 8s, faultSchedule: [
+        { at: 1s, fault: cpu-slow, target: n1, duration: 4s, value: { limit: 4% } },
+        { at: 2s, fault: stop, target: n1, duration: 0.5s } ] }`,
+    );
+    const { status, output } = run(variant("limited", program), ["--plan", plan]);
+    expect(status, output).toBe(0);
+    const log = fs.readFileSync(join(home, "store/latest/members/n1.log"), "utf8");
+    expect(Number(/share (\S+)/.exec(log)?.[1])).toBeLessThan(0.06);
+  });
+
+  it("a node that waits for a slow disk is paused", () => {
+    const plan = write(
+      "slow-disk.yaml",
+      `{ workload: set, nodes: 1, rate: 20, duration: 7s, faultSchedule: [
+        { at: 1s, fault: disk-slow, target: n1, duration: 4s, value: { latencyMs: 1500 } },
+        { at: 2s, fault: pause, target: n1, duration: 2s } ] }`,
+    );
+    const { status, output } = run(example("starter-docker/system.ts"), ["--plan", plan]);
+    expect([status, output]).toEqual([0, expect.stringMatching(/pause x1/)]);
+  });
+
   it.each([".switch", ".anchor11", ".clocks"])(
     "the loss of the helper %s is no verdict on a node",
     async (suffix) => {

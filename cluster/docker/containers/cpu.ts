@@ -26,6 +26,8 @@ export function withCpusAsQuota({ NanoCpus, ...others }: Docker.HostConfig = {})
 export interface Throttle {
   /** The share of a core that the kernel enforces; undefined if the container's cgroup cannot be read from here. */
   readonly enforced: number | undefined;
+  /** Notes how often the container has been throttled so far. The count of its cgroup ends with the container. */
+  observe(): Promise<void>;
   /** Lifts the limit, and resolves to the number of periods in which the container was throttled. */
   lift(): Promise<number>;
 }
@@ -39,18 +41,25 @@ export async function throttle(
   const { HostConfig, State } = await container.inspect();
   const own = { quota: HostConfig.CpuQuota || -1, period: HostConfig.CpuPeriod || USUAL_PERIOD };
   const enforced = (): number | undefined => shareIn(cgroupOf(container, State.Pid));
-  if (own.quota > 0 && own.quota / own.period <= share) return { enforced: enforced(), lift: async () => 0 };
+  if (own.quota > 0 && own.quota / own.period <= share)
+    return { enforced: enforced(), observe: async () => {}, lift: async () => 0 };
   const { quota, period } = cpuQuotaOf(share);
   const before = await throttledPeriods(container, State.Pid);
   await setQuota(container, daemon, {
     quota: Math.round(quota / MICROSECOND),
     period: Math.round(period / MICROSECOND),
   });
+  let throttled = 0;
+  const observe = async (): Promise<void> => {
+    throttled = Math.max(throttled, (await throttledPeriods(container, State.Pid)) - before);
+  };
   return {
     enforced: enforced(),
+    observe,
     async lift() {
       await setQuota(container, daemon, own);
-      return Math.max(0, (await throttledPeriods(container, State.Pid)) - before);
+      await observe();
+      return throttled;
     },
   };
 }

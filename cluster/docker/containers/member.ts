@@ -16,12 +16,15 @@ import type { Launch } from "../../services/launch.ts";
 import { turns } from "../../turns.ts";
 import { within } from "../../within.ts";
 import { Collected, launch, reasonOf, type Started, startAttached, statusOf } from "../daemon/engine.ts";
-import { throttle } from "./cpu.ts";
+import { type Throttle, throttle } from "./cpu.ts";
 import { OwnActions } from "./own-actions.ts";
 import type { ServiceContainer } from "./service-container.ts";
+import { pauseBySignal, resumeBySignal } from "./signals.ts";
 
 /** Seconds that a container may take to end when it is asked to. */
 const GRACE = 10;
+/** How often the throttling of a container is read while it shuts down. */
+const OBSERVE_MS = 100;
 const KILLED = 128 + 9;
 /** What a shell says of a command that it cannot start. */
 const NOT_STARTED = 127;
@@ -33,7 +36,8 @@ interface Life {
   pid: number | undefined;
   /** Whether all its processes descend from the first. */
   readonly isOneTree: boolean;
-  paused: boolean;
+  /** The means by which it is paused, if it is. */
+  paused: "freezer" | "signal" | false;
   expected: boolean;
   /** How a process beside the first has ended, which ended the container. */
   cause?: number;
@@ -54,7 +58,7 @@ export class ContainerMember {
   #incarnations = 0;
   #cpuShare = Infinity;
   #throttled = 0;
-  #liftCpuLimit: (() => Promise<number>) | undefined;
+  #cpuLimit: Throttle | undefined;
   /** The share of a core that the kernel enforced under the latest limit, if that share could be read. */
   enforcedCpu: number | undefined;
   /** What is done to it is done in order. */
@@ -122,7 +126,8 @@ export class ContainerMember {
     const step = this.#step;
     this.#step = undefined;
     if (step !== undefined) this.actions.end(() => step.kill()).catch(() => undefined);
-    return this.#end((container) => {
+    return this.#end(async (container) => {
+      await this.#unthrottle();
       // The daemon answers only when it has cleaned up, some tenths of a second after the end.
       const { pid } = this;
       if (pid !== undefined)
@@ -133,7 +138,23 @@ export class ContainerMember {
 
   stop(): Promise<Json> {
     const t = this.#container.parts.service.settings.StopTimeout ?? GRACE;
-    return this.#end((container) => container.stop({ t }), "SIGTERM");
+    return this.#end(async (container) => {
+      await this.#cpuLimit?.observe();
+      return this.#underLimit(container.stop({ t }), 1_000 * t);
+    }, "SIGTERM");
+  }
+
+  /** A shutdown is the node's own work, so its CPU limit stays until the daemon kills it at the end of the grace period. */
+  async #underLimit(stop: Promise<unknown>, graceMs: number): Promise<unknown> {
+    const deadline = performance.now() + graceMs;
+    const isOver = Promise.allSettled([stop]);
+    while (this.#cpuLimit !== undefined && !(await within(OBSERVE_MS, isOver))) {
+      // The container may end at any moment.
+      await this.#cpuLimit.observe().catch(() => undefined);
+      if (performance.now() > deadline) break;
+    }
+    await this.#unthrottle();
+    return stop;
   }
 
   pause(): Promise<Json> {
@@ -141,21 +162,34 @@ export class ContainerMember {
       const life = this.#life;
       if (life === undefined) return "was not running";
       await this.#unthrottle();
-      if (!life.paused)
-        await unlessOver(
-          life.container,
-          this.actions.pause(() => life.container.pause()),
-        );
-      life.paused = (await life.container.inspect()).State.Paused;
+      life.paused ||= await this.#halt(life.container);
       return life.paused ? { ...this.#evidence(), stopped: true } : "was not running";
     });
+  }
+
+  async #halt(container: Docker.Container): Promise<Life["paused"]> {
+    const { daemon, disk } = this.#container.parts;
+    // Podman reports a pause that its runtime has tried in vain.
+    const isReported = (error: unknown): boolean =>
+      daemon.engine === "Podman" && /\bpause \S+ failed/.test(reasonOf(error));
+    try {
+      await unlessOver(
+        container,
+        this.actions.pause(() => container.pause(), isReported),
+      );
+    } catch (error) {
+      if (disk !== undefined && (await pauseBySignal(container.id))) return "signal";
+      throw error;
+    }
+    return (await container.inspect()).State.Paused && "freezer";
   }
 
   resume(): Promise<Json> {
     return this.#next(async () => {
       const life = this.#life;
-      if (life?.paused !== true) return "was not paused";
-      await unlessOver(life.container, life.container.unpause());
+      if (!life?.paused) return "was not paused";
+      if (life.paused === "signal") resumeBySignal(life.container.id);
+      else await unlessOver(life.container, life.container.unpause());
       life.paused = false;
       await this.#throttle();
       return this.#evidence();
@@ -174,19 +208,14 @@ export class ContainerMember {
 
   async #throttle(): Promise<void> {
     if (this.#cpuShare === Infinity || this.#life?.paused !== false) return;
-    const { enforced, lift } = await throttle(
-      this.#life.container,
-      this.#container.parts.daemon,
-      this.#cpuShare,
-    );
-    this.#liftCpuLimit = lift;
-    this.enforcedCpu = enforced;
+    this.#cpuLimit = await throttle(this.#life.container, this.#container.parts.daemon, this.#cpuShare);
+    this.enforcedCpu = this.#cpuLimit.enforced;
   }
 
-  /** The limit would also slow down the daemon's own work of starting, freezing and ending the container. */
+  /** The limit would also slow down the daemon's own work of starting, freezing and killing the container. */
   async #unthrottle(): Promise<void> {
-    this.#throttled += (await this.#liftCpuLimit?.()) ?? 0;
-    this.#liftCpuLimit = undefined;
+    this.#throttled += (await this.#cpuLimit?.lift()) ?? 0;
+    this.#cpuLimit = undefined;
   }
 
   async #begin(program: Launch): Promise<void> {
@@ -285,14 +314,15 @@ export class ContainerMember {
 
   #end(how: (container: Docker.Container) => Promise<unknown>, signal: string): Promise<Json> {
     return this.#next(async () => {
-      await this.#unthrottle();
       const life = this.#life;
       if (life === undefined) return "was not running";
       const evidence = this.#evidence();
       life.expected = true;
       countServerCpu(cpuSeconds(this.pids()));
       // Docker thaws what it signals. Podman refuses to stop what is frozen, and may wait forever to kill it.
-      if (life.paused && this.#container.parts.daemon.engine === "Podman") await life.container.unpause();
+      if (life.paused === "freezer" && this.#container.parts.daemon.engine === "Podman")
+        await life.container.unpause();
+      if (life.paused === "signal" && signal !== "SIGKILL") resumeBySignal(life.container.id);
       await unlessOver(
         life.container,
         this.actions.end(() => how(life.container)),

@@ -37,10 +37,11 @@ export class OwnActions {
     return request();
   }
 
-  async pause(request: () => Promise<unknown>): Promise<void> {
+  /** `isReported` says whether the daemon has an event for a pause that has failed with this error. */
+  async pause(request: () => Promise<unknown>, isReported?: (error: unknown) => boolean): Promise<void> {
     this.#unreportedPauses++;
     await request().catch((error: unknown) => {
-      this.claim("pause");
+      if (!isReported?.(error)) this.claim("pause");
       throw error;
     });
   }
