@@ -49,6 +49,7 @@ import { OWN_CLIENT } from "../../workloads/clients.ts";
 import type { ClientObserver } from "../../workloads/connection.ts";
 import { dataCheckers, initialRevisions, withData } from "../../workloads/data/index.ts";
 import type { KvApi } from "../../workloads/etcd/client/api.ts";
+import { unappliedIn } from "../attached/unapplied.ts";
 import { nodeNamesOf } from "../project/node-names.ts";
 import {
   builtins,
@@ -162,6 +163,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     workload.checkers.length + registry.checkers.length === 0;
   const notTried = [
     ...alterationsOf(system, plan),
+    ...unappliedIn(plan, system, registry),
     ...(isDeterministic(plan) && faults.some(({ needs }) => needs.includes("cpus")) ? [ESTIMATED_CPU] : []),
     ...ignored.map(ignoredField),
     ...(scopeOfStore(system, plan).notTried ?? []),

@@ -15,7 +15,7 @@ import { playedFaults } from "../../core/script/play.ts";
 import { isByRoles } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isCut } from "../../nemesis/targets.ts";
-import { configuresServers } from "../attached/server-settings.ts";
+import { whyUnapplied } from "../attached/unapplied.ts";
 import { faultsFor, isDeterministic, type Registry, systemOf, workloadOf } from "../registry.ts";
 import { byPath } from "../settings/spellings.ts";
 import { checkersOfPlan } from "./assemble.ts";
@@ -119,9 +119,10 @@ function complaintOf(path: string, subject: Subject): string | undefined {
   const why = whyIdle(path, subject);
   if (why !== undefined) return withoutEffect(why);
   if (path === "target") return complaintOfTarget(subject);
-  const { plan, system } = subject;
-  if (plan.place === "attached" && path !== "bug" && configuresServers(path, system))
-    return " does not reach the servers of an attached cluster; configure the servers yourself";
+  const { plan, system, registry } = subject;
+  // A planted bug is refused.
+  const unapplied = path === "bug" ? undefined : whyUnapplied(path, plan, system, registry);
+  if (unapplied !== undefined) return ` ${unapplied.complaint}; ${unapplied.remedy}`;
   const started = path === "faults" && plan.script !== undefined && playedFaults(plan);
   const unused = plan.faults.filter((fault) => started && !started.includes(fault));
   return unused.length > 0 ? `: the script never starts ${unused.join(", ")}` : undefined;

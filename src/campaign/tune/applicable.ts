@@ -1,7 +1,7 @@
 /** Refuses a study whose runs would not get the settings that it names. */
 import { fieldsAt, nearNames, PlanFields, type PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { configuresServers } from "../../attached/server-settings.ts";
+import { whyUnapplied } from "../../attached/unapplied.ts";
 import { isDeterministic, type Registry, systemOf, workloadOf } from "../../registry.ts";
 import { schemasOfWorkload } from "../../run/option-groups.ts";
 import { resolve, withDefaults } from "../../run/resolve.ts";
@@ -17,9 +17,6 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["processor", "add the fault cpu-slow and vary cpuLimit, with --place docker"],
   ["simulatedClock", "leave the setting out"],
 ]);
-
-/** The groups of settings that say how Faultline starts nodes. */
-const OF_STARTED_NODES: readonly string[] = ["services", "docker", "ssh"];
 
 const groupOf = (path: string): string => path.replace(/\..*/s, "");
 
@@ -57,22 +54,24 @@ export function requireApplicable(study: Study, project: Registry): void {
     );
 }
 
-/** Configurations that differ only in their servers would be one and the same on an attached cluster. */
+/** Configurations that differ only in what an attached cluster does not get would be one and the same. */
 function requireReachable(study: Study, plans: ReadonlyMap<string, PlanInput>, project: Registry): void {
   const attached = [...plans].filter(([, { place }]) => place === "attached");
   const paths = differingPaths(
     study,
     attached.map(([setting]) => setting),
   );
-  const unreachable = paths.find(
-    (path) =>
-      OF_STARTED_NODES.includes(groupOf(path)) ||
-      attached.some(([, plan]) => configuresServers(path, systemOf(plan, project))),
-  );
-  if (unreachable !== undefined)
-    throw new UsageError(
-      `${study.name}: ${unreachable} does not reach the servers of an attached cluster, so the study cannot vary it; use --place processes or --place docker, or vary what the clients do, such as rate`,
-    );
+  for (const [setting, frame] of attached) {
+    const layers = [study.base, study.settings[setting] ?? {}];
+    const plan = unlessWrong(() => withDefaults(planOf(layers, study.name), project)) ?? frame;
+    for (const path of paths) {
+      const why = whyUnapplied(path, plan, systemOf(frame, project), project);
+      if (why !== undefined)
+        throw new UsageError(
+          `${study.name}: ${path} ${why.complaint}, so the study cannot vary it; ${why.remedy}`,
+        );
+    }
+  }
 }
 
 /** Undefined if the configuration has another mistake, which is reported later. */

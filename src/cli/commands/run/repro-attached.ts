@@ -3,7 +3,7 @@ import type { Settings } from "../../../../core/plan/layers.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { ATTACHED } from "../../../attached/backend.ts";
 import { attachedIn } from "../../../attached/project.ts";
-import { configuresServers } from "../../../attached/server-settings.ts";
+import { configuresServers } from "../../../attached/unapplied.ts";
 import { systemOf } from "../../../registry.ts";
 import { requireRunnable } from "../../../run/resolve.ts";
 import { parseBuiltin, scenarios } from "../../../scenarios/builtin/index.ts";
@@ -43,11 +43,9 @@ export function forAttachedCluster(
   if (broken === undefined || [broken, right].every((form) => part(form.settings, true).length === 0))
     return scenario;
   warn("Faultline cannot put the bug into the servers of an attached cluster, so it tests them as they run");
-  return {
-    ...scenario,
-    broken: undefined,
-    right: { settings: Object.fromEntries(part(right.settings, false)) },
-  };
+  // The options of the fix stay in the plan, so that the scope of the run names them.
+  const { bug: _, ...kept } = byPath([right.settings]) as Record<string, Value>;
+  return { ...scenario, broken: undefined, right: { settings: kept } };
 }
 
 /** The remedy of an error that asks for other settings, which the user of a built-in scenario has not chosen. */
