@@ -12,6 +12,7 @@ import {
 } from "../../../cluster/attached/kubernetes/stateful-set.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
+import { LINK_FAULTS } from "../../attached/allowed.ts";
 import { ATTACHED } from "../../attached/backend.ts";
 import { obstacleTo, USUAL } from "../../attached/pod-faults.ts";
 import { attachedIn } from "../../attached/project.ts";
@@ -81,14 +82,25 @@ export async function examineKubernetes(system: SystemDefinition, project: Proje
     { lacks, isOptional: true },
   ]);
   const isSure = Object.values(features).every((each) => !("unknown" in each));
+  const ofNodes = faults.filter((name) => !LINK_FAULTS.includes(name));
+  const ofClients = faults.filter((name) => LINK_FAULTS.includes(name));
   const summary: Point = isReady
     ? {
-        has: `of ${system.name}${isSure ? "" : ", if what was not checked is in order"}: ${faults.join(", ")}`,
+        has: `of ${system.name}${isSure ? "" : ", if what was not checked is in order"}: ${ofNodes.join(", ") || "none in the pods"}`,
       }
     : { lacks: "lacks" in support ? support.lacks : "a run needs what is missing above" };
   return {
     ...{ system: system.name, context, namespace, pods: set.pods, faults, isReady },
-    features: { ...features, faults: summary, ...Object.fromEntries(byReason) },
+    features: {
+      ...features,
+      faults: summary,
+      ...(ofClients.length > 0 && {
+        "faults of clients": {
+          has: `${ofClients.join(", ")}; these hit only the connections of Faultline's clients, and no traffic between pods`,
+        },
+      }),
+      ...Object.fromEntries(byReason),
+    },
   };
 }
 

@@ -13,7 +13,7 @@ import { serveConnections } from "../../../real/network/tunnel/connections.ts";
 import { RealRuntime } from "../../../real/runtime.ts";
 import { Filters } from "./filters.ts";
 import { Holds } from "./holds.ts";
-import { kill, pause, preventRestarts, processesOf, resume } from "./processes.ts";
+import { kill, pause, preventRestarts, processesOf, programsOf, resume } from "./processes.ts";
 import type { AgentCalls, ClockMethod, Drops, PodId, Rule, RunningPod } from "./protocol.ts";
 
 /** The grace period of a killed pod. Its sidecars would otherwise keep its replacement away long after the heal. */
@@ -161,7 +161,7 @@ class Agent implements AgentCalls {
   }
 
   #processesOf(name: string): number[] {
-    return processesOf(this.#uids.get(name) ?? "");
+    return programsOf(this.#uids.get(name) ?? "");
   }
 }
 

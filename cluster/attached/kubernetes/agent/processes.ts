@@ -1,5 +1,6 @@
 /** Finds and signals the processes of pods, among all processes of the machine. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { targetOf } from "../../../files.ts";
 import { allPids, liveThreads, readProc, signal } from "../../../proc.ts";
 import { ownerOf } from "./cgroups.ts";
 
@@ -16,6 +17,14 @@ export function processesOf(pod: string, container?: string): number[] {
     const isOwn = owner?.pod === pod && (container ?? owner.container) === owner.container;
     return isOwn && liveThreads(pid).length > 0;
   });
+}
+
+/** The processes of the pod without its sandbox, the container in which the runtime's program /pause holds the namespaces. */
+export function programsOf(pod: string): number[] {
+  const pids = processesOf(pod);
+  const containerOf = (pid: number): string | undefined => ownerOf(readProc(pid, "cgroup"))?.container;
+  const sandboxes = pids.filter((pid) => targetOf(`/proc/${pid}/exe`) === "/pause").map(containerOf);
+  return pids.filter((pid) => !sandboxes.includes(containerOf(pid)));
 }
 
 /** Resolves to the processes once all of them stand still, also those that were forked meanwhile. */
