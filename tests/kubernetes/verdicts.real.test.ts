@@ -247,6 +247,26 @@ describe.skipIf(lacksKubernetes())("a StatefulSet", { timeout: 400_000 }, () => 
     await expectRun(run, 2, /not\s+started\s+container\s+proxy/);
   });
 
+  it("is unknown after an error at a pod's start, and invalid after a panic there", async () => {
+    const failing = `import fs from "node:fs";
+      fs.appendFileSync("/var/lib/raftkv/starts", ".");
+      const starts = fs.statSync("/var/lib/raftkv/starts").size;
+      if (starts === 2) process.exit(1);
+      if (starts === 4) throw new Error("the log is corrupt");`;
+    const objects = parseAllDocuments(manifest("raftkv", { name: "store", replicas: 1 })).map((each) =>
+      each.toJS(),
+    );
+    const preload = `--import=data:text/javascript,${encodeURIComponent(failing)}`;
+    objects[1].spec.template.spec.containers[0].command = ["node", preload, "/faultline-kv.mjs"];
+    for (const object of objects) await cluster.apply(JSON.stringify(object));
+    await cluster.ready("store");
+    const faultSchedule = [{ at: 1, fault: "kill", target: "n1", duration: 1 }];
+    writeFileSync(join(home, "plan.json"), JSON.stringify({ rate: 10, duration: 4, faultSchedule }));
+    const run = "run --system raftkv --attach store.json --plan plan.json";
+    await expectRun(run, 2, /logs\.expectedExit/);
+    await expectRun(run, 1, /INVALID.*log\s+is\s+corrupt/s);
+  });
+
   it("with a planted bug fails the scenario split-brain", async () => {
     const raftkv = { snapshotEvery: 10, catchUpEntries: 2 };
     await deploy("raftkv", { replicas: 4, bug: "quorum-half", raftkv });

@@ -46,7 +46,7 @@ interface Killing {
 interface Cause extends Pick<NodeEnd, "kind" | "reason"> {
   /** Set if the exit may have been a crash. */
   readonly remedy?: string | undefined;
-  /** Set if nothing but the exit code makes the end a crash. */
+  /** Set if nothing but the exit code shows that the store has failed. */
   readonly isPlainError?: boolean;
 }
 
@@ -265,6 +265,7 @@ export class Exits {
       reason: `exited with code ${exitCode} when its sandbox may have been replaced, and no event says whether the kubelet had stopped it${words}`,
       remedy:
         "see its log, and repeat the run; only Kubernetes 1.29 and later report that a sandbox has stayed",
+      isPlainError: true,
     };
   }
 
