@@ -6,7 +6,8 @@ import { isDeepStrictEqual } from "node:util";
 import { withServices } from "../../cluster/services/settings.ts";
 import { flattened, settingAt } from "../../core/plan/layers.ts";
 import { type Plan, type PlanInput, statedSteps } from "../../core/plan.ts";
-import { altered, type Omission } from "../../core/scope.ts";
+import type { Omission } from "../../core/scope.ts";
+import { playOf } from "../../core/script/play.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
@@ -19,15 +20,19 @@ import { attachedIn } from "./project.ts";
 export interface Unapplied {
   /** The words that follow the name of the setting. */
   readonly complaint: string;
+  /** The reason, as an omission has it. */
+  readonly why: string;
   readonly remedy: string;
 }
 
 const OF_SERVERS: Unapplied = {
   complaint: "does not reach the servers of an attached cluster",
+  why: "Faultline does not configure the servers of an attached cluster",
   remedy: "leave it out and configure the servers yourself, or use --place processes or --place docker",
 };
 const OF_STOPS: Unapplied = {
   complaint: "does not keep a stopped pod down, since its replacement starts at once without the agent",
+  why: "without the agent, the replacement of a stopped pod starts at once",
   remedy: "add agent: { image } to the setting kubernetes (see docs/guides/kubernetes.md)",
 };
 
@@ -80,15 +85,17 @@ export function unappliedIn(plan: Plan, system: SystemDefinition, registry: Regi
   ).filter((path) => !isDeepStrictEqual(settingAt(plan, path), settingAt(usual, path)));
   const stated = [...lengthsOfStops(plan)].flatMap(([path, value]) => (value === undefined ? [] : path));
   return [...changed, ...stated].flatMap((path) => {
-    const why = whyUnapplied(path, plan, system, registry);
-    return why ? altered(`the setting ${path}`, `The setting ${path} ${why.complaint}.`) : [];
+    const { why, complaint } = whyUnapplied(path, plan, system, registry) ?? {};
+    return why ? { what: `the setting ${path}`, why, remark: `The setting ${path} ${complaint}.` } : [];
   });
 }
 
 /** A run has to inject each fault of its schedule as it is written, unless the fault is optional. */
 function requireShortStops(plan: Plan, system: SystemDefinition, registry: Registry): void {
-  for (const [i, { fault, duration, optional }] of (plan.faultSchedule ?? []).entries()) {
-    const path = duration === undefined ? "faultDuration" : `faultSchedule.${i}.duration`;
+  if (playOf(plan).kind !== "load") return;
+  for (const { path: entry, step } of statedSteps(plan)) {
+    const { fault, duration, optional } = step;
+    const path = duration === undefined ? "faultDuration" : `${entry}.duration`;
     const isLong = fault === "stop" && !optional && (duration ?? plan.faultDuration ?? 0) > REPLACEMENT;
     if (isLong && plan.faults.includes(fault) && lacksAgent(system, registry))
       throw new UsageError(

@@ -95,8 +95,8 @@ export async function examineKubernetes(system: SystemDefinition, project: Proje
       ...features,
       faults: summary,
       ...(ofClients.length > 0 && {
-        "faults of clients": {
-          has: `${ofClients.join(", ")}; these hit only the connections of Faultline's clients, and no traffic between pods`,
+        "faults of connections": {
+          has: `of Faultline's clients only, and never between pods: ${ofClients.join(", ")}`,
         },
       }),
       ...Object.fromEntries(byReason),
