@@ -17,6 +17,9 @@ import { withoutSteps } from "./without-steps.ts";
 
 type Scripts = Pick<PlanInput, "script" | "scriptSteps" | "exploredCase" | "faultSchedule">;
 
+/** The fields that say what a plan plays. A plan that has one of them overrides all of them in its defaults. */
+export const PLAYED = ["faultSchedule", "script", "scriptSteps", "exploredCase"] as const;
+
 type Play =
   /** The workload's random load, with random faults unless it has a schedule. */
   | { readonly kind: "load"; readonly schedule: readonly ScheduledFault[] | undefined }

@@ -131,10 +131,8 @@ export function planInput(
   ];
   for (const warning of idleSettings([{ plan, layers: stated, isSearched }], project)) warn(warning);
   if (flags.faults === undefined) return plan;
-  // The schedule may be that of the system's defaults, which a search excuses by itself.
-  const { faultSchedule, faults = [] } = completed;
-  const hasOthers = !isSearched && faultSchedule?.some(({ fault }) => !faults.includes(fault));
-  return excusingAllBut(faults, hasOthers ? { ...plan, faultSchedule } : plan);
+  // A search excuses the schedule of the system's defaults by itself.
+  return excusingAllBut(plan.faults ?? [], plan, isSearched ? plan : completed);
 }
 
 function flagOf(path: string): string {

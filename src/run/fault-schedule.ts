@@ -20,9 +20,13 @@ export function requireFaultDurations({ faultDuration, maxFaultDuration = Infini
     throw new UsageError(`maxFaultDuration is below the faultDuration of ${faultDuration} s; raise it`);
 }
 
-/** For faults that were chosen on purpose, as by `--faults`: a run may pass without the scheduled faults of other kinds. */
-export function excusingAllBut(faults: readonly string[], plan: PlanInput): PlanInput {
-  const faultSchedule = plan.faultSchedule?.map((entry) =>
+/**
+ * For faults that were chosen on purpose, as by `--faults`: a run may pass without the scheduled faults of other kinds.
+ * `whole` is the plan with its system's defaults.
+ */
+export function excusingAllBut(faults: readonly string[], plan: PlanInput, whole = plan): PlanInput {
+  if (whole.faultSchedule?.every(({ fault }) => faults.includes(fault))) return plan;
+  const faultSchedule = whole.faultSchedule?.map((entry) =>
     faults.includes(entry.fault) ? entry : { ...entry, optional: true },
   );
   return faultSchedule ? { ...plan, faultSchedule } : plan;

@@ -5,7 +5,7 @@ import type { Fault } from "../../core/fault.ts";
 import { settingsOf } from "../../core/plan/hints.ts";
 import { merged } from "../../core/plan/layers.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
-import { playedFaults } from "../../core/script/play.ts";
+import { PLAYED, playedFaults } from "../../core/script/play.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan, withBuiltinOptions } from "../../systems/plan.ts";
@@ -138,9 +138,6 @@ export function withSystem<Base extends object>(
 export function withOwnDefaults(input: PlanInput, system: SystemDefinition): PlanInput {
   return merged(defaultsUnder(input, system), input);
 }
-
-/** The fields that say what a plan plays. A plan that has one of them overrides all of them. */
-const PLAYED = ["faultSchedule", "script", "scriptSteps", "exploredCase"] as const;
 
 /** The defaults that apply to `input`. The workload's options go with the workload they were written for. */
 function defaultsUnder(input: PlanInput, { defaults = {}, services }: SystemDefinition): PlanInput {

@@ -32,6 +32,11 @@ export function withScheduleLast(layer: Settings): Settings[] {
   return [entries.filter(([path]) => !isInSchedule(path)), paths].map((each) => Object.fromEntries(each));
 }
 
+/** Whether these merged settings have paths into a schedule in place of a schedule. */
+export function changesSchedule(settings: Settings): boolean {
+  return isObject(settings[FIELD]);
+}
+
 /** `above`, in which changes to the schedule of `below` have become the changed schedule. Throws UsageError. */
 export function withChangedSchedule(below: Settings, above: Settings, source: string): Settings {
   if (!Array.isArray(below[FIELD]) || !isObject(above[FIELD])) return above;

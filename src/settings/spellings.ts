@@ -9,7 +9,12 @@ import { PlanFields, type PlanInput, withSetting } from "../../core/plan.ts";
 import { sumOf } from "../../core/statistics.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { LIMITS, tooDeep } from "./limits.ts";
-import { requireSchedule, withChangedSchedule, withScheduleLast } from "./scheduled-faults.ts";
+import {
+  changesSchedule,
+  requireSchedule,
+  withChangedSchedule,
+  withScheduleLast,
+} from "./scheduled-faults.ts";
 import { withoutForeignOptions } from "./workload-options.ts";
 
 export type { Settings };
@@ -83,7 +88,7 @@ export function planOf(
   const stated = layered(layers, source);
   // Paths into a schedule that no layer has change the schedule of the system's defaults.
   const system = typeof stated.system === "string" ? stated.system : undefined;
-  const defaults = isObject(stated.faultSchedule) ? complete({ system, faults: [] }) : {};
+  const defaults = changesSchedule(stated) ? complete({ system, faults: [] }) : {};
   const settings = withChangedSchedule(defaults, stated, source);
   requireSchedule(settings, source);
   return normalized(settings, source, complete);
