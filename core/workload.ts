@@ -26,11 +26,17 @@ export interface WorkloadOptions {
   /** Whether others may use the system during the run, as on an attached cluster. The history lacks their writes. */
   readonly isShared?: boolean;
   /**
-   * Whether a script by roles makes all calls of the load.
+   * Whether a script makes all calls of the load.
    *
    * @hidden
    */
   readonly isScripted?: boolean;
+  /**
+   * Whether that script is one by roles.
+   *
+   * @hidden
+   */
+  readonly isScriptedByRoles?: boolean;
   /**
    * Whether the nodes are the replicas of one of the system's services, and not the nodes of a store.
    *

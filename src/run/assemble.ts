@@ -415,6 +415,7 @@ function createWorkload(
   services?: Resolved["services"],
 ): Workload<Signature, unknown> {
   const timeout = Math.round(plan.timeout * SECOND);
+  const isScriptedByRoles = plan.scriptSteps?.every(({ load }) => !load) === true;
   const workload = factory.create({
     nodes: nodeNames(services ? entryOf(services).nodes.length : plan.nodes),
     services,
@@ -423,7 +424,8 @@ function createWorkload(
     roundTrip: extraRoundTrip(plan),
     isShared: plan.place === "attached",
     hasServices: plan.services !== undefined,
-    isScripted: plan.scriptSteps?.every(({ load }) => !load) === true,
+    isScripted: isScriptedByRoles || playOf(plan).kind === "calls",
+    isScriptedByRoles,
     clientsMove: clientsMove(factory, plan),
     random: seededRandom(plan.bootSeed ?? plan.seed).fork("workload"),
     initialRevisions: initialRevisions(plan),

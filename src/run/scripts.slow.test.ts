@@ -283,8 +283,16 @@ describe("a call of a workload without probes", () => {
     expect((await play(script, { workload, timeout: 14 })).result.missedSteps).toBeUndefined();
   });
 
-  it("is followed by a closing watch that has ended before it would request progress", async () => {
-    const { history } = await play([{ f: "put" }], { workload: "watch" });
+  it.each<[Script]>([
+    [[{ f: "put" }]],
+    [
+      [
+        { at: 2, thread: 0, f: "put", value: { key: "watch/a", value: "v1" } },
+        { at: 3, f: "conclude" },
+      ],
+    ],
+  ])("is followed by a closing watch that has ended before it would request progress: %j", async (script) => {
+    const { history } = await play(script, { workload: "watch" });
     const lengths = history.byFunction("watch").map((each) => Number(each.completeTime) - each.invokeTime);
     const asks = history.byFunction("watch").flatMap(({ input }) => Object(input).ask);
     expect(lengths).not.toEqual([]);
@@ -297,8 +305,11 @@ describe("a call of a workload without probes", () => {
       { f: "delete", value: { key: "watch/a", end: "" } },
       { f: "compact", value: { revision: 3 } },
     ];
-    const { result } = await play(script, { workload: "watch", bug: "compaction-drops-tombstone" });
-    expect(failuresOf(result)).toContainEqual({ checker: "watch", anomaly: "missed event" });
+    const timed = [...script.map((step, i) => ({ ...step, at: 2 + i, thread: 0 })), { at: 5, f: "conclude" }];
+    for (const each of [script, timed]) {
+      const { result } = await play(each, { workload: "watch", bug: "compaction-drops-tombstone" });
+      expect(failuresOf(result)).toContainEqual({ checker: "watch", anomaly: "missed event" });
+    }
   });
 });
 

@@ -72,8 +72,8 @@ export const genericRegister: WorkloadFactory<SystemConnection<RegisterClient>> 
       used.add(key);
       return key;
     };
-    // The clients of a script do not pause, so a follower would refuse all attempts within a few milliseconds.
-    const refusals = run.isScripted ? 2 : FINAL_ATTEMPTS;
+    // The clients of a script by roles do not pause, so a follower would refuse all attempts within milliseconds.
+    const refusals = run.isScriptedByRoles ? 2 : FINAL_ATTEMPTS;
     const readAll = (keys: readonly Json[]) =>
       onEachReplica<RegisterSignature>(nodes.length, readsOf(keys), FINAL_ATTEMPTS, refusals);
     const workload: ClientWorkload<RegisterSignature, RegisterClient> = {
