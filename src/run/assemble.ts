@@ -1,5 +1,6 @@
 /** Turns a plan into a test: looks up its names, and puts its system on its backend. */
 
+import { allowingForMissingReads } from "../../checkers/collections/without-final-reads.ts";
 import { newReplica, settledKeys } from "../../checkers/end-state/checkers.ts";
 import { availability } from "../../checkers/progress/availability.ts";
 import { conditions } from "../../checkers/progress/conditions.ts";
@@ -390,10 +391,17 @@ function allowingForRestores(
   return services !== undefined && mayRestore ? checkers.map(untilRollback) : checkers;
 }
 
-function allowingForScript({ script }: Plan, workload: Workload<Signature, unknown>): readonly Checker[] {
+function allowingForScript(
+  { script, exploredCase }: Plan,
+  workload: Workload<Signature, unknown>,
+): readonly Checker[] {
   const functions = (script && workload.functions?.()) ?? {};
-  if (Object.values(functions).every(({ unique }) => unique === undefined)) return workload.checkers;
-  return workload.checkers.map((checker) => allowingForRepeats(checker, functions));
+  const checkers =
+    script === undefined || exploredCase !== undefined || concludes(script)
+      ? workload.checkers
+      : workload.checkers.map(allowingForMissingReads);
+  if (Object.values(functions).every(({ unique }) => unique === undefined)) return checkers;
+  return checkers.map((checker) => allowingForRepeats(checker, functions));
 }
 
 /** A script names the node of each call, so its clients never move. */
