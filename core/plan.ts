@@ -163,6 +163,7 @@ export const ScriptedCall = z.strictObject({
   key: z.string().optional().describe("the key, if the workload has keys"),
   value: json.default(null).describe("the argument"),
   expect: json.optional().describe("the result that the call must return"),
+  optional: z.boolean().optional().describe("lets the run pass even if this call does not happen"),
 });
 export type ScriptedCall = z.infer<typeof ScriptedCall>;
 

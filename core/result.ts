@@ -319,9 +319,10 @@ export function ineffectiveFaults(
   const effective = new Set(all.filter((fault) => hitsOf(fault) > 0).map(({ fault }) => fault));
   const field = (scriptSteps ?? script) === undefined ? "faultSchedule" : "script";
   const steps = scriptSteps ?? script ?? faultSchedule ?? [];
-  const isOptional = (name: string): boolean =>
-    steps.some(({ fault }) => fault === name) &&
-    steps.every(({ fault, optional }) => fault !== name || optional);
+  const isOptional = (name: string): boolean => {
+    const starts = steps.filter((step) => step.fault === name || ("f" in step && step.f === `start-${name}`));
+    return starts.length > 0 && starts.every(({ optional }) => optional);
+  };
   const kinds = [...new Set([...asked, ...counted.map(({ fault }) => fault)])].filter(
     (name) => !effective.has(name) && !isOptional(name),
   );

@@ -216,7 +216,7 @@ it("a hunt whose prey never shows up proves nothing, and is not blunt", async ()
     return (await run(assemble(plan), { record: () => {}, messages: false })).result;
   };
   expect(await hunted(["leader-hunt"])).toMatchObject({ vacuous: true, faults: [{ starts: 0, hits: 0 }] });
-  expect(await hunted(["leader-hunt", "pause"])).toMatchObject({ vacuous: false });
+  expect(await hunted(["leader-hunt", "pause"])).toMatchObject({ vacuous: true, missedSteps: [{ step: 0 }] });
 });
 
 systemTest("checkers know that a fault compacts by what it does, not by its name", async () => {

@@ -7,7 +7,7 @@ import { type Json, NEMESIS, type Op } from "../history/op.ts";
 import { probedIn } from "../history/probed.ts";
 import type { Stage } from "../place.ts";
 import type { Course } from "../plan/case.ts";
-import { type Plan, statedSteps } from "../plan.ts";
+import type { Plan } from "../plan.ts";
 import { assertionPoints, assertionVerdicts } from "../result/assertions/verdict.ts";
 import { EXITS, unexplainedExits } from "../result/clean-exit.ts";
 import { checkAll } from "../result/compose.ts";
@@ -20,7 +20,7 @@ import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
 import { mergeScopes, type Omission, requiredIn } from "../scope.ts";
 import { playOf } from "../script/play.ts";
-import { omittedSteps, withRemediesFor } from "../script/step-scope.ts";
+import { accountedSteps, omittedSteps, withRemediesFor } from "../script/step-scope.ts";
 import { longestOutageIn } from "../timeline/summary.ts";
 import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
@@ -102,7 +102,7 @@ export function checkedRun(
   // Any injection may have had a part in a failure.
   const unseen = hasFailed ? new Set<number>() : unseenIn(test, history, observed.trace);
   const faults = countedFaults(recording.faults(), history, unseen);
-  const missedSteps = run.missedSteps(unseen);
+  const missedSteps = run.missedSteps(history, unseen);
   const livelocks = livelocksIn(verdicts, history, observed, booted.cluster, recording.now());
   const standIns = (booted.cluster.services ?? []).flatMap(({ name, standIn }) =>
     standIn === undefined ? [] : [{ service: name, ...standIn }],
@@ -110,7 +110,7 @@ export function checkedRun(
   // A failure may end a run before its last steps.
   const ofSteps = omittedSteps(plan, hasFailed || run.cut ? [] : missedSteps);
   const overall = overallVerdict(verdicts, faults, nodeEnds, plan.script !== undefined, {
-    stated: statedSteps(plan),
+    stated: accountedSteps(plan),
     missed: missedSteps,
     required: [...requiredIn({ notTried: ofSteps }), ...requiredIn(observed.omissions)],
   });

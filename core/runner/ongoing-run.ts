@@ -145,8 +145,8 @@ export class OngoingRun {
   }
 
   /** The steps of the script, or the entries of the schedule, that did not happen in some round. */
-  missedSteps(unseen: ReadonlySet<number>): MissedStep[] {
-    const latest = this.player?.missedSteps(this.starts.recovery !== undefined, unseen) ?? [];
+  missedSteps(history: History, unseen: ReadonlySet<number>): MissedStep[] {
+    const latest = this.player?.missedSteps(history, this.starts.recovery !== undefined, unseen) ?? [];
     return [...new Map([...latest, ...this.#missedEarlier].map((each) => [each.step, each])).values()];
   }
 
@@ -193,7 +193,7 @@ export class OngoingRun {
     const verdicts = this.check(history, this.test.checkers);
     const validity = worst(verdicts.map((verdict) => verdict.validity));
     if (validity === "invalid") return validity;
-    this.#missedEarlier = this.missedSteps(unseenIn(this.test, history, []));
+    this.#missedEarlier = this.missedSteps(history, unseenIn(this.test, history, []));
     for (const phase of ["round", "recovery", "final"]) delete this.starts[phase];
     this.#looksWrong = undefined;
     this.recording.moveClientsTo(0);

@@ -127,6 +127,11 @@ export class Calls {
     return completion;
   }
 
+  /** To be called with the completion of each call of a step, and of each probe. */
+  noteOwn(completion: Op): void {
+    this.#outcomes.noteOwnCall(completion);
+  }
+
   /** Resolves once all noted calls have completed. */
   made(): Promise<StepCall[]> {
     return Promise.all(this.#made);

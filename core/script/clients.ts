@@ -257,6 +257,7 @@ export class Clients {
         this.#scene.invokeAside(node, call))
       : this.#feed.perform(threads, call));
     this.#pending.set(node, (this.#pending.get(node) ?? 1) - 1);
+    this.calls.noteOwn(completion);
     if (completion.type !== "ok") return completion;
     this.hasServed = true;
     if (session === "opens") this.#inSession = node;

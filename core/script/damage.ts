@@ -255,6 +255,7 @@ export class Damage {
   }
 }
 
-function errorOf(completion: Op): string | undefined {
+/** The first line of the error, if there is one. */
+export function errorOf(completion: Op): string | undefined {
   return "error" in completion ? completion.error.trim().split("\n", 1)[0] : undefined;
 }

@@ -17,6 +17,8 @@ import type { Scene } from "./scene.ts";
 const ONE_ATTEMPT: Nanos = SECOND / 2;
 
 export class Outages {
+  /** How often a step has gone on without service. */
+  excuses = 0;
   readonly #scene: Scene;
   readonly #damage: Damage;
   readonly #feed: Feed;
@@ -45,6 +47,7 @@ export class Outages {
   /** To be called when a step has waited in vain. Returns whether the script goes on. */
   excuse(): boolean {
     if (this.limit === undefined) return false;
+    this.excuses++;
     this.#unservedAfter = this.#feed.lastFault;
     this.#scene.runtime.trace(STEP_UNSERVED);
     return true;

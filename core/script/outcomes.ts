@@ -4,18 +4,25 @@
  * A fault has happened if its own span had a visible effect, whatever the other spans of that fault did. A heal has
  * happened if its fault is over afterwards, and a heal that is no step is a part of its fault's step.
  * unheard.ts has the rule for calls. A node that is cut off passes by refusing, so a request to such a node has happened
- * once it is sent. A condition needs no record here, since a condition that never holds ends the script.
+ * once it is sent. A load has happened if the store heard one of its requests. A condition that never holds ends the script,
+ * unless the plan lets the script go on without service. fixed-times.ts applies these rules to calls at fixed times.
  */
 import { fields, strings } from "../history/fault-spans.ts";
-import type { NodeId } from "../history/op.ts";
+import type { History } from "../history/history.ts";
+import type { Nanos, NodeId, Op } from "../history/op.ts";
+import { statedSteps } from "../plan.ts";
 import type { MissedStep } from "../result.ts";
 import { STALL } from "../runtime/stalls.ts";
 import type { Omission } from "../scope.ts";
 import type { Span } from "./damage.ts";
+import { missedCalls } from "./fixed-times.ts";
+import { playOf } from "./play.ts";
+import { hadNoEffect, healFailed, startFailed } from "./reasons.ts";
 import type { Scene } from "./scene.ts";
 import { whyUnplayable } from "./schedule.ts";
 import { nameOfStep } from "./step-scope.ts";
 import type { Step } from "./steps.ts";
+import { isUnserved } from "./unheard.ts";
 
 interface Injection {
   readonly span: Span;
@@ -26,11 +33,6 @@ interface Injection {
   readonly lacksLeader: boolean;
 }
 
-/** The reason of a step whose fault was injected as planned, and changed nothing. */
-export function hadNoEffect(fault: string): string {
-  return `its ${fault} had no effect`;
-}
-
 export class Outcomes {
   readonly #scene: Scene;
   readonly #injections = new Map<number, Injection>();
@@ -39,6 +41,12 @@ export class Outcomes {
   readonly #calls = new Map<number, { heard: number; why?: string }>();
   /** For each step with `on`, the other node at which its calls have ended. Undefined once a named node has had one. */
   readonly #servers = new Map<number, NodeId | undefined>();
+  /** For each step with `load: true`, when its load ran. */
+  readonly #loads = new Map<number, { from: Nanos; until?: Nanos }>();
+  /** The indexes of the completions of the script's own calls, which are no part of a load. */
+  readonly #own = new Set<number>();
+  /** The conditions and faults that have waited for service in vain. */
+  readonly #unserved = new Set<number>();
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -51,7 +59,33 @@ export class Outcomes {
   /** `position` is that of the step with `heal`. Any other heal belongs to the step that has injected the fault. */
   noteFailedHeal(span: Span, position?: number): void {
     const step = position ?? [...this.#injections].find(([, each]) => each.span === span)?.[0];
-    if (step !== undefined) this.#failedHeals.set(step, `the heal of ${span.fault} failed (${span.error})`);
+    if (step !== undefined) this.#failedHeals.set(step, healFailed(span.fault, span.error));
+  }
+
+  noteLoad(position: number): void {
+    this.#loads.set(position, { from: this.#scene.now() });
+  }
+
+  noteEndOfLoad(): void {
+    for (const load of this.#loads.values()) load.until ??= this.#scene.now();
+  }
+
+  noteOwnCall({ index }: Op): void {
+    this.#own.add(index);
+  }
+
+  noteUnserved(position: number): void {
+    this.#unserved.add(position);
+  }
+
+  /** The steps that the plan's `outageWait` or `essentialNodes` has let go on without their condition or their role. */
+  unserved(steps: readonly Step[]): Omission[] {
+    return steps.flatMap((step, position) => {
+      if (!this.#unserved.has(position)) return [];
+      const name = nameOfStep({ path: `script.${position}`, step });
+      const what = step.until === undefined ? `${name} as aimed` : `${name} (until ${step.until})`;
+      return { what, why: "the script went on after it had waited in vain for a node to serve or to lead" };
+    });
   }
 
   noteServer(position: number, other: NodeId | undefined): void {
@@ -84,17 +118,32 @@ export class Outcomes {
    * The steps that did not happen. Many faults count their effects only when they are healed, so `isHealed` says whether
    * the run has healed those that the script left. `unseen` has the indexes of the injections that no request overlapped.
    */
-  missed(steps: readonly Step[], isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
-    return steps.flatMap(({ fault }, step) => {
+  missed(history: History, isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
+    const { plan, functions } = this.#scene;
+    if (playOf(plan).kind === "calls") return missedCalls(plan, history, functions);
+    return statedSteps(plan).flatMap(({ step: { fault, load } }, step) => {
       const calls = this.#calls.get(step);
       const why =
-        (fault !== undefined
-          ? this.#whyNotInjected(step, fault, isHealed, unseen)
-          : calls?.heard === 0
-            ? calls.why
-            : undefined) ?? this.#failedHeals.get(step);
+        (fault !== undefined ? this.#whyNotInjected(step, fault, isHealed, unseen) : undefined) ??
+        (load ? this.#whyNotLoaded(step, history) : undefined) ??
+        (calls?.heard === 0 ? calls.why : undefined) ??
+        this.#failedHeals.get(step);
       return why === undefined ? [] : { step, why };
     });
+  }
+
+  #whyNotLoaded(position: number, { client, events }: History): string | undefined {
+    const { from, until } = this.#loads.get(position) ?? {};
+    if (from === undefined || until === undefined) return undefined;
+    const outcomes = client
+      .filter(
+        (each) => from <= each.invokeTime && each.invokeTime < until && !this.#own.has(each.completeIndex),
+      )
+      .flatMap(({ completeIndex }) => events[completeIndex] ?? []);
+    if (outcomes.length === 0) return "its load made no request (add a wait after it)";
+    return outcomes.every((each) => isUnserved(each, false))
+      ? "no node served a request of its load"
+      : undefined;
   }
 
   #whyNotInjected(
@@ -112,7 +161,7 @@ export class Outcomes {
     const { span, named, isToCutOffNode, lacksLeader } = injection;
     const { did, error, hasStarted, isOver } = span;
     if (isToCutOffNode) return undefined;
-    if (!hasStarted) return `its ${fault} failed (${error})`;
+    if (!hasStarted) return startFailed(fault, error);
     if (lacksLeader)
       return `its ${fault} found no leader and hit a random node (target: leader waits for an election)`;
     const spared =
@@ -136,8 +185,12 @@ export class Outcomes {
  * The steps of a failing run, of which exactly those that did not happen are `optional`. The failure does not need those
  * steps. So another run counts as a pass without them, but not without any other step.
  */
-export function withOptionalSteps(steps: readonly Step[], missed: readonly MissedStep[] = []): Step[] {
-  return steps.map(({ optional: _, ...step }, position) =>
-    missed.some((each) => each.step === position) ? { ...step, optional: true } : step,
+export function withOptionalSteps<S extends Pick<Step, "optional">>(
+  steps: readonly S[],
+  missed: readonly MissedStep[] = [],
+): S[] {
+  return steps.map(
+    ({ optional: _, ...step }, position) =>
+      (missed.some((each) => each.step === position) ? { ...step, optional: true } : step) as S,
   );
 }

@@ -6,11 +6,12 @@ import { limit } from "../generator/combinators.ts";
 import { simulate } from "../generator/simulate.ts";
 import { nemesis } from "../generator/threads.ts";
 import { type Fields, fields, strings } from "../history/fault-spans.ts";
+import type { History } from "../history/history.ts";
 import { isObject } from "../history/json.ts";
 import { IDLE, type Json, type Nanos, NEMESIS, type NodeId } from "../history/op.ts";
 import { UNMET, type Unmet } from "../history/unmet.ts";
 import { withoutObserver } from "../plan/services.ts";
-import { CONCLUDE, type Plan, type ScriptedCall, statedSteps } from "../plan.ts";
+import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
 import type { MissedStep } from "../result.ts";
 import { SECOND, type Timer } from "../runtime/runtime.ts";
 import type { Omission } from "../scope.ts";
@@ -83,10 +84,9 @@ export class Player {
       const ends = this.#damage.spans.flatMap((span) => this.#due.get(span) ?? []);
       if (ends.length > 0 && !this.#scene.isViolated()) await this.#sleepUntil(Math.max(...ends));
       this.isLoading = false;
+      this.#outcomes.noteEndOfLoad();
       await this.#clients.stranded.awaitAll();
-      // The recovery goes on adding a member.
-      for (const span of await this.#heal("all"))
-        if (!span.changesMembers) this.#outcomes.noteFailedHeal(span);
+      for (const span of await this.#heal("all")) this.#outcomes.noteFailedHeal(span);
       if (calls.expectsResults)
         await this.feed.perform([NEMESIS], { f: IDLE, value: { stepCalls: await calls.made() } });
       this.#makeCalls(script);
@@ -108,12 +108,8 @@ export class Player {
   }
 
   /** The steps that did not happen. `isHealed` says whether the run has healed the faults that the script left. */
-  missedSteps(isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
-    const missed = this.#outcomes.missed(
-      statedSteps(this.#scene.plan).map(({ step }) => step),
-      isHealed,
-      unseen,
-    );
+  missedSteps(history: History, isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
+    const missed = this.#outcomes.missed(history, isHealed, unseen);
     const overtaken = this.#clients.stranded.missed.filter(({ step }) =>
       missed.every((each) => each.step !== step),
     );
@@ -125,6 +121,7 @@ export class Player {
     return [
       ...this.#clients.stranded.omissions,
       ...this.#outcomes.passedOn(this.#scene.plan.scriptSteps ?? []),
+      ...this.#outcomes.unserved(this.#scene.plan.scriptSteps ?? []),
     ];
   }
 
@@ -183,7 +180,10 @@ export class Player {
     const [owedBefore, began] = [this.#damage.tolerableSince, now()];
     try {
       if (this.#needsLeaderFirst(steps, position)) await this.#cast.groupsOf("leader");
+      const { excuses } = this.#clients.outages;
       await this.#playStep(step, position, due);
+      if (step.f === undefined && this.#clients.outages.excuses > excuses)
+        this.#outcomes.noteUnserved(position);
       return true;
     } catch (error) {
       if (!(error instanceof NeverHeld)) throw error;
@@ -222,6 +222,8 @@ export class Player {
     }
     if (load !== undefined) {
       this.isLoading = load;
+      if (load) this.#outcomes.noteLoad(position);
+      else this.#outcomes.noteEndOfLoad();
       this.#scene.wake();
     } else await this.#call(step, position);
   }

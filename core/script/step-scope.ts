@@ -1,18 +1,32 @@
 /** What the steps of a script and the entries of a schedule add to the scope of a run. */
 
-import { type Plan, type PlanInput, statedSteps } from "../plan.ts";
+import { faultCall } from "../history/fault-call.ts";
+import { type Plan, type PlanInput, type ScriptedCall, statedSteps } from "../plan.ts";
 import { ineffectiveFaults, type MissedStep } from "../result.ts";
 import type { Omission, Scope } from "../scope.ts";
 import { playOf } from "./play.ts";
 import { whyUnplayable } from "./schedule.ts";
 import type { Step } from "./steps.ts";
 
+/** All that a run has to account for, by position: steps by roles, entries of a schedule, or calls at fixed times. */
+export function accountedSteps(plan: Plan): { path: string; step: Step }[] {
+  const play = playOf(plan);
+  if (play.kind !== "calls") return statedSteps(plan);
+  return play.calls.map((call, position) => ({ path: `script.${position}`, step: stepOfCall(call) }));
+}
+
+/** The step by roles that does what a call at a fixed time does, without its details. */
+function stepOfCall({ f, thread, optional }: Pick<ScriptedCall, "f" | "thread" | "optional">): Step {
+  const { verb, fault } = faultCall(f);
+  return { ...(thread === undefined && verb === "start" ? { fault } : { f }), optional };
+}
+
 /**
  * An entry of a schedule has to happen in every run of a campaign. A script's seeds vary its timing, so each of its steps
  * has to happen only in some run.
  */
 export function omittedSteps(plan: Plan, missed: readonly MissedStep[]): Omission[] {
-  const stated = statedSteps(plan);
+  const stated = accountedSteps(plan);
   const reasons = new Map(missed.map(({ step, why }) => [stated[step]?.path ?? "", why]));
   const ofSchedule = (plan.faultSchedule ?? []).flatMap(({ optional }, position): Omission[] => {
     const path = `faultSchedule.${position}`;
@@ -52,8 +66,9 @@ export function whyScriptIsVacuous(
   const play = playOf(plan);
   const ineffective = ineffectiveFaults(results, plan);
   if (play.kind === "load" || play.kind === "case" || ineffective.length === 0) return undefined;
+  const steps = play.kind === "steps" ? play.steps : play.calls.map(stepOfCall);
   for (const { step: position, why } of results.flatMap(({ missedSteps = [] }) => missedSteps)) {
-    const [path, step] = [`script.${position}`, play.kind === "steps" ? play.steps[position] : undefined];
+    const [path, step] = [`script.${position}`, steps[position]];
     if (step && !step.optional && ineffective.some((name) => name === path || name === step.fault))
       return `${missedStep(nameOfStep({ path, step }), why).remark}; ${CORRECT_THE_STEP}`;
   }

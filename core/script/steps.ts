@@ -47,7 +47,7 @@ export const Step = z
     optional: z
       .boolean()
       .optional()
-      .describe("lets the run pass even if this call, fault or heal does not happen"),
+      .describe("lets the run pass even if this call, fault, heal or load does not happen"),
     at: seconds
       .optional()
       .describe("the earliest time at which the step may begin, in seconds since the script began"),
@@ -66,7 +66,7 @@ const KINDS: { readonly [kind: string]: readonly string[] } = {
   heal: ["optional"],
   until: ["as"],
   wait: [],
-  load: [],
+  load: ["optional"],
 };
 
 /** The faults that are a request about one node to another. */
@@ -125,7 +125,7 @@ export function wordsOf(target: string): string[] {
 
 /** Whether a script as it was written is one by roles: it has a step that is no call at a time. */
 export function isByRoles(script: unknown): script is readonly unknown[] {
-  const ofCalls = ["at", "thread", "f", "key", "value", "expect"];
+  const ofCalls = ["at", "thread", "f", "key", "value", "expect", "optional"];
   const isStep = (entry: object): boolean =>
     Object.keys(entry).some((field) => field in Step.shape && !ofCalls.includes(field)) ||
     !("at" in entry || "thread" in entry);

@@ -3,11 +3,11 @@
  * vacuous. A study asks whether the limit is enough, and "never throttled" answers that question.
  */
 import { faultSpans, fields } from "../../../core/history/fault-spans.ts";
-import { type Plan, statedSteps } from "../../../core/plan.ts";
+import type { Plan } from "../../../core/plan.ts";
 import { hitsOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
-import { hadNoEffect } from "../../../core/script/outcomes.ts";
-import { nameOfStep } from "../../../core/script/step-scope.ts";
+import { hadNoEffect } from "../../../core/script/reasons.ts";
+import { accountedSteps, nameOfStep } from "../../../core/script/step-scope.ts";
 import { isLimitFault } from "../../metrics/measured.ts";
 import type { Reading } from "./reading.ts";
 
@@ -32,7 +32,7 @@ export function omissionsOf(
   const missed = missedSteps.filter((each) => !excused.includes(each));
   const names = [
     ...unreachedLimits,
-    ...excused.flatMap(({ step }) => statedSteps(plan)[step] ?? []).map(nameOfStep),
+    ...excused.flatMap(({ step }) => accountedSteps(plan)[step] ?? []).map(nameOfStep),
   ];
   return {
     ...(scope && {

@@ -3,13 +3,7 @@ import { z } from "zod";
 import type { NodeId, Signature } from "../../../core/history/op.ts";
 import { type Plan, parse, suggestion } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
-import {
-  expectedOf,
-  type FunctionForm,
-  formOf,
-  isValueExpected,
-  whyOverlong,
-} from "../../../core/script/functions.ts";
+import { expectedOf, type FunctionForm, formOf, isValueExpected } from "../../../core/script/functions.ts";
 import { type StatedCall, statedCalls } from "../../../core/script/play.ts";
 import { inline, wordsOf } from "../../../core/script/steps.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -66,9 +60,6 @@ export function requireCalls(
       throw new UsageError(`${path}: both value and expect say what ${f} returns; keep only expect`);
     if (call.key !== undefined && key === undefined)
       remarks.add(`The key of ${f} has no effect: it takes none.`);
-    // A step by roles does not count if it is cut short. A call at a fixed time has no such record.
-    const overlong = thread !== undefined && whyOverlong(form, value, plan.timeout);
-    if (overlong) remarks.add(`A call of ${f} may be cut short: ${overlong}.`);
     if (thread === undefined && value === null && expect === undefined && isValueExpected(form))
       remarks.add(`The value null of ${f} is not checked; for that, write expect: null.`);
   }

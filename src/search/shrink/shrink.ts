@@ -8,7 +8,9 @@ import { faultSpans } from "../../../core/history/fault-spans.ts";
 import { EXPECTATIONS } from "../../../core/history/step-calls.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { type Failure, failuresOf, LIVENESS, shows } from "../../../core/result/failure.ts";
-import { sizeOf } from "../../../core/script/play.ts";
+import type { RunResult } from "../../../core/result.ts";
+import { withOptionalSteps } from "../../../core/script/outcomes.ts";
+import { playOf, sizeOf } from "../../../core/script/play.ts";
 import { joined, scriptOf } from "../../../core/script/recorded.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { thinSteps } from "./by-roles.ts";
@@ -74,7 +76,9 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   const original = { plan: sorted, run: first, failure };
   const shrinking = new Shrinking(options, failures, original);
   const byRoles = await search(shrinking);
-  const { plan: smallest, failure: left, run } = await withoutUnprovenLoss(shrinking, original);
+  const { plan: found, failure: left, run } = await withoutUnprovenLoss(shrinking, original);
+  // The positions of the first run's missed steps are those of the unsorted script.
+  const smallest = withOptionalCalls(found === sorted ? plan : found, run.result);
   const script = smallest.script ?? scriptOf(run.history, smallest.concurrency, Infinity);
   const isLoaded = smallest.scriptSteps?.some(({ load }) => load);
   const size = {
@@ -83,6 +87,12 @@ export async function shrink(plan: Plan, options: ShrinkOptions): Promise<Shrunk
   };
   const { runs, isCutShort } = shrinking;
   return { plan: smallest, failure: left, size, runs: runs.count, isCutShort, byRoles };
+}
+
+/** A failure does not need the calls at fixed times that did not happen in its run, so a pass does not need them either. */
+function withOptionalCalls(plan: Plan, { missedSteps }: RunResult): Plan {
+  if (plan.script === undefined || playOf(plan).kind !== "calls") return plan;
+  return { ...plan, script: joined([withOptionalSteps(plan.script, missedSteps)]) };
 }
 
 /** Makes the best run of `shrinking` small. Resolves to a script by roles that fails too, if it has seen one. */

@@ -1,0 +1,175 @@
+/** A script passes only if each of its steps has happened as written. This holds for every kind of step, in both kinds of script. */
+import { describe, expect, it } from "vitest";
+import type { PlanInput } from "../../core/plan.ts";
+import { anomaliesOf } from "../../core/result/failure.ts";
+import { exitCode, ineffectiveFaults } from "../../core/result.ts";
+import { run } from "../../core/runner/run.ts";
+import { withOptionalSteps } from "../../core/script/outcomes.ts";
+import { assemble } from "../../src/run/assemble.ts";
+import { resolve } from "../../src/run/resolve.ts";
+
+type Script = NonNullable<PlanInput["script"]>;
+
+interface Variant extends PlanInput {
+  /** Says whether the nemesis's call fails, given how often the script has made it before. The recovery is left alone. */
+  readonly fails?: (f: string, earlier: number) => boolean;
+}
+
+async function resultOf({ fails, ...plan }: Variant) {
+  const test = assemble(resolve({ nodes: 3, concurrency: 3, seed: 1, ...plan }));
+  const made: string[] = [];
+  const faults = test.faults.map((fault): typeof fault => ({
+    ...fault,
+    open(...given) {
+      const injector = fault.open(...given);
+      const invoke = injector.invoke.bind(injector);
+      injector.invoke = (f, value) => {
+        const earlier = made.filter((each) => each === f).length;
+        made.push(f);
+        return fails?.(f, earlier) ? Promise.reject(new Error("refused")) : invoke(f, value);
+      };
+      return injector;
+    },
+  }));
+  return (await run({ ...test, faults }, { record() {}, messages: false })).result;
+}
+
+const refusing = (call: string, nth?: number): Variant => ({
+  fails: (f, earlier) => f === call && earlier === (nth ?? earlier),
+});
+
+/** A name, a script that passes, what disturbs it, the position of the step that then does not happen, and why. */
+type Row = [string, Variant & { script: Script }, Variant, number, string];
+
+const write = { f: "write" };
+const kill = { fault: "kill", target: "n1" };
+const removal = { fault: "membership", target: "follower" };
+const byRoles = (...steps: Script) => ({ script: [write, ...steps] });
+const watches = [
+  { key: "watch/a", end: "", start: 1, previous: false, progress: false, fragment: false, filters: [] },
+];
+const watch = (seconds: number) => ({
+  f: "watch",
+  value: { watches, lifetime: seconds * 1e9, ask: [], until: 0, continues: false, keep: false },
+});
+const put = (value: string) => ({ f: "put", value: { key: "watch/a", value } });
+
+// biome-ignore format: one row for each way to miss a step
+const BY_ROLES: Row[] = [
+  ["a call to a node that is down", byRoles(kill, { f: "read", on: "n2" }), byRoles(kill, { f: "read", on: "n1" }), 2, "n1 was down"],
+  ["a call that no node serves", { ...byRoles(kill, { f: "read" }), outageWait: 1 }, byRoles({ ...kill, target: "all" }, { f: "read" }), 2, "was down"],
+  ["a call that is cut short", { workload: "watch", timeout: 9, script: [put("1"), watch(7)] }, { timeout: 5 }, 1, "cut short"],
+  ["a fault that fails", byRoles({ ...kill, duration: 0 }, kill), refusing("start-kill", 1), 2, "its kill failed"],
+  ["a fault without an effect", byRoles(kill, { ...kill, target: "n2" }), byRoles(kill, kill), 2, "no effect"],
+  ["a heal that fails", byRoles(kill, { heal: "kill" }), refusing("heal-kill", 0), 2, "heal of kill failed"],
+  ["a heal after a duration", byRoles({ ...kill, duration: 1 }), refusing("heal-kill", 0), 1, "heal of kill failed"],
+  ["a heal at the end", byRoles(kill), refusing("heal-kill", 0), 1, "heal of kill failed"],
+  ["a member's return", byRoles(removal, { heal: "membership" }), { fails: (f, earlier) => f === "heal-membership" && earlier < 16 }, 2, "heal of membership failed"],
+  ["a member's return at the end", byRoles(removal), refusing("heal-membership"), 1, "heal of membership failed"],
+  ["a load without time", byRoles({ load: true }, { wait: 1 }), byRoles({ load: true }), 1, "made no request"],
+  ["a load that no node serves", byRoles(kill, { wait: 1 }, { load: true }, { wait: 2 }), byRoles({ ...kill, target: "all" }, { wait: 1 }, { load: true }, { wait: 2 }), 3, "no node served"],
+];
+
+/** Every node is asked to write first, since only the leader may agree. */
+const timed = (...calls: Script) => ({
+  script: [
+    ...calls,
+    ...[0, 1, 2].map((thread) => ({ at: 2, thread, f: "write", key: "x", value: thread })),
+    { at: 14, f: "conclude" },
+  ],
+});
+const start = (at: number, target: string, fault = "kill") => ({
+  at,
+  f: `start-${fault}`,
+  value: { target },
+});
+const read = (at: number, thread: number) => ({ at, thread, f: "read", key: "x" });
+const heal = (at: number) => ({ at, f: "heal-kill" });
+const watched = (...calls: Script) => ({
+  workload: "watch",
+  script: [...calls, { at: 2, thread: 2, ...put("1") }, { at: 14, f: "conclude" }],
+});
+const behindWatch = (seconds: number, rival: Script[number]) =>
+  watched({ at: 3, thread: 0, ...watch(seconds) }, { at: 4, thread: 0, ...put("2") }, { ...rival, at: 5 });
+const afterWrite = (at: number) => ({
+  at,
+  f: "start-pause",
+  value: { target: "n3", after: { event: "call-begun", f: "write" } },
+});
+const lateKill = (at: number) =>
+  timed(afterWrite(3), start(4, "n1"), read(5, 1), heal(12), {
+    at,
+    thread: 1,
+    f: "write",
+    key: "x",
+    value: 7,
+  });
+
+// biome-ignore format: one row for each way to miss a step
+const AT_FIXED_TIMES: Row[] = [
+  ["a call to a node that is down", timed(start(3, "n1"), read(4, 1)), timed(start(3, "n1"), read(4, 0)), 1, "n1 was down"],
+  ["a read on a paused node", timed(start(3, "n1", "pause"), read(4, 1)), timed(start(3, "n1", "pause"), read(4, 0)), 1, "stayed paused"],
+  ["a call that is cut short", { ...watched({ at: 3, thread: 0, ...watch(7) }), timeout: 9 }, { timeout: 5 }, 0, "cut short"],
+  ["a call that a fault overtakes", behindWatch(0.5, start(0, "n2")), behindWatch(4, start(0, "n2")), 1, "step 3 overtook it"],
+  ["a call that another overtakes", behindWatch(0.5, { thread: 1, ...put("3") }), behindWatch(4, { thread: 1, ...put("3") }), 1, "step 3 overtook it"],
+  ["a fault that fails", timed(start(3, "n1"), heal(4), start(5, "n2")), refusing("start-kill", 1), 2, "its kill failed"],
+  ["a fault without an effect", timed(start(3, "n1", "pause"), start(4, "n2"), start(5, "n2")), timed(start(3, "n1", "pause"), start(4, "n2"), start(5, "n1")), 2, "no effect"],
+  ["a fault that is late", lateKill(3.5), { script: lateKill(7).script.with(3, heal(6)) }, 1, "late"],
+  ["a heal that fails", timed(start(3, "n1"), heal(4)), refusing("heal-kill", 0), 1, "heal of kill failed"],
+];
+
+describe.each([
+  ["by roles", BY_ROLES],
+  ["with fixed times", AT_FIXED_TIMES],
+])("a script %s", (_, rows) => {
+  it.each(rows)("does not pass with %s, unless that is optional", async (_, plan, disturbance, step, why) => {
+    const undisturbed = await resultOf(plan);
+    expect([exitCode(undisturbed), undisturbed.missedSteps], undisturbed.summary).toEqual([0, undefined]);
+    const disturbed = { ...plan, ...disturbance } as typeof plan;
+    const result = await resultOf(disturbed);
+    expect(result.missedSteps, result.summary).toEqual([{ step, why: expect.stringContaining(why) }]);
+    expect(result).toMatchObject({ validity: "valid", vacuous: true });
+    expect(result.summary).toContain(`step ${step + 1} of the script`);
+    expect(ineffectiveFaults([result], disturbed)).toEqual([`script.${step}`]);
+    const script = withOptionalSteps(disturbed.script, result.missedSteps);
+    expect(exitCode(await resultOf({ ...disturbed, script }))).toBe(0);
+  });
+});
+
+it("passes with fixed times if a fault lets a call hang, and so delays the next", async () => {
+  const cut = { at: 3, f: "start-partition", value: { shape: "n1|n2|n3" } };
+  const calls = [0, 1, 2].flatMap((thread) => [read(3.01, thread), read(3.02, thread)]);
+  const result = await resultOf({
+    ...timed(cut, ...calls, { at: 6, f: "heal-partition" }),
+    raftkv: { checkQuorum: false },
+  });
+  expect(exitCode(result), result.summary).toBe(0);
+});
+
+describe("a condition that never holds", () => {
+  const plan = byRoles({ ...kill, target: "n1,n2" }, { until: "writable" });
+
+  it("does not pass", async () => {
+    expect((await resultOf(plan)).validity).toBe("unknown");
+  });
+
+  it("is named as not tested if the plan lets the script go on", async () => {
+    const { scope } = await resultOf({ ...plan, outageWait: 1 });
+    expect(scope?.notTried.map(({ what }) => what)).toContain("step 3 of the script (until writable)");
+  });
+});
+
+it("calls no element lost without the final reads", async () => {
+  const script = [
+    { at: 3, f: "start-partition", value: { shape: "n1|n2,n3" } },
+    ...[1, 2].map((thread) => ({ at: 6, thread, f: "add", value: thread })),
+    { at: 7, thread: 0, f: "read" },
+  ];
+  const anomalies = async (...end: Script) =>
+    anomaliesOf(
+      await resultOf({ workload: "set", bug: "follower-reads-locally", script: [...script, ...end] }),
+      "set",
+    );
+  expect((await anomalies())[0]).toMatchObject({ name: "lost element", facts: { mayReturn: true } });
+  expect((await anomalies({ at: 8, f: "conclude" }))[0]).toMatchObject({ name: "stale read" });
+});
