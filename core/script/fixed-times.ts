@@ -14,6 +14,7 @@ import type { MissedStep } from "../result.ts";
 import { SECOND, seconds } from "../runtime/runtime.ts";
 import { errorOf } from "./damage.ts";
 import { type Functions, formOf, whyOverlong } from "./functions.ts";
+import { playOf } from "./play.ts";
 import { hadNoEffect, healFailed, startFailed } from "./reasons.ts";
 import { operationsOf } from "./recorded.ts";
 import { type Attempt, whyUnheard } from "./unheard.ts";
@@ -154,7 +155,8 @@ class Account {
 }
 
 function madeIn(plan: Plan, history: History): Made[] {
-  const { script = [] } = plan;
+  const play = playOf(plan);
+  const script = (play.kind === "calls" ? play.calls : []) as readonly ScriptedCall[];
   const { events, nemesis } = history;
   const operations = operationsOf(plan, history);
   const eventsOf = (operation: Operation | undefined): (Op | undefined)[] =>
