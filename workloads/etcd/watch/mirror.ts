@@ -19,9 +19,9 @@ import { phases } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import { sleep } from "../../../core/generator/timing.ts";
 import type { Operation } from "../../../core/history/history.ts";
-import type { Call } from "../../../core/history/op.ts";
+import type { Call, Nanos } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
-import { type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
+import { MILLISECOND, type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
 import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { isAwaited, isUndecided, oneEach } from "../../awaited-watches.ts";
 import { finalReads } from "../../final-reads.ts";
@@ -98,7 +98,10 @@ export const mirror: WorkloadFactory<KvApi> = {
       name: "mirror",
       functions: () => ({ ...changeFunctions(pool), look: PLAIN_READ }),
       generator: eachThread(
-        stateful<MirrorSignature, Memory>({ next: 1, head: 1 }, traffic(pool, concurrency)),
+        stateful<MirrorSignature, Memory>(
+          { next: 1, head: 1, lookedAt: 0, looks: 0 },
+          traffic(pool, concurrency),
+        ),
       ),
       final: phases<MirrorSignature>(sleep(SECOND), finalReads(LOOK)),
       readBack(history, pass) {
@@ -124,17 +127,30 @@ export const mirror: WorkloadFactory<KvApi> = {
 };
 
 /** The values of a thread are its own number plus multiples of the concurrency. */
-type Memory = { readonly next: number; readonly head: number };
+/** `looks` counts those that have ended at the time `lookedAt`. */
+type Memory = {
+  readonly next: number;
+  readonly head: number;
+  readonly lookedAt: Nanos;
+  readonly looks: number;
+};
+
+/** A look takes no simulated time, so without a rate a client would look for ever, unless it pauses after some. */
+const IN_A_ROW = { looks: 20, pause: 50 * MILLISECOND };
 
 function traffic(pool: Pool, concurrency: number): Behaviour<MirrorSignature, Memory> {
   return {
-    draw(memory, thread, random) {
-      const { next, head } = memory;
+    draw(memory, thread, random, { time }) {
+      const { next, head, lookedAt, looks } = memory;
+      if (looks >= IN_A_ROW.looks && time < lookedAt + IN_A_ROW.pause)
+        return { until: lookedAt + IN_A_ROW.pause };
       if (concurrency === 1 ? random.chance(0.5) : thread % 2 === 1) return { call: LOOK, memory };
       const call = drawChange(pool, thread + next * concurrency, head, random);
       return { call, memory: call.f === "put" ? { ...memory, next: next + 1 } : memory };
     },
-    learn(memory, event) {
+    learn(memory, event, { time }) {
+      if (event.type !== "invoke" && event.f === "look")
+        return { ...memory, lookedAt: time, looks: time === memory.lookedAt ? memory.looks + 1 : 1 };
       if (event.type !== "ok" || (event.f !== "put" && event.f !== "delete")) return memory;
       return { ...memory, head: event.value.revision };
     },
