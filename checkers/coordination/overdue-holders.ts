@@ -7,7 +7,7 @@ import type { Verdict } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
-import { GAVE_UP } from "../../core/timeline/latency.ts";
+import { GAVE_UP } from "../../core/timeline/requests.ts";
 import type { Findings } from "../findings.ts";
 import { withBound } from "../tried-bound.ts";
 import type { ElectionSignature } from "./election.ts";

@@ -1,12 +1,13 @@
 /**
  * The percentiles of latency, for reports, nights and comparisons. A request that has failed or timed out counts with the
  * time that it took, or else a slowdown beyond the timeout would vanish. Failures that came no later than the median
- * success are left out, since they would pass for speed. So is the time that a workload itself spends in an operation.
+ * success are left out, since they would pass for speed. `requests.ts` says which operations are requests.
  */
 import type { Operation } from "../history/history.ts";
 import type { Nanos, Process } from "../history/op.ts";
 import { isResponse } from "../result/error-kinds.ts";
 import { atRank } from "../statistics/rank.ts";
+import { pauseIn } from "./requests.ts";
 
 export interface Timed {
   readonly latency: Nanos;
@@ -22,47 +23,6 @@ export interface Percentile {
 
 /** How libraries and servers say that a time limit of their own has ended a request. */
 const TIME_LIMIT = /time(?:d |-)?out|deadline/i;
-
-/** How the error begins with which a client leaves the queue for a lock or for leadership. */
-export const GAVE_UP = "gave up waiting";
-
-/** The built-in workloads that have operations which the next three functions single out. */
-export const WAITING_WORKLOADS = ["watch", "kv", "mirror", "config", "lock", "election", "registry"];
-
-/**
- * The functions that have no latency, since they listen for as long as the workload likes, or read the client's own cache.
- * A user's function may have the same name, so the fields decide too.
- */
-export function untimedKindsIn(operations: readonly Operation[]): ReadonlySet<string> {
-  const isUntimed = ({ f, input, output }: Operation): boolean =>
-    f === "look"
-      ? input === null && hasFields(output, "revision", "entries")
-      : (f === "watch" || f === "follow") && hasFields(input, "lifetime");
-  return new Set(operations.filter(isUntimed).map(({ f }) => f));
-}
-
-/** Whether it took its turn among the holders of a lock or of leadership, who decide how long such a wait is. */
-export function hasQueued(operation: Operation): boolean {
-  if (operation.f !== "acquire" && operation.f !== "campaign") return false;
-  return hasFields(operation.output, "ttl", "renewed") || operation.error?.startsWith(GAVE_UP) === true;
-}
-
-/** For how long the holder of a lock paused between its read and its write. An operation that ended sooner made no pause. */
-export function pauseIn(operation: Operation): Nanos {
-  if (operation.f !== "increment" || !hasFields(operation.output, "written")) return 0;
-  const { think } = Object(operation.input);
-  return think <= operation.completeTime - operation.invokeTime ? think : 0;
-}
-
-function hasFields(value: unknown, ...names: readonly string[]): boolean {
-  return names.every((name) => name in Object(value));
-}
-
-/** The operations that count towards the latency of a whole run. */
-export function timedAmong(operations: readonly Operation[]): Operation[] {
-  const untimed = untimedKindsIn(operations);
-  return operations.filter((each) => !untimed.has(each.f) && !hasQueued(each));
-}
 
 /** Operations count from when they were sent. One that never completed has no latency. */
 export function timesOf(operations: readonly Operation[]): (Timed & { readonly sent: Nanos })[] {

@@ -8,7 +8,8 @@ import { endOfLoad } from "../../core/result/finished-run.ts";
 import { hitsOf, injectionsOf } from "../../core/result.ts";
 import { isOpenLoop } from "../../core/runner/arrivals.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
-import { handshakesIn, percentileOf, ranked, timedAmong, timesOf } from "../../core/timeline/latency.ts";
+import { handshakesIn, percentileOf, ranked, timesOf } from "../../core/timeline/latency.ts";
+import { isRequest } from "../../core/timeline/requests.ts";
 import { longestOutageIn } from "../../core/timeline/summary.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -78,7 +79,7 @@ function timedIn(run: FinishedRun): History["client"] {
 }
 
 function latencyTile(run: FinishedRun): Tile | undefined {
-  const [median, , p99] = latenciesOf(timedAmong(timedIn(run)));
+  const [median, , p99] = latenciesOf(timedIn(run).filter(isRequest));
   const since = isOpenLoop(run.plan) ? " after sending" : "";
   return median && p99 && { value: median.content, label: `median latency${since}, p99 ${p99.content}` };
 }

@@ -6,7 +6,8 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { rankOf } from "../../core/statistics/rank.ts";
 import { type Interval, meanOf, median, resampled, sumOf } from "../../core/statistics.ts";
-import { handshakesIn, ranked, timedAmong, timesOf } from "../../core/timeline/latency.ts";
+import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
+import { hasResult, isRequest } from "../../core/timeline/requests.ts";
 import { Measured } from "../metrics/measured.ts";
 import { UNTIMED } from "../metrics/measurements.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
@@ -134,12 +135,13 @@ function loadOf(run: FinishedRun): Load {
   const stretchAt = (time: Nanos): number => Math.floor((STRETCHES * time) / end);
   const operations = history.client.filter(({ invokeTime }) => invokeTime < end);
   const [succeeded, asked] = [all.map(() => 0), all.map(() => 0)];
-  for (const { invokeTime, type } of operations) {
-    (asked[stretchAt(invokeTime)] as number)++;
-    if (type === "ok") (succeeded[stretchAt(invokeTime)] as number)++;
+  const requests = operations.filter(isRequest);
+  for (const request of requests) {
+    (asked[stretchAt(request.invokeTime)] as number)++;
+    if (hasResult(request)) (succeeded[stretchAt(request.invokeTime)] as number)++;
   }
   const handshakes = handshakesIn(operations, history.nemesis[0]?.time ?? Infinity);
-  const timed = timedAmong(operations).filter((each) => !handshakes.has(each));
+  const timed = requests.filter((each) => !handshakes.has(each));
   const sorted = sumOf(succeeded) > 0 ? ranked(timesOf(timed)) : [];
   const step = Math.max(1, sorted.length / KEPT);
   const latencies = Array.from({ length: Math.min(KEPT, sorted.length) }, (_, i) => {

@@ -14,7 +14,7 @@ import {
 } from "../campaign/suite/limits/decision.ts";
 import { omissionOf } from "../campaign/suite/limits/omission.ts";
 import { hasFigures } from "../campaign/suite/trial.ts";
-import { methodOf } from "../metrics/methods.ts";
+import { methodOf, type NamedWorkload } from "../metrics/methods.ts";
 import { isMostlyBounds, isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
@@ -45,7 +45,7 @@ const WEIGHTS = { open: 0.2, suspect: 2, failover: 6 };
 /** A test with its valid trials. A run that fails may end early, so its figures do not count. */
 interface Test {
   readonly id: string;
-  readonly workload: string | undefined;
+  readonly workload: NamedWorkload | undefined;
   readonly isReal: boolean;
   readonly isFormer: boolean | undefined;
   readonly hasFaults: boolean;
@@ -144,7 +144,7 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
   const [before, after] = [validIn(a), validIn(b)];
   return b.summary.cells.flatMap(({ id, tested, isFormer }) => {
     const [x, y] = [before.get(id), after.get(id)];
-    const { kind = "plan", place = "simulated", faults, workload } = tested ?? {};
+    const { kind = "plan", place = "simulated", faults } = tested ?? {};
     const timeouts = {
       a: a.summary.cells.find((each) => each.id === id)?.tested?.timeout,
       b: tested?.timeout,
@@ -152,7 +152,7 @@ function measuredTests(a: ComparedSuite, b: ComparedSuite): readonly Test[] {
     return x && y && kind === "plan"
       ? {
           id,
-          workload,
+          workload: tested,
           isReal: place !== "simulated",
           isFormer,
           hasFaults: faults?.length !== 0,

@@ -7,7 +7,7 @@ import { counted } from "../../reports/html/format.ts";
 import { Conclusion } from "../campaign/tune/conclusion.ts";
 import { label, type Rated } from "../campaign/tune/rating.ts";
 import { isTimedOut } from "../campaign/tune/words.ts";
-import { type Methods, methodOf } from "../metrics/methods.ts";
+import { type Methods, methodOf, type NamedWorkload } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
@@ -36,7 +36,7 @@ interface Yardstick {
   readonly tests: number;
   readonly looksOnce: boolean;
   /** Whether both releases have measured a metric by the same method. */
-  hasOneMethod(metric: string, workload: string | undefined): boolean;
+  hasOneMethod(metric: string, workload: NamedWorkload | undefined): boolean;
 }
 
 /** Release 0.8 stored no methods with a study, and had these. */
@@ -185,7 +185,7 @@ function differences(
         ...decisive,
       } as const;
       const isAlike =
-        yardstick.hasOneMethod(name.split(".")[0] ?? name, (b ?? a)?.plan?.workload) &&
+        yardstick.hasOneMethod(name.split(".")[0] ?? name, (b ?? a)?.plan) &&
         (!metric?.ofRequests || areMeasuredAlike(a, b));
       return isAlike ? row : acrossMethods(row);
     });

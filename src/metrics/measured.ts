@@ -11,6 +11,7 @@ import { median } from "../../core/statistics.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
+import { isWait } from "../../core/timeline/requests.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { LIMITS } from "../../nemesis/limits.ts";
 import { electionsAmong, type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
@@ -109,9 +110,10 @@ export class Measured {
     return periods ? this.requests.filter(({ due }) => periodAt(periods, due)) : this.requests;
   }
 
-  /** The functions that its requests call. */
+  /** The functions that its requests call. A function that waits is a request only when it fails, so it has no figures. */
   get kinds(): readonly string[] {
-    return [...new Set(this.requests.map(({ f }) => f))];
+    const waiting = new Set(this.operations.filter(isWait).map(({ f }) => f));
+    return [...new Set(this.requests.map(({ f }) => f))].filter((f) => !waiting.has(f));
   }
 
   unserved(requests: readonly Request[] = this.requests): readonly Request[] {

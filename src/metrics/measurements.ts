@@ -20,18 +20,13 @@ import { type Percentile, percentileOf, ranked, type Timed } from "../../core/ti
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { lengthOf, type Period, periodAt } from "../../core/timeline/periods.ts";
 import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
+import { hasResult, isRequest } from "../../core/timeline/requests.ts";
 import { limitedBy, RENEWED_LATE } from "./blind-spots.ts";
 import { compactedAmong } from "./compacted.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
-import {
-  byLatency,
-  fallsBehind,
-  hasResult,
-  initialLatency,
-  type Request,
-  timedRequests,
-} from "./requests.ts";
+import { isPacedByWaits } from "./own-queues.ts";
+import { byLatency, fallsBehind, initialLatency, type Request, timedRequests } from "./requests.ts";
 import { hasUnresumedCache, hasUnresumedWatch } from "./unresumed.ts";
 
 const HOUR: Nanos = 3_600 * SECOND;
@@ -65,6 +60,14 @@ export function rateWithoutFaults(
   }
   const events = times.filter((time) => healthy.some(([a, b]) => time >= a && time < b));
   return perHour(events.length, sumOf(healthy.map(([a, b]) => b - a)));
+}
+
+/** The changes of the leader, except those that a client has asked for, as the workload `api` does. */
+export function unaskedElections({ leaderChanges, operations }: Measured): readonly Nanos[] | undefined {
+  const moves = operations.filter(({ input }) => Object(Object(input).request).kind === "move-leader");
+  return leaderChanges?.filter(
+    (time) => !moves.some(({ invokeTime, completeTime }) => invokeTime <= time && time <= completeTime),
+  );
 }
 
 /** In seconds; undefined without any. The mean is a lower bound if most of its time is in durations that did not end. */
@@ -218,7 +221,7 @@ function asTaken(requests: readonly Request[], share: number): Percentile | unde
   const timed = ({ outcome, latency, error }: Request): Timed =>
     outcome === "unsent"
       ? { latency: slowest, isServed: false, error: TIMED_OUT }
-      : { latency, isServed: outcome === "served", error };
+      : { latency, isServed: outcome === "served" && error === undefined, error };
   return percentileOf(ranked(counted.map(timed)), share);
 }
 
@@ -243,7 +246,7 @@ export function throughput(
   const loads = periods ?? run.arrivals ?? [{ from, until: sentUntil }];
   const seconds = lengthOf(loads) / SECOND;
   const offered = requests.filter(({ outcome }) => outcome !== "misdirected").length;
-  if (seconds <= 0) return undefined;
+  if (seconds <= 0 || measured.requests.length === 0) return undefined;
   if (periods && (seconds < FEWEST_SECONDS || (run.arrivals && offered === 0))) return undefined;
   const kinds = new Set(requests.map(({ f }) => f));
   const isInTime = ({ due, latency, deadline }: Request): boolean =>
@@ -267,9 +270,11 @@ export function throughput(
     isCongested: true,
     ...(run.arrivals === undefined && { isLowerBound: true }),
   };
-  if (!options.countsEveryAttempt) return { value: inTime / seconds, ...congestion };
+  // Without a rate, clients that mostly wait on purpose ask for far less than the system could serve.
+  const pacing = run.arrivals === undefined && isPacedByWaits(operations) && { isLowerBound: true };
+  if (!options.countsEveryAttempt) return { value: inTime / seconds, ...congestion, ...pacing };
   const attempts = operations
-    .filter(hasResult)
+    .filter((each) => isRequest(each) && hasResult(each))
     .filter(
       ({ f, invokeTime, completeTime }) =>
         kinds.has(f) &&
@@ -284,7 +289,7 @@ export function throughput(
 function isCongested({ operations, options }: Measured, kinds: ReadonlySet<string>): boolean {
   const { failuresAsTimeout: timeout = Infinity } = options;
   const elapsed = ({ invokeTime, completeTime }: Operation): Nanos => completeTime - invokeTime;
-  return [...groupBy(operations, ({ f }) => f)].some(([f, own]) => {
+  return [...groupBy(operations.filter(isRequest), ({ f }) => f)].some(([f, own]) => {
     const served = own.filter(({ type }) => type === "ok");
     const slow = served.filter((each) => elapsed(each) >= CONGESTED.slowFrom * timeout);
     const timedOut = own.filter((each) => each.type !== "ok" && hasTimedOut(elapsed(each), timeout));
@@ -299,7 +304,7 @@ function isCongested({ operations, options }: Measured, kinds: ReadonlySet<strin
 /** It includes the time to connect. It is 0 if a fault came first. */
 function timeToFirstSuccess({ operations, from, until, faults }: Measured): Nanos {
   const first = operations.reduce(
-    (time, each) => (each.type === "ok" ? Math.min(time, each.completeTime) : time),
+    (time, each) => (each.type === "ok" && isRequest(each) ? Math.min(time, each.completeTime) : time),
     until,
   );
   return first < (faults[0]?.from ?? until) ? first - from : 0;

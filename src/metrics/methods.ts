@@ -1,5 +1,6 @@
 /** Stored results say by which method they have measured each metric. Only values of the same method are compared. */
 import { z } from "zod";
+import { WAITING_WORKLOADS } from "../../core/timeline/requests.ts";
 import { findMetric, metrics } from "./table.ts";
 
 export const Methods = z.record(z.string(), z.number()).readonly();
@@ -8,13 +9,27 @@ export type Methods = z.infer<typeof Methods>;
 /** The methods of this release, as nights and studies store them. */
 export const METHODS: Methods = Object.fromEntries(metrics.map(({ name, method }) => [name, method]));
 
-/**
- * Release 0.7 stored no methods, and had the first of each. A method that is close to today's for this workload counts as
- * today's. The workload is undefined if the plan has the default one.
- */
-export function methodOf(metric: string, methods: Methods | undefined, workload: string | undefined): number {
+/** Several workloads share a name, and the kind of client tells them apart. Earlier nights have not stored that kind. */
+export interface NamedWorkload {
+  readonly workload?: string | undefined;
+  readonly client?: string | undefined;
+}
+
+/** Whether it may be a built-in workload whose operations wait on purpose. */
+export function mayWait({ workload = "", client }: NamedWorkload = {}): boolean {
+  return Object.entries(WAITING_WORKLOADS).some(
+    ([kind, names]) => kind === (client ?? kind) && names.includes(workload),
+  );
+}
+
+/** Release 0.7 stored no methods, and had the first of each. A method that is close to today's counts as today's. */
+export function methodOf(
+  metric: string,
+  methods: Methods | undefined,
+  workload: NamedWorkload | undefined,
+): number {
   const [stored, today] = [methods?.[metric] ?? 1, findMetric(metric)];
-  if (today?.changedWorkloads?.includes(workload ?? "")) return stored;
+  if (mayWait(workload)) return stored;
   return today?.closeMethods?.includes(stored) ? today.method : stored;
 }
 
@@ -22,7 +37,7 @@ export function methodOf(metric: string, methods: Methods | undefined, workload:
 export function isComparable(
   { methods }: { readonly methods?: Methods | undefined },
   metric: string,
-  workload: string | undefined,
+  workload: NamedWorkload | undefined,
 ): boolean {
   return methodOf(metric, methods, workload) === METHODS[metric];
 }

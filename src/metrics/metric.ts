@@ -64,10 +64,8 @@ export interface Metric {
   readonly margin: Margin;
   /** Raise this number whenever a change of Faultline alters the metric of an unchanged system. */
   readonly method: number;
-  /** The earlier methods whose values differ by far less than the margin, and so can still be compared with today's. */
+  /** The earlier methods that are still compared with today's, since they differ much only in workloads that wait. */
   readonly closeMethods?: readonly number[];
-  /** The workloads for which `closeMethods` does not hold. */
-  readonly changedWorkloads?: readonly string[];
   /** The greatest value that it can have, if there is one. */
   readonly most?: number;
   /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */

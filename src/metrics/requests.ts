@@ -16,8 +16,10 @@ import { isResponse } from "../../core/result/error-kinds.ts";
 import { type Arrivals, hasTimedOut } from "../../core/runner/arrivals.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
-import { handshakesIn, hasQueued, pauseIn, untimedKindsIn } from "../../core/timeline/latency.ts";
+import { handshakesIn } from "../../core/timeline/latency.ts";
+import { hasResult, isRequest, isWait, pauseIn } from "../../core/timeline/requests.ts";
 import { symptomOf } from "../../core/timeline/symptoms.ts";
+import { ownPartOfQueues } from "./own-queues.ts";
 
 export interface Request {
   readonly f: string;
@@ -33,11 +35,9 @@ export interface Request {
   readonly error?: string | undefined;
   /** Set if its latency includes the handshake of its client, and so does not count. */
   readonly hasHandshake?: boolean;
-  /** Set if its kind has no latency, as a watch has none. */
-  readonly isUntimed?: boolean;
-  /** Set if it waited for other holders of a lock, so that it counts only in the latency of its own kind. */
-  readonly isQueued?: boolean;
-  /** The part of `latency` for which the workload paused on purpose. */
+  /** Set if it waited for a free client mostly because the workload kept the clients busy with waits of its own. */
+  readonly isBehindWaits?: boolean;
+  /** The part of `latency` that is the workload's own doing: a pause, or the time behind its waits. */
   readonly pause?: Nanos;
   /** The end of the planned duration of its load. */
   readonly deadline: Nanos;
@@ -59,14 +59,6 @@ const TIMER_SLACK: Nanos = 2 * MILLISECOND;
 const REFUSALS_IN_A_ROW = { ordinary: 20, other: 3 };
 const FIRST_REQUESTS = 7;
 
-/** With these statuses of gRPC, the store says what its data are: a lease is gone or exists, or a revision is compacted. */
-const ABOUT_DATA = /^(?:NOT_FOUND|ALREADY_EXISTS|OUT_OF_RANGE)\b/;
-
-/** Whether the operation has succeeded, or has an error that is the result of the request, as "no such key" would be. */
-export function hasResult({ type, error = "" }: Operation): boolean {
-  return type === "ok" || (type === "fail" && ABOUT_DATA.test(error));
-}
-
 /** The requests in the order in which they were due. Without arrivals, each request was due when it was sent. */
 export function requestsOf(
   operations: readonly Operation[],
@@ -75,7 +67,7 @@ export function requestsOf(
   const isOrdinary = ordinaryErrors(operations, timeout, firstFault);
   const refused = refusedAmong(operations, timeout, isOrdinary);
   const misdirected = misdirectedAmong(operations, refused);
-  const untimed = untimedKindsIn(operations);
+  const ownPartOf = ownPartOfQueues(operations);
   const outcomeOf = (operation: Operation): Request["outcome"] => {
     if (hasResult(operation)) return "served";
     if (misdirected.has(operation)) return "misdirected";
@@ -86,47 +78,55 @@ export function requestsOf(
     planned: Nanos,
     deadline: Nanos,
     retries: readonly Operation[] = [],
-  ): Request => {
+  ): Request | undefined => {
     const { f, invokeTime } = operation;
     const attempts = [operation, ...retries].sort((a, b) => a.completeTime - b.completeTime);
-    const response = attempts.find(hasResult) ?? attempts.find((each) => outcomeOf(each) === "rejected");
+    const response =
+      attempts.find(hasResult) ??
+      attempts.find((each) => isWait(each) || (isRequest(each) && outcomeOf(each) === "rejected"));
     const last = response ?? (attempts.at(-1) as Operation);
+    if (!isRequest(last) && (response || !attempts.some(isRequest))) return undefined;
     const { completeTime, error } = last;
     const due = isReal && invokeTime - planned < TIMER_SLACK ? invokeTime : planned;
     const elapsed = Number.isFinite(completeTime) ? completeTime - due : 0;
     const outcome = response || retries.length === 0 ? outcomeOf(response ?? operation) : "lost";
     const latency = outcome === "lost" ? Math.max(timeout, elapsed - (invokeTime - due)) : elapsed;
-    const pause = pauseIn(last);
+    const behindWaits = ownPartOf({ from: due, until: invokeTime });
+    // The latency of a lost request has no time in the queue.
+    const pause = pauseIn(last) + (outcome === "lost" ? 0 : behindWaits);
     return {
       ...{ f, due, waited: invokeTime - due, latency, outcome, error, deadline },
-      ...(untimed.has(f) && { isUntimed: true }),
-      ...(hasQueued(last) && { isQueued: true }),
+      ...(2 * behindWaits > invokeTime - due && { isBehindWaits: true }),
       ...(pause > 0 && { pause }),
     };
   };
   if (arrivals.length === 0) {
     const handshakes = handshakesIn(operations, firstFault);
-    return operations.map((each) => {
+    return operations.flatMap((each) => {
       const request = requestOf(each, each.invokeTime, Infinity);
+      if (request === undefined) return [];
       return handshakes.has(each) ? { ...request, hasHandshake: true } : request;
     });
   }
   return arrivals.flatMap(({ sent, queued, unsent, retries, until: deadline }) => {
     const later = groupBy(operations, ({ invokeIndex }) => retries?.get(invokeIndex));
-    const made = operations.flatMap((operation) => {
-      const due = sent.get(operation.invokeIndex);
-      if (due === undefined) return [];
+    const firsts = operations.filter(({ invokeIndex }) => sent.has(invokeIndex));
+    const made = firsts.map((operation) => {
+      const due = sent.get(operation.invokeIndex) as Nanos;
       const request = requestOf(operation, due, deadline, later.get(operation.invokeIndex));
-      const isLate = isReal && request.waited > 0 && !queued?.has(operation.invokeIndex);
+      const isLate = isReal && request && request.waited > 0 && !queued?.has(operation.invokeIndex);
       return isLate ? { ...request, isLate } : request;
     });
-    // The workload never drew these requests, so they get the same mix of kinds as the others.
-    const dropped = unsent.map((due, i): Request => {
-      const f = made[i % made.length]?.f ?? "";
-      const request: Request = { f, due, waited: timeout, latency: timeout, outcome: "unsent", deadline };
-      return untimed.has(f) ? { ...request, isUntimed: true } : request;
+    // Without a timeout, the longest wait of a request that was sent stands for the wait of those that were not.
+    const patience = timeout || made.reduce((most, each) => Math.max(most, each?.waited ?? 0), 1);
+    // The workload never drew these, so they get the same mix of kinds as the others, of which some are no requests.
+    const dropped = unsent.map((due, i): Request | undefined => {
+      const f = made.length === 0 ? "" : made[i % made.length]?.f;
+      const isBehindWaits = ownPartOf({ from: due, until: due + patience }) === patience;
+      if (f === undefined || isBehindWaits) return undefined;
+      return { f, due, waited: timeout, latency: timeout, outcome: "unsent", deadline };
     });
-    return [...made, ...dropped].sort((a, b) => a.due - b.due);
+    return [...made, ...dropped].filter((each) => each !== undefined).sort((a, b) => a.due - b.due);
   });
 }
 
@@ -193,13 +193,10 @@ function misdirectedAmong(
   return misdirected;
 }
 
-/** The requests whose time says how fast the system is, without their pauses. Queued ones count only within their kind. */
+/** The requests whose time says how fast the system is, without the workload's own part of that time. */
 export function timedRequests(requests: readonly Request[]): Request[] {
-  const isOneKind = requests.every(({ f }) => f === requests[0]?.f);
   return requests
-    .filter(
-      ({ hasHandshake, isUntimed, isQueued }) => !hasHandshake && !isUntimed && (isOneKind || !isQueued),
-    )
+    .filter(({ hasHandshake }) => !hasHandshake)
     .map((each) => (each.pause ? { ...each, latency: each.latency - each.pause, pause: 0 } : each));
 }
 

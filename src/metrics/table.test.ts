@@ -74,8 +74,8 @@ describe("the latency", () => {
     ["the lifetime of a watch", "watch", '{"lifetime":3e9}', 3_000, "ok watch {}", undefined],
     ["the time for which a client follows", "follow", '{"lifetime":3e9}', 3_000, "ok follow []", undefined],
     ["a read of a cache", "look", "null", 0, 'ok look {"revision":1,"entries":[]}', undefined],
-    ["the wait for a lock", "acquire", '{"ttl":2}', 3_000, `ok acquire ${held}`, 3_000],
-    ["a wait in vain", "campaign", '{"ttl":2}', 3_000, "fail campaign ! gave up waiting", 3_000],
+    ["the wait for a lock", "acquire", '{"ttl":2}', 3_000, `ok acquire ${held}`, undefined],
+    ["a wait in vain", "campaign", '{"ttl":2}', 3_000, "fail campaign ! gave up waiting", undefined],
     ["a holder's pause", "increment", '{"think":2e9}', 2_010, 'ok increment {"written":true}', 10],
   ])("leaves out %s", (_, f, input, ms, end, ofKind) => {
     const told = beside(f, input, ms, end);
@@ -95,8 +95,16 @@ describe("the latency", () => {
   });
 
   it("of an earlier release is comparable only for a workload without such operations", () => {
-    const are = ["register", "mirror"].map((workload) => isComparable({}, "latency", workload));
-    expect(are).toEqual([true, false]);
+    const workloads = [
+      { workload: "register" },
+      { workload: "lock", client: "lock" },
+      { workload: "watch", client: "zookeeper" },
+      { workload: "lock", client: "etcd" },
+      { workload: "watch", client: "watch" },
+      { workload: "mirror" },
+    ];
+    const are = workloads.map((workload) => isComparable({}, "latency", workload));
+    expect(are).toEqual([true, true, true, false, false, false]);
   });
 });
 

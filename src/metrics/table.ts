@@ -7,7 +7,6 @@
 import { overstayIn } from "../../checkers/coordination/expiry.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { type Interval, sumOf } from "../../core/statistics.ts";
-import { WAITING_WORKLOADS } from "../../core/timeline/latency.ts";
 import { SUSPECT, TRUST } from "../../systems/patterns/failure-detector.ts";
 import { hiddenElections, limitedBy } from "./blind-spots.ts";
 import {
@@ -23,6 +22,7 @@ import {
   outagePerFault,
   rateWithoutFaults,
   throughput,
+  unaskedElections,
   unfinishedOutage,
   watchesCompacted,
   watchLag,
@@ -39,9 +39,8 @@ const LEASING = ["keepalive", "acquire", "resume"];
 
 const CALM = `a time without faults that lasts over ${AFTERMATH / SECOND} s or precedes the first fault`;
 const NEEDS_FAULT = "a fault after which requests succeed or fail; inject faults earlier, or raise the rate";
-const NEEDS_REQUESTS = "such requests under load; raise the rate or the duration";
-const NEEDS_TIMED =
-  "such requests under load, other than watches and reads of a cache; raise the rate or the duration, or measure watch-lag";
+const NEEDS_REQUESTS =
+  "such requests under load, and a watch, a read of a cache or a wait for a lock is no request; raise the rate or the duration, or name another operation";
 const NEEDS_WATCH = "watches that deliver events; use the workload watch";
 
 function withoutCalm(remedy: string): (planned: Planned) => string | undefined {
@@ -70,10 +69,10 @@ const TABLE = {
     summary: "elections without a fault",
     better: "less",
     needs: `a system that reports its leaders, and ${CALM}; measure leader-changes, which also counts during faults`,
-    method: 1,
+    method: 2,
     obstacle: withoutCalm("use leader-changes, which also counts during faults"),
     measure: (measured) =>
-      limitedBy(hiddenElections(measured), rateWithoutFaults(measured, measured.leaderChanges)),
+      limitedBy(hiddenElections(measured), rateWithoutFaults(measured, unaskedElections(measured))),
   },
   "leader-changes": {
     unit: "/run",
@@ -191,7 +190,7 @@ const TABLE = {
     better: "less",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 2,
+    method: 3,
     most: 100,
     ofRequests: true,
     compared: {
@@ -214,7 +213,7 @@ const TABLE = {
     better: "more",
     needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 2,
+    method: 3,
     ofRequests: true,
     measure: throughput,
   },
@@ -222,12 +221,11 @@ const TABLE = {
     unit: "ms",
     summary: "median time from when a request was due to be sent until its response",
     better: "less",
-    needs: NEEDS_TIMED,
+    needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 3,
-    // Of the two requests in the middle, the first method took the slower one. The first two counted a workload's own waits.
-    closeMethods: [1, 2],
-    changedWorkloads: WAITING_WORKLOADS,
+    method: 4,
+    // Of the two requests in the middle, the first method took the slower one.
+    closeMethods: [1, 2, 3],
     ofRequests: true,
     percentile: 0.5,
     compared: {
@@ -244,11 +242,10 @@ const TABLE = {
     unit: "ms",
     summary: "99th percentile of the time from when a request was due to be sent until its response",
     better: "less",
-    needs: NEEDS_TIMED,
+    needs: NEEDS_REQUESTS,
     isDiluted: true,
-    method: 3,
-    closeMethods: [2],
-    changedWorkloads: WAITING_WORKLOADS,
+    method: 4,
+    closeMethods: [2, 3],
     ofRequests: true,
     percentile: 0.99,
     compared: {

@@ -215,7 +215,7 @@ function historiesOf(
       const past = cells.get(id);
       const isAlike =
         past?.tested?.place === tested?.place &&
-        methodOf(figure, summary.methods, tested?.workload) === methodOf(figure, methods, tested?.workload);
+        methodOf(figure, summary.methods, tested) === methodOf(figure, methods, tested);
       return isAlike ? nanosOf(figure, past?.figures?.medians[figure]) : undefined;
     });
     const { noun: name, shortName } = watchedMetric(figure);

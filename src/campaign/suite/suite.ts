@@ -101,6 +101,8 @@ export interface Cell {
   readonly id: string;
   readonly matrix: string;
   readonly plan: PlanInput;
+  /** The kind of client that its workload uses. It is set for the check of limits. */
+  readonly client?: string | undefined;
   /** A range, which may be a million long. Only a shard's has a step. */
   readonly seeds: { readonly first: number; readonly length: number; readonly step?: number };
   /** Set if another shard has the cell's first trial, whose run is stored, or if that run is not wanted. */

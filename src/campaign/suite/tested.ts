@@ -22,6 +22,8 @@ export const Tested = z
     place: z.string(),
     /** Missing if the cell's runs may differ in them. */
     workload: z.string().optional(),
+    /** The kind of client that the workload uses. Missing before release 0.9. */
+    client: z.string().optional(),
     nodes: z.number().optional(),
     target: z.string().optional(),
     /** The clients' timeout in seconds. Missing before release 0.8. */
@@ -57,6 +59,7 @@ export function testedBy(
     system,
     place,
     workload: whole.workload,
+    client: whole.client,
     nodes: whole.services === undefined ? whole.nodes : undefined,
     target: effectiveTarget(cell, written, project),
     timeout: whole.timeout,

@@ -275,7 +275,7 @@ export class Measuring {
     needsNoRoom = false,
   ): Decision {
     const { cell, source, isOutOfTime } = check;
-    if (!source.checkout && !isComparable(source, metric.name, cell.plan.workload)) {
+    if (!source.checkout && !isComparable(source, metric.name, { ...cell.plan, client: cell.client })) {
       const why = "another release of Faultline has measured the reference, and in another way";
       return { result: "open", obstacle: "other method", side: "a", why, wantsRuns: false };
     }
@@ -314,7 +314,8 @@ export class Measuring {
             check.failure = new Unavailable(`${SIDES[side]} cannot run the test: ${reason}`);
           else if (
             check.limits.some(
-              ({ metric }) => !isComparable({ methods }, metric.name, check.cell.plan.workload),
+              ({ metric }) =>
+                !isComparable({ methods }, metric.name, { ...check.cell.plan, client: check.cell.client }),
             )
           )
             check.failure = new Unavailable(

@@ -10,6 +10,7 @@ import { isComparable, METHODS } from "../../../metrics/methods.ts";
 import { missedInWords, SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import { otherVariables } from "../../../run/outside/variables.ts";
+import { resolve } from "../../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../../run/session.ts";
 import { plain } from "../../output/table.ts";
 import { broken, type Declaration, held, notChecked } from "../declarations.ts";
@@ -72,6 +73,7 @@ export async function checkLimits(
   const ran = new Set(trials.flatMap(({ cell, status }) => (status === "broken" ? [] : cell)));
   const tests = cells
     .filter((cell) => isMeasured(cell) && ran.has(cell.id))
+    .map((cell) => ({ ...cell, client: unlessThrown(() => resolve(cell.plan, session.project).client) }))
     .map((cell) => ({ cell, limits: limitsOn(cell, suite) }));
   const earlier = night.earlier();
   const evidence = new Map(tests.map(({ cell }) => [cell.id, new Evidence(cell, trials, session)]));
@@ -333,7 +335,7 @@ function sinceLastNight(
 ): Decision {
   const [metric, b] = [watchedMetric(figure), measuring.runsOf(cell)];
   if (b.every((run) => run.figures?.[figure] === undefined)) return { result: "absent", seeds: b.length };
-  if (source?.runs === undefined || !isComparable(source, figure, cell.plan.workload))
+  if (source?.runs === undefined || !isComparable(source, figure, { ...cell.plan, client: cell.client }))
     return {
       result: "open",
       obstacle: source ? "other method" : "no earlier night",

@@ -15,15 +15,11 @@ import { type Bucket, boundsOfPercentile } from "../../../metrics/statistics/per
 export const Latencies = z.record(z.string(), z.array(z.tuple([z.number().nullable(), z.number()])));
 export type Latencies = z.infer<typeof Latencies>;
 
-/** The requests that have waited for other holders of a lock are kept apart, under their kind with this prefix. */
-const QUEUED = "queued ";
-
 export function latenciesByKind(requests: readonly Request[]): Latencies {
   const bucketOf = ({ outcome, latency }: Request): number | null =>
     outcome === "lost" || outcome === "unsent" ? null : Number((latency / MILLISECOND).toPrecision(3));
-  const timed = [...groupBy(requests, ({ f }) => f).values()].flatMap(byLatency);
   return Object.fromEntries(
-    [...groupBy(timed, ({ f, isQueued }) => (isQueued ? QUEUED + f : f))].map(([f, own]) => [
+    [...groupBy(byLatency(requests), ({ f }) => f)].map(([f, own]) => [
       f,
       [...groupBy(own, bucketOf)].map(([bucket, { length }]) => [bucket, length]),
     ]),
@@ -44,11 +40,8 @@ export class PooledLatencies {
   readonly #counts: readonly number[];
 
   constructor(runs: readonly Latencies[], kind?: string) {
-    const hasOneKind = new Set(runs.flatMap(Object.keys).map((f) => f.replace(QUEUED, ""))).size === 1;
-    const isWanted = (f: string): boolean =>
-      kind === undefined ? hasOneKind || !f.startsWith(QUEUED) : f === kind || f === QUEUED + kind;
     const own = runs.map((run) =>
-      Object.entries(run).flatMap(([f, buckets]) => (isWanted(f) ? buckets : [])),
+      Object.entries(run).flatMap(([f, buckets]) => (f === (kind ?? f) ? buckets : [])),
     );
     this.#counts = own.map((buckets) => buckets.reduce((sum, [, count]) => sum + count, 0));
     this.#buckets = own

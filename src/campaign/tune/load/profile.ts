@@ -70,7 +70,9 @@ export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
     lost: shareOf(requests, "lost", "unsent"),
     rejected: shareOf(requests, "rejected"),
     misdirected: shareOf(requests, "misdirected"),
-    waited: requests.filter(({ waited, isLate }) => waited > 0 && !isLate).length / count,
+    waited:
+      requests.filter(({ waited, isLate, isBehindWaits }) => waited > 0 && !isLate && !isBehindWaits).length /
+      count,
     ...(delays.length > 0 && { late: delays.length / count, lateMs: meanOf(delays) }),
     heldBack: heldBack / (heldBack + count),
     ...(run.arrivals && fallsBehind(requests) && { isBehind: true }),

@@ -1,0 +1,144 @@
+/**
+ * Law: a metric describes the store, and not the workload. On a healthy store, no built-in workload makes any metric look
+ * bad, whatever it waits for. A slower network still raises the latencies, and an outage still shows.
+ */
+import { describe, expect, it } from "vitest";
+import { request, serve } from "../../cluster/simulator/models/rpc.ts";
+import type { PlanInput } from "../../core/plan.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
+import { isWait } from "../../core/timeline/requests.ts";
+import { withStudyLoad } from "../../src/campaign/tune/load/settings.ts";
+import { Measured } from "../../src/metrics/measured.ts";
+import { mayWait } from "../../src/metrics/methods.ts";
+import { metrics, withKinds } from "../../src/metrics/table.ts";
+import { builtins, clientOf, workloadsFor } from "../../src/registry.ts";
+import { runInMemory } from "../../src/run/stored-run.ts";
+import { defineSystem } from "../../systems/define.ts";
+
+const [DURATION, RATE, TIMEOUT] = [6, 20, 5];
+const NAMES = metrics.map(({ name }) => name);
+
+/** A store for the generic workloads whose requests may find a lock taken or a queue empty. */
+const plain = defineSystem({
+  name: "plain",
+  defaults: { nodes: 1 },
+  node(runtime) {
+    const queue: number[] = [];
+    let isHeld = false;
+    serve(runtime, {
+      acquire() {
+        const wasFree = !isHeld;
+        isHeld = true;
+        return wasFree;
+      },
+      release() {
+        isHeld = false;
+      },
+      enqueue: (element: number) => void queue.push(element),
+      dequeue: () => queue.shift() ?? null,
+    });
+  },
+  clients: {
+    lock: (node) => ({ acquire: () => request(node, "acquire"), release: () => request(node, "release") }),
+    queue: (node) => ({
+      enqueue: (element) => request(node, "enqueue", element),
+      dequeue: () => request(node, "dequeue"),
+    }),
+  },
+});
+const registry = { ...builtins, systems: [...builtins.systems, plain] };
+
+/** The first sends nothing, and the second does not run in the simulator. */
+const UNFIT = ["none", "lapse"];
+const SIMULATED = ["raftkv", "circuit-breaker", "config-cache", "failure-detector", "plain"];
+const subjects = registry.systems
+  .filter(({ name }) => SIMULATED.includes(name))
+  .flatMap((system) =>
+    workloadsFor(system, registry)
+      .filter(({ name }) => !UNFIT.includes(name))
+      .map((each) => ({ system: system.name, workload: each.name, client: clientOf(each) })),
+  );
+
+/** The functions that the manual does not call requests. */
+const WAITS: { readonly [subject: string]: readonly string[] } = {
+  "raftkv kv": ["watch"],
+  "raftkv watch": ["watch"],
+  "raftkv mirror": ["look"],
+  "raftkv lock": ["acquire"],
+  "raftkv election": ["campaign", "follow"],
+  "raftkv registry": ["follow"],
+  "raftkv config": ["follow"],
+  "raftkv quiet": ["replay", "notify", "handover"],
+};
+/** A request that loses a race with another is unserved, also on a healthy store. */
+const CONFLICT = /changed meanwhile|took the element first|revision of auth store is old/;
+/** A request of the Raft KV takes three round trips, and some operations make several requests in a row. */
+const MOST_ROUND_TRIPS = { latency: 12, "latency-p99": 25 };
+
+async function measure(given: PlanInput, latencyMs: number) {
+  const base = { seed: 1, duration: DURATION, rate: RATE, timeout: TIMEOUT, faults: [] };
+  const steady = { network: { latencyMs, steady: true }, disk: { steady: true } };
+  const run = await runInMemory(
+    withStudyLoad({ ...base, ...steady, ...given }, ["latency"], registry),
+    registry,
+  );
+  expect(run.result.validity, run.result.summary).not.toBe("invalid");
+  const study = new Measured(run, { failuresAsTimeout: TIMEOUT * SECOND, duration: DURATION * SECOND });
+  // A night measures with other options than a study.
+  return {
+    study,
+    ofStudy: study.samples(withKinds(NAMES, study.kinds)),
+    ofNight: new Measured(run).samples(NAMES),
+  };
+}
+
+describe.each(subjects)("$workload on $system", ({ system, workload, client }) => {
+  const waits = WAITS[`${system} ${workload}`] ?? [];
+
+  it("has plausible metrics, and latencies that follow the network", async () => {
+    const { study, ofStudy, ofNight } = await measure({ system, workload }, 2);
+    const asked = study.operations.filter(
+      ({ f, error }) => !waits.includes(f) && error !== "cancelled by the client",
+    );
+    const conflicts = asked.filter(({ error = "" }) => CONFLICT.test(error)).length;
+    for (const samples of [ofStudy, ofNight]) {
+      const { unserved, throughput, latency, "latency-p99": p99, ...others } = samples;
+      expect(unserved.value).toBeCloseTo((100 * conflicts) / asked.length, 1);
+      expect(Math.abs(throughput.value * DURATION - (asked.length - conflicts))).toBeLessThanOrEqual(3);
+      expect(latency.value).toBeGreaterThanOrEqual(4);
+      for (const [name, most] of Object.entries(MOST_ROUND_TRIPS))
+        expect(samples[name].value, name).toBeLessThan(4 * most);
+      for (const [name, { value }] of Object.entries(others).filter(([name]) => !name.includes(".")))
+        expect(value, name).toBeLessThanOrEqual(
+          // Stores look for expired leases about twice a second.
+          { "watch-lag": 4, "watch-lag-p99": 4, "lease-overstay": 0.6 }[name] ?? 0,
+        );
+    }
+    expect(Object.keys(ofStudy).filter((name) => waits.includes(name.split(".")[1]))).toEqual([]);
+    expect(mayWait({ workload, client })).toBe(study.operations.some(isWait));
+
+    const slow = await measure({ system, workload, duration: DURATION / 2 }, 8);
+    for (const name of Object.keys(MOST_ROUND_TRIPS))
+      expect(slow.ofStudy[name].value, name).toBeGreaterThan(ofStudy[name].value + 2 * (8 - 2));
+  });
+
+  it.runIf(waits.length > 0)("shows a store that hangs", async () => {
+    const faultSchedule = [{ at: 1, fault: "pause", target: "all", duration: 4 }];
+    const { ofStudy, ofNight } = await measure({ system, workload, faults: ["pause"], faultSchedule }, 2);
+    for (const samples of [ofStudy, ofNight]) expect(samples["latency-p99"].value).toBeGreaterThan(2_000);
+    // Most requests were due while the store hung, unless the workload held them back.
+    if (["kv", "watch", "config"].includes(workload)) expect(ofStudy.latency.value).toBeGreaterThan(300);
+  });
+});
+
+it("a leader that a client has asked for is no false election", async () => {
+  const { ofStudy } = await measure({ workload: "api", nodes: 3, rate: 0, duration: 4 }, 5);
+  expect([ofStudy["leader-changes"].value, ofStudy["false-elections"].value]).toEqual([1, 0]);
+});
+
+it.each(["lock", "mirror"])("%s without a rate serves all requests", async (workload) => {
+  const { ofStudy } = await measure({ workload, rate: 0, duration: 2 }, 5);
+  expect(ofStudy.unserved.value).toBe(0);
+  // The holders of a lock set its pace, whereas the writers of `mirror` never wait.
+  expect(ofStudy.throughput.isLowerBound === true).toBe(workload === "lock");
+});
