@@ -65,7 +65,7 @@ export async function drawnNight(
   const source = isFile
     ? { runs: saving.runsOf(cell), dropped: saving.droppedOf(cell), methods: METHODS }
     : { checkout };
-  const check: Check = { cell, limits, source: source as Check["source"], decisions: new Map() };
+  const check = { cell, limits, source, decisions: new Map() } as unknown as Check;
   await measuring.decide([check]);
   return {
     ...(check.decisions.get(limits[0] as Limit) as Decision),
