@@ -110,6 +110,6 @@ function firstTimeout({ roundTrip, isHandshake }: Path): Nanos {
 function lastSending({ sentAt, timeout, losses }: Hole<unknown>): Nanos {
   let time = sentAt;
   for (let i = 0; i < losses; i++)
-    time += Math.max(timeout, Math.min(timeout * 2 ** i, LONGEST_RETRANSMISSION));
+    time += Math.max(timeout, Math.min(timeout * (1 << i), LONGEST_RETRANSMISSION));
   return time;
 }

@@ -21,6 +21,7 @@ import {
 import { findMetric, isThroughput, kindOf, metricOf, noDataFor } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
+import type { ServerLimit } from "./causes/server-limits.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
 import { curvesOfAll, figuresOf, forLimits, withLeaderChanges } from "./figures.ts";
 import { readingsBehind, withIncident } from "./incident.ts";
@@ -31,7 +32,6 @@ import { Exercise } from "./mechanisms.ts";
 import { FaultOutages, hasMoreOutages, outagesByFault } from "./outages.ts";
 import { Reading } from "./reading.ts";
 import { Server } from "./server.ts";
-import type { ServerLimit } from "./server-limits.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
 import { isRepeatable, type Study } from "./study.ts";
 import { compared, Figures, figure, limitText, named } from "./words.ts";

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { StoredFinding } from "../../findings/sightings.ts";
 import { Sample } from "../../metrics/metric.ts";
 import { TrialResultFields } from "../trial.ts";
+import { ServerLimit } from "./causes/server-limits.ts";
 import { Ceiling, StepLoad } from "./load/capacity.ts";
 import { ErrorCount } from "./load/errors.ts";
 import { Latencies } from "./load/latencies.ts";
@@ -10,7 +11,6 @@ import { Curves, LoadFigures } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { InjectionOutage } from "./outages.ts";
 import { Server } from "./server.ts";
-import { ServerLimit } from "./server-limits.ts";
 import { GivenUp } from "./weakenings.ts";
 
 /** What a run has measured in a part of its load. */

@@ -1,7 +1,7 @@
 /** What a study says of the seeds that a budget or an interruption has kept some configurations from running. */
 import { UsageError } from "../../../core/usage-error.ts";
+import { SERVER_LIMITS } from "./causes/server-limits.ts";
 import type { Reading } from "./reading.ts";
-import { SERVER_LIMITS } from "./server-limits.ts";
 
 /** A confirmation or an interrupted study has too few runs for a comparison. A violation in one of them is reported all the same. */
 export class UnfinishedStudy extends UsageError {

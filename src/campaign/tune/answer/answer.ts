@@ -3,11 +3,11 @@
 import { sumOf } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
 import { noDataFor } from "../../../metrics/table.ts";
+import { SERVER_LIMITS } from "../causes/server-limits.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { isAlone } from "../impossible.ts";
 import { axesOf, mentionOf, namesOf, shortPath } from "../labels.ts";
 import { isUnchecked, leading, type Rated, ranked, serverLimitIn, violationIn } from "../rating.ts";
-import { SERVER_LIMITS } from "../server-limits.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
 import { untestedAmong } from "../untested.ts";

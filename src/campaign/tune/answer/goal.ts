@@ -8,6 +8,7 @@ import type { Comparison } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { isSound } from "../baseline.ts";
+import { SERVER_LIMITS } from "../causes/server-limits.ts";
 import { mentionOf, namesOf } from "../labels.ts";
 import {
   isOpen,
@@ -18,7 +19,6 @@ import {
   unprovenLimits,
   violationIn,
 } from "../rating.ts";
-import { SERVER_LIMITS } from "../server-limits.ts";
 import type { Study } from "../study.ts";
 import { compared, few, figure, limitText, measure, subjectOf } from "../words.ts";
 import { variesConditions } from "./conditions.ts";

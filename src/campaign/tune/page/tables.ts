@@ -10,6 +10,7 @@ import { numeric, type Section, span, type Text } from "../../output/summary.ts"
 import { isAboutLimits } from "../answer/conditions.ts";
 import { decide } from "../answer/decision.ts";
 import { baselineOf, changesOf, isUndecided } from "../baseline.ts";
+import { SERVER_LIMITS } from "../causes/server-limits.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { differingPaths, valuesOf } from "../effect.ts";
 import { withLeaderChanges } from "../figures.ts";
@@ -25,7 +26,6 @@ import {
   serverLimitIn,
   violationIn,
 } from "../rating.ts";
-import { SERVER_LIMITS } from "../server-limits.ts";
 import type { Study } from "../study.ts";
 import {
   compared,

@@ -1,7 +1,7 @@
 /** Limits of a server that a configuration has run into. They rule it out, although the server did as it was set to. */
 import { z } from "zod";
-import type { Run } from "../../../core/runner/run.ts";
-import { lacksSpace } from "../../../core/timeline/symptoms.ts";
+import type { Run } from "../../../../core/runner/run.ts";
+import { lacksSpace } from "../../../../core/timeline/symptoms.ts";
 
 /** `error` is what the server responded. */
 export const ServerLimit = z

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { NEMESIS } from "../../../core/history/op.ts";
-import { SECOND } from "../../../core/runtime/runtime.ts";
+import { NEMESIS } from "../../../../core/history/op.ts";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { stepBeforeViolation } from "./clock-steps.ts";
 
 /** The clocks drift for the first 8 s. */

@@ -1,7 +1,7 @@
 /** The heal of a drift steps the wall clock to true time. A study that varies the rate also varies that step. */
-import { faultSpans, fields } from "../../../core/history/fault-spans.ts";
-import type { Run } from "../../../core/runner/run.ts";
-import { SECOND } from "../../../core/runtime/runtime.ts";
+import { faultSpans, fields } from "../../../../core/history/fault-spans.ts";
+import type { Run } from "../../../../core/runner/run.ts";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
 
 /** What follows the name of a violation, if the run's violations all came after such a step of a second or more. */
 export function stepBeforeViolation({ history, result }: Run): string {

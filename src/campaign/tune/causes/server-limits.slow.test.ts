@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
-import { request, serve } from "../../../cluster/simulator/models/rpc.ts";
-import { DefiniteError } from "../../../core/client.ts";
-import { defineSystem } from "../../../systems/define.ts";
-import { tune } from "../from-code.ts";
-import { summaryOfTuning } from "./output.ts";
+import { request, serve } from "../../../../cluster/simulator/models/rpc.ts";
+import { DefiniteError } from "../../../../core/client.ts";
+import { defineSystem } from "../../../../systems/define.ts";
+import { tune } from "../../from-code.ts";
+import { summaryOfTuning } from "../output.ts";
 
 const limited = defineSystem({
   name: "limited",
