@@ -76,6 +76,12 @@ export interface Workload<S extends Signature, Api> {
   /** Generates the load. It may be endless, since the runner adds the rate and the time limit. */
   readonly generator: OpGenerator<S>;
   /**
+   * Runs as soon as the load has ended. It gives up what would block a readiness probe, such as an open transaction.
+   *
+   * @hidden
+   */
+  readonly release?: OpGenerator<S>;
+  /**
    * Runs after the load has ended and its faults are healed, before recovery is probed with writes. It checks what has
    * to happen without new traffic.
    */

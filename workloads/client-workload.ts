@@ -17,6 +17,7 @@ export interface ClientWorkload<S extends Signature, Client>
     Workload<S, unknown>,
     | "name"
     | "generator"
+    | "release"
     | "final"
     | "readBack"
     | "probes"

@@ -10,6 +10,7 @@ import { minorityBeforeFinalReads, minorityRounds } from "./stages/minority-roun
 import { probes } from "./stages/probes.ts";
 import { randomLoad } from "./stages/random-load.ts";
 import { recovery } from "./stages/recovery.ts";
+import { release } from "./stages/release.ts";
 import { rounds } from "./stages/rounds.ts";
 import { script } from "./stages/script.ts";
 import { setup } from "./stages/setup.ts";
@@ -21,16 +22,21 @@ type Stages = { readonly [play in "load" | "script" | "case"]: readonly StageFac
 
 /** For a user's replicated store, of which only trying shows which nodes serve. */
 const OF_STORES: Stages = {
-  load: [setup, rounds([storeLoad, recovery, storeReads]), storeMinority, probes],
-  script: [setup, script, recovery, storeReads, storeMinority, probes],
-  case: [setup, exploredCase, recovery, storeReads],
+  load: [setup, rounds([storeLoad, release, recovery, storeReads]), storeMinority, probes],
+  script: [setup, script, release, recovery, storeReads, storeMinority, probes],
+  case: [setup, exploredCase, release, recovery, storeReads],
 };
 
 /** For services, single servers and the built-in systems. */
 const OF_OTHERS: Stages = {
-  load: [setup, rounds([randomLoad, minorityBeforeFinalReads, recovery, finalReads]), minorityRounds, probes],
-  script: [setup, script, dependencyMinority, recovery, finalReads, probes],
-  case: [setup, exploredCase, recovery, finalReads],
+  load: [
+    setup,
+    rounds([randomLoad, release, minorityBeforeFinalReads, recovery, finalReads]),
+    minorityRounds,
+    probes,
+  ],
+  script: [setup, script, release, dependencyMinority, recovery, finalReads, probes],
+  case: [setup, exploredCase, release, recovery, finalReads],
 };
 
 export function stagesOf({ plan, store }: Pick<Test<unknown>, "plan" | "store">): readonly StageFactory[] {

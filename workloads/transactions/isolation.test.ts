@@ -123,6 +123,13 @@ describe("the isolation workload", () => {
     expect([validity, result.verdicts[0]?.reason]).toEqual([verdict, "not exercised: phantom"]);
   });
 
+  it("leaves no transaction open that the readiness probe would wait for", async () => {
+    for (const duration of [2.9, 3, 3.1]) {
+      const { result } = await play(inPlace(true), { duration, rate: 50, workloadOptions: { rounds: 0 } });
+      expect(result.verdicts.find(({ checker }) => checker === "liveness")?.validity).toBe("valid");
+    }
+  });
+
   it("needs two clients", async () => {
     await expect(play(snapshots(), { concurrency: 1 })).rejects.toThrow(/use --concurrency 2/);
   });

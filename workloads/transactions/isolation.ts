@@ -6,11 +6,12 @@ import { PHENOMENA, type Phenomenon } from "../../checkers/isolation/phenomena.t
 import { probe } from "../../checkers/isolation/schedules.ts";
 import type { Row, StatementSignature } from "../../checkers/isolation/statements.ts";
 import type { Handlers } from "../../core/client.ts";
-import type { Json, Outcome } from "../../core/history/op.ts";
+import type { Json, Outcome, Process } from "../../core/history/op.ts";
 import { int, positive } from "../../core/plan/bounds.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../core/workload.ts";
+import { oneEach } from "../awaited-watches.ts";
 import { type Expected, integerOrNull, isInteger, returned } from "../client-errors.ts";
 import { completed, overClient } from "../client-workload.ts";
 import type { TransactionClient } from "../clients.ts";
@@ -59,6 +60,7 @@ export const genericIsolation: WorkloadFactory<SystemConnection<TransactionClien
     const { phenomena, allow, rounds, blockedMs, settleMs } = parseOptions("isolation", Options, options);
     if (concurrency < 2) throw new UsageError("workload isolation needs two clients; use --concurrency 2");
     const blocked = Math.min(blockedMs * MILLISECOND, timeout / 4);
+    const open = new Set<Process>();
     return overClient<StatementSignature, TransactionClient>({
       name: "isolation",
       functions: () => {
@@ -85,9 +87,11 @@ export const genericIsolation: WorkloadFactory<SystemConnection<TransactionClien
             ["read", "write", "scan"].includes(f) ? blocked : Math.min(SLOWER * blocked, timeout / 2),
           ),
       }),
+      // The load may end within a schedule.
+      release: oneEach((process) => (open.has(process) ? { f: "rollback", value: null } : undefined)),
       ...lastScans(isolationChecker({ phenomena, allow }), run.nodes.length, briefPatienceOf(run, settleMs)),
       setup: (client) => client.setup?.(),
-      handlers,
+      handlers: (connection, process) => handlers(connection, process, open),
     });
   },
 };
@@ -99,23 +103,28 @@ const rows: Expected<readonly Row[]> = {
     value.every((row) => Array.isArray(row) && row.length === 2 && row.every(isInteger)),
 };
 
-function handlers(connection: Connection<TransactionClient>): Handlers<StatementSignature> {
-  let open = false;
+/** `open` has the processes that are in a transaction. */
+function handlers(
+  connection: Connection<TransactionClient>,
+  process: Process,
+  open: Set<Process>,
+): Handlers<StatementSignature> {
+  open.delete(process);
   /** Reads are sent as writes are, so that `fail` means an abort, and a lost connection is `info`. */
   async function send<Out extends Json>(
     request: Request<TransactionClient, Out>,
     ends = false,
   ): Promise<Outcome<Out>> {
     // On a new connection it would be committed by itself.
-    if (!open) return { type: "fail", error: "no transaction is open" };
+    if (!open.has(process)) return { type: "fail", error: "no transaction is open" };
     const outcome = await connection.write(request);
-    open = outcome.type === "ok" && !ends;
+    if (outcome.type !== "ok" || ends) open.delete(process);
     return outcome;
   }
   return {
     begin() {
-      if (open) connection.close();
-      open = true;
+      if (open.has(process)) connection.close();
+      open.add(process);
       return send((client) => completed(client.begin()));
     },
     read: (key) => send(async (client) => returned("read", await client.read(key), integerOrNull)),

@@ -10,7 +10,7 @@ import {
   writeOf,
 } from "../../checkers/isolation/statements.ts";
 import type { Checker } from "../../core/checker.ts";
-import { concat, once, phases } from "../../core/generator/combinators.ts";
+import { concat, once } from "../../core/generator/combinators.ts";
 import type { OpGenerator } from "../../core/generator/generator.ts";
 import { eachThread, onThreads } from "../../core/generator/threads.ts";
 import type { Operation } from "../../core/history/history.ts";
@@ -46,8 +46,6 @@ const rowLedger: Ledger<StatementSignature> = {
   },
 };
 
-const ROLLBACK: Call<StatementSignature> = { f: "rollback", value: null };
-
 /** The final reads, and the checkers that follow the workload's own `checker`. */
 export function lastScans(
   checker: Checker<StatementSignature>,
@@ -57,11 +55,7 @@ export function lastScans(
   const durable = durability(rowLedger, "eventual", patience);
   const scans = (rows: readonly Json[]): OpGenerator<StatementSignature> => {
     const end = rows.reduce<number>((most, row) => Math.max(most, Number(row)), 0) + 1;
-    return phases(
-      // The load may have ended within a schedule, whose locks would block the scans.
-      onThreads((thread) => thread === 0 || thread === 1, eachThread(once(ROLLBACK))),
-      onThreads((thread) => thread >= 0 && thread < nodes, eachThread(scanning(end))),
-    );
+    return onThreads((thread) => thread >= 0 && thread < nodes, eachThread(scanning(end)));
   };
   return comparing(durable, scans, [checker, durable]);
 }
