@@ -64,9 +64,10 @@ export const outbox = deliveryWorkload<OutboxClient>({
   rows: async (client) => [...returned("read", await client.read(), strings)],
 });
 
-function lateDuplicates(stable: Nanos): Omission {
+function lateEffects(guarantee: Guarantee, stable: Nanos): Omission {
+  const wrong = guarantee === "at-least-once" ? "wrong effects" : "wrong effects and duplicates";
   return {
-    what: `duplicates that come more than ${seconds(stable)} after the last effect`,
+    what: `${wrong} that come more than ${seconds(stable)} after the last effect`,
     why: "the run stops waiting then",
     remedy: "Raise workloadOptions.stableMs.",
   };
@@ -88,7 +89,7 @@ function deliveryWorkload<Client extends BaseClient>(
       "after healing, the time without a new effect until a missing one counts as lost",
     ),
     stableMs: Wait.default(60_000).describe(
-      "how long to wait for a duplicate when no effect is missing; lower it on real backends",
+      "how long to wait for a wrong effect when none is missing; lower it on real backends",
     ),
     batchItems: inert(z.enum(BATCH_ITEMS))
       .optional()
@@ -107,8 +108,7 @@ function deliveryWorkload<Client extends BaseClient>(
       const options = parseOptions(name, Options, run.options);
       const { guarantee, retries } = options;
       const within = boundOf(run, options, "withinMs", FAILOVER_ROUND_TRIPS);
-      // Only a duplicate can come after everything has been delivered.
-      const stable = guarantee === "at-least-once" ? 0 : boundOf(run, options, "stableMs", 0);
+      const stable = boundOf(run, options, "stableMs", 0);
       const log = new AttemptLog();
       const problems = (state: Json) => problemsOf(log.attempts, state as Delivered, guarantee);
       const read = async (connection: SystemConnection<Client>, client: Client): Promise<Delivered> => {
@@ -156,7 +156,7 @@ function deliveryWorkload<Client extends BaseClient>(
           isHopeless: (state) => problems(state).some(({ isPermanent }) => isPermanent),
         }),
         checkers: [deliveryChecker(name, guarantee, within)],
-        omissions: () => (guarantee === "at-least-once" ? {} : { notCompared: [lateDuplicates(stable)] }),
+        omissions: () => ({ notCompared: [lateEffects(guarantee, stable)] }),
         async setup(connection) {
           log.clear();
           effectsUrl(connection.context.services, options.effects || undefined);
