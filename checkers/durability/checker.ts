@@ -112,16 +112,19 @@ export function durability<S extends Signature>(
           : missing[0] &&
             `${verb} writes are missing ${seconds(missing[0].missingFor)} after the faults, such as ${show(missing[0].write.value)} in ${keysIn([missing[0].write.key])}; ${freshness === "eventual" ? `they may yet appear, since ${replicas.whyUndecided(history)}` : "they are lost, or the reads are stale, which is allowed"}`;
       const older = lasting.filter((loss) => !isAbsent(loss)).map(({ write }) => write.key);
-      const notCompared = [
-        ...omission(unread, "not read after the last fault"),
-        ...omission(older, "ending with an earlier write, which the consistency model allows"),
-      ];
+      const notCompared = omission(unread, "not read after the last fault");
       const verdict = findings.verdict(DURABILITY, Math.max(checked, proven.length), `${verb} writes`, {
         doubt,
         ...(proven.length > 0 && { evidence: { lostWrites: proven.slice(0, MOST_LISTED).map(lostWrite) } }),
       });
       const reason = verdict.validity === "unknown" ? (doubt ?? verdict.reason) : verdict.reason;
-      return { ...verdict, reason, ...(notCompared.length > 0 && { notCompared }) };
+      // A lost write looks just the same, so the verdict claims nothing.
+      const unclaimed = verdict.validity === "valid" &&
+        older.length > 0 && {
+          checked: 0,
+          reason: `an earlier write is the last in ${keysIn(older)}, which the consistency model allows, but which may be a loss`,
+        };
+      return { ...verdict, reason, ...unclaimed, ...(notCompared.length > 0 && { notCompared }) };
     },
   };
 }
