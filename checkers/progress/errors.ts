@@ -20,8 +20,10 @@ import {
   type Malfunction,
 } from "../../core/result/error-kinds.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import { TAKEN } from "../coordination/lock.ts";
 import { Findings, who } from "../findings.ts";
 import { FINAL } from "../properties/settling.ts";
+import { NOT_ENOUGH_MONEY } from "../transactions/bank.ts";
 import { excusing } from "./excused.ts";
 
 export interface ErrorRules {
@@ -49,6 +51,9 @@ const WARM_UP: Nanos = 5 * SECOND;
 const OFTEN = 10;
 /** The most errors for each success, and the most with load shedding included. */
 const PER_SUCCESS = { errors: 1, shed: 4 };
+
+/** The refusals that a workload provokes on purpose. They are the right response, and no failure. */
+const PROVOKED: readonly (string | undefined)[] = [NOT_ENOUGH_MONEY, TAKEN];
 
 interface Ended {
   readonly operation: Operation;
@@ -188,7 +193,9 @@ function malfunctions(ended: readonly Ended[]): number {
 }
 
 function tally(f: string, own: readonly Ended[]): readonly Json[] {
-  const labels = own.flatMap(({ error }) => (error === undefined ? [] : [error.status ?? error.kind]));
+  const labels = own.flatMap(({ operation, error }) =>
+    error === undefined || PROVOKED.includes(operation.error) ? [] : [error.status ?? error.kind],
+  );
   const kinds: { [label: string]: number } = {};
   for (const label of labels) kinds[label] = (kinds[label] ?? 0) + 1;
   return labels.length === 0 ? [] : [{ f, count: labels.length, of: own.length, kinds }];

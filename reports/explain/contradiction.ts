@@ -129,7 +129,7 @@ export function contradictionOf(incident: Incident<Recording>, said: Statement):
 function countStep(between: readonly Operation[]): Row {
   const functions = [...new Set(between.map(({ f }) => f))];
   return {
-    text: `${between.length}${functions.length === 1 ? ` ${functions[0]}` : ""} operations ran in between.`,
+    text: `${between.length}${functions.length === 1 ? ` ${functions[0]}` : ""} operations ran during or between these two, not counting those that failed.`,
     time: endOf(between[0] as Operation),
     rank: 3,
   };

@@ -30,6 +30,11 @@ const Options = z.strictObject({
 
 /** The share of the transfers that try an overdraft. */
 const OVERDRAFTS = 0.05;
+/**
+ * The share of the transfers that move most of a balance, so that two at once would overdraw it. They keep to the first two
+ * accounts, since such transfers seldom overlap otherwise, and since they let an account explain any refusal.
+ */
+const LARGE = 0.2;
 
 const READ: Call<BankSignature> = { f: "read", value: null };
 
@@ -114,7 +119,7 @@ export function bankLoad(options: WorkloadOptions["options"]): BankLoad {
   return loadOf(parseOptions("bank", Options, options), false);
 }
 
-/** If the store `isGuarded`, it must refuse an overdraft, so some transfers ask for more than all accounts hold. */
+/** If the store `isGuarded`, it must refuse an overdraft, so some transfers ask for more than their account holds. */
 function loadOf(
   { accounts: count, balance, maxTransfer, reads }: z.infer<typeof Options>,
   isGuarded: boolean,
@@ -150,12 +155,18 @@ function loadOf(
       const from = draw.below(count);
       const to = (from + draw.between(1, count - 1)) % count;
       const usual = draw.between(1, maxTransfer);
-      const amount = isGuarded && draw.chance(OVERDRAFTS) ? total + 1 : usual;
-      return { f: "transfer", value: { from: accountName(from), to: accountName(to), amount } };
+      if (isGuarded && draw.chance(OVERDRAFTS)) return transfer(from, to, total + 1);
+      if (isGuarded && draw.chance(LARGE))
+        return transfer(from % 2, 1 - (from % 2), draw.between(Math.ceil(0.75 * balance), balance));
+      return transfer(from, to, usual);
     }),
     final: finalReads(READ),
     checkers: [requiring(bankChecker({ accounts, total, balance, isGuarded }), ...PRECONDITIONS)],
   };
+}
+
+function transfer(from: number, to: number, amount: number): Call<BankSignature> {
+  return { f: "transfer", value: { from: accountName(from), to: accountName(to), amount } };
 }
 
 function accountName(index: number): string {

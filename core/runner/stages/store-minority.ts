@@ -50,7 +50,7 @@ function isDue(store: Store, history: History): boolean {
 }
 
 /**
- * Cuts off each minority of a store's nodes in turn, while clients repeat a write and a read on the others. Resolves to
+ * Cuts off minorities until each node has been in one, while clients repeat a write and a read on the others. Resolves to
  * whether that has failed in a way that bears on the verdict. The minorities that it does not cut off are added to `skipped`.
  */
 async function failsWithoutMinority(
