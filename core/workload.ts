@@ -4,7 +4,7 @@ import type { Anomaly, Checker } from "./checker.ts";
 import type { Client } from "./client.ts";
 import type { OpGenerator } from "./generator/generator.ts";
 import type { History, Operation } from "./history/history.ts";
-import type { Call, Json, Nanos, NodeId, Process, Signature } from "./history/op.ts";
+import type { Call, Json, Nanos, NodeId, Outcome, Process, Signature } from "./history/op.ts";
 import type { Intended } from "./plan/case.ts";
 import type { ServiceNodes } from "./plan/services.ts";
 import type { ScriptedCall } from "./plan.ts";
@@ -144,6 +144,13 @@ export interface Workload<S extends Signature, Api> {
    */
   readonly probes?: () => readonly Probe[];
   /**
+   * Probes for the functions that `probes` lacks, because they need other calls around them or are optional. After faults,
+   * each function that has succeeded in the run is probed.
+   *
+   * @hidden
+   */
+  readonly sessionProbes?: readonly SessionProbe[];
+  /**
    * A read and a write with which a script tests its conditions, if the workload has no `probes`.
    *
    * @hidden
@@ -261,6 +268,21 @@ export interface Probe {
   readonly isUnconditional?: boolean;
   /** Draws the argument, which is otherwise null. `serial` is above the number of operations so far. */
   draw?(serial: number, random: Random): { readonly value: Json; readonly key?: string };
+}
+
+/**
+ * Tests that a function works again, with several calls of one client.
+ *
+ * @hidden
+ */
+export interface SessionProbe extends Pick<Probe, "f" | "isRead"> {
+  /**
+   * Resolves to the outcome of `f`, or to undefined if the calls before it gave no opportunity. `serial` returns a new
+   * number each time, as for a {@link Probe}.
+   */
+  play(send: (call: Call) => Promise<Outcome>, serial: () => number): Promise<Outcome | undefined>;
+  /** Whether a success of `f` in the history shows that its node served; by default every success does. */
+  showsService?(operation: Operation): boolean;
 }
 
 /** A workload as a system or a config lists it. It creates a {@link Workload} for each run. */

@@ -21,6 +21,7 @@ export interface ClientWorkload<S extends Signature, Client>
     | "final"
     | "readBack"
     | "probes"
+    | "sessionProbes"
     | "checkers"
     | "settlesWithin"
     | "converges"

@@ -31,7 +31,8 @@ function matched(
 ): Statement[] | undefined {
   const left = transactions.map(({ statements }) => [...statements]);
   const ran: Statement[] = [];
-  for (const { transaction, call } of schedule) {
+  for (const { transaction, call, isOptional } of schedule) {
+    if (isOptional && left[transaction]?.[0]?.f !== call.f) continue;
     const statement = left[transaction]?.shift();
     if (statement === undefined && transactions[transaction]?.outcome === "aborted") continue;
     if (statement?.f !== call.f || `${statement.input}` !== `${call.value}`) return undefined;

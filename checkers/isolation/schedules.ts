@@ -8,13 +8,14 @@ import type { StatementSignature } from "./statements.ts";
 
 /**
  * In the notation of Berenson et al.: r1[x] is a read of x by transaction 1, w a write, c a commit, a a rollback; b
- * begins, s scans all rows. What stands after a bar waits until everything before it has ended.
+ * begins, s scans all rows. What stands after a bar waits until everything before it has ended. A question mark follows a
+ * statement that the histories of earlier releases lack.
  */
 const SETUP = "b0 w0[x] w0[y] c0 | b1 b2";
 const SCHEDULES: { readonly [name in Phenomenon]: string } = {
   "dirty write": "w1[x] w2[x] w2[y] c2 w1[y] c1 | b3 r3[x] r3[y] c3",
-  "dirty read": "w1[x] r2[x] a1 c2",
-  "non-repeatable read": "r1[x] w2[x] c2 r1[x] c1",
+  "dirty read": "w1[x] r2[x] s2? a1 c2",
+  "non-repeatable read": "r1[x] w2[x] c2 r1[x] s1? c1",
   phantom: "s1 w2[z] c2 s1 c1",
   "lost update": "r1[x] r2[x] w2[x] c2 w1[x] c1",
   "read skew": "r1[x] w2[x] w2[y] c2 r1[y] c1",
@@ -29,6 +30,8 @@ export interface ScheduledStatement {
   /** Counted in the order in which they begin. */
   readonly transaction: number;
   readonly call: Call<StatementSignature>;
+  /** Whether a probe counts without it. */
+  readonly isOptional?: boolean;
 }
 
 /** The stages of the probe with this number. Its statements share a key of the history, which names the phenomenon. */
@@ -36,7 +39,8 @@ export function probe(phenomenon: Phenomenon, number: number): ScheduledStatemen
   return `${SETUP} ${SCHEDULES[phenomenon]}`.split(" | ").map((stage) =>
     stage.split(" ").map((word) => {
       const { transaction, call } = parseStatement(word, number * KEYS_PER_PROBE);
-      return { transaction, call: { ...call, key: `${dashed(phenomenon)}#${number}` } };
+      const key = `${dashed(phenomenon)}#${number}`;
+      return { transaction, call: { ...call, key }, isOptional: word.endsWith("?") };
     }),
   );
 }

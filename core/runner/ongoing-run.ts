@@ -24,7 +24,7 @@ import { unseenIn } from "./faults/counted.ts";
 import type { Sink, Test } from "./interfaces.ts";
 import { MemoryGuard } from "./memory.ts";
 import { MinorityCalls } from "./minority-calls.ts";
-import { probeAll, unconditionalAmong } from "./probes.ts";
+import { dueAmong, probeAll, unconditionalAmong } from "./probes.ts";
 import { Recording } from "./recording.ts";
 import { Healer } from "./recovery.ts";
 import type { Caller } from "./serving.ts";
@@ -300,11 +300,14 @@ export class OngoingRun {
     const { plan, workload, ending } = this.test;
     const probing = {
       ...scene,
-      probes: workload.probes?.() ?? [],
+      // A store's script has had each single operation served by now.
+      probes: this.store && plan.scriptSteps && !ending ? [] : (workload.probes?.() ?? []),
+      sessionProbes: dueAmong(workload.sessionProbes, () => scene.history),
       timeout: plan.timeout * SECOND,
       store: this.store?.leaders,
     };
-    const probe = (): Promise<Probed> => (workload.probes ? probeAll(probing) : retryLateRefusals(scene));
+    const probe = (): Promise<Probed> =>
+      workload.probes || probing.sessionProbes.length > 0 ? probeAll(probing) : retryLateRefusals(scene);
     return ending?.play(scene, probe) ?? probe();
   }
 }

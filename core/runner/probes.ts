@@ -16,10 +16,11 @@ import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
 import { destructiveAmong, plannedCauseOf } from "../timeline/planned.ts";
 import { lacksSpace, symptomOf } from "../timeline/symptoms.ts";
-import type { Probe } from "../workload.ts";
+import type { Probe, SessionProbe } from "../workload.ts";
 
 export interface Probing {
   readonly probes: readonly Probe[];
+  readonly sessionProbes?: readonly SessionProbe[];
   readonly nodes: readonly NodeId[];
   /** The run so far. */
   readonly history: History;
@@ -41,7 +42,7 @@ const ROUNDS_OF_DOUBT = 12;
 const PAUSE_PER_ROUND: Nanos = 25 * MILLISECOND;
 
 interface Pair {
-  readonly probe: Probe;
+  readonly probe: Probe & Partial<SessionProbe>;
   readonly node: NodeId;
   /** The operations of the same function in the history, on all nodes. */
   readonly earlier: readonly Operation[];
@@ -52,13 +53,27 @@ interface Pair {
   failure?: Exclude<Outcome, { readonly type: "ok" }>;
 }
 
+/** The probes of the functions that have worked in a run with faults. */
+export function dueAmong(probes: readonly SessionProbe[] = [], history: () => History): SessionProbe[] {
+  const past = probes.length > 0 ? history() : undefined;
+  if (past === undefined || faultStarts(past).length === 0) return [];
+  return probes.filter((probe) => earlierOf(probe, past).some(({ type }) => type === "ok"));
+}
+
+function earlierOf({ f, showsService }: Pair["probe"], history: History): readonly Operation[] {
+  const all = history.byFunction(f);
+  return showsService ? all.filter((each) => each.type !== "ok" || showsService(each)) : all;
+}
+
 export async function probeAll(probing: Probing): Promise<Probed> {
-  const { probes, nodes, history, runtime } = probing;
+  const { nodes, history, runtime } = probing;
+  const probes: Pair["probe"][] = [...probing.probes, ...(probing.sessionProbes ?? [])];
   const bound = Math.max(probing.bound, ...probes.map(({ within = 0 }) => within));
   const hadFaults = faultStarts(history).length > 0;
   const pairs = probes.flatMap((probe) => {
-    const earlier = history.byFunction(probe.f);
-    const needed = hadFaults ? STREAK.usual : 1;
+    const earlier = earlierOf(probe, history);
+    // A session may take long, and the single calls have shown the state of the connections.
+    const needed = hadFaults && !probe.play ? STREAK.usual : 1;
     return nodes.map((node): Pair => ({ probe, node, earlier, attempts: 0, succeeded: 0, needed }));
   });
   const random = runtime.random.fork("probes");
@@ -70,13 +85,18 @@ export async function probeAll(probing: Probing): Promise<Probed> {
       pair.attempts++;
       serial++;
       const call = { f: probe.f, value: null, ...probe.draw?.(serial, random.fork(serial)) };
-      const outcome = await probing.invoke(node, call);
+      const send = (each: Call): Promise<Outcome> => probing.invoke(node, each);
+      const outcome = await (probe.play ? probe.play(send, () => ++serial) : send(call));
+      if (outcome === undefined) {
+        pair.needed = 0;
+        return;
+      }
       if (outcome.type === "ok") {
         if (probe.isChecked) responses.push({ f: call.f, node, input: call.value, output: outcome.value });
         continue;
       }
       pair.failure = outcome;
-      if (hadFaults && isMalfunction(classify(outcome, probe.isRead).kind))
+      if (hadFaults && !probe.play && isMalfunction(classify(outcome, probe.isRead).kind))
         pair.needed = STREAK.afterMalfunction;
       return;
     }
@@ -156,8 +176,10 @@ function unservedOf(pair: Pair, all: readonly Pair[], probing: Probing): Unserve
   const together = (): number => servedTogether(earlier, history, store !== undefined);
   // A leader that was replaced may have served beside its successor.
   const mayFollow = store && succeeded === 0 && serving === 1 && together() <= Math.min(2, nodes.length - 1);
-  if (mayFollow && isResponse(failure)) return undefined;
-  if (mayFollow && followersHold(pair, all, history)) return unserved(false);
+  if (mayFollow && !servedAlike(earlier, history)) {
+    if (isResponse(failure)) return undefined;
+    if (followersHold(pair, all, history)) return unserved(false);
+  }
   if (isMalfunction(error.kind)) {
     const slow = successes.filter(({ invokeTime, completeTime }) => completeTime - invokeTime > timeout / 4);
     const mayBeSlow = error.kind === "timeout" && 2 * slow.length > successes.length;
@@ -203,6 +225,17 @@ function followersHold({ probe, node }: Pair, all: readonly Pair[], history: His
   return (
     all.filter((each) => each.probe === probe && each.succeeded === 0).every(holds) &&
     (isHabit || all.some((each) => each.node === node && responds(each)))
+  );
+}
+
+/** Whether several nodes served before the first fault, and none failed. Followers then serve too. */
+function servedAlike(operations: readonly Operation[], history: History): boolean {
+  const firstFault = faultStarts(history)[0]?.index ?? 0;
+  const early = operations.filter(({ invokeIndex }) => invokeIndex < firstFault);
+  const served = early.filter(({ type, completeIndex }) => type === "ok" && completeIndex < firstFault);
+  return (
+    new Set(served.map(({ askedNode }) => askedNode)).size > 1 &&
+    early.every(({ type, completeIndex }) => type === "ok" || completeIndex > firstFault)
   );
 }
 

@@ -64,6 +64,7 @@ export const genericLock: WorkloadFactory<SystemConnection<LockClient>> = {
     const { holdMs, clockDrift, manyRenewals, ...asked } = parseOptions("lock", Options, options);
     const renewals = manyRenewals && options.renewals === undefined ? 0.8 : asked.renewals;
     const lock: Lock = { leaseMs: null, uncertain: false, canRenew: false, holds: 0 };
+    const mayStayTaken = (): boolean => lock.uncertain && (lock.leaseMs ?? Infinity) > PROBED_LEASE_MS;
     return overClient<HoldsSignature, LockClient>({
       name: "lock",
       functions: () => ({
@@ -75,8 +76,19 @@ export const genericLock: WorkloadFactory<SystemConnection<LockClient>> = {
       generator: eachThread(stateful(IDLE, turns(Math.round(holdMs * MILLISECOND), renewals, lock))),
       // Without a lease, a lock may rightly be lost for good, and a client that waits for it would look like an outage.
       final: deferred(() => (lock.uncertain && lock.leaseMs === null ? concat() : tries(lock.leaseMs))),
-      probes: () =>
-        lock.uncertain && (lock.leaseMs ?? Infinity) > PROBED_LEASE_MS ? [] : [{ f: "try", isRead: false }],
+      probes: () => (mayStayTaken() ? [] : [{ f: "try", isRead: false }]),
+      sessionProbes: [
+        {
+          f: "renew",
+          isRead: false,
+          async play(send) {
+            if (mayStayTaken() || (await send({ f: "acquire", value: null })).type !== "ok") return undefined;
+            const outcome = await send({ f: "renew", value: null });
+            await send({ f: "release", value: null });
+            return outcome;
+          },
+        },
+      ],
       checkers: [
         requiring(lockChecker({ clockDrift }), rival("mutual exclusion", "acquire", "release", "try")),
       ],

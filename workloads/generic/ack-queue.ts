@@ -81,6 +81,17 @@ export const genericAckQueue: WorkloadFactory<SystemConnection<AckQueueClient>> 
         { f: "enqueue", isRead: false, isUnconditional: true, draw: (value) => ({ value }) },
         { f: "dequeue", isRead: false },
       ],
+      sessionProbes: [
+        {
+          f: "ack",
+          isRead: false,
+          async play(send, serial) {
+            await send({ f: "enqueue", value: serial() });
+            const { type, value } = { value: null, ...(await send({ f: "dequeue", value: null })) };
+            return type === "ok" && value !== null ? send({ f: "ack", value: null }) : undefined;
+          },
+        },
+      ],
       checkers: [redeliveryChecker({ within, confirmsAcks })],
       setup: (client) => client.setup?.(),
       handlers,

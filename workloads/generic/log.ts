@@ -85,6 +85,8 @@ export const genericLog: WorkloadFactory<SystemConnection<LogClient>> = {
           draw: (serial) => ({ value: [["send", "k0", serial]] }),
         },
       ],
+      // A poll needs an `assign`, which makes the same request.
+      sessionProbes: [{ f: "assign", isRead: true, play: (send) => send(assign) }],
       setup: (client) => client.setup?.(keys),
       handlers(connection, _, { clock }) {
         return consumer(connection, () => {

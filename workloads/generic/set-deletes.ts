@@ -35,6 +35,16 @@ export function withDeletes(
         ? new Deleting(workload.generator, share, { adding: new Map(), candidates: [] })
         : workload.generator,
     ),
+    sessionProbes: [
+      {
+        f: "delete",
+        isRead: false,
+        async play(send, serial) {
+          const value = serial();
+          return (await send({ f: "add", value })).type === "ok" ? send({ f: "delete", value }) : undefined;
+        },
+      },
+    ],
     setup(client) {
       canDelete = client.delete !== undefined;
       if (isAsked && share > 0 && !canDelete)

@@ -123,6 +123,22 @@ describe("the isolation workload", () => {
     expect([validity, result.verdicts[0]?.reason]).toEqual([verdict, "not exercised: phantom"]);
   });
 
+  it.each(["dirty read", "non-repeatable read"])("shows a %s that only scans have", async (phenomenon) => {
+    const [database, latest] = [snapshots(), inPlace(false)];
+    const { having } = await play(
+      (context) => {
+        const [own, shared] = [database(context), latest(context)];
+        return {
+          ...own,
+          write: (key, value) => Promise.all([own.write(key, value), shared.write(key, value)]),
+          scan: shared.scan,
+        };
+      },
+      { workloadOptions: { phenomena: [phenomenon], rounds: 2 } },
+    );
+    expect(having("occurred")).toContain(phenomenon);
+  });
+
   it("leaves no transaction open that the readiness probe would wait for", async () => {
     for (const duration of [2.9, 3, 3.1]) {
       const { result } = await play(inPlace(true), { duration, rate: 50, workloadOptions: { rounds: 0 } });

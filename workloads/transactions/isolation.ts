@@ -9,8 +9,9 @@ import type { Handlers } from "../../core/client.ts";
 import type { Json, Outcome, Process } from "../../core/history/op.ts";
 import { int, positive } from "../../core/plan/bounds.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import type { Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { WorkloadFactory } from "../../core/workload.ts";
+import type { SessionProbe, WorkloadFactory } from "../../core/workload.ts";
 import { oneEach } from "../awaited-watches.ts";
 import { type Expected, integerOrNull, isInteger, returned } from "../client-errors.ts";
 import { completed, overClient } from "../client-workload.ts";
@@ -43,6 +44,13 @@ const Options = z.strictObject({
 
 /** Connecting and committing are slow by themselves, and seldom blocked. */
 const SLOWER = 10;
+
+const OWN_WRITES: Omission = {
+  what: "whether a transaction sees its own writes",
+  why: "no schedule reads a row after writing it",
+  remedy: "Also run the workload `wr` or `append`.",
+  isRoutine: true,
+};
 
 export const genericIsolation: WorkloadFactory<SystemConnection<TransactionClient>> = {
   name: "isolation",
@@ -90,11 +98,27 @@ export const genericIsolation: WorkloadFactory<SystemConnection<TransactionClien
       // The load may end within a schedule.
       release: oneEach((process) => (open.has(process) ? { f: "rollback", value: null } : undefined)),
       ...lastScans(isolationChecker({ phenomena, allow }), run.nodes.length, briefPatienceOf(run, settleMs)),
+      sessionProbes: [writeProbe("write", "rollback"), writeProbe("commit", "commit")],
+      omissions: () => ({ notTried: [OWN_WRITES] }),
       setup: (client) => client.setup?.(),
       handlers: (connection, process) => handlers(connection, process, open),
     });
   },
 };
+
+/** The last scans only read. No schedule uses row 0. */
+function writeProbe(f: "write" | "commit", end: "commit" | "rollback"): SessionProbe {
+  return {
+    f,
+    isRead: false,
+    async play(send, serial) {
+      if ((await send({ f: "begin", value: null })).type !== "ok") return undefined;
+      const written = await send({ f: "write", value: [0, serial()] });
+      const ended = written.type === "ok" ? await send({ f: end, value: null }) : undefined;
+      return f === "write" ? written : ended;
+    },
+  };
+}
 
 const rows: Expected<readonly Row[]> = {
   description: "an array of [key, value], both integers",

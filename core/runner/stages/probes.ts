@@ -4,6 +4,7 @@
  */
 import { PROBE } from "../../history/probed.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
+import { dueAmong } from "../probes.ts";
 import type { RunStage } from "../stage.ts";
 import { lateRefusalsIn } from "./late-refusals.ts";
 
@@ -16,7 +17,9 @@ export function probes({ test, recording }: OngoingRun): RunStage {
       const isProbed = workload.probes?.().length && !(store && plan.scriptSteps);
       const isRefusing = (): boolean =>
         !workload.probes && lateRefusalsIn(recording.history(), test.faults).length > 0;
-      if (ending || isProbed || isRefusing()) await recording.nemesisDoes({ f: PROBE, value: null });
+      const hasSessions = dueAmong(workload.sessionProbes, () => recording.history()).length > 0;
+      if (ending || isProbed || hasSessions || isRefusing())
+        await recording.nemesisDoes({ f: PROBE, value: null });
       return "continue";
     },
     omissions: () => ending?.omissions?.(),

@@ -64,7 +64,7 @@ const NOTHING: Known = { next: 1, writing: {}, open: {}, isServed: {}, ended: {}
 /** The values of probes lie above those of the load. */
 export const PROBE_VALUES = 1_000_000_000;
 /** A new watch is observed for this long, so that a refusal fails its operation. */
-const OPENING: Nanos = 100 * MILLISECOND;
+export const OPENING: Nanos = 100 * MILLISECOND;
 /** In the end, how long a watch gets to be in place, or to deliver a burst before it is waited for. */
 const GRACE: Nanos = SECOND;
 /** The final writes of one node to one key, and how many failures end them. */
@@ -176,7 +176,7 @@ function bursts({ keys, writers }: Shape, first: number, perKey: number): OpGene
   );
 }
 
-function opened(key: string, after: number | undefined, lifetime: Nanos): Call<Signature> {
+export function opened(key: string, after: number | undefined, lifetime: Nanos): Call<Signature> {
   const start = after === undefined ? 0 : after + 1;
   const request = { key, end: "", start, previous: false, progress: false, fragment: false, filters: [] };
   return {

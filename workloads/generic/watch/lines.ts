@@ -2,7 +2,6 @@
 import { get, type IncomingMessage } from "node:http";
 import { get as getSecurely } from "node:https";
 import { text } from "node:stream/consumers";
-import { DefiniteError } from "../../../core/client.ts";
 import { httpOptionsOf, tlsOf } from "../../../core/cluster/endpoint.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { ClientError, shortened } from "../../client-errors.ts";
@@ -26,8 +25,8 @@ export async function* linesOf(
   const { statusCode: status = 0 } = response;
   if (status < 200 || status >= 300) {
     const message = `GET ${path}: HTTP ${status} ${shortened(await text(response))}`.trimEnd();
-    // The client has not declared a redirect that leads out of the cluster, or in a circle.
-    throw status < 400 ? new HttpError(message, { definite: true }) : new DefiniteError(message);
+    // The client has not declared this status, so a 500 is a malfunction.
+    throw new HttpError(message, { definite: true });
   }
   const decoder = new TextDecoder();
   let rest = "";

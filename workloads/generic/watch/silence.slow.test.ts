@@ -115,5 +115,5 @@ it("a crash excuses the watches of its node, which are counted, but not those th
   expect(found).toBe("valid");
   const [excused] = verdicts.find(({ checker }) => checker === "watch")?.excused ?? [];
   expect(excused?.causes["a fault may have broken their connection"]).toBeGreaterThan(0);
-  expect((await play("gets nothing if it is new", faults)).found).toBe("stalled watch");
+  expect((await play("gets nothing if it is new", faults)).found).toBe("stalled watch,no recovery");
 });

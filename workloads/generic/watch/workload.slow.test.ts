@@ -55,6 +55,10 @@ function play(
         requireLeader();
         if (after !== undefined && mistake === "refuses to resume") throw new DefiniteError("compacted");
         const life = starts.get(node);
+        const isBroken = mistake === "fails" || (mistake === "fails on followers" && node !== "n1");
+        if (Number(life) > 1 && isBroken) throw new Error("GET /k: 500");
+        if (Number(life) > 1 && mistake === "ends") return;
+        if (Number(life) > 1 && mistake === "hangs") await new Promise(() => {});
         await lag();
         // A node that lags begins with older events.
         let next = after === undefined ? Math.max(0, log.length - (node === "n3" ? 3 : 0)) : Number(after);
@@ -141,6 +145,13 @@ it("a watch that falls silent on one node has stalled, although that node was al
   expect(run.result.summary).toMatch(/on n3/);
   expect(anomalies(run)).toContain("stalled watch");
 });
+
+it.each(["fails", "fails on followers", "ends", "hangs"])(
+  "a store whose every watch %s after a restart has not recovered",
+  async (mistake) => {
+    expect(anomalies(await play({ mistake }))).toContain("no recovery");
+  },
+);
 
 it.each<[string, unknown]>([
   ["an async iterable", () => [1]],

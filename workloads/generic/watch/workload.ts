@@ -20,6 +20,7 @@ import { watchForm, word } from "../../functions.ts";
 import { parseOptions, settlingMs } from "../../options.ts";
 import { ending, load, PROBE_VALUES, type Shape, type Signature } from "./generators.ts";
 import { linesOf } from "./lines.ts";
+import { deliveryProbe } from "./probe.ts";
 import { type Gaps, Subscription, type Surroundings } from "./subscription.ts";
 import { Writes } from "./writes.ts";
 
@@ -86,6 +87,7 @@ export const genericWatch: WorkloadFactory<SystemConnection<WatchClient>> = {
           draw: (serial) => ({ value: { key: PROBE_KEY, value: String(PROBE_VALUES + serial) } }),
         },
       ],
+      sessionProbes: [deliveryProbe(shape.settle)],
       checkers: [
         watchCheckerFor({ isLatestOnly, longestSilence: shape.settle }) as unknown as Checker<Signature>,
       ],
