@@ -120,5 +120,8 @@ it("counts the appends that are gone", () => {
 });
 
 it("says that a register ends with an earlier write, where the model allows it", () => {
-  expect(verdictOf([W1, [2, "w", 2], "healed", [1, "r", 1]], "read-committed")?).toMatchObject({ validity: "valid", checked: 0 });
+  expect(verdictOf([W1, [2, "w", 2], "healed", [1, "r", 1]], "read-committed")).toMatchObject({
+    validity: "valid",
+    checked: 0,
+  });
 });
