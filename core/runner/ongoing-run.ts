@@ -15,6 +15,7 @@ import { checkAll, worst } from "../result/compose.ts";
 import type { Cut } from "../result/cut-short.ts";
 import type { MissedStep } from "../result.ts";
 import { type Runtime, SECOND } from "../runtime/runtime.ts";
+import { playOf } from "../script/play.ts";
 import { boundOfSteps, Player } from "../script/player.ts";
 import type { OptionsOf, Scene } from "../script/scene.ts";
 import type { Arrivals } from "./arrivals.ts";
@@ -301,7 +302,7 @@ export class OngoingRun {
     const probing = {
       ...scene,
       // A store's script has had each single operation served by now.
-      probes: this.store && plan.scriptSteps && !ending ? [] : (workload.probes?.() ?? []),
+      probes: this.store && playOf(plan).kind === "steps" && !ending ? [] : (workload.probes?.() ?? []),
       sessionProbes: dueAmong(workload.sessionProbes, () => scene.history),
       timeout: plan.timeout * SECOND,
       store: this.store?.leaders,
