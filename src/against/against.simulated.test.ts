@@ -85,6 +85,15 @@ it(
   },
 );
 
+it("says so if the working tree lacks commits of the other side", PATIENT, async () => {
+  const { history, cwd } = project(suiteOf({ name: "m", seeds: 1 }));
+  const fork = history.git("rev-parse", "--short=7", "HEAD").trim();
+  history.commit("Move on", { "notes.txt": "later" });
+  history.git("checkout", "--quiet", "-b", "feature", fork);
+  const { remarks, err } = await against("main --trials 1", cwd);
+  expect(remarks[0], err).toMatch(new RegExp(`lacks some commits of main.* --against ${fork}`));
+});
+
 it(
   "runs both versions of an edited test and the tests of one side on both sides, and follows a renamed test",
   PATIENT,

@@ -28,7 +28,7 @@ import { COMPARISONS, type Outcome, SIDES, summaryOfOutcome } from "./outcome.ts
 import { Rounds } from "./rounds.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { runRound } from "./side.ts";
-import { commitsOf, prepareSides, type Subject } from "./sides.ts";
+import { commitsOf, prepareSides, remarkOnFork, type Subject } from "./sides.ts";
 import type { Round } from "./tally.ts";
 import { isNewInB, matchTests, relocated, remarksOn, type SideName, type Test } from "./tests.ts";
 
@@ -57,6 +57,7 @@ export async function compareWithCommit(request: Request): Promise<Outcome & Pat
       `--against: ${attached.id} tests an attached cluster, which no checkout can change; run the suite before and after you deploy the change, and give both results to faultline compare`,
     );
   RunDirectory.requireWritable(store);
+  for (const remark of remarkOnFork(request, commits)) request.warn(remark);
   const started = new Date();
   const scratch = new Scratch(signal, Infinity);
   try {
@@ -189,6 +190,7 @@ async function compareSides(
     ...compared,
     ...(failing.length > 0 && { newFailingTests: failing }),
     remarks: [
+      ...remarkOnFork(request, commits),
       ...(unreached > 0 && !compared.worse
         ? [`The time ran out before ${counted(unreached, "test")} had run on both sides. ${moreTime}.`]
         : []),

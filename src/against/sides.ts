@@ -46,6 +46,19 @@ export function commitsOf({ repository, revision }: Subject): Record<SideName, s
   return { a, b };
 }
 
+/** What the commit has gained since the working tree forked from it looks like a change of the working tree. */
+export function remarkOnFork(
+  { repository, revision }: Subject,
+  { a, b }: Record<SideName, string>,
+): string[] {
+  const fork = repository.mergeBase(a, b);
+  return fork === undefined || fork === a
+    ? []
+    : [
+        `The working tree lacks some commits of ${quote(revision)}, so a difference may come from those. To compare only your change, merge them first, or give --against ${shortHash(fork)}.`,
+      ];
+}
+
 function whyMissing(revision: string, repository: Repository): string {
   if (repository.commitOf(`origin/${revision}`))
     return `is no local branch; write ${quote(`origin/${revision}`)}`;
