@@ -330,8 +330,7 @@ const TABLE = {
       noun: "longest lease overstay per run",
       shortName: "overstay",
       isWatched: true,
-      // Stores look for expired leases about twice a second.
-      least: 0.5,
+      least: 0.01,
       notable: 2,
       isOfFaults: true,
     },

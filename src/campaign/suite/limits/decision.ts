@@ -36,8 +36,8 @@ export interface Criteria {
 
 export type Decision =
   | Absent
-  /** `seeds` is the number of seeds that both sides have run. */
-  | { readonly result: "held"; readonly seeds: number }
+  /** `seeds` is the number of seeds that both sides have run. `isTooSmall` is set if the means differ by more than the limit, but by less than the metric's least difference. */
+  | { readonly result: "held"; readonly seeds: number; readonly isTooSmall?: boolean }
   /** `before` and `after` are the means of both sides. */
   | { readonly result: "broken"; readonly seeds: number; readonly before: number; readonly after: number }
   | Open;
@@ -177,7 +177,8 @@ export function decide(
   const { length: alike } = behavesAlike(runs) ? sharedSeeds(runs) : [];
   const isUnchanged = criteria.isSameCode ? alike > 0 : alike >= fewestPairs(1) && roomFor(alike) <= bound;
   const isWithin = pairs.length >= fewestPairs(1) && staysWithin(bound, roomFor(pairs.length));
-  if (pairs.length > 0 && (isWithin || isUnchanged)) return { result: "held", seeds };
+  if (pairs.length > 0 && (isWithin || isUnchanged))
+    return { result: "held", seeds, ...(ratio.value > bound && { isTooSmall: true }) };
   if (isSeldom) return open("not measured", `it was measured in only ${measured}`, true, "b");
   const change = Math.round(100 * (ratio.value - 1));
   const amount = Number.isFinite(change)

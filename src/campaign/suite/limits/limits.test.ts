@@ -1,8 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../../core/runtime/random.ts";
+import { watchedMetric } from "../../../metrics/table.ts";
 import { cellsOf, parseSuite } from "../suite.ts";
 import { requireMeasurable } from "./declared.ts";
 import { counterparts, outlinesOf } from "./matching.ts";
+import { omissionOf } from "./omission.ts";
 import { drawnNight } from "./testing/drawn.ts";
 
 const suiteOf = (matrices, fields = {}) => parseSuite({ name: "s", matrices, ...fields }, "test");
@@ -70,6 +72,13 @@ describe("a limit of 20% on a test with two seeds", () => {
         expect(await night(store(`before ${i}`), store(`after ${i}`, factor))).toMatchObject({ result });
     },
   );
+
+  it("says so if it holds only because the difference is tiny", async () => {
+    const remark = async (mean) =>
+      omissionOf("m", watchedMetric("failover"), await night(store("a", 2e-4), store("b", mean)))?.why;
+    expect(await remark(4e-4)).toMatch(/more than the limit, but a difference under 1(\.0)? ms/);
+    expect(await remark(2e-4)).toBeUndefined();
+  });
 
   it("holds if the behaviour has not changed, once a rare slow run would have shown", async () => {
     expect(await night(store("a"), store("a"))).toMatchObject({
