@@ -56,6 +56,19 @@ function project() {
   return { history, first, call, night, loseStore };
 }
 
+it(
+  "says that Git cannot read the checkout, and does not offer tonight as the reference",
+  PATIENT,
+  async () => {
+    const { history, first, night } = project();
+    history.commit("Pin", suiteOf({ reference: first }));
+    history.write({ ".git/config": "[broken" });
+    const { code, limits, scope } = await night();
+    expect({ code, limits }).toMatchObject({ code: 2, limits: [{ step: expect.stringMatching(/^Repair/) }] });
+    expect(JSON.stringify(scope.notTried)).toMatch(/any saved bug whose file.*Git cannot read this checkout/);
+  },
+);
+
 it("refers to the first night's commit until the printed line accepts a slowdown", PATIENT, async () => {
   const { history, first, night, loseStore } = project();
   const [{ pin }] = (await night()).trend.references;

@@ -1,4 +1,5 @@
 /** Gives a night the figures of its reference. The commit is checked out, built and run as side A of `--against` is. */
+
 import { realpathSync, rmSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
@@ -34,6 +35,7 @@ import { byPath, type Settings } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
 import { wholeBuild } from "../store/build.ts";
 import { shortHash } from "../store/commit.ts";
+import { gitRefusalIn } from "../store/git/refusal.ts";
 import { readText } from "../store/settings-file.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { prepareSides, type Subject } from "./sides.ts";
@@ -76,6 +78,8 @@ export function commitsHere(flags: Flags): Commits {
       return hash !== undefined && !hash.startsWith(revision.toLowerCase()) && !repository?.isTag(revision);
     },
     open(revision, isStored, night, session) {
+      const refusal = gitRefusalIn(".");
+      if (refusal !== undefined) throw new Unavailable(refusal.why, refusal.remedy);
       try {
         return new ReferenceCheckout(around(), revision, isStored, night, { ...flags, session });
       } catch (error) {

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
+import { gitRefusalIn } from "../store/git/refusal.ts";
 import { git, WorkTree } from "../store/git/work-tree.ts";
 
 export interface Submodule {
@@ -25,6 +26,8 @@ export class Repository {
     const { status, stdout, stderr, error } = git(folder, ["rev-parse", "--show-toplevel"]);
     if (error !== undefined) throw new UsageError(`${command} needs the command git; install it`);
     if (status === 0) return new Repository(resolve(stdout.trim()));
+    const refusal = gitRefusalIn(folder);
+    if (refusal !== undefined) throw new UsageError(`${refusal.why}. ${refusal.remedy}`);
     const reason = stderr.split("\n")[0]?.replace(/^fatal: /, "");
     throw new UsageError(`${reason}; run ${command} in a Git checkout of the project`);
   }
