@@ -1,5 +1,6 @@
 /** What the arguments in the option `flags` mean. They come last on etcd's command line, so they prevail. */
 import { UNSYNCED_WRITES, type Weakening } from "../../core/plan/option-marks.ts";
+import type { Settings } from "./exclusive.ts";
 import { flagsOf, GRADUATED } from "./flags.ts";
 import type { EtcdServiceOptions } from "./options.ts";
 
@@ -19,6 +20,10 @@ function settingsIn(
     return pairs.map(([name = "", value = ""]) => [name, { value, text }] as const);
   });
   return new Map(entries);
+}
+
+export function settingsOfFlags(flags: readonly string[]): Settings {
+  return Object.fromEntries([...settingsIn(flags)].map(([name, { value }]) => [name, value]));
 }
 
 /** Go has several spellings of a boolean. */

@@ -9,6 +9,7 @@ import { backup, checkBackup } from "./backup.ts";
 import { flagsOf, requireOptions } from "./flags.ts";
 import { logs } from "./logs.ts";
 import { EtcdOptions } from "./options.ts";
+import { etcd as service } from "./service.ts";
 import { etcd } from "./system.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-etcd-log-"));
@@ -83,6 +84,21 @@ it.each([
 ])("an upgrade from %s to %s with %j is refused", (from, to, faults, message) => {
   const [first, last] = [from, to].map((tag) => EtcdOptions.parse({ image: `etcd:${tag}` }));
   expect(() => etcd.versions.check(completePlan({ faults }, etcd), [[first, last]])).toThrow(message);
+});
+
+it.each([
+  ["kv", ["--auto-compaction-retention=1s"], true],
+  ["mirror", ["-auto-compaction-retention", "1m"], true],
+  ["kv", ["--auto-compaction-retention=1s", "--auto-compaction-retention=1h"], false],
+  ["watch", ["--auto-compaction-retention=1s"], false],
+])("whether %s is refused with %j is %s, for the system and the service", (workload, flags, isRefused) => {
+  const options = EtcdOptions.parse({ flags, image: "etcd:v3.5.17" });
+  const plan = completePlan({ workload, client: "etcd", place: "docker" }, etcd);
+  for (const definition of [etcd, service()]) {
+    const check = expect(() => definition.check(plan, options));
+    if (isRefused) check.toThrow("auto-compaction");
+    else check.not.toThrow();
+  }
 });
 
 it("flags follow the version", () => {

@@ -10,6 +10,8 @@ import { ETCD_COMPACTION_SECONDS, lapseOptions } from "../../workloads/etcd/watc
 import { admin, defragment, leads, quota, ready } from "./admin.ts";
 import { backup, checkBackup } from "./backup.ts";
 import { clientEvents } from "./client/reporting.ts";
+import { checkExclusive } from "./exclusive.ts";
+import { settingsOfFlags } from "./extra-flags.ts";
 import { flagsOf, requireOptions } from "./flags.ts";
 import { logs } from "./logs.ts";
 import { clientDefaults, lapseFlags, memberFlags, PORTS } from "./members.ts";
@@ -22,7 +24,8 @@ const CATCH_UP_ENTRIES = 5_000;
 const PACKED = "/usr/local/bin/etcd";
 
 /** Throws UsageError if the plan asks for what etcd has not, or the machine cannot run it. */
-export function check({ place, bug, faults, workload, workloadOptions }: Plan, options: EtcdOptions): void {
+export function check(plan: Plan, options: EtcdOptions): void {
+  const { place, bug, faults, workload, workloadOptions } = plan;
   const { binary, image } = options;
   if (bug !== "") throw new UsageError(`bug ${bug} is planted in raftkv; etcd has only bugs of its own`);
   if (place === "attached") return;
@@ -30,6 +33,7 @@ export function check({ place, bug, faults, workload, workloadOptions }: Plan, o
     throw new UsageError(
       `etcd.electionMs: ${options.electionMs} must be at least five times etcd.heartbeatMs, ${options.heartbeatMs}, or etcd does not start`,
     );
+  checkExclusive(plan, settingsOfFlags(options.flags), "etcd.flags");
   if (workload === "lapse") checkLapse(lapseOptions(workloadOptions), options);
   if (faults.includes("restore")) checkBackup(options);
   if (place === "docker" && image !== undefined) return;

@@ -4,6 +4,8 @@ import { etcdStandIn } from "../raftkv/simulated/stand-in.ts";
 import { type ServiceOptions, serviceOf } from "../service.ts";
 import { createUsers, urlOf } from "./access.ts";
 import { checkBackup } from "./backup.ts";
+import { checkExclusive } from "./exclusive.ts";
+import { settingsOfFlags } from "./extra-flags.ts";
 import { EtcdServiceOptions } from "./options.ts";
 import { descriptors } from "./protocol/generated/descriptors.ts";
 import { etcd as system } from "./system.ts";
@@ -13,8 +15,9 @@ export function etcd(options: ServiceOptions<EtcdServiceOptions> = {}): SharedSe
   return defineService<EtcdServiceOptions>({
     ...serviceOf(system as SystemDefinition<EtcdServiceOptions>, options),
     options: EtcdServiceOptions,
-    check({ faults }, given) {
-      if (faults.includes("restore")) checkBackup(given);
+    check(plan, given) {
+      checkExclusive(plan, settingsOfFlags(given.flags), "the service etcd()");
+      if (plan.faults.includes("restore")) checkBackup(given);
     },
     url: ({ address, options }) => urlOf(address, options),
     setup: createUsers,

@@ -6,38 +6,24 @@ import { namesIn } from "../../../cluster/files.ts";
 import { entryOf, portsAt, servicesOf } from "../../../cluster/services/services.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { ETCD_COMPACTION_SECONDS } from "../../../workloads/etcd/watch/lapse.ts";
 import type { SystemDefinition } from "../../define.ts";
+import { checkExclusive, refuseWorkload } from "../exclusive.ts";
 import { type ComposedMember, isNamed, memberOf, urlsIn } from "./composed.ts";
 
-/** The workloads whose checkers account for every revision and compaction of the store. */
-const EXCLUSIVE: readonly string[] = ["api", "kv", "mirror", "quiet", "replica", "rights", "snapshot"];
 /** The workloads that create users, and also send requests as nobody. */
 const WITH_USERS: readonly string[] = ["api", "rights"];
-/** A generous allowance for the boot, the recovery and the final reads. */
-const BESIDE_LOAD_SECONDS = 180;
-const UNIT_SECONDS: { readonly [unit: string]: number } = { ms: 0.001, s: 1, m: 60, h: 3_600 };
 
 /** `isIdentified` is true if the clients have a password or a certificate. Throws UsageError. */
 export function checkOwn(system: SystemDefinition, plan: Plan, isIdentified: boolean): void {
-  const refuse = (why: string): never => {
-    throw new UsageError(
-      `workload ${plan.workload} ${why}; choose another workload, such as register, watch or lease`,
-    );
-  };
-  const isOneOf = (workloads: readonly string[]): boolean =>
-    plan.client === "etcd" && workloads.includes(plan.workload);
-  if (isIdentified && isOneOf(WITH_USERS))
-    refuse("sets up authentication itself, but this etcd already identifies its clients");
+  if (isIdentified && plan.client === "etcd" && WITH_USERS.includes(plan.workload))
+    refuseWorkload(plan, "sets up authentication itself, but this etcd already identifies its clients");
   if (system.compose === undefined) return;
   const layout = uniformLayout(system, plan);
   const members = layout.nodes.flatMap((service) => memberOf(service, layout) ?? []);
   for (const member of members)
     checkPort(member, portsAt(entryOf(servicesOf(system, plan)), member.service.name)[0]);
-  const [intrusion] = isOneOf(EXCLUSIVE)
-    ? members.flatMap((member) => intrusionInto(member, layout, plan) ?? [])
-    : [];
-  if (intrusion !== undefined) refuse(`needs a new store that nothing else changes, but ${intrusion}`);
+  for (const member of members)
+    checkExclusive(plan, member.settings, member.service.hostname, () => intrusionInto(member, layout));
 }
 
 function checkPort({ service, settings }: ComposedMember, port: number | undefined): void {
@@ -48,10 +34,8 @@ function checkPort({ service, settings }: ComposedMember, port: number | undefin
   );
 }
 
-function intrusionInto(member: ComposedMember, { helpers }: Layout, plan: Plan): string | undefined {
+function intrusionInto(member: ComposedMember, { helpers }: Layout): string | undefined {
   const { service } = member;
-  if (firstCompactionSeconds(member) < plan.duration + BESIDE_LOAD_SECONDS)
-    return `the auto-compaction of ${service.hostname} may run during the test`;
   const data = oldDataOf(member);
   if (data !== undefined) return `${service.hostname} begins with the data in ${data}`;
   const user = helpers.find(({ settings: { Env, Cmd, Entrypoint }, dependsOn = {} }) => {
@@ -61,17 +45,6 @@ function intrusionInto(member: ComposedMember, { helpers }: Layout, plan: Plan):
   return (
     user && `the service ${user.hostname} may write to it unless compose.helpers leaves that service out`
   );
-}
-
-/** A retention without a unit counts hours, or in the mode `revision`, revisions. */
-function firstCompactionSeconds({ settings }: ComposedMember): number {
-  const parts = [...(settings["auto-compaction-retention"] ?? "").matchAll(/([\d.]+)(ms|s|m|h)?/g)];
-  const retention = parts.reduce(
-    (sum, [, count, unit = "h"]) => sum + Number(count) * (UNIT_SECONDS[unit] ?? 0),
-    0,
-  );
-  if (retention === 0) return Number.POSITIVE_INFINITY;
-  return settings["auto-compaction-mode"] === "revision" ? ETCD_COMPACTION_SECONDS : retention;
 }
 
 /** The folder of this machine from which the member gets the data of an earlier cluster, if there is one. */

@@ -9,9 +9,7 @@ import { textOf } from "../../../cluster/files.ts";
 import { contentsOf, find } from "../../../cluster/services/image/tree.ts";
 import { isInside } from "../../../cluster/services/start/project.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
-
-/** By the names of etcd's flags, without the leading dashes. */
-type Settings = { readonly [flag: string]: string | undefined };
+import type { Settings } from "../exclusive.ts";
 
 export interface ComposedMember {
   readonly service: Service;
