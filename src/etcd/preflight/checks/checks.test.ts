@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { pageAt } from "../../../campaign/output/files.ts";
 import { histogramQuantile, numericFlag } from "../cluster/metrics.ts";
+import { boundsOfLease } from "../cluster/timeouts.ts";
 import { worst } from "../finding.ts";
 import { summaryOfPreflight } from "../output.ts";
 import { auth } from "./auth.ts";
@@ -24,7 +25,7 @@ function cases(check, good, table) {
       expect(objections.map(({ subject, status }) => `${subject} ${status}`).join(", ")).toBe(expected);
       expect(findings.length).toBeGreaterThan(0);
       for (const { remedy } of objections) expect(remedy).toBeTruthy();
-      for (const { figure } of findings) expect(figure).not.toMatch(/undefined|NaN/);
+      for (const { figure } of findings) expect(figure).not.toMatch(/undefined|NaN|-\d+( B|%)/);
     });
   });
 }
@@ -103,6 +104,7 @@ cases(health, { ...second({}), ...replicas({}) }, [
   ["alarms fail", second({ alarms: ["CORRUPT"] })],
   ["quota warn", second({ dbBytes: 8e8, usedBytes: 8e8 })],
   ["quota fail", second({ dbBytes: 9.5e8, usedBytes: 9.5e8 })],
+  ["", { nodes: [{ ...node, quotaBytes: -1 }] }],
   ["quota not-checked", second({ quotaBytes: undefined })],
   ["fragmentation warn", second({ dbBytes: 5e8 })],
   ["hashes fail", replicas({ hash: { value: 8, covers: "0 to 9" } })],
@@ -228,6 +230,17 @@ it("reads histograms and command lines as etcd shows them", () => {
     '{\n"cmdline": ["etcd","-heartbeat-interval","50","--election-timeout=700"],\n"other": 1\n}';
   const flags = ["heartbeat-interval", "election-timeout", "timeout"];
   expect(flags.map((flag) => numericFlag(variables, flag))).toEqual([50, 700, undefined]);
+  for (const file of ['"--config-file","c.yml"', '"-config-file=c.yml"'])
+    expect(numericFlag(variables.replace('"etcd"', `"etcd",${file}`), "election-timeout")).toBeUndefined();
+});
+
+it("bounds every election timeout by the shortest lease that etcd grants with it", () => {
+  for (const heartbeat of [10, 100, 333, 500, 1000, 2000])
+    for (let ticks = 5; ticks <= 25; ticks++) {
+      const { least, most } = boundsOfLease(Math.ceil((Math.floor((3 * ticks) / 2) * heartbeat) / 1000));
+      expect(least).toBeLessThan(ticks * heartbeat);
+      expect(most).toBeGreaterThanOrEqual(ticks * heartbeat);
+    }
 });
 
 it("keeps what a cluster says as text in the page", () => {

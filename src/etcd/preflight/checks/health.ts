@@ -182,7 +182,9 @@ export async function laterAlarms({ nodes }: Cluster): Promise<Finding[]> {
 }
 
 function space(nodes: HealthFacts["nodes"]): Finding[] {
-  const share = ({ dbBytes, quotaBytes = Number.NaN }: HealthFacts["nodes"][number]) => dbBytes / quotaBytes;
+  // A negative quota means that there is none.
+  const share = ({ dbBytes, quotaBytes = Number.NaN }: HealthFacts["nodes"][number]) =>
+    Math.max(0, dbBytes / quotaBytes);
   const [fullest] = nodes.toSorted((a, b) => share(b) - share(a));
   if (fullest?.quotaBytes === undefined || nodes.some(({ quotaBytes }) => quotaBytes === undefined))
     return [
@@ -192,7 +194,10 @@ function space(nodes: HealthFacts["nodes"]): Finding[] {
       }),
     ];
   const { name, dbBytes, quotaBytes } = fullest;
-  const figure = `the fullest database, ${name}'s, has ${size(dbBytes)} of ${size(quotaBytes)} (${Math.round(100 * share(fullest))}%)`;
+  const figure =
+    quotaBytes < 0
+      ? `no member has a quota; ${name}'s database has ${size(dbBytes)}`
+      : `the fullest database, ${name}'s, has ${size(dbBytes)} of ${size(quotaBytes)} (${Math.round(100 * share(fullest))}%)`;
   const remedy = "set --auto-compaction-retention and defragment, or raise --quota-backend-bytes";
   const fragmented = nodes.filter(
     (node) => node.dbBytes > FRAGMENTED_BYTES && node.usedBytes < node.dbBytes / 2,

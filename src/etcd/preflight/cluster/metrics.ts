@@ -50,6 +50,8 @@ export function histogramQuantile(metrics: string, name: string, share: number):
 /** The number that a flag has in etcd's /debug/vars. Nothing else of the command line is kept. */
 export function numericFlag(variables: string, flag: string): number | undefined {
   const line = /^"cmdline": (.*)$/m.exec(variables)?.[1] ?? "";
+  // With a configuration file, etcd ignores its flags.
+  if (/"--?config-file(?:=[^"]|",\s*"[^"])/.test(line)) return undefined;
   const given = [...line.matchAll(new RegExp(`"--?${flag}(?:=|",\\s*")(\\d+)"`, "g"))].at(-1);
   return given && Number(given[1]);
 }

@@ -8,6 +8,8 @@ import { type Cluster, type Node, serving } from "./survey.ts";
 
 const DEFAULT_HEARTBEAT = 100;
 const DEFAULT_ELECTION = 1000;
+/** etcd counts its election timeout in whole heartbeats, and does not start with fewer. */
+const FEWEST_TICKS = 5;
 
 /** Both ends are equal if it is known exactly. */
 export interface Bounds {
@@ -34,12 +36,21 @@ export async function findTimeouts(
   scratch: Scratch,
 ): Promise<Timeouts> {
   const given = { of: "given", heartbeat: options.heartbeat, election: options.election };
-  const settings = [given, ...(await Promise.all(cluster.nodes.map((node) => shownBy(node, options))))];
+  const shown = await Promise.all(cluster.nodes.map((node) => shownBy(node, options)));
+  const [asked] = serving(cluster);
+  const bounds =
+    options.election === undefined
+      ? await boundElection(asked, scratch)
+      : { least: options.election, most: options.election };
+  // A variable can name a configuration file too, and only the lease reveals that the flags are ignored.
+  const claimed = shown[cluster.nodes.indexOf(asked)]?.election;
+  const isIgnored =
+    options.election === undefined && claimed !== undefined && !isMissing(bounds) && !admits(bounds, claimed);
+  const settings = [given, ...(isIgnored ? [] : shown)];
   const known = (name: "heartbeat" | "election") =>
     settings.find((setting) => setting[name] !== undefined)?.[name];
   const [heartbeat, exact] = [known("heartbeat"), known("election")];
-  const election =
-    exact === undefined ? await boundElection(cluster, scratch) : { least: exact, most: exact };
+  const election = exact === undefined ? bounds : { least: exact, most: exact };
   if (heartbeat !== undefined) return { heartbeat: { value: heartbeat, assumed: false }, election, settings };
   // Whoever changed the election timeout out of sight has probably changed this too.
   const isDefault =
@@ -62,12 +73,27 @@ async function shownBy({ name, endpoint, metrics }: Node, { access }: PreflightO
   return { of: name, heartbeat: read("heartbeat-interval"), election: read("election-timeout") };
 }
 
-/** A member lengthens a short lease to one and a half election timeouts, in whole seconds. */
-async function boundElection(cluster: Cluster, scratch: Scratch): Promise<Bounds | Missing> {
-  const lease = await orMissing("", () => scratch.grant(serving(cluster)[0].connection, 1));
+async function boundElection({ connection }: Node, scratch: Scratch): Promise<Bounds | Missing> {
+  const lease = await orMissing("", () => scratch.grant(connection, 1));
   if (isMissing(lease))
     return { missing: "the members do not show their election timeout", remedy: "give --election-timeout" };
-  return { least: ((lease.ttl - 1) * 1000) / 1.5, most: (lease.ttl * 1000) / 1.5 };
+  return boundsOfLease(lease.ttl);
+}
+
+/**
+ * A member lengthens a short lease to one and a half election timeouts, rounded down to whole heartbeats and then up
+ * to whole seconds. The first rounding takes most from the fewest heartbeats.
+ */
+export function boundsOfLease(ttlSeconds: number): Bounds {
+  return {
+    least: ((ttlSeconds - 1) * 1000) / 1.5,
+    most: (ttlSeconds * 1000 * FEWEST_TICKS) / Math.floor(1.5 * FEWEST_TICKS),
+  };
+}
+
+/** A flag may exceed the timeout that is in effect by less than one heartbeat. */
+function admits({ least, most }: Bounds, flag: number): boolean {
+  return least < flag && flag < most + most / FEWEST_TICKS;
 }
 
 export function describeBounds({ least, most }: Bounds): string {
