@@ -152,6 +152,13 @@ describe("a study without a goal or limits", () => {
   it("does not reassure about a large difference that too few seeds cannot prove", () => {
     expect(briefly(raced(3, 0, { seeds: 3 }))).toContain("Undecided, but c1 looks worse");
   });
+
+  it("leads with the configuration that looks worst, and names the others", () => {
+    const draw = (i) => ({ outage: [1, 5, 15][i] });
+    const answer = briefly(conclude(...race(3, draw, { goal: undefined, seeds: 3 })));
+    expect(answer).toContain("Undecided, but c2 looks worse");
+    expect(answer).toContain("also looks worse with c1.");
+  });
 });
 
 it("recommends twins, prints the ratio of the table's figures, and does not praise the loser", () => {

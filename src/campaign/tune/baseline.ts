@@ -53,12 +53,14 @@ export function changeIn(metric: string, study: Study, own: Rated, other: Rated,
   return verdict === "undecided" ? { ...change, verdict: "no worse" } : change;
 }
 
-/** An undecided change whose figure is shown as worse by more than the margin. */
-export function suspectAmong(study: Study, changes: readonly Change[], baseline: Rated): Change | undefined {
-  return changes.filter(isUndecided).find(({ metric, own }) => {
+/** The undecided changes whose figures are shown as worse by more than the margin, in the first metric that has any. The worst is first. */
+export function suspectsAmong(study: Study, changes: readonly Change[], baseline: Rated): Change[] {
+  const loss = ({ metric, own }: Change): number => {
     const ratio = shownRatio(metric, own, baseline);
-    return (metricOf(metric).better === "less" ? ratio : 1 / ratio) > 1 + study.margin / 100;
-  });
+    return metricOf(metric).better === "less" ? ratio : 1 / ratio;
+  };
+  const suspects = changes.filter((each) => isUndecided(each) && loss(each) > 1 + study.margin / 100);
+  return suspects.filter(({ metric }) => metric === suspects[0]?.metric).sort((a, b) => loss(b) - loss(a));
 }
 
 export function isUndecided({ verdict }: Change): boolean {

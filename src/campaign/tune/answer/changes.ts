@@ -1,6 +1,6 @@
 /** The answer of a study without a goal or limits: what is worse or better than in the first configuration. */
 import { capital, listed } from "../../../../reports/html/format.ts";
-import { baselineOf, type Change, changesOf, isSound, isUndecided, suspectAmong } from "../baseline.ts";
+import { baselineOf, type Change, changesOf, isSound, isUndecided, suspectsAmong } from "../baseline.ts";
 import { axesOf, mentionOf, namesOf } from "../labels.ts";
 import { leading, type Rated } from "../rating.ts";
 import { few, measure, subjectOf } from "../words.ts";
@@ -54,7 +54,11 @@ export function answerByBaseline(context: Context): Answer {
   if (loss !== undefined) return { headline: capital(loss), notes, caveats };
   const sides = `with ${namesOf(study, owners(changes), "or")} than with ${mentionOf(study, baseline, axesOf(study).length > 1 ? undefined : changes[0].own)}`;
   if (!changes.some(isUndecided)) return { headline: `Nothing is worse ${sides}`, notes };
-  const suspect = suspectAmong(study, changes, baseline);
+  const [suspect, ...lesser] = suspectsAmong(study, changes, baseline);
+  if (lesser[0] !== undefined)
+    notes.unshift(
+      `The ${subjectOf(lesser[0].metric)} also looks worse with ${namesOf(study, owners(lesser), "and")}.`,
+    );
   const headline = suspect
     ? `Undecided, but ${mentionOf(study, suspect.own)} looks worse: ${contrast(study, suspect.metric, suspect.own, baseline)}`
     : `Cannot tell whether anything is worse ${sides}`;

@@ -1,5 +1,5 @@
 /** Decides what a study answers in one network. `answer.ts` puts that decision into words. */
-import { baselineOf, changesOf, isSound, suspectAmong } from "../baseline.ts";
+import { baselineOf, changesOf, isSound, suspectsAmong } from "../baseline.ts";
 import { hasLost, isClose, isOpen, isTwin, isUnseen, type Rated, ranked, unprovenLimits } from "../rating.ts";
 import type { Study } from "../study.ts";
 import { isAboutLimits } from "./conditions.ts";
@@ -54,7 +54,8 @@ export function headlineMetrics(study: Study, all: readonly Rated[]): readonly s
     return decision?.kind === "winner" ? [decision.metric] : [];
   }
   const changes = all.flatMap((each) => changesOf(study, each, all));
-  const named = changes.find(({ verdict }) => verdict === "worse") ?? suspectAmong(study, changes, baseline);
+  const named =
+    changes.find(({ verdict }) => verdict === "worse") ?? suspectsAmong(study, changes, baseline)[0];
   return named ? [named.metric] : study.metrics;
 }
 
