@@ -25,7 +25,9 @@ export function checkExclusive(
   where: string,
   otherIntrusion?: () => string | undefined,
 ): void {
-  if (plan.client !== "etcd" || !EXCLUSIVE.includes(plan.workload)) return;
+  // The plan of a built-in system names no client.
+  const { client = "etcd" } = plan;
+  if (client !== "etcd" || !EXCLUSIVE.includes(plan.workload)) return;
   const intrusion =
     firstCompactionSeconds(settings) < plan.duration + BESIDE_LOAD_SECONDS
       ? `the auto-compaction of ${where} may run during the test`

@@ -93,7 +93,7 @@ it.each([
   ["watch", ["--auto-compaction-retention=1s"], false],
 ])("whether %s is refused with %j is %s, for the system and the service", (workload, flags, isRefused) => {
   const options = EtcdOptions.parse({ flags, image: "etcd:v3.5.17" });
-  const plan = completePlan({ workload, client: "etcd", place: "docker" }, etcd);
+  const plan = completePlan({ workload, place: "docker" }, etcd);
   for (const definition of [etcd, service()]) {
     const check = expect(() => definition.check(plan, options));
     if (isRefused) check.toThrow("auto-compaction");
