@@ -99,7 +99,10 @@ export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOpt
   };
   const drawn = framed.swarm && drawSwarm(asked, system, { injectable, ...drawing });
   const plan = drawn ? parsePlan(withSupervised(drawn, system, registry.faults)) : framed;
-  if (isNative(system)) return plan;
+  if (isNative(system)) {
+    const defaults = system.workloadDefaults?.(plan.workload, optionsOf(system, plan));
+    return defaults ? { ...plan, workloadOptions: { ...defaults, ...plan.workloadOptions } } : plan;
+  }
   const [workload, options] = [workloadOf(plan, registry), optionsOf(system, plan)];
   const workloadOptions = merged(
     { ...system.workloadDefaults?.(workload.name, options) },

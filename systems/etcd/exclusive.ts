@@ -36,6 +36,10 @@ export function checkExclusive(
     refuseWorkload(plan, `needs a new store that nothing else changes, but ${intrusion}`);
 }
 
+export function compactsByItself(settings: Settings): boolean {
+  return Number.isFinite(firstCompactionSeconds(settings));
+}
+
 /** A retention without a unit counts hours, or in the mode `revision`, revisions. */
 function firstCompactionSeconds(settings: Settings): number {
   const parts = [...(settings["auto-compaction-retention"] ?? "").matchAll(/([\d.]+)(ms|s|m|h)?/g)];

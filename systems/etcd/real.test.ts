@@ -5,6 +5,7 @@ import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import { NodeLog } from "../../cluster/real/nodes/node-log.ts";
 import { launchOf } from "../../cluster/services/launch.ts";
 import { completePlan } from "../../core/system.ts";
+import { resolve } from "../../src/run/resolve.ts";
 import { backup, checkBackup } from "./backup.ts";
 import { flagsOf, requireOptions } from "./flags.ts";
 import { logs } from "./logs.ts";
@@ -99,6 +100,12 @@ it.each([
     if (isRefused) check.toThrow("auto-compaction");
     else check.not.toThrow();
   }
+});
+
+it("lets the workload watch expect the compactions that the flags ask for", () => {
+  const shared = (flags: string[]) =>
+    resolve({ system: "etcd", workload: "watch", etcd: { flags } }).workloadOptions.shared;
+  expect([shared(["--auto-compaction-retention=1s"]), shared([])]).toEqual([true, undefined]);
 });
 
 it("flags follow the version", () => {

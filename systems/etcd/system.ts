@@ -2,6 +2,8 @@
 
 import { defineSystem } from "../define.ts";
 import { clientTls, withTls } from "./access.ts";
+import { compactsByItself } from "./exclusive.ts";
+import { settingsOfFlags } from "./extra-flags.ts";
 import { flagsOf } from "./flags.ts";
 import { clientOf, ETCDCTL_PORT, PORTS } from "./members.ts";
 import { EtcdOptions } from "./options.ts";
@@ -24,6 +26,8 @@ export const etcd = defineSystem({
   clients: { etcd: clientOf, "etcd-server": clientOf },
   tenancy: etcdTenancy,
   swarm,
+  workloadDefaults: (workload, { flags }: EtcdOptions) =>
+    workload === "watch" && compactsByItself(settingsOfFlags(flags)) ? { shared: true } : {},
   serverTerms(options: EtcdOptions, { place }) {
     // Other machines have their own binary.
     const version = place === "ssh" || place === "attached" ? undefined : expectedVersion(options);
