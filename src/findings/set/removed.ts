@@ -2,8 +2,8 @@
  * A revert, a merge or a cleanup can remove the file of a saved bug together with the bug's fix, and nothing tells such a
  * removal from one that was meant. So a removed file still counts, as Git's history last had it.
  */
-import { existsSync } from "node:fs";
 import { dirname } from "node:path";
+import { statsOf } from "../../../cluster/files.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { gitBeside } from "../../store/commit.ts";
@@ -52,7 +52,7 @@ export function unreadHistory(): readonly Omission[] {
     return [{ what, why: "this clone is shallow", remedy }];
   }
   if (git("rev-parse", "--verify", "--quiet", "HEAD") === undefined) return [];
-  const isWhole = versions()?.every(({ file, read }) => existsSync(file) || read() !== undefined);
+  const isWhole = versions()?.every(({ file, read }) => statsOf(file) !== undefined || read() !== undefined);
   const remedy = "Get the missing objects with `git fetch --refetch`.";
   return isWhole ? [] : [{ what, why: "Git cannot read all of the history", remedy }];
 }
