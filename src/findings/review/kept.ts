@@ -1,7 +1,10 @@
 /** What a campaign keeps of a finding: the runs that a reader needs, its plans, and its reproducers. */
+import { REPEAT } from "../../../checkers/repeats/requests.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { playOf, withTiming } from "../../../core/script/play.ts";
-import { isDeterministic } from "../../registry.ts";
+import { repeatOptions } from "../../../workloads/repeats/workload.ts";
+import { builtins, isDeterministic, workloadOf } from "../../registry.ts";
+import { resolve } from "../../run/resolve.ts";
 import type { Session } from "../../run/session.ts";
 import type { Bug } from "../finding.ts";
 import { readPlan } from "../recheck.ts";
@@ -43,7 +46,7 @@ export async function keptOf(
   const { given } = source;
   const [plan] = source.plans;
   const bare = (whole: PlanInput) =>
-    withTiming({ ...withoutSettings(whole, given, session.project) }, "varied");
+    withTiming({ ...withoutSettings(withRepeats(whole, source, session), given, session.project) }, "varied");
   const kept = (all: readonly Reproducer[]) => all.map((each) => ({ ...each, plan: bare(each.plan) }));
   const [trial] = example?.trials ?? [];
   const rate = trial === undefined ? undefined : scope.rateOf?.(trialsOf(cases));
@@ -128,6 +131,18 @@ export async function keptOf(
       { plan, ...((plan.script === undefined && rate) || UNMEASURED) },
     ),
   };
+}
+
+/** A random load that has repeated requests states that option, so it is refused once the client takes no request ids. */
+function withRepeats(plan: PlanInput, { traits, workload }: Sighting, { project }: Session): PlanInput {
+  if (!traits.functions.includes(REPEAT) || playOf(plan).kind !== "load") return plan;
+  const whole = resolve(plan, project);
+  if (whole.workload !== workload || !builtins.workloads.includes(workloadOf(whole, project))) return plan;
+  if (whole.workloadOptions.repeats !== undefined) return plan;
+  // With a further option, a swarm might draw another plan.
+  const drawn = plan.swarm ? { ...whole, swarm: false } : plan;
+  const repeats = repeatOptions.repeats.parse(undefined);
+  return { ...drawn, workloadOptions: { repeats, ...drawn.workloadOptions } };
 }
 
 function hasSteps(plan: PlanInput): boolean {
