@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { errors } from "../../checkers/progress/errors.ts";
 import { History } from "../../core/history/history.ts";
 import { group } from "./grouping.ts";
-import { explains, narrowed, Pattern } from "./pattern.ts";
+import { explains, narrowed, Pattern, patternOf } from "./pattern.ts";
+import { showing } from "./recheck.ts";
 import type { Sighting } from "./sightings.ts";
 import { kindOf, type Violation, violationsOf } from "./violation.ts";
 
@@ -53,4 +54,20 @@ it("a pattern of release 0.3 stands for what its plan shows, or else for the fir
     cases.map((each) => explains(narrowed(old, "Wrong state", failing, cases), each));
   expect(explained(cases[1])).toEqual([false, true]);
   expect(explained()).toEqual([true, false]);
+});
+
+it("a node that does not serve and an operation that keeps failing explain each other only by an old pattern", () => {
+  const all = [{ nodes: ["n1"] }, { f: "add", signature: "add" }].map((facts) => {
+    const anomalies = [{ name: "no recovery", guarantee: "liveness", explanation: "", witness: [], facts }];
+    const verdicts = [{ checker: "liveness", validity: "invalid", anomalies }];
+    const result = { validity: "invalid", nodeEnds: [], verdicts };
+    return explored(violationsOf({ result, history: new History([]) } as never)[0]);
+  });
+  const explained = (pattern: Pattern) => all.map((each) => explains(pattern, each));
+  const [ofNode, ofAdd] = all.map((each) => patternOf([each], false));
+  expect(explained(ofNode)).toEqual([true, false]);
+  expect(explained(ofAdd)).toEqual([false, true]);
+  expect(explained(Pattern.parse({ signature: "liveness: no recovery" }))).toEqual([true, true]);
+  // A script that shows the other symptom has not been fixed.
+  expect(showing([ofAdd], [all[0]])).toBe(all[0]);
 });

@@ -33,6 +33,8 @@ export const Pattern = z.strictObject({
   settings: names,
   /** The kinds of request that the bug was seen with. They are not needs, but a further kind makes a new pattern. */
   requests: names,
+  /** Likewise, what did not recover: "nodes" or "operations". The patterns of releases before 0.9 explain both. */
+  unserved: z.array(z.string()).readonly().optional(),
 });
 export type Pattern = z.infer<typeof Pattern>;
 
@@ -57,7 +59,8 @@ export function explains(pattern: Pattern, { violation, traits, settings, plans 
   return (
     isOfKind(pattern, violation) &&
     NEEDS.every((kind) => isSubset(pattern[kind], has[kind])) &&
-    (pattern.requests.length === 0 || isSubset(violation.requests ?? [], pattern.requests))
+    (pattern.requests.length === 0 || isSubset(violation.requests ?? [], pattern.requests)) &&
+    (violation.unserved === undefined || (pattern.unserved?.includes(violation.unserved) ?? true))
   );
 }
 
@@ -140,6 +143,7 @@ export function patternOf(all: readonly [Sighting, ...Sighting[]], hasOwnFunctio
   const isGeneral = !namesSite(failure) && !isInvariant(failure);
   const faults = namesSite(failure) ? [] : common(({ traits }) => traits.faults);
   const services = common(({ traits }) => traits.services);
+  const unserved = sorted(all.flatMap(({ violation }) => violation.unserved ?? []));
   return {
     signature,
     ...(detail !== undefined && { detail }),
@@ -150,6 +154,7 @@ export function patternOf(all: readonly [Sighting, ...Sighting[]], hasOwnFunctio
     functions: isGeneral && hasOwnFunctions ? common(({ traits }) => traits.functions) : [],
     settings: common(({ settings }) => settings),
     requests: sorted(all.flatMap(({ violation }) => violation.requests ?? [])),
+    ...(unserved.length > 0 && { unserved }),
   };
 }
 

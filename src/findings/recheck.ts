@@ -260,8 +260,8 @@ class FindingLab implements Lab {
 /** The one of a run's sightings that is this finding. */
 export function showing(patterns: readonly Pattern[], sightings: readonly Sighting[]): Sighting | undefined {
   return sightings.find((each) => {
-    // A script that was shrunk only part of the way may lack some of what its trial had.
-    const moot = { settings: [], ...(each.plans[0].script !== undefined && NO_TRAITS) };
+    // A script that was shrunk only part of the way may lack some of what its trial had. Any lack of recovery is no fix.
+    const moot = { settings: [], unserved: undefined, ...(each.plans[0].script !== undefined && NO_TRAITS) };
     return patterns.some((its) => explains({ ...its, ...moot }, each));
   });
 }

@@ -33,6 +33,12 @@ export const ViolationFields = z.object({
    * @hidden
    */
   error: z.string().exactOptional(),
+  /**
+   * If the system did not recover: whether "nodes" never became ready, or "operations" kept failing.
+   *
+   * @hidden
+   */
+  unserved: z.string().exactOptional(),
   /** The same violation in the shrinker's terms. */
   failure: Failure,
   summary: z.string(),
@@ -190,6 +196,7 @@ function instancesIn({ result, history }: Checked): readonly Instance[] {
           ...violation,
           ...(detail !== undefined && { detail }),
           ...(typeof error === "string" && { error: withoutData(error.split("\n", 1)[0] as string, data()) }),
+          ...(name === "no recovery" && { unserved: facts?.f === undefined ? "nodes" : "operations" }),
           ...(formerKinds && { formerKinds }),
         },
       };
