@@ -90,6 +90,12 @@ export interface SystemBase<Options = unknown> {
   /** Defaults for the system's plans: workload, faults, nodes, duration, … */
   readonly defaults?: PlanInput;
   /**
+   * Set if the `concurrency` of the defaults was written as a count per node, such as `2n`.
+   *
+   * @hidden
+   */
+  readonly threadsPerNode?: number;
+  /**
    * Returns defaults for a workload's options that follow from the system's, such as the consistency model of an
    * isolation level.
    */

@@ -1,10 +1,10 @@
 /**
  * The settings of a plan that Faultline cannot apply to an attached cluster, whose servers it does not start. Every command
- * asks here: it warns of such a setting, each run has the setting in its scope, and a study refuses to vary it.
+ * asks here: it warns of such a setting, each run has the setting in its scope, and no study or suite may vary it.
  */
 import { isDeepStrictEqual } from "node:util";
 import { withServices } from "../../cluster/services/settings.ts";
-import { flattened, settingAt } from "../../core/plan/layers.ts";
+import { flattened, type Settings, settingAt } from "../../core/plan/layers.ts";
 import { type Plan, type PlanInput, statedSteps } from "../../core/plan.ts";
 import type { Omission } from "../../core/scope.ts";
 import { playOf } from "../../core/script/play.ts";
@@ -23,6 +23,14 @@ export interface Unapplied {
   /** The reason, as an omission has it. */
   readonly why: string;
   readonly remedy: string;
+}
+
+/** What a user has asked for, as far as a complete plan does not show it. */
+export interface Asked {
+  /** The settings as they were written, which may be at their defaults. */
+  readonly settings?: Settings;
+  /** The name of the scenario whose bug the plan lacks, since the bug would be in the servers. */
+  readonly unplanted?: string | undefined;
 }
 
 const OF_SERVERS: Unapplied = {
@@ -68,26 +76,35 @@ export function whyUnapplied(
 }
 
 /**
- * The omissions of a run. A complete plan does not show what its user has written, so they are the settings that differ
- * from the system's defaults. Throws UsageError if the plan could not pass without such a setting.
+ * The omissions of a run: the settings that its user has written, and those that differ from the system's defaults.
+ * Throws UsageError if the plan could not pass without such a setting.
  */
-export function unappliedIn(plan: Plan, system: SystemDefinition, registry: Registry): Omission[] {
+export function unappliedIn(
+  plan: Plan,
+  system: SystemDefinition,
+  registry: Registry,
+  { settings = {}, unplanted }: Asked = {},
+): Omission[] {
   if (plan.place !== ATTACHED) return [];
   requireShortStops(plan, system, registry);
   const { defaults = {} } = system;
-  const usual = {
-    ...parsePlan(withServices({ ...defaults, system: system.name }, system)),
-    [system.name]: optionsOf(system, defaults),
-  };
+  const own = withServices({ ...defaults, system: system.name }, system);
+  const usual = { ...parsePlan(own), [system.name]: optionsOf(system, defaults) };
+  // A campaign has merged the system's own defaults into the settings.
+  const isWritten = (path: string): boolean =>
+    settingAt(settings, path) !== undefined && settingAt(own, path) === undefined;
   const groups = [system.name, "services", ...OF_MACHINES];
   const changed = Object.keys(
     flattened(Object.fromEntries(groups.map((group) => [group, settingAt(plan, group)]))),
-  ).filter((path) => !isDeepStrictEqual(settingAt(plan, path), settingAt(usual, path)));
+  ).filter((path) => isWritten(path) || !isDeepStrictEqual(settingAt(plan, path), settingAt(usual, path)));
   const stated = [...lengthsOfStops(plan)].flatMap(([path, value]) => (value === undefined ? [] : path));
-  return [...changed, ...stated].flatMap((path) => {
+  const omissions = [...changed, ...stated].flatMap((path): Omission | Omission[] => {
     const { why, complaint } = whyUnapplied(path, plan, system, registry) ?? {};
     return why ? { what: `the setting ${path}`, why, remark: `The setting ${path} ${complaint}.` } : [];
   });
+  if (unplanted === undefined) return omissions;
+  const remark = `The bug of scenario ${unplanted} was not planted, so this run has tested the servers as they are.`;
+  return [{ what: `the bug of scenario ${unplanted}`, why: OF_SERVERS.why, remark }, ...omissions];
 }
 
 /** A run has to inject each fault of its schedule as it is written, unless the fault is optional. */

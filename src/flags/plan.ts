@@ -1,11 +1,13 @@
 import type { SystemOfServices } from "../../cluster/services/definition.ts";
+import { merged } from "../../core/plan/layers.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { Project } from "../project/config.ts";
 import { isCode } from "../project/load.ts";
 import { builtins, isDeterministic, systemOf } from "../registry.ts";
-import { excusingAllBut } from "../run/fault-schedule.ts";
+import { excusingAllBut, withScheduledFaults } from "../run/fault-schedule.ts";
 import type { Gate } from "../run/gate/gate.ts";
 import { requireDependencies } from "../run/guards/dependency-guards.ts";
 import { idleSettings, layerIn, layerOfSet } from "../run/idle-settings.ts";
@@ -109,8 +111,10 @@ export function planInput(
   const assignments = (flags.set ?? []).map((setting) => assignment(setting, system));
   const layers = [file, given, ...assignments.map(([path, value]) => ({ [path]: value }))];
   const input = planOf(layers, flags.plan ?? "plan", complete);
-  if (flags.upgradeTo !== undefined && (input.faults === undefined || Array.isArray(input.faults)))
-    input.faults = [...new Set([...(input.faults ?? []), "upgrade"])];
+  if (flags.upgradeTo !== undefined && (input.faults === undefined || Array.isArray(input.faults))) {
+    const { faults = [] } = withNamedFaults(input, system);
+    input.faults = [...new Set([...faults, "upgrade"])];
+  }
   if (flags.rollback === true && (Object(input.upgrade).to ?? system?.defaults?.upgrade?.to) === undefined)
     throw new UsageError("--rollback: there is no upgrade to roll back; add --upgrade-to VERSION");
   parsePlan({ system: system?.name, ...input }, flags.plan ?? "plan");
@@ -133,6 +137,13 @@ export function planInput(
   if (flags.faults === undefined) return plan;
   // A search excuses the schedule of the system's defaults by itself.
   return excusingAllBut(plan.faults ?? [], plan, isSearched ? plan : completed);
+}
+
+/** The plan with the faults that it or the user's definition names. The usual faults of a built-in system are nobody's choice. */
+function withNamedFaults(input: PlanInput, system: SystemDefinition | undefined): PlanInput {
+  const isOwn = system !== undefined && !builtins.systems.includes(system);
+  const defaults = isOwn ? (system.defaults ?? {}) : {};
+  return merged(defaults, withScheduledFaults(input, defaults));
 }
 
 function flagOf(path: string): string {

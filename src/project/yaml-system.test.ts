@@ -4,6 +4,10 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { NodeContext } from "../../cluster/services/program.ts";
 import { completePlan, optionsOf } from "../../core/system.ts";
+import { context } from "../cli/project.ts";
+import { type PlanFlags, planInput } from "../flags/plan.ts";
+import { withDefaults } from "../run/resolve.ts";
+import { projectOf } from "./config.ts";
 import { readSystemFile } from "./yaml-system.ts";
 
 const here = mkdtempSync(join(tmpdir(), "faultline-yaml-"));
@@ -27,8 +31,35 @@ function described(fields: Record<string, string>, options = {}) {
   system.check?.(plan, node.options);
   const configured = (value: unknown) => typeof value === "function" && value(node.options, plan);
   const program = system.program?.(node as unknown as NodeContext);
-  return { plan, program, image: configured(system.image) };
+  return { system, plan, program, image: configured(system.image) };
 }
+
+describe("the defaults of a system in YAML", () => {
+  function planWith(defaults: string, flags: PlanFlags) {
+    const project = projectOf({ systems: [described({ defaults }).system] }, "config");
+    return withDefaults(
+      planInput({ system: "mine", ...flags }, { ...context(), project, warn() {} }),
+      project,
+    );
+  }
+
+  it.each([
+    [{}, 6],
+    [{ nodes: "5" }, 10],
+    [{ nodes: "5", concurrency: "6" }, 6],
+  ])("count threads per node with the flags %j", (flags, threads) =>
+    expect(planWith("{ nodes: 3, concurrency: 2n, faults: [] }", flags).concurrency).toBe(threads),
+  );
+
+  it.each([
+    ["{ faults: [kill] }", {}, ["kill", "upgrade"]],
+    ["{ faults: [kill] }", { faults: "none" }, ["upgrade"]],
+    ["{ faultSchedule: [{ at: 1, fault: pause }] }", {}, ["pause", "upgrade"]],
+    ["{}", {}, ["upgrade"]],
+  ])("%s get the fault upgrade added, with the flags %j", (defaults, flags, faults) =>
+    expect(planWith(defaults, { ...flags, upgradeTo: "/opt/new" }).faults).toEqual(faults),
+  );
+});
 
 describe("a system in YAML", () => {
   it("fills in templates, conditions, loops and paths", () => {

@@ -87,11 +87,13 @@ export function readSystemFile(path: string): SystemDefinition {
     optionSchema(value, `${path}: options.${name}`),
   ]);
   const { etcd, ...programs } = clients === "etcd" ? { etcd: true } : clients;
+  const perNode = /^\s*(\d+)n\s*$/.exec(String(defaults.concurrency))?.[1];
   const declared: SystemDefinition = {
     ...(nodeSettings(rest, `${path}: `, here) as Pick<SystemDefinition, "name">),
     options: z.strictObject(Object.fromEntries(schemas)),
     bugs: Object.entries(bugs).map(([name, summary]) => ({ name, summary })),
     defaults: planOf([defaults], `${path}: defaults`) as PlanInput,
+    ...(perNode !== undefined && { threadsPerNode: Number(perNode) }),
     ...(versions !== undefined && { versions: { isFinal: () => versions.isFinal } }),
     ...(services !== undefined && { services: yamlServices(services, path, here) }),
     ...yamlContainers({ compose }, `${path}: `, here),

@@ -50,7 +50,7 @@ import { OWN_CLIENT } from "../../workloads/clients.ts";
 import type { ClientObserver } from "../../workloads/connection.ts";
 import { dataCheckers, initialRevisions, withData } from "../../workloads/data/index.ts";
 import type { KvApi } from "../../workloads/etcd/client/api.ts";
-import { unappliedIn } from "../attached/unapplied.ts";
+import { type Asked, unappliedIn } from "../attached/unapplied.ts";
 import { nodeNamesOf } from "../project/node-names.ts";
 import {
   builtins,
@@ -113,7 +113,8 @@ export async function freshTest(resolved: Resolved): Promise<Test<unknown>> {
   const isOwn = !(builtins.systems.includes(system) && builtins.workloads.includes(workload));
   const isNeeded = isOwn && ((isSimulated && costly) || workload.client === OWN_CLIENT);
   const copy = isNeeded ? await registry.reload?.(isSimulated) : undefined;
-  if (typeof copy === "object") return testOf(resolveNames(plan, copy), registry);
+  if (typeof copy === "object")
+    return testOf({ ...resolveNames(plan, copy), asked: resolved.asked }, registry);
   const test = testOf(resolved);
   return copy === undefined
     ? test
@@ -164,7 +165,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     workload.checkers.length + registry.checkers.length === 0;
   const notTried = [
     ...alterationsOf(system, plan),
-    ...unappliedIn(plan, system, registry),
+    ...unappliedIn(plan, system, registry, resolved.asked),
     ...(isDeterministic(plan) && faults.some(({ needs }) => needs.includes("cpus")) ? [ESTIMATED_CPU] : []),
     ...ignored.map(ignoredField),
     ...(scopeOfStore(system, plan).notTried ?? []),
@@ -210,6 +211,7 @@ export interface Resolved {
   readonly services: readonly Service<SystemDefinition>[];
   readonly workload: WorkloadFactory<unknown>;
   readonly backend: Registry["backends"][number];
+  readonly asked?: Asked | undefined;
   /** Programs take a hundred times as long as nodes that are written for the simulator. */
   readonly costly: boolean;
   /**

@@ -21,7 +21,7 @@ import { byPath } from "../settings/spellings.ts";
 import { checkersOfPlan } from "./assemble.ts";
 import { usesTarget, whyOverridden } from "./idle-fields.ts";
 import { groupsOfSystem } from "./option-groups.ts";
-import { type Frame, frameOf } from "./resolve.ts";
+import { chosenIn, type Frame, frameOf } from "./resolve.ts";
 import { storeOf } from "./stores.ts";
 
 /** Settings that a user has written in one place. */
@@ -39,13 +39,9 @@ export interface LayeredPlan {
   readonly isSearched?: boolean | undefined;
 }
 
-/** The fields that every complete plan has. */
-const FILLED_IN: readonly string[] = Object.keys(PlanFields.parse({ system: "" }));
-
-/** A complete plan, such as a copy of a stored plan, has fields that nobody has chosen. It gets no warnings. */
+/** A complete plan gets no warnings. */
 export function layerIn(source: string, settings: Settings): Layer {
-  const isComplete = FILLED_IN.every((field) => field in settings);
-  return { settings: isComplete ? {} : settings, name: (path) => `${source}: ${path}` };
+  return { settings: chosenIn(settings), name: (path) => `${source}: ${path}` };
 }
 
 export function layerOfSet(settings: Settings): Layer {

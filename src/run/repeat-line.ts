@@ -92,6 +92,7 @@ function defaultsFor(
     ...usual,
     [system.name]: { ...Object.fromEntries(secret), ...settingsOf(usual, system.name) },
     ...(!isNative(system) && { faults: own.faults }),
+    ...(system.threadsPerNode !== undefined && { concurrency: undefined }),
     ...(isCompleted && { nodes: undefined, faults: undefined }),
   };
 }

@@ -3,8 +3,8 @@
 import { withServices } from "../../cluster/services/settings.ts";
 import type { Fault } from "../../core/fault.ts";
 import { settingsOf } from "../../core/plan/hints.ts";
-import { merged } from "../../core/plan/layers.ts";
-import type { Plan, PlanInput } from "../../core/plan.ts";
+import { merged, type Settings } from "../../core/plan/layers.ts";
+import { type Plan, PlanFields, type PlanInput } from "../../core/plan.ts";
 import { PLAYED, playedFaults } from "../../core/script/play.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
@@ -48,7 +48,10 @@ function withDefaultsOf(system: SystemDefinition, stated: PlanInput, registry: R
     ...withOwnDefaults(input, system),
     system: system.name,
   };
-  const asked = withSupervised(withServices(given, system), system, registry.faults);
+  const sized = withServices(given, system);
+  if (input.concurrency === undefined && system.threadsPerNode !== undefined && sized.nodes !== undefined)
+    sized.concurrency = system.threadsPerNode * sized.nodes;
+  const asked = withSupervised(sized, system, registry.faults);
   // The faults that a system declares for swarms take precedence over those of its default run.
   const declared = system.swarm?.faults ?? system.swarm?.allFaultsExcept;
   if (asked.swarm === true && declared !== undefined) return { ...asked, faults: input.faults };
@@ -114,7 +117,15 @@ export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOpt
 
 /** The plan that is run, with what its names stand for. Throws UsageError. */
 export function resolveAll(input: PlanInput, registry = builtins): Resolved {
-  return resolveNames(resolve(input, registry), registry);
+  return { ...resolveNames(resolve(input, registry), registry), asked: { settings: chosenIn({ ...input }) } };
+}
+
+/** The fields that every complete plan has. */
+const FILLED_IN: readonly string[] = Object.keys(PlanFields.parse({ system: "" }));
+
+/** No settings for a complete plan, such as a copy of a stored plan, which has fields that nobody has chosen. */
+export function chosenIn(settings: Settings): Settings {
+  return FILLED_IN.every((field) => field in settings) ? {} : settings;
 }
 
 /** Throws UsageError if the settings cannot be run, whatever a seed draws. */

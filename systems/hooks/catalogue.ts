@@ -140,6 +140,7 @@ export const OF_SYSTEM: Group = {
   build: "data",
   entry: "data",
   clientEvents: "data",
+  threadsPerNode: "data",
   attached: "data",
   services: { "*": OF_SERVICE },
   clients: "elsewhere",
