@@ -1,9 +1,11 @@
 import { expect, it } from "vitest";
+import { requireTestable } from "../campaign/suite/idle.ts";
+import { cellsOf, parseSuite } from "../campaign/suite/suite.ts";
 import { requireApplicable } from "../campaign/tune/applicable.ts";
 import { parseStudy } from "../campaign/tune/study.ts";
 import { builtins } from "../registry.ts";
-import { assemble } from "../run/assemble.ts";
-import { resolve } from "../run/resolve.ts";
+import { assemble, testOf } from "../run/assemble.ts";
+import { resolve, resolveAll } from "../run/resolve.ts";
 import { withAttached } from "./project.ts";
 
 function pods(agent = undefined) {
@@ -51,4 +53,33 @@ it.each([
   const parsed = parseStudy({ ...study, base: { ...base, ...fields } }, "s");
   expect(() => requireApplicable(parsed, pods())).toThrow(/the study cannot vary it; add agent/);
   expect(() => requireApplicable(parsed, withAgent)).not.toThrow();
+});
+
+it("has an option in the scope that is set to its default, unless the plan is a stored one", () => {
+  const omitted = (input) => testOf(resolveAll(input, withAgent)).omissions.notTried.map(({ what }) => what);
+  const stored = resolve(base, withAgent);
+  const { electionMs } = stored.etcd;
+  expect(omitted({ ...base, etcd: { electionMs } })).toEqual([
+    "the setting etcd.electionMs",
+    ...omitted(base),
+  ]);
+  expect(omitted(stored)).toEqual(omitted(base));
+});
+
+it("says that the bug of a scenario was not planted", () => {
+  const test = testOf({ ...resolveAll(base, withAgent), asked: { unplanted: "split-brain" } });
+  expect(test.omissions.notTried).toContainEqual(
+    expect.objectContaining({ what: "the bug of scenario split-brain" }),
+  );
+});
+
+it("runs no test of a suite that varies an option of the servers", () => {
+  const cells = (vary, required = true) => {
+    const suite = parseSuite({ name: "s", base, matrices: [{ name: "m", vary, required }] }, "s");
+    return cellsOf(suite, (plan, varied) => requireTestable(plan, varied, withAgent));
+  };
+  const refusal = /etcd\.electionMs does not reach .* the suite cannot vary it/;
+  expect(() => cells({ "etcd.electionMs": [1_000, 5_000] })).toThrow(refusal);
+  expect(cells({ etcd: [{ electionMs: 900 }, { electionMs: 5_000 }] }, false)[0].impossible).toMatch(refusal);
+  expect(cells({ "etcd.electionMs": [5_000], workload: ["set", "register"] })).toHaveLength(2);
 });

@@ -30,6 +30,7 @@ export async function execute(
   store: string,
   print?: (run: StoredRun) => void,
   shrinks = false,
+  unplanted?: string,
 ): Promise<StoredRun> {
   holdReports();
   const status = new Status();
@@ -43,6 +44,7 @@ export async function execute(
     const run = await runAndStore(input, project(), store, {
       cutoff,
       shrinks,
+      unplanted,
       announce(run) {
         status.clear();
         endList();

@@ -131,6 +131,8 @@ interface Following {
   readonly cutoff?: Cutoff | undefined;
   /** The directory of the campaign that makes the run. */
   readonly campaign?: string | undefined;
+  /** The name of the scenario whose bug an attached cluster cannot get. */
+  readonly unplanted?: string | undefined;
   /** A run of the plan that is in memory. It is stored in place of a new run. */
   readonly made?: Run | undefined;
   /** Gets the run's directory before the first event. */
@@ -160,7 +162,7 @@ async function runInto(
   const { follow, announce, wanted, cause, original, failed, signal, cutoff, made, shrinks } = following;
   const resolved = resolveAll(input, project);
   const { plan } = resolved;
-  const test = await freshTest(resolved);
+  const test = await freshTest({ ...resolved, asked: { ...resolved.asked, unplanted: following.unplanted } });
   const isTentative = wanted !== undefined || signal !== undefined;
   const directory = RunDirectory.create(store, plan, new Date(), { latest: !isTentative });
   // After a write that did not fit, nothing more is stored: a result beside half a journal would pass it off as whole.

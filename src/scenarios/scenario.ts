@@ -103,6 +103,8 @@ export interface Scenario extends Omit<Fields, "version" | "anomaly" | "failed" 
   readonly right: NonNullable<Fields["right"]>;
   /** A built-in scenario only compares its two forms under one seed, since it guards no code of the user's. */
   readonly isDemonstration?: true;
+  /** Set if it has lost its broken form, since the bug would be in the servers of an attached cluster. */
+  readonly isUnplanted?: true;
   readonly related?: Related | undefined;
 }
 

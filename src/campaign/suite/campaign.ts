@@ -10,7 +10,7 @@ import { adoptBugs } from "../../findings/set/bug-set.ts";
 import { readSaved } from "../../findings/set/saved.ts";
 import type { Gate } from "../../run/gate/gate.ts";
 import { quote } from "../../run/repeat-line.ts";
-import { requireRunnable, withDefaults } from "../../run/resolve.ts";
+import { withDefaults } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { runAndStore } from "../../run/stored-run.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
@@ -39,6 +39,7 @@ import { requireFolderOfBugs } from "./bugs/other-folders.ts";
 import { secondsForRealScripts } from "./bugs/script-runs.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
 import { SuiteDirectory } from "./directory.ts";
+import { requireTestable } from "./idle.ts";
 import { requireLimits } from "./limits/declared.ts";
 import type { RunCells } from "./limits/measuring.ts";
 import { requireReplaceable } from "./limits/stored-figures.ts";
@@ -111,7 +112,7 @@ async function runnableCells(suite: Suite, session: Session): Promise<readonly C
   readSaved();
   const cells = cellsOf(
     suite,
-    (plan) => requireRunnable(plan, project),
+    (plan, varied) => requireTestable(plan, varied, project),
     (plan) => withDefaults(plan, project),
   );
   for (const { explore, plan } of cells) if (explore) explorerOf(plan, project);

@@ -9,7 +9,7 @@ import { saveCommand, whySaveAgain } from "../../findings/set/save.ts";
 import { builtins, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { renderHeldReports } from "../../run/held-reports.ts";
-import { requireRunnable, withDefaults } from "../../run/resolve.ts";
+import { withDefaults } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import { ignoredSources } from "../../store/commit.ts";
@@ -20,6 +20,7 @@ import { reviewKilledNights } from "./bugs/killed-nights.ts";
 import { unmatchedNames } from "./bugs/known-names.ts";
 import { withScriptsOfShards } from "./bugs/of-shards.ts";
 import type { SuiteDirectory } from "./directory.ts";
+import { requireTestable } from "./idle.ts";
 import { checkLimits, type FurtherRuns } from "./limits/night.ts";
 import { withFigures, withLimits } from "./measured-night.ts";
 import { writeNight } from "./night.ts";
@@ -130,7 +131,7 @@ export async function concludeSuite(
 function withOtherShards(own: readonly Cell[], suite: Suite, { project }: Session): readonly Cell[] {
   const all = cellsOf(
     suite,
-    (plan) => requireRunnable(plan, project),
+    (plan, varied) => requireTestable(plan, varied, project),
     (plan) => withDefaults(plan, project),
   );
   return all.map((cell) => own.find(({ id }) => id === cell.id) ?? cell);

@@ -1,9 +1,12 @@
 /** The settings of a suite that have no effect, and the tests that could never run. */
 import type { Settings } from "../../../core/plan/layers.ts";
+import type { PlanInput } from "../../../core/plan.ts";
 import { InvalidSetting, UsageError } from "../../../core/usage-error.ts";
+import { ATTACHED } from "../../attached/backend.ts";
+import { whyUnapplied } from "../../attached/unapplied.ts";
 import type { Registry } from "../../registry.ts";
 import { idleSettings, type Layer, layerIn, layerOfSet } from "../../run/idle-settings.ts";
-import { requireRunnable } from "../../run/resolve.ts";
+import { frameOf, placeIn, requireRunnable } from "../../run/resolve.ts";
 import { statedIn } from "../../scenarios/stated.ts";
 import { cellsOf, choicesIn, type Matrix, type Suite } from "./suite.ts";
 
@@ -29,6 +32,18 @@ export function idleInSuite(
     isSearched: hunt ?? explore,
   }));
   return idleSettings(plans, registry);
+}
+
+/** Throws UsageError if a test cannot be run, or differs from the others of its matrix in a setting that has no effect. */
+export function requireTestable(plan: PlanInput, varied: readonly string[], registry: Registry): void {
+  requireRunnable(plan, registry);
+  if (varied.length === 0 || placeIn(plan, registry) !== ATTACHED) return;
+  const { input, system } = frameOf(plan, registry);
+  for (const path of varied) {
+    const why = whyUnapplied(path, input, system, registry);
+    if (why !== undefined)
+      throw new UsageError(`${path} ${why.complaint}, so the suite cannot vary it; ${why.remedy}`);
+  }
 }
 
 /**

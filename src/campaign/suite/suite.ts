@@ -14,7 +14,7 @@ import type { Scenario } from "../../scenarios/scenario.ts";
 import { requireFewCells } from "../../settings/limits.ts";
 import { FolderName, Name } from "../../settings/names.ts";
 import type { Shard } from "../../settings/shard.ts";
-import { type Complete, planOf } from "../../settings/spellings.ts";
+import { byPath, type Complete, planOf, type Settings } from "../../settings/spellings.ts";
 import { scenarioSettings, scenariosOf } from "./scenarios.ts";
 
 const settings = z.record(z.string(), z.json());
@@ -153,12 +153,13 @@ export function parseSuite(value: unknown, source: string): Suite {
 }
 
 /**
- * The cells of a suite, matrix by matrix. `require` throws UsageError for a plan that cannot be run here. Throws
- * UsageError that names the cell if its plan is invalid, or cannot be run although it is required.
+ * The cells of a suite, matrix by matrix. `require` throws UsageError for a plan that cannot be run here, and
+ * gets the paths that its matrix varies. Throws UsageError that names the cell if its plan is invalid, or cannot be run
+ * although it is required.
  */
 export function cellsOf(
   suite: Suite,
-  require: (plan: PlanInput) => void,
+  require: (plan: PlanInput, varied: readonly string[]) => void,
   complete: Complete = (plan) => plan,
 ): readonly Cell[] {
   return suite.matrices.flatMap((matrix) =>
@@ -186,7 +187,7 @@ export function cellsOf(
       if (scenario?.right.none)
         return { ...cell, impossible: `it has no right form: ${scenario.right.none}` };
       try {
-        require(plan);
+        require(plan, variedIn(matrix, chosen));
       } catch (error) {
         if (!(error instanceof UsageError)) throw error;
         if (matrix.required) throw new UsageError(`${source}: ${error.message}`);
@@ -200,6 +201,16 @@ export function cellsOf(
         : { ...cell, plan: whole };
     }),
   );
+}
+
+/** The paths of the `chosen` settings for which the matrix has other values too. */
+function variedIn({ vary }: Matrix, chosen: Settings): string[] {
+  const all = Object.entries(vary).map(([path, values]) =>
+    values.map((value) => byPath([{ [path]: value }])),
+  );
+  const differs = (path: string): boolean =>
+    all.some((choices) => new Set(choices.map((choice) => JSON.stringify(choice[path]))).size > 1);
+  return Object.keys(byPath([chosen])).filter(differs);
 }
 
 /** What is special about each cell of a matrix: its scenario, and the values of what varies. */

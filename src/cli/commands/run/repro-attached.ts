@@ -45,7 +45,7 @@ export function forAttachedCluster(
   warn("Faultline cannot put the bug into the servers of an attached cluster, so it tests them as they run");
   // The options of the fix stay in the plan, so that the scope of the run names them.
   const { bug: _, ...kept } = byPath([right.settings]) as Record<string, Value>;
-  return { ...scenario, broken: undefined, right: { settings: kept } };
+  return { ...scenario, broken: undefined, isUnplanted: true, right: { settings: kept } };
 }
 
 /** The remedy of an error that asks for other settings, which the user of a built-in scenario has not chosen. */

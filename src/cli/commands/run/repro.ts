@@ -293,7 +293,8 @@ async function runAndKeep(
     if (isDeterministic(plan)) status.update(attempt);
     else stderr.write(`${attempt()}\n`);
     if (!storesAll) return executeInMemory(each, store);
-    const stored = await execute(each, store);
+    const unplanted = scenario.isUnplanted && basename(scenario.name);
+    const stored = await execute(each, store, undefined, false, unplanted);
     attempts.push({ number: earlier + 1, run: stored, code: departure(scenario, form, stored) });
     return stored;
   };
