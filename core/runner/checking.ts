@@ -41,7 +41,7 @@ import {
   withUntestedDurability,
 } from "./run-scope.ts";
 import type { RunStage } from "./stage.ts";
-import { WRITES, withoutWrites } from "./stages/unwritten.ts";
+import { classifierOf, WRITES, withoutWrites } from "./stages/unwritten.ts";
 import { withoutExited, withoutStarved } from "./starvation.ts";
 import { unreachedNodes } from "./unreached.ts";
 
@@ -138,7 +138,7 @@ export function checkedRun(
     { notTried: [...lateHeals(history.nemesis, plan), ...unskewedIn(observed.trace)] },
     { notTried: unusedIn(run.runtime, plan, test.omissions?.notTried) },
   ]);
-  const scope = hasFailed ? parts : withUntestedDurability(parts, history);
+  const scope = hasFailed ? parts : withUntestedDurability(parts, history, classifierOf(test));
   const play = playOf(plan);
   const result: RunResult = {
     ...overall,

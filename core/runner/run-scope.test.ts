@@ -8,6 +8,7 @@ nemesis ok start-kill {"nodes": ["n1"]}
 nemesis invoke heal-kill
 nemesis ok heal-kill {"bites": 1}`;
 const [READ, WRITE] = ["0 invoke read\n0 ok read []", "0 invoke add 1\n0 ok add"];
+const DECLARED: Record<string, boolean> = { get: false, add: true };
 
 function scopeOf(...parts: string[]): Scope {
   const scope: Scope = {
@@ -15,7 +16,7 @@ function scopeOf(...parts: string[]): Scope {
     notCompared: [],
     notTried: [],
   };
-  return withUntestedDurability(scope, parseHistory(parts.join("\n")));
+  return withUntestedDurability(scope, parseHistory(parts.join("\n")), (f) => DECLARED[f]);
 }
 
 it("says that durability was not tested if every kill came before the first write", () => {
@@ -27,4 +28,10 @@ it("says so of a campaign only if none of its runs had a kill after a write", ()
   const [early, late] = [scopeOf(KILL, WRITE), scopeOf(WRITE, KILL)];
   expect(mergeScopes([early, {}, early]).notTried).toHaveLength(1);
   expect(mergeScopes([mergeScopes([early, late]), early]).notTried).toEqual([]);
+});
+
+it("takes no function for a write that the workload declares as a read", () => {
+  const get = "0 invoke get\n0 ok get 1";
+  expect(scopeOf(get, KILL, WRITE).notTried).toHaveLength(1);
+  expect(scopeOf(KILL, get).notTried).toEqual([]);
 });

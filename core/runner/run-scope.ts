@@ -10,6 +10,7 @@ import { mostTelling, type Unsuccessful } from "../result/unsuccessful.ts";
 import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
 import { NO_SIGN } from "./overall-verdict.ts";
+import type { IsWrite } from "./stages/unwritten.ts";
 
 /** Precedes the name of a fault that took effect, but not each time. */
 export const SOME_INJECTIONS = "some injections of ";
@@ -128,10 +129,12 @@ export function withRoutineFailures(scope: Scope, faults: readonly FaultSummary[
 }
 
 /** Says so if every node that went down did so before it had a write to lose. */
-export function withUntestedDurability(scope: Scope, history: History): Scope {
+export function withUntestedDurability(scope: Scope, history: History, isWrite: IsWrite): Scope {
   const last = faultSpans(history).findLast((span) => span.effect === "down" && tookEffect(span));
   if (last === undefined) return scope;
-  const writes = history.client.filter(({ f, type }) => type === "ok" && f !== "read");
+  const writes = history.client.filter(
+    ({ f, type, input }) => type === "ok" && (isWrite(f, input) ?? f !== "read"),
+  );
   if (writes.length === 0 || writes.some(({ completeTime }) => completeTime <= last.doneBy)) return scope;
   const omission = {
     what: "durability of writes",

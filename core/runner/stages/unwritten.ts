@@ -21,7 +21,7 @@ export const WRITES = "writes";
 const UNWRITTEN = "no write was acknowledged during the load";
 
 /** Undefined for a function that the workload does not describe. */
-type IsWrite = (f: string, argument: Json) => boolean | undefined;
+export type IsWrite = (f: string, argument: Json) => boolean | undefined;
 
 /** What a lack of writes adds to the `verdicts` of a run, and to its scope. */
 export function withoutWrites(
@@ -53,7 +53,7 @@ export function withoutWrites(
   };
 }
 
-function classifierOf({ workload }: Test<unknown>): IsWrite {
+export function classifierOf({ workload }: Test<unknown>): IsWrite {
   const listed = workload.operations?.() ?? workload.probes?.() ?? [];
   const functions = workload.functions?.();
   return (f, argument) => {
