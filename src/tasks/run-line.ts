@@ -66,7 +66,8 @@ export class RunLine {
   #faults({ nodes, now }: LiveRun): string[] {
     const last = this.#nemesis.at(-1);
     const isPending = last?.type === "invoke";
-    // A fault may wait for its trigger, while a heal of everything mostly waits for the cluster to serve again.
+    // A fault may wait for its trigger, while the heals of the recovery mostly wait for the cluster to serve again.
+    if (isPending && last.f === "heal-core") return ["waiting for a quorum to serve"];
     if (isPending && last.f === "heal-all") return ["waiting for the nodes to serve"];
     const isStarting = isPending && faultCall(last.f).verb === "start";
     const nemesis = isStarting ? this.#nemesis.slice(0, -1) : this.#nemesis;

@@ -69,6 +69,8 @@ it("follows the leader, the faults and the rate of a run in real time", async ()
   nemesis("invoke", "start-partition");
   nemesis("ok", "start-partition", { cut: ["n1>n3"] });
   expect(await lineAfter(1, "ok")).toContain("partition ({n1} cannot send to {n3})");
+  nemesis("invoke", "heal-core");
+  expect(await lineAfter(2, "info")).toContain("n1 leads, waiting for a quorum to serve, 0 operations/s");
 });
 
 it("says how much of its budget a long search has used", () => {
