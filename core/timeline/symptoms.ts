@@ -43,3 +43,8 @@ export function isPlain(symptom: Symptom): boolean {
 export function lacksSpace(error: string): boolean {
   return NO_SPACE.test(error);
 }
+
+/** After such a fault, a store that stays full has failed to recover. */
+export function takesSpace({ fault }: { readonly fault: string }): boolean {
+  return /^(?:quota|disk-)/.test(fault);
+}

@@ -3,6 +3,7 @@ import { classOf } from "../../checkers/classes.ts";
 import { lastHeal } from "../../checkers/durability/losses.ts";
 import type { Anomaly } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
+import { takesSpace } from "../../core/timeline/symptoms.ts";
 import { capital, lasting, listed } from "../html/format.ts";
 import { allRivals, isSplit, rivalsOf } from "./circumstances.ts";
 import { failedRecoveryOf } from "./consensus/recovery.ts";
@@ -44,6 +45,7 @@ const DIVERGED: readonly string[] = ["duplicate revision", "divergent history", 
 const LOST: readonly string[] = ["lost write", "lost effect"];
 /** The anomalies in which a register has an older value, and their title if the newer write was a delete. */
 const RETURNING: readonly string[] = ["stale read", "lost write", "cas that should have failed"];
+const QUOTA = /\bspace exceeded\b|\bNOSPACE\b|\b(?:disk|storage) quota exceeded\b/i;
 const DELETED = "Deleted key returned";
 const MISSES: readonly string[] = ["stale read", "value below the bounds"];
 
@@ -61,7 +63,7 @@ export function headlineOf(
     said.title !== DELETED &&
     MISSES.includes(said.standard ?? "") &&
     isMissedToTheEnd(incident);
-  const title = named ?? (isLost ? "Lost write" : said.title);
+  const title = named ?? (isLost ? "Lost write" : isAtQuota(incident) ? "Storage quota reached" : said.title);
   const clause =
     narrative?.clause ??
     majorityClause(incident) ??
@@ -77,6 +79,11 @@ export function headlineOf(
     title,
     headline: own.headline ?? `${title}: ${cause}${clause}${after}${inTerms(incident)}${remedy}`,
   };
+}
+
+/** Whether the store has stopped serving because its data has reached a quota that no fault has lowered. */
+function isAtQuota({ anomaly: { guarantee, explanation }, scene }: Incident<Recording>): boolean {
+  return guarantee === "liveness" && QUOTA.test(explanation) && !scene.spans.some(takesSpace);
 }
 
 /** A follower that refuses requests counts as serving, so the checker may name only the leader of a majority. */

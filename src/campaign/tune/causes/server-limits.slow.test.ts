@@ -6,7 +6,10 @@ import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import { request, serve } from "../../../../cluster/simulator/models/rpc.ts";
 import { DefiniteError } from "../../../../core/client.ts";
+import { storyOfHistory } from "../../../../reports/explain/story.ts";
 import { defineSystem } from "../../../../systems/define.ts";
+import { projectOf } from "../../../project/config.ts";
+import { runInMemory } from "../../../run/stored-run.ts";
 import { tune } from "../../from-code.ts";
 import { summaryOfTuning } from "../output.ts";
 
@@ -46,6 +49,15 @@ it("says that a store has reached its quota, and not that it broke a guarantee",
   const output = await outputOf(30, "RESOURCE_EXHAUSTED: database space exceeded");
   expect(output).toContain("1 of 2 configurations ran out of space.");
   expect(output).not.toMatch(/broke a guarantee|Liveness violation/);
+});
+
+it.each([
+  ["RESOURCE_EXHAUSTED: database space exceeded", /^Storage quota reached: /],
+  ["UNAVAILABLE: no leader", /^Liveness violation: /],
+])("titles a single run that ends with %s", async (error, title) => {
+  const plan = { system: "limited", rate: 20, duration: 3, limited: { room: 30, error } };
+  const { history, result } = await runInMemory(plan, projectOf({ systems: [limited] }, "config"));
+  expect(storyOfHistory(history, result.verdicts)?.headline).toMatch(title);
 });
 
 it("still says that a store which stops for another reason broke a guarantee", async () => {

@@ -1,7 +1,7 @@
 /** Limits of a server that a configuration has run into. They rule it out, although the server did as it was set to. */
 import { z } from "zod";
 import type { Run } from "../../../../core/runner/run.ts";
-import { lacksSpace } from "../../../../core/timeline/symptoms.ts";
+import { lacksSpace, takesSpace } from "../../../../core/timeline/symptoms.ts";
 
 /** `error` is what the server responded. */
 export const ServerLimit = z
@@ -17,8 +17,6 @@ export const SERVER_LIMITS: { readonly [kind in ServerLimit["kind"]]: string } =
 
 const TOO_LARGE =
   /\b(?:request|payload|entity|message|value)(?: is)? too (?:large|big)\b|\blarger than max\b/i;
-/** After these faults, a store that stays full has failed to recover. */
-const TAKES_SPACE = /^(?:quota|disk-)/;
 
 /** The limit that alone has kept the run from being valid. */
 export function serverLimitOf({ history, result }: Run): ServerLimit | undefined {
@@ -30,8 +28,7 @@ export function serverLimitOf({ history, result }: Run): ServerLimit | undefined
         anomalies.length > 0 &&
         anomalies.every(({ guarantee, explanation }) => guarantee === "liveness" && lacksSpace(explanation)),
     );
-    if (broken.length === 0 || !isFull || result.faults.some(({ fault }) => TAKES_SPACE.test(fault)))
-      return undefined;
+    if (broken.length === 0 || !isFull || result.faults.some(takesSpace)) return undefined;
     const error = client.find((each) => lacksSpace(each.error ?? ""))?.error;
     return error === undefined ? undefined : { kind: "space", error };
   }
