@@ -60,9 +60,11 @@ export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan
     const endsAtOnce = span.cut.length > 0 && fields(span.did).isGradual !== true;
     const { bites } = fields(healed);
     const hits = typeof bites === "number" ? bites : undefined;
+    const early = servedFor(healed);
+    const back = early > 0 ? Math.max(span.doneBy, until - early) : until;
     spans[position] = {
       ...span,
-      until: isInstant(span.fault, span.did) ? span.until : endsAtOnce ? begunAt : until,
+      until: isInstant(span.fault, span.did) ? span.until : endsAtOnce ? begunAt : back,
       healed,
       hits,
       bites: hits,
@@ -154,6 +156,12 @@ function waited(healed: Json): Nanos {
   const { bound, recovered } = fields(healed);
   if (typeof recovered === "number") return recovered;
   return recovered === null && typeof bound === "number" ? bound : 0;
+}
+
+/** For how long all victims had served again before their heal, as a pod does that Kubernetes replaces at once. */
+function servedFor(healed: Json): Nanos {
+  const times = Object.values(fields(fields(healed).back ?? null)).map((each) => fields(each).servedForNs);
+  return times.length === 0 ? 0 : Math.min(...times.map((time) => (typeof time === "number" ? time : 0)));
 }
 
 /** A span from `event` until `end`, of which nothing else is known yet. */

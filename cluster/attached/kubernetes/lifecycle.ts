@@ -5,6 +5,7 @@
 import type { Processes } from "../../../core/cluster.ts";
 import { NotInjectedError } from "../../../core/fault.ts";
 import type { Json, NodeId } from "../../../core/history/op.ts";
+import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { RealRuntime } from "../../real/runtime.ts";
 import type { Agent, Agents } from "./agents.ts";
 import { kubectl } from "./kubectl.ts";
@@ -36,6 +37,13 @@ const LONGEST_MS = 0x7fff_ffff;
 
 type Running = Pod & { readonly running: string };
 
+interface Replacement {
+  /** Resolves when it serves, or when the run has ended. */
+  readonly settled: Promise<void>;
+  /** When it began to serve, by `performance.now`. */
+  servesSince?: number;
+}
+
 export class PodLifecycle implements Processes {
   /** The `uid` of each pod that a fault has deleted. */
   readonly takenDown = new Set<string>();
@@ -46,6 +54,8 @@ export class PodLifecycle implements Processes {
   readonly #parts: LifecycleParts;
   readonly #down = new Map<NodeId, Pod>();
   readonly #paused = new Map<NodeId, Pod>();
+  /** The replacements that have not waited for the heal, since there is no agent. */
+  readonly #replacements = new Map<NodeId, Replacement>();
   /** What is being done to each node. */
   readonly #changes = new Map<NodeId, Promise<unknown>>();
   /** The pods that are being prepared for their deletion. No pod is deleted meanwhile. */
@@ -93,27 +103,43 @@ export class PodLifecycle implements Processes {
       const { exit } = ended ?? pods.get(pod.name) ?? {};
       const exitCode = exit?.containerID === pod.running ? exit.exitCode : null;
       if (exitCode !== null) afterStop(node, pod, exit as Exit, since);
+      if (agents === undefined) this.#replacements.set(node, this.#follow(node, pod));
       return { pod: pod.name, exitCode, ...(ended === undefined && { isStillRunning: true }) };
     });
   }
 
   start(node: NodeId): Promise<Json> {
-    const { agents, runtime, ready, pods, admit } = this.#parts;
+    const { agents, admit } = this.#parts;
     return this.#change(node, async () => {
       const pod = this.#down.get(node);
       if (pod === undefined) return null;
       await admit(pod, async () => (await agents?.of(pod))?.channel.call("release", pod.name));
       this.starting.add(node);
       this.#down.delete(node);
-      const isReplaced = ({ uid, running }: Pod): boolean => uid !== pod.uid && running !== undefined;
-      void pods.until(pod.name, isReplaced, LONGEST_MS).then(async (replacement) => {
-        if (replacement === undefined) return;
+      const replacement = this.#replacements.get(node) ?? this.#follow(node, pod);
+      this.#replacements.delete(node);
+      void replacement.settled.then(
+        () => replacement.servesSince !== undefined && this.starting.delete(node),
+      );
+      const { servesSince } = replacement;
+      if (servesSince === undefined) return { pod: pod.name };
+      return { pod: pod.name, servedForNs: Math.floor((performance.now() - servesSince) * MILLISECOND) };
+    });
+  }
+
+  /** Traces the start of the pod's replacement. */
+  #follow(node: NodeId, pod: Pod): Replacement {
+    const { runtime, ready, pods } = this.#parts;
+    const isReplaced = ({ uid, running }: Pod): boolean => uid !== pod.uid && running !== undefined;
+    const replacement: Replacement = {
+      settled: pods.until(pod.name, isReplaced, LONGEST_MS).then(async (next) => {
+        if (next === undefined) return;
         runtime.traceAt(node, "start", {});
         await ready(node);
-        this.starting.delete(node);
-      });
-      return { pod: pod.name };
-    });
+        replacement.servesSince = performance.now();
+      }),
+    };
+    return replacement;
   }
 
   /** A fault lasts until its pods run again. No other fault is healed meanwhile, so a pod that takes long is left behind. */

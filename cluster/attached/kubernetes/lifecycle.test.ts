@@ -1,0 +1,38 @@
+import { expect, it, onTestFinished, vi } from "vitest";
+import { faultSpans } from "../../../core/history/fault-spans.ts";
+import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import * as commands from "./kubectl.ts";
+import { PodLifecycle } from "./lifecycle.ts";
+
+it("ends a stop without the agent when the replacement serves, and not at the heal", async () => {
+  const kubectl = vi.spyOn(commands, "kubectl").mockResolvedValue("");
+  onTestFinished(() => kubectl.mockRestore());
+  const [old, next] = ["1", "2"].map((uid) => ({ name: "a", uid, running: uid }));
+  const traced: string[] = [];
+  const lifecycle = new PodLifecycle({
+    pods: { get: () => old, until: async () => next },
+    runtime: { traceAt: (_: string, kind: string) => traced.push(kind) },
+    nameOf: () => "a",
+    ready: async () => {},
+    obstacle: () => undefined,
+    beforeDeletion: async () => {},
+    admit: (_: unknown, release: () => Promise<void>) => release(),
+  } as never);
+  const now = vi.spyOn(performance, "now").mockReturnValue(3_000);
+  await lifecycle.stop("n1");
+  await vi.waitFor(() => expect(traced).toEqual(["stop", "start"]));
+  await new Promise(setImmediate);
+  now.mockReturnValue(12_000);
+  const back = { n1: await lifecycle.start("n1") };
+  now.mockRestore();
+  await new Promise(setImmediate);
+  expect([traced, [...lifecycle.starting]]).toEqual([["stop", "start"], []]);
+
+  const nemesis = [
+    { type: "invoke", f: "start-stop", time: 0, value: null },
+    { type: "ok", f: "start-stop", time: SECOND, value: { nodes: ["n1"] } },
+    { type: "invoke", f: "heal-stop", time: 12 * SECOND, value: null },
+    { type: "ok", f: "heal-stop", time: 12 * SECOND, value: { back } },
+  ];
+  expect(faultSpans({ nemesis, end: 20 * SECOND } as never)[0].until).toBe(3_000 * MILLISECOND);
+});
