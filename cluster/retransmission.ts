@@ -3,13 +3,15 @@
  *
  * A packet that is lost on a quiet connection waits for the retransmission timeout, which doubles while the packet is lost
  * again (RFC 6298). On a busy connection, the acknowledgement of a later packet shows the loss after one round trip, or that
- * of a tail loss probe after three (RFC 8985). Each message counts as one packet.
+ * of a tail loss probe after three (RFC 8985). A message arrives with the last of its packets.
  */
 import type { Nanos } from "../core/history/op.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
 import type { ActiveFault } from "./link-faults.ts";
 
+/** The most bytes of a stream that one packet carries over Ethernet. */
+export const SEGMENT_SIZE = 1_460;
 /** What the first retransmission timeout adds to the round trip. */
 export const SHORTEST_RETRANSMISSION: Nanos = 200 * MILLISECOND;
 /** The longest time between two retransmissions, as the real backends set it. */
@@ -19,6 +21,9 @@ const WINDOW = 2;
 /** Ends the draws under a loss of 100 %. It is the default of `tcp_retries2`. */
 const MOST_LOSSES = 15;
 
+/** A larger message counts as so many packets, which bounds the draws. */
+const MOST_PACKETS = 1_024;
+
 /** The way of a packet and of its acknowledgement. */
 export interface Path {
   /** The probabilities that a packet is lost, and that an acknowledgement is. */
@@ -27,6 +32,10 @@ export interface Path {
   readonly roundTrip: Nanos;
   /** Whether the packet belongs to the handshake, before which the round trip is unknown. */
   readonly isHandshake?: boolean;
+}
+
+export function packetsOf(bytes: number): number {
+  return Math.max(1, Math.ceil(bytes / SEGMENT_SIZE));
 }
 
 /** The probability that a packet is lost to one of these faults, or to the `usual` loss of its link. */
@@ -39,8 +48,16 @@ export function delayUnder(faults: readonly ActiveFault[]): Nanos {
   return Math.ceil(faults.reduce((sum, { fault }) => sum + (fault.delay ?? 0) + (fault.jitter ?? 0), 0));
 }
 
-interface Hole<P> {
-  readonly packet: P;
+/** A message, and those of its packets that were lost. */
+interface Late<M> {
+  readonly message: M;
+  readonly holes: Hole<M>[];
+  /** When the last of them is sent for the last time. It is undefined while the message is first being sent. */
+  until: Nanos | undefined;
+}
+
+interface Hole<M> {
+  readonly of: Late<M>;
   readonly firstSentAt: Nanos;
   /** When the packet was last sent, and for how long the sender waits from then on. */
   sentAt: Nanos;
@@ -51,27 +68,43 @@ interface Hole<P> {
   followers: number;
 }
 
-export class Retransmissions<P> {
+export class Retransmissions<M> {
   readonly #random: Random;
-  readonly #hasten: (packet: P, by: Nanos) => void;
+  readonly #hasten: (message: M, by: Nanos) => void;
   /** The lost packets that a later packet may still reveal. */
-  #holes: Hole<P>[] = [];
+  #holes: Hole<M>[] = [];
 
-  /** `hasten` is called when a lost packet turns out to arrive sooner than `send` has said. */
-  constructor(random: Random, hasten: (packet: P, by: Nanos) => void) {
+  /** `hasten` is called when a message turns out to arrive sooner than `send` has said. */
+  constructor(random: Random, hasten: (message: M, by: Nanos) => void) {
     this.#random = random;
     this.#hasten = hasten;
   }
 
-  /** Takes each packet as it is first sent. Returns by how much it is late if no other packet follows it. */
-  send(packet: P, now: Nanos, isLost: boolean, path: Path): Nanos {
-    if (this.#holes.length > 0) this.#reveal(now, isLost, path);
-    if (!isLost) return 0;
-    let losses = 1;
-    while (losses < MOST_LOSSES && this.#random.chance(path.loss)) losses++;
-    const hole = { packet, firstSentAt: now, sentAt: now, timeout: firstTimeout(path), losses, followers: 0 };
-    this.#holes.push(hole);
-    return lastSending(hole) - now;
+  /**
+   * Takes each message as it is first sent. `loses` draws whether one of its packets is lost. Returns by how much the
+   * message is late if no other follows it.
+   */
+  send(message: M, bytes: number, now: Nanos, loses: () => boolean, path: Path): Nanos {
+    const late: Late<M> = { message, holes: [], until: undefined };
+    for (let left = Math.min(packetsOf(bytes), MOST_PACKETS); left > 0; left--) {
+      const isLost = loses();
+      if (this.#holes.length > 0) this.#reveal(now, isLost, path);
+      if (!isLost) continue;
+      let losses = 1;
+      while (losses < MOST_LOSSES && this.#random.chance(path.loss)) losses++;
+      const hole = {
+        of: late,
+        firstSentAt: now,
+        sentAt: now,
+        timeout: firstTimeout(path),
+        losses,
+        followers: 0,
+      };
+      this.#holes.push(hole);
+      late.holes.push(hole);
+    }
+    late.until = Math.max(now, ...late.holes.map(lastSending));
+    return late.until - now;
   }
 
   /** Leaves the packets that are on their way as they are. */
@@ -86,19 +119,25 @@ export class Retransmissions<P> {
     const isAcknowledged = !isLost && !random.chance(lossBack);
     const isHeard = isAcknowledged || random.chance((1 - loss) * (1 - lossBack));
     const heardAt = now + (isAcknowledged ? 1 : 3) * roundTrip;
+    const revealed = new Set<Late<M>>();
     this.#holes = this.#holes.filter((hole) => {
       const timesOutAt = hole.sentAt + hole.timeout;
       // After a timeout, the sender sends nothing new until the lost packet is acknowledged.
       if (now + roundTrip >= timesOutAt) return false;
       if (now < hole.sentAt) return true;
       if (isHeard && heardAt < timesOutAt) {
-        const before = lastSending(hole);
         hole.sentAt = heardAt;
         hole.losses--;
-        this.#hasten(hole.packet, before - lastSending(hole));
+        revealed.add(hole.of);
       }
       return hole.losses > 0 && (now < hole.firstSentAt + roundTrip || ++hole.followers < WINDOW);
     });
+    for (const late of revealed) {
+      const before = late.until;
+      if (before === undefined) continue;
+      late.until = Math.max(...late.holes.map(lastSending));
+      this.#hasten(late.message, before - late.until);
+    }
   }
 }
 

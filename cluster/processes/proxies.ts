@@ -72,10 +72,14 @@ class Stream {
       this.hasTurn = false;
       // The sink gets its reset when the source has closed.
       if (delay === "lost") return void reset(source);
-      this.#send(() => {
-        if (this.back !== undefined) this.back.hasTurn = true;
-        return sink.write(bytes);
-      }, delay);
+      this.#send(
+        () => {
+          if (this.back !== undefined) this.back.hasTurn = true;
+          return sink.write(bytes);
+        },
+        delay,
+        bytes.length,
+      );
     });
     source.on("end", () => {
       ended = true;
@@ -105,21 +109,24 @@ class Stream {
     return this.#turn === "request" ? linkOf(from, to) : linkOf(to, from);
   }
 
-  #send(pass: () => boolean, delay = 0): void {
+  #send(pass: () => boolean, delay = 0, bytes = 0): void {
     const now = performance.now();
     const at = this.#arrival(now);
     const piece = { at, lateUntil: at + delay / MILLISECOND, pass };
-    postpone(piece, this.#waitForLoss(piece, now * MILLISECOND));
+    postpone(piece, this.#waitForLoss(piece, bytes, now * MILLISECOND));
     this.#queue.push(piece);
     if (this.#queue.length >= MOST) this.source.pause();
     this.advance();
   }
 
-  #waitForLoss(piece: Piece, now: Nanos): Nanos {
+  #waitForLoss(piece: Piece, bytes: number, now: Nanos): Nanos {
     const [there, back] = [faultsOn(this.link), faultsOn(this.back?.link ?? "")];
-    const losing = there.filter(({ fault }) => !isCut(fault) && random.chance(fault.loss ?? 0));
-    for (const active of losing) active.count("dropped");
-    return this.#retransmissions.send(piece, now, losing.length > 0, {
+    const loses = (): boolean => {
+      const losing = there.filter(({ fault }) => !isCut(fault) && random.chance(fault.loss ?? 0));
+      for (const active of losing) active.count("dropped");
+      return losing.length > 0;
+    };
+    return this.#retransmissions.send(piece, bytes, now, loses, {
       loss: lossUnder(there),
       lossBack: lossUnder(back),
       roundTrip: delayUnder(there) + delayUnder(back),

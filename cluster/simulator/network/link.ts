@@ -10,7 +10,13 @@ import type { Random } from "../../../core/runtime/random.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { Bottleneck } from "../../limits.ts";
 import type { ActiveFault, LinkEffect } from "../../link-faults.ts";
-import { delayUnder, lossUnder, Retransmissions, SHORTEST_RETRANSMISSION } from "../../retransmission.ts";
+import {
+  delayUnder,
+  lossUnder,
+  packetsOf,
+  Retransmissions,
+  SHORTEST_RETRANSMISSION,
+} from "../../retransmission.ts";
 import type { EventHandler, Lane } from "../world/agenda.ts";
 
 /** The time a message takes: base of the pair, plus jitter (exponential), plus now and then a tail (exponential). */
@@ -54,8 +60,7 @@ export interface NetworkConditions {
   readonly late?: (delay: Nanos) => void;
 }
 
-/** The bytes that one packet carries, and the bytes of its IP and TCP headers. */
-export const SEGMENT_SIZE = 1_460;
+/** The bytes of the IP and TCP headers of a packet. */
 const HEADERS = 40;
 
 export type LinkSite = "segment-sent-again" | "datagram-lost" | "datagram-duplicated";
@@ -132,7 +137,7 @@ export class Link<Q extends Queue = Queue> {
 
   /** On a link of limited bandwidth: queues a payload of so many bytes, and returns when it has passed. */
   transmit(now: Nanos, bytes: number): Nanos {
-    const packets = Math.max(1, Math.ceil(bytes / SEGMENT_SIZE));
+    const packets = packetsOf(bytes);
     this.#countLimited("limited", packets);
     this.#bottleneck ??= new Bottleneck();
     return this.#bottleneck.send(now, bytes + packets * HEADERS, this.bandwidth);

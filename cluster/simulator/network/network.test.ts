@@ -450,6 +450,29 @@ describe("stream", () => {
     expect(loss.heal()).toEqual({ delayed: expect.any(Number) });
   });
 
+  it.each([
+    [1_000, 0.02],
+    [50_000, 0.5],
+  ])("loses each packet of a message of %i bytes by itself", (bytes, share) => {
+    const sized = { ...NUMBERED, encode: () => new Uint8Array(bytes) };
+    const pair = new Pair({ ...STEADY, codec: false });
+    pair.n2.kill();
+    pair.n2.start(({ network }) => network.listen("peer", sized, () => new Witness(pair.world)));
+    const connection = (pair.runtime as NodeRuntime).network.dial("n2:peer", sized, new Witness(pair.world));
+    pair.world.runFor(SECOND);
+    pair.inject({ loss: 0.02 });
+    const delays: number[] = [];
+    pair.network.onMessage(({ sentAt, deliveredAt = Infinity }) => delays.push(deliveredAt - sentAt));
+    for (let number = 1; number <= 1_000; number++) {
+      connection.send({ number });
+      pair.world.runFor(5 * SECOND);
+    }
+    const late = delays.filter((delay) => delay > Math.min(...delays));
+    expect(late.length / 1_000).toBeCloseTo(share, 1);
+    // The packets behind a lost one reveal the loss, so that most losses within a message cost no timeout.
+    expect(late.filter((delay) => delay > 200 * MILLISECOND).length).toBeLessThan(60);
+  });
+
   /** Linux's mean delay in milliseconds, with a round trip of 10 ms, for messages of 100 bytes that the peer echoes. */
   const LINUX = [
     { loss: 0.02, everyMs: 1_000, meanMs: 10 },

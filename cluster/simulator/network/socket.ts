@@ -4,8 +4,8 @@ import type { constants } from "node:os";
 import type { Nanos } from "../../../core/history/op.ts";
 import type { Random } from "../../../core/runtime/random.ts";
 import type { Connection, ConnectionHandlers, NodeRuntime, Protocol } from "../../../core/runtime/runtime.ts";
+import { SEGMENT_SIZE } from "../../retransmission.ts";
 import { type Addresses, destinationOf, portsAt, type Route } from "./addresses.ts";
-import { SEGMENT_SIZE } from "./link.ts";
 import { CLIENTS } from "./network.ts";
 import { End, type Translator } from "./stream.ts";
 import {

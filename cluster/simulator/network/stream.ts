@@ -18,11 +18,12 @@ import { aimAt, refuses } from "../../link-faults.ts";
 import {
   LONGEST_RETRANSMISSION,
   type Retransmissions,
+  SEGMENT_SIZE,
   SHORTEST_RETRANSMISSION,
 } from "../../retransmission.ts";
 import { type EventHandle, NO_EVENT } from "../world/agenda.ts";
 import type { Actor } from "../world/world.ts";
-import { type Link, SEGMENT_SIZE } from "./link.ts";
+import type { Link } from "./link.ts";
 import type { Endpoint, Listener, SimulatedNetwork } from "./network.ts";
 import { type ByteProtocol, TcpState } from "./tcp.ts";
 import type { Gate } from "./traffic/gate.ts";
@@ -439,11 +440,13 @@ export class Pipe {
     const back = this.source.other.out.link;
     const { world, options } = this.#network;
     this.#retransmissions ??= link.retransmissions((lost, by) => this.#hasten(lost, by));
-    const wait = this.#retransmissions.send(segment, now, link.losesSegment(), {
+    const { message } = segment;
+    const bytes = typeof message === "symbol" ? 0 : this.#network.sizeOf(this.source.protocol, message);
+    const wait = this.#retransmissions.send(segment, bytes, now, () => link.losesSegment(), {
       loss: link.loss,
       lossBack: back.loss,
       roundTrip: link.usualLatency + back.usualLatency,
-      isHandshake: segment.message === SYN || segment.message === OPEN,
+      isHandshake: message === SYN || message === OPEN,
     });
     segment.arrivesAt += wait;
     // A later segment may still cut the wait short, so the wait counts as unusual only once it has lasted.

@@ -1,6 +1,6 @@
 /** One direction of a decoded connection. Positions count the bytes that its sender has written. */
 import type { WireMessage } from "../../../../core/cluster/traffic/traffic.ts";
-import { SEGMENT_SIZE } from "../link.ts";
+import { SEGMENT_SIZE } from "../../../retransmission.ts";
 import type { End } from "../stream.ts";
 import { Gate, type Mark, NOTHING } from "./gate.ts";
 
