@@ -14,6 +14,7 @@ import { classify, isResponse, namesDefect } from "../result/error-kinds.ts";
 export type Symptom = "held" | "silent" | "unavailable" | "unclear" | "refused";
 
 const OF_CLIENT = /^(?:cancelled by the client|the client was closed|not sent: .* has made nothing)/;
+const QUOTA = /\bspace exceeded\b|\bNOSPACE\b|\b(?:disk|storage) quota exceeded\b/i;
 const NO_SPACE = /space exceeded|no space|NOSPACE|ENOSPC|disk (?:is )?full|\bOOM\b/i;
 const NO_CONNECTION = /\bconnection (?:refused|lost|reset)\b/i;
 const UNAVAILABLE =
@@ -42,6 +43,10 @@ export function isPlain(symptom: Symptom): boolean {
 /** Whether the error says that the store is full. */
 export function lacksSpace(error: string): boolean {
   return NO_SPACE.test(error);
+}
+
+export function exceedsQuota(error: string): boolean {
+  return QUOTA.test(error);
 }
 
 /** After such a fault, a store that stays full has failed to recover. */

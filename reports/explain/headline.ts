@@ -3,7 +3,7 @@ import { classOf } from "../../checkers/classes.ts";
 import { lastHeal } from "../../checkers/durability/losses.ts";
 import type { Anomaly } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
-import { takesSpace } from "../../core/timeline/symptoms.ts";
+import { exceedsQuota, takesSpace } from "../../core/timeline/symptoms.ts";
 import { capital, lasting, listed } from "../html/format.ts";
 import { allRivals, isSplit, rivalsOf } from "./circumstances.ts";
 import { failedRecoveryOf } from "./consensus/recovery.ts";
@@ -45,7 +45,6 @@ const DIVERGED: readonly string[] = ["duplicate revision", "divergent history", 
 const LOST: readonly string[] = ["lost write", "lost effect"];
 /** The anomalies in which a register has an older value, and their title if the newer write was a delete. */
 const RETURNING: readonly string[] = ["stale read", "lost write", "cas that should have failed"];
-const QUOTA = /\bspace exceeded\b|\bNOSPACE\b|\b(?:disk|storage) quota exceeded\b/i;
 const DELETED = "Deleted key returned";
 const MISSES: readonly string[] = ["stale read", "value below the bounds"];
 
@@ -82,8 +81,9 @@ export function headlineOf(
 }
 
 /** Whether the store has stopped serving because its data has reached a quota that no fault has lowered. */
-function isAtQuota({ anomaly: { guarantee, explanation }, scene }: Incident<Recording>): boolean {
-  return guarantee === "liveness" && QUOTA.test(explanation) && !scene.spans.some(takesSpace);
+function isAtQuota({ anomaly: { guarantee, facts }, scene, window }: Incident<Recording>): boolean {
+  const error = facts?.error ?? facts?.lastError ?? window.culprit?.error ?? "";
+  return guarantee === "liveness" && exceedsQuota(String(error)) && !scene.spans.some(takesSpace);
 }
 
 /** A follower that refuses requests counts as serving, so the checker may name only the leader of a majority. */

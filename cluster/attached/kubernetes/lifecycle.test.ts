@@ -20,7 +20,7 @@ it("ends a stop without the agent when the replacement serves, and not at the he
   } as never);
   const now = vi.spyOn(performance, "now").mockReturnValue(3_000);
   await lifecycle.stop("n1");
-  await vi.waitFor(() => expect(traced).toEqual(["stop", "start"]));
+  await expect.poll(() => traced).toEqual(["stop", "start"]);
   await new Promise(setImmediate);
   now.mockReturnValue(12_000);
   const back = { n1: await lifecycle.start("n1") };
