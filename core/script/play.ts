@@ -17,7 +17,7 @@ import { withoutSteps } from "./without-steps.ts";
 
 type Scripts = Pick<PlanInput, "script" | "scriptSteps" | "exploredCase" | "faultSchedule">;
 
-/** The fields that say what a plan plays. A plan that has one of them overrides all of them in its defaults. */
+/** The fields that say what a plan plays. A plan that has one of them drops the others from its defaults. */
 export const PLAYED = ["faultSchedule", "script", "scriptSteps", "exploredCase"] as const;
 
 type Play =

@@ -158,6 +158,7 @@ function defaultsUnder(input: PlanInput, { defaults = {}, services }: SystemDefi
   const all: PlanInput = { ...(services && SERVICE_DEFAULTS), ...defaults };
   if (input.workload !== undefined && input.workload !== (defaults.workload ?? input.workload))
     delete all.workloadOptions;
-  if (PLAYED.some((field) => input[field] !== undefined)) for (const field of PLAYED) delete all[field];
+  const others = PLAYED.filter((field) => input[field] === undefined);
+  if (others.length < PLAYED.length) for (const field of others) delete all[field];
   return all;
 }
