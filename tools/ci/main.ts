@@ -9,7 +9,7 @@ import { changeIn } from "./change.ts";
 import { type Check, checksIn, DOWNLOADS, formatCosts, laneOf, parseCosts, rowOf, TABLE } from "./costs.ts";
 import { Git } from "./git.ts";
 import { passedOn, recordResults } from "./passes.ts";
-import { affected, cpuMinutes, gate, isInRealTime, minutes, SHARDS, shards } from "./tiers.ts";
+import { affected, cpuMinutes, full, gate, isInRealTime, minutes, SHARDS, shards } from "./tiers.ts";
 
 /** A check that costs less may double by noise. */
 const MIN_NOTABLE_CPU_SECONDS = 10;
@@ -41,7 +41,7 @@ function allChecks(text: string = readFileSync(TABLE, "utf8")): Check[] {
 
 /** Shards follow the committed table, since a run of single files between two sittings rewrites the one in the work tree. */
 function allShards(count: number): Check[][] {
-  return shards(allChecks(git.head && git.ask("show", `HEAD:${TABLE}`)), count);
+  return shards(full(allChecks(git.head && git.ask("show", `HEAD:${TABLE}`))), count);
 }
 
 function shard(checks: readonly Check[], which: string): Check[] {
@@ -63,7 +63,7 @@ function gateSelection(all: readonly Check[]): Selection {
   const checks = gate(all, wanted);
   const added = wanted.filter((check) => checks.includes(check));
   const unfit = wanted.filter((check) => !checks.includes(check));
-  const others = all.filter((check) => !checks.includes(check));
+  const others = full(all).filter((check) => !checks.includes(check));
   const listed = (part: readonly Check[]): string[] => namesOf(part).map((name) => `    ${name}`);
   const ofChange =
     change === undefined

@@ -3,10 +3,12 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { lawsOn } from "../../tests/laws/testing/long.ts";
 import { checksIn, DOWNLOADS, formatCosts, parseCosts, STEPS, TABLE } from "./costs.ts";
 import {
   affected,
   cpuMinutes,
+  full,
   gate,
   isInRealTime,
   MAX_FULL_CPU_MINUTES,
@@ -41,15 +43,21 @@ describe(TABLE, () => {
   });
 
   it("keeps the full tier within its budget", () => {
-    expect(cpuMinutes(checks)).toBeLessThanOrEqual(MAX_FULL_CPU_MINUTES);
+    expect(cpuMinutes(full(checks))).toBeLessThanOrEqual(MAX_FULL_CPU_MINUTES);
+  });
+
+  it("leaves out of the full tier only the laws that its long files run", () => {
+    const left = names(checks).filter((name) => !names(full(checks)).includes(name));
+    const laws = (["checkers and faults", "others"] as const).flatMap((subject) => lawsOn(subject));
+    expect(left).toEqual(laws.map((name) => `tests/laws/${name}`).sort());
   });
 
   it("is run whole by the workflow's shards, each within its budget", () => {
     const listed = parse(read(".github/workflows/ci.yaml")).jobs.full.strategy.matrix.shard;
     expect(listed).toEqual(listed.map((_, i) => `${i + 1}/${SHARDS}`));
     expect(listed).toHaveLength(SHARDS);
-    const parts = shards(checks, SHARDS);
-    expect(names(parts.flat())).toEqual(names(checks));
+    const parts = shards(full(checks), SHARDS);
+    expect(names(parts.flat())).toEqual(names(full(checks)));
     expect(Math.max(...parts.map(minutes))).toBeLessThanOrEqual(MAX_SHARD_MINUTES);
   });
 

@@ -85,6 +85,11 @@ export function gate(checks: readonly Check[], wanted: readonly Check[]): Check[
   return chosen;
 }
 
+/** All checks except the quick forms of the laws, since the long forms run the same tests with more cases. */
+export function full(checks: readonly Check[]): Check[] {
+  return checks.filter(({ name }) => !/^tests\/laws\/(?!long)[\w-]+\.simulated\.test\.ts$/.test(name));
+}
+
 export function isInRealTime(check: Check): boolean {
   return ["real", "timed"].includes(laneOf(check));
 }

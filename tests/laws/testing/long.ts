@@ -7,11 +7,16 @@ import { describe } from "vitest";
 const folder = fileURLToPath(new URL("..", import.meta.url));
 const OF_RUNS = /^(fault-names|overlaps|sabotage)/;
 
-/** Declares the tests of the laws on checkers and faults, or those of all other laws. */
-export function describeLaws(subject: "checkers and faults" | "others"): void {
-  for (const name of readdirSync(folder).sort()) {
-    const isLaw = name.endsWith(".simulated.test.ts") && !name.startsWith("long");
-    if (isLaw && OF_RUNS.test(name) === (subject !== "others"))
-      describe(name, () => import(join(folder, name)));
-  }
+type Subject = "checkers and faults" | "others";
+
+/** The files of the laws on checkers and faults, or those of all other laws. */
+export function lawsOn(subject: Subject): string[] {
+  return readdirSync(folder)
+    .filter((name) => name.endsWith(".simulated.test.ts") && !name.startsWith("long"))
+    .filter((name) => OF_RUNS.test(name) === (subject !== "others"))
+    .sort();
+}
+
+export function describeLaws(subject: Subject): void {
+  for (const name of lawsOn(subject)) describe(name, () => import(join(folder, name)));
 }
