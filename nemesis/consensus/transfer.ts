@@ -3,11 +3,16 @@
 import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, Transfers } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
+import type { Nanos } from "../../core/history/op.ts";
 import { rosterOf } from "../../core/runner/members.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { cutBetween, cutTowards, written } from "../network/partition.ts";
 import { spanFault, total } from "../spans.ts";
 import { oneOfTarget } from "../targets.ts";
 import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
+
+/** A store may accept a transfer first, and then take this long to hand over. */
+const HANDOVER: Nanos = 2 * SECOND;
 
 function transfersOf(cluster: Cluster<unknown>): Transfers {
   return cluster.can.members ?? abilityOf(cluster, "transfers");
@@ -22,17 +27,25 @@ export const transfer: Fault = spanFault({
   stretch: 0.2,
   draw: () => ({}),
   async begin(cluster, value, random, runtime) {
-    const to = oneOfTarget(
-      value,
-      (await candidatesOf(value, cluster, random)) ?? rosterOf(cluster).members,
-      random,
-    );
+    const named = (await candidatesOf(value, cluster, random)) ?? rosterOf(cluster).members;
     const on = askedNode(value);
+    const leaders = await cluster.leaders();
+    // A node that is cut off may still take itself for the leader.
+    const leader = leaders.find((node) => node === on) ?? leaders[0];
+    const others = named.filter((node) => node !== leader);
+    const to = oneOfTarget(value, others.length > 0 ? others : named, random);
     const request = transfersOf(cluster).transferLeader(to, on);
     const effect = await (on === undefined ? request : briefly(request, runtime));
+    const accepted = runtime.clock.monotonic();
+    const stillLeads = async (): Promise<boolean> => String(await cluster.leaders()) === leader;
+    const isPending = on === undefined && (await stillLeads());
     return {
       evidence: { to, effect, ...(on && { on }), instant: true },
-      heal: async () => ({ evidence: {}, hits: 1 }),
+      async heal() {
+        const isOverdue = isPending && runtime.clock.monotonic() - accepted >= HANDOVER;
+        const hasStayed = to === leader || (isOverdue && (await stillLeads()));
+        return { evidence: {}, hits: hasStayed ? 0 : 1 };
+      },
     };
   },
 });

@@ -1,7 +1,7 @@
 /** An operator's requests as steps of a script, on the simulated Raft KV. */
 import { expect, it } from "vitest";
 import { fields } from "../../core/history/fault-spans.ts";
-import { exitCode } from "../../core/result.ts";
+import { exitCode, hitsOf } from "../../core/result.ts";
 import { MEMBER_STANDING } from "../../core/runner/members.ts";
 import type { Step } from "../../core/script/steps.ts";
 import { builtins } from "../registry.ts";
@@ -30,6 +30,23 @@ it("aims each request at its target", async () => {
   );
   expect([did("membership").victim, did("transfer").to]).toEqual(["n4", "n2"]);
   expect(Object.keys(Object(did("snapshot").effect))).toEqual(["n2"]);
+});
+
+it.each([
+  [{}, 1],
+  [{ target: "all" }, 1],
+  [{ target: "leader" }, 0],
+])("counts a transfer only if the leader moves: %o", async (aim, hits) => {
+  for (const seed of [1, 2, 3]) {
+    const faultSchedule = [{ at: 0.2, fault: "transfer", duration: 0.2, ...aim }];
+    const plan = { nodes: 2, seed, duration: 0.5, rate: 10, faults: ["transfer"], faultSchedule };
+    const { result, trace } = await runInMemory(plan, builtins);
+    const { load = 0, recovery = 0 } = result.phases;
+    const moves = trace.filter(
+      ({ kind, time }) => kind === "become-leader" && time > load && time < recovery,
+    );
+    expect([result.faults.map(hitsOf), moves.length]).toEqual([[hits], hits]);
+  }
 });
 
 it("goes on while a leader that is cut off has a removal pending", async () => {

@@ -97,8 +97,8 @@ export const admin: Required<Pick<AdminOperations, "compact" | "progress" | "mem
       await client.request({ kind: "delete-range", key: TENANT_KEY });
     }
     const { header } = await client.request({ kind: "range", key: "\0", countOnly: true });
-    const revision = header.revision - keep;
-    if (revision < 1) return "nothing to compact";
+    // A store with fewer revisions keeps none, or else the compaction would have no effect.
+    const revision = header.revision > keep ? header.revision - keep : header.revision;
     await client.request({ kind: "compact", revision });
     return { revision };
   }),

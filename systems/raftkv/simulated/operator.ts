@@ -138,8 +138,8 @@ export class Operator {
   #compact(keep: number): Promise<Json> {
     return this.#inTurn<Json>(this.#byRank(), async (api) => {
       const { header } = await api.request({ kind: "range", key: "\0", countOnly: true });
-      const revision = header.revision - keep;
-      if (revision < 1) return "nothing to compact";
+      // A store with fewer revisions keeps none, or else the compaction would have no effect.
+      const revision = header.revision > keep ? header.revision - keep : header.revision;
       await api.request({ kind: "compact", revision });
       return { revision };
     });
