@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseHistory } from "../../../core/history/notation.ts";
-import { keepsLimits, outlastsLimit } from "./original-limits.ts";
+import { keepsLimits, outlastsLimit, unavoidability } from "./original-limits.ts";
 
 /** A run whose pause is healed after so many seconds, and that fails at its last event. */
 function found(plan: object, seconds: number) {
@@ -19,4 +19,13 @@ it("refuses steps that exceed a limit, unless the original script did", () => {
 it("refuses a run in which a fault outlasted the limit before the failure", () => {
   const original = found({ maxFaultDuration: 2 }, 1);
   expect([2, 3].map((seconds) => outlastsLimit(found({}, seconds), original))).toEqual([false, true]);
+});
+
+it("tells an outage with a majority from one that the faults have caused in part, or alone", () => {
+  const degreeOf = (unavoidableNs?: number): number => {
+    const anomalies = [{ name: "outage", facts: { elapsedNs: 10, limitNs: 5, unavoidableNs } }];
+    const run = { result: { verdicts: [{ checker: "availability", anomalies }] } };
+    return unavoidability({ run, failure: { checker: "availability", anomaly: "outage" } } as never);
+  };
+  expect([undefined, 2, 8].map(degreeOf)).toEqual([0, 1, 2]);
 });

@@ -26,13 +26,17 @@ export function outlastsLimit(found: Found, original: Found): boolean {
   return longestFault(found) > Math.max(maxFaultDuration * SECOND, longestFault(original)) + MILLISECOND;
 }
 
-/** Whether only the time that the faults made unavoidable breaks a limit, as when all nodes are killed. No fix could pass that. */
-export function isUnavoidable({ run, failure }: Found): boolean {
+/**
+ * How far the faults have made an outage unavoidable, as when all nodes are killed: 0 if not at all, 1 if in part, and 2
+ * if only that part breaks the limit, so that no fix could pass. A higher degree is another outage than the original.
+ */
+export function unavoidability({ run, failure }: Found): number {
   const { anomalies = [] } = run.result.verdicts.find(({ checker }) => checker === failure.checker) ?? {};
-  return anomalies.some(({ name, facts = {} }) => {
-    const { elapsedNs, unavoidableNs, limitNs } = facts;
-    return name === failure.anomaly && Number(elapsedNs) - Number(unavoidableNs) <= Number(limitNs);
+  const degrees = anomalies.map(({ name, facts: { elapsedNs, unavoidableNs, limitNs } = {} }) => {
+    if (name !== failure.anomaly || unavoidableNs === undefined) return 0;
+    return Number(elapsedNs) - Number(unavoidableNs) <= Number(limitNs) ? 2 : 1;
   });
+  return Math.max(0, ...degrees);
 }
 
 function longestFault({ run, failure }: Found): Nanos {

@@ -21,7 +21,7 @@ import { scripted } from "../../../core/script/recorded.ts";
 import { withPlayableSchedule } from "../../../core/script/schedule.ts";
 import type { ShrinkHints } from "../../../core/workload.ts";
 import { KnownRuns } from "./known-runs.ts";
-import { isUnavoidable, keepsLimits, outlastsLimit } from "./original-limits.ts";
+import { keepsLimits, outlastsLimit, unavoidability } from "./original-limits.ts";
 import { PlanSpace } from "./plan-space.ts";
 
 export interface ShrinkOptions {
@@ -245,7 +245,7 @@ export class Shrinking {
       return undefined;
     const found = { ...known, failure };
     if (outlastsLimit(found, this.#original)) return undefined;
-    if (isUnavoidable(found) && !isUnavoidable(this.#original)) return undefined;
+    if (unavoidability(found) > unavoidability(this.#original)) return undefined;
     if (keepsName && this.isRenamed(found)) return undefined;
     return this.#defersControl || !(await this.failsAnyway(found)) ? found : undefined;
   }
