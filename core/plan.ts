@@ -100,7 +100,7 @@ const RetryOptions = z.strictObject({
   after: seconds(positive(3_600))
     .optional()
     .describe(
-      "seconds until a read is retried, within `timeout`; only for clients of etcd's API, which never retry writes",
+      "seconds until a read is retried at the same node, within `timeout`; only for clients of etcd's API, which never retry writes",
     ),
   backoff: between(1, 100).default(1).describe("factor by which each wait grows"),
 });

@@ -25,7 +25,9 @@ export function describeOutage(outage: OutageSummary | null): string {
 export function lengthOfOutage(outage: OutageSummary): string {
   const isLowerBound = outage.most === undefined || outage.rival !== undefined;
   if (isLowerBound && outage.length === 0) return "length unknown";
-  return `${isLowerBound ? "at least " : isRough(outage) ? "roughly " : ""}${lasting(outage.length)}`;
+  // "At least" is a claim about the lower bound, so a rough figure never gets it.
+  const isGuess = isRough({ ...outage, most: outage.most ?? outage.length });
+  return `${isGuess ? "roughly " : isLowerBound ? "at least " : ""}${lasting(outage.length)}`;
 }
 
 function isRough({ length, least, most = Infinity }: OutageSummary): boolean {

@@ -11,7 +11,7 @@ import { MILLISECOND } from "../runtime/runtime.ts";
 import { isPlain, lacksSpace, symptomOf } from "../timeline/symptoms.ts";
 
 /** An attempt hangs once it has taken both this share of the timeout and this multiple of its function's usual latency. */
-const HANGING = { ofTimeout: 0.2, ofLatency: 3 };
+export const HANGING = { ofTimeout: 0.2, ofLatency: 3 };
 /** While no node serves, each node gets one retry at a time, after this pause. */
 const BACKOFF: Nanos = 250 * MILLISECOND;
 /** So many errors in a row are put down to the node, even if their text does not say so. */

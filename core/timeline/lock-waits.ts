@@ -1,8 +1,9 @@
-/** A client that waits for a lock which another client holds says nothing about the store during that time. */
+/** A client that waits for a lock which another client holds, or that pauses as its holder, says nothing about the store meanwhile. */
 import { groupBy } from "../history/group.ts";
 import type { History, Operation } from "../history/history.ts";
 import type { Nanos } from "../history/op.ts";
 import { patienceFor } from "./hang.ts";
+import { PAUSING, pauseIn } from "./requests.ts";
 import { JITTER, type Miss, type Track } from "./tracks.ts";
 
 /** The built-in operations that wait in line, each with the operation that ends the holder's turn. */
@@ -11,22 +12,39 @@ const RELEASES: ReadonlyMap<string, string> = new Map([
   ["campaign", "resign"],
 ]);
 
-/** Lets the wait of each successful request begin when its lock became free. */
+/** Takes the workload's own part out of the time of each successful request. */
 export function withoutLockWaits(track: Track, history: History): Track {
-  const release = RELEASES.get(track.f);
-  if (release === undefined) return track;
-  const freed = freedFor(history, track.f, release);
+  const ownPartOf = ownPartsIn(track.f, history);
+  if (ownPartOf === undefined) return track;
+  const slack = JITTER * track.latency;
   const shorten = (misses: readonly Miss[], usual: Nanos): Miss[] =>
     misses.flatMap((miss) => {
-      const sent = freed.get(history.columns.invokeIndex[miss.row] as number) ?? -Infinity;
-      if (sent <= miss.sent) return miss;
-      return miss.ended - sent > usual ? { ...miss, sent, seen: sent + JITTER * track.latency } : [];
+      const { before, after } = ownPartOf(history.columns.invokeIndex[miss.row] as number, miss.sent);
+      if (before <= 0) return miss;
+      const sent = miss.sent + before;
+      if (miss.ended - sent <= usual) return [];
+      return { ...miss, sent, seen: sent + slack, proven: miss.proven - after };
     });
   return {
     ...track,
     misses: shorten(track.misses, patienceFor(track.latency)).sort((a, b) => a.seen - b.seen),
     late: shorten(track.late, track.tail).sort((a, b) => a.sent - b.sent),
   };
+}
+
+/** How much of a request's time may have passed before the store held it up, and how much afterwards. */
+type OwnPart = (invokeIndex: number, sent: Nanos) => { readonly before: Nanos; readonly after: Nanos };
+
+function ownPartsIn(f: string, history: History): OwnPart | undefined {
+  const release = RELEASES.get(f);
+  if (release !== undefined) {
+    const freed = freedFor(history, f, release);
+    return (index, sent) => ({ before: (freed.get(index) ?? sent) - sent, after: 0 });
+  }
+  if (f !== PAUSING) return undefined;
+  const pauses = new Map(history.byFunction(f).map((each) => [each.invokeIndex, pauseIn(each)]));
+  // Either the read before the pause or the write after it may have hung.
+  return (index) => ({ before: pauses.get(index) ?? 0, after: pauses.get(index) ?? 0 });
 }
 
 /**

@@ -1,13 +1,17 @@
 /**
- * Which operations are requests that the store should answer at once. Every latency, throughput and share of successes
- * counts only those, so that none of them measures the workload instead of the store. Stored runs are measured too, so
- * the history alone decides. A user's function may have the name of a built-in one, so its fields have to match as well.
+ * Which operations are requests that the store should answer at once. Every latency and throughput counts only those, so
+ * that none of them measures the workload instead of the store. A share of successes also counts the waits that the store
+ * has accepted. Stored runs are measured too, so the history alone decides. A user's function may have the name of a
+ * built-in one, so its fields have to match as well.
  */
 import type { Operation } from "../history/history.ts";
 import type { Nanos } from "../history/op.ts";
 
 /** How the error begins with which a client leaves the queue for a lock or for leadership. */
 export const GAVE_UP = "gave up waiting";
+
+/** The function in which the holder of a lock pauses. */
+export const PAUSING = "increment";
 
 /** The built-in workloads that have operations which `isWait` accepts, by the kind of their client. */
 export const WAITING_WORKLOADS: { readonly [client: string]: readonly string[] } = {
@@ -54,6 +58,34 @@ export function isWait({ f, type, input, output, error }: Operation): boolean {
   }
 }
 
+/** Whether it is a wait that the store could have failed. A read of the client's own cache is not. */
+export function isAcceptedWait(operation: Operation): boolean {
+  return operation.f !== "look" && isWait(operation);
+}
+
+/**
+ * The failed waits that a percentile leaves out. An accepted wait has no latency, so with all failed waits, a few failures
+ * among many waits would outnumber the timed requests. The failures that remain have the share that they have of `all`.
+ */
+export function surplusFailures<Item extends { readonly f: string }>(
+  all: readonly Item[],
+  isAccepted: (each: Item) => boolean,
+  hasFailed: (each: Item) => boolean,
+): ReadonlySet<Item> {
+  const accepted = all.filter(isAccepted);
+  const kinds = new Set(accepted.map(({ f }) => f));
+  const failed = all.filter((each) => kinds.has(each.f) && !isAccepted(each) && hasFailed(each));
+  const kept = 1 - accepted.length / (all.length - failed.length);
+  return new Set(failed.filter((_, i) => Math.ceil((i + 1) * kept) === Math.ceil(i * kept)));
+}
+
+/** The operations that a percentile of the latency counts. */
+export function timedAmong(operations: readonly Operation[]): Operation[] {
+  const asked = operations.filter((each) => isRequest(each) || isAcceptedWait(each));
+  const surplus = surplusFailures(asked, isWait, (each) => !hasResult(each));
+  return asked.filter((each) => !isWait(each) && !surplus.has(each));
+}
+
 /** Whether the operation has succeeded, or has an error that is the result of the request, as "no such key" would be. */
 export function hasResult({ type, error = "" }: Operation): boolean {
   return type === "ok" || (type === "fail" && ABOUT_DATA.test(error));
@@ -61,7 +93,7 @@ export function hasResult({ type, error = "" }: Operation): boolean {
 
 /** For how long the holder of a lock paused between its read and its write. An operation that ended sooner made no pause. */
 export function pauseIn(operation: Operation): Nanos {
-  if (operation.f !== "increment" || !hasFields(operation.output, "written")) return 0;
+  if (operation.f !== PAUSING || !hasFields(operation.output, "written")) return 0;
   const { think } = Object(operation.input);
   return think <= operation.completeTime - operation.invokeTime ? think : 0;
 }

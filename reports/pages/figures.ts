@@ -9,7 +9,7 @@ import { hitsOf, injectionsOf } from "../../core/result.ts";
 import { isOpenLoop } from "../../core/runner/arrivals.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
 import { handshakesIn, percentileOf, ranked, timesOf } from "../../core/timeline/latency.ts";
-import { isRequest } from "../../core/timeline/requests.ts";
+import { timedAmong } from "../../core/timeline/requests.ts";
 import { longestOutageIn } from "../../core/timeline/summary.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -79,7 +79,7 @@ function timedIn(run: FinishedRun): History["client"] {
 }
 
 function latencyTile(run: FinishedRun): Tile | undefined {
-  const [median, , p99] = latenciesOf(timedIn(run).filter(isRequest));
+  const [median, , p99] = latenciesOf(timedAmong(timedIn(run)));
   const since = isOpenLoop(run.plan) ? " after sending" : "";
   return median && p99 && { value: median.content, label: `median latency${since}, p99 ${p99.content}` };
 }

@@ -7,7 +7,7 @@ import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { rankOf } from "../../core/statistics/rank.ts";
 import { type Interval, meanOf, median, resampled, sumOf } from "../../core/statistics.ts";
 import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
-import { hasResult, isRequest } from "../../core/timeline/requests.ts";
+import { hasResult, isAcceptedWait, isRequest, timedAmong } from "../../core/timeline/requests.ts";
 import { Measured } from "../metrics/measured.ts";
 import { UNTIMED } from "../metrics/measurements.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
@@ -135,13 +135,12 @@ function loadOf(run: FinishedRun): Load {
   const stretchAt = (time: Nanos): number => Math.floor((STRETCHES * time) / end);
   const operations = history.client.filter(({ invokeTime }) => invokeTime < end);
   const [succeeded, asked] = [all.map(() => 0), all.map(() => 0)];
-  const requests = operations.filter(isRequest);
-  for (const request of requests) {
+  for (const request of operations.filter((each) => isRequest(each) || isAcceptedWait(each))) {
     (asked[stretchAt(request.invokeTime)] as number)++;
-    if (hasResult(request)) (succeeded[stretchAt(request.invokeTime)] as number)++;
+    if (hasResult(request) || isAcceptedWait(request)) (succeeded[stretchAt(request.invokeTime)] as number)++;
   }
   const handshakes = handshakesIn(operations, history.nemesis[0]?.time ?? Infinity);
-  const timed = requests.filter((each) => !handshakes.has(each));
+  const timed = timedAmong(operations).filter((each) => !handshakes.has(each));
   const sorted = sumOf(succeeded) > 0 ? ranked(timesOf(timed)) : [];
   const step = Math.max(1, sorted.length / KEPT);
   const latencies = Array.from({ length: Math.min(KEPT, sorted.length) }, (_, i) => {

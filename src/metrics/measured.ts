@@ -24,6 +24,9 @@ import { findMetric, kindOf } from "./table.ts";
 /** By this share, failovers of unknown length may raise a median that is not called a lower bound. */
 const UNTIMED_SHARE = 0.1;
 
+/** A leader that is back within this time, or within the run's usual failover, has not called for an election. */
+const SHORTEST_FAILOVER: Nanos = SECOND;
+
 type MeasuredRun = Pick<Run, "history" | "trace" | "result" | "arrivals">;
 
 /** Where studies measure in another way than reports, nights and comparisons of runs. */
@@ -44,6 +47,8 @@ export interface Options {
   readonly skipsHarmlessFaults?: boolean;
   /** The planned length of the load. Rates then leave out the time in which the run only waits for its last responses. */
   readonly duration?: Nanos;
+  /** Set if the faults are those of a schedule, so that every run is meant to show the same incident. */
+  readonly hasSchedule?: boolean;
   /** Set in a search for the capacity. An overloaded system also serves the repeated attempts of a request, which count. */
   readonly countsEveryAttempt?: boolean;
 }
@@ -59,6 +64,7 @@ export class Measured {
   /** The operations invoked under load. */
   readonly operations: readonly Operation[];
   readonly options: Options;
+  #asked: readonly Request[] | undefined;
   #requests: readonly Request[] | undefined;
   #blindSpotOfOutages: string | undefined;
 
@@ -94,6 +100,12 @@ export class Measured {
 
   /** The requests that were due under load. A load that was cut short has no later ones. */
   get requests(): readonly Request[] {
+    this.#requests ??= this.asked.filter(({ outcome }) => outcome !== "accepted");
+    return this.#requests;
+  }
+
+  /** The requests, and the waits that the store has accepted. A share of failures is a share of these. */
+  get asked(): readonly Request[] {
     const { arrivals = [], result } = this.run;
     const circumstances = {
       arrivals,
@@ -101,13 +113,13 @@ export class Measured {
       isReal: result.traceHash === "",
       firstFault: this.faults[0]?.from ?? Infinity,
     };
-    this.#requests ??= requestsOf(this.operations, circumstances).filter(({ due }) => due < this.until);
-    return this.#requests;
+    this.#asked ??= requestsOf(this.operations, circumstances).filter(({ due }) => due < this.until);
+    return this.#asked;
   }
 
   /** The requests that were due in these periods, which are sorted and do not overlap; by default all. */
-  requestsIn(periods?: readonly Period[]): readonly Request[] {
-    return periods ? this.requests.filter(({ due }) => periodAt(periods, due)) : this.requests;
+  requestsIn(periods?: readonly Period[], among: readonly Request[] = this.requests): readonly Request[] {
+    return periods ? among.filter(({ due }) => periodAt(periods, due)) : among;
   }
 
   /** The functions that its requests call. A function that waits is a request only when it fails, so it has no figures. */
@@ -119,7 +131,9 @@ export class Measured {
   unserved(requests: readonly Request[] = this.requests): readonly Request[] {
     return requests.filter(
       ({ outcome }) =>
-        outcome !== "served" && !(this.options.excusesMisdirected && outcome === "misdirected"),
+        outcome !== "served" &&
+        outcome !== "accepted" &&
+        !(this.options.excusesMisdirected && outcome === "misdirected"),
     );
   }
 
@@ -196,6 +210,28 @@ export class Measured {
     );
   }
 
+  /** In a study, the proven outages under a fault of the leader that no election ended, although a majority was there. */
+  get missedFailovers(): readonly Outage[] {
+    const { timeline, faults, options } = this;
+    if (options.duration === undefined) return [];
+    const counted = [...this.finishedFailovers, ...this.unfinishedFailovers];
+    const shortest = Math.max(SHORTEST_FAILOVER, median(this.failovers) || 0);
+    const hasHitLeader = ({ inner }: Outage): boolean =>
+      faults.some(
+        ({ from, until, nodes, cut }) =>
+          from <= inner.until &&
+          until > inner.from &&
+          [...nodes, ...cut.flat()].includes(this.#leadersUntil(from).at(-1)?.node ?? ""),
+      );
+    return timeline.outages.filter(
+      (outage) =>
+        outage.least >= shortest &&
+        !counted.includes(outage) &&
+        timeline.unavoidable(outage) === 0 &&
+        hasHitLeader(outage),
+    );
+  }
+
   #leadersUntil(end: Nanos): readonly Leadership[] {
     return leadersOf(this.run, end, ({ kind, detail }) =>
       kind === "become-leader" ? { leads: true, term: Number(detail.term) } : undefined,
@@ -217,7 +253,9 @@ export class Measured {
     for (const name of wanted) {
       const [metric, kind] = [findMetric(name), kindOf(name)];
       const requests = metric?.ofRequests
-        ? this.requestsIn(periods).filter(({ f }) => f === (kind ?? f))
+        ? this.requestsIn(periods, metric.countsWaits ? this.asked : this.requests).filter(
+            ({ f }) => f === (kind ?? f),
+          )
         : [];
       const sample =
         (kind !== undefined && !this.kinds.includes(kind)) ||

@@ -27,6 +27,7 @@ import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
 import { isPacedByWaits } from "./own-queues.ts";
 import { byLatency, fallsBehind, initialLatency, type Request, timedRequests } from "./requests.ts";
+import { boundsOf } from "./rough-outages.ts";
 import { hasUnresumedCache, hasUnresumedWatch } from "./unresumed.ts";
 
 const HOUR: Nanos = 3_600 * SECOND;
@@ -84,6 +85,8 @@ function meanDuration(durations: readonly Duration[]): Sample | undefined {
 }
 
 const UNENDED = "an outage had not ended when the load ended; end the faults earlier, or raise the duration";
+const UNELECTED =
+  "the clients lost the leader in some runs, and no election followed; let the fault last longer, or measure outage";
 export const UNTIMED =
   "too few requests were sent during some failovers to time them; lower the timeout, or raise the concurrency or the rate";
 const UNOBSERVED = "no request succeeded or failed after a fault; lower the timeout, or raise the rate";
@@ -102,16 +105,23 @@ export function unfinishedOutage(measured: Measured, outages: readonly Duration[
   return isAwaited && measured.faults.some((fault) => isUnobserved(measured, fault)) ? UNOBSERVED : undefined;
 }
 
-/** The median, in which a failover that never ended counts with the time that it had lasted. */
+/** The median, in which a failover that never ended or never began counts with the time that its outage had lasted. */
 export function medianFailover(measured: Measured): Sample | undefined {
-  const { failovers, finishedFailovers, unfinishedFailovers, mayHideSlowFailovers } = measured;
-  const waits = unfinishedFailovers.map(({ length }) => length);
+  const { failovers, finishedFailovers, unfinishedFailovers, missedFailovers, options } = measured;
+  const waits = [...unfinishedFailovers, ...missedFailovers].map(({ length }) => length);
   if (failovers.length + waits.length === 0) return undefined;
   const [least, most] = [waits, waits.map(() => Number.MAX_SAFE_INTEGER)].map((own) =>
     median([...failovers, ...own]),
   ) as [number, number];
-  const sample = { value: least / SECOND, ...(!finishedFailovers.every(isPrecise) && { isRough: true }) };
-  return limitedBy(most > least ? UNENDED : mayHideSlowFailovers ? UNTIMED : undefined, sample);
+  const sample = {
+    value: least / SECOND,
+    ...boundsOf(finishedFailovers, (lengths) => median([...lengths, ...waits])),
+    ...(!finishedFailovers.every(isPrecise) && { isRough: true }),
+  };
+  if (most === least) return limitedBy(measured.mayHideSlowFailovers ? UNTIMED : undefined, sample);
+  if (unfinishedFailovers.length > 0) return limitedBy(UNENDED, sample);
+  // Some random faults end just before an election by chance, so one such run does not leave the mean of all runs open.
+  return options.hasSchedule ? limitedBy(UNELECTED, sample) : { ...sample, isLowerBound: true };
 }
 
 /** The mean of some outages. It is rough if no client was free when one of them may have ended. */
@@ -124,7 +134,8 @@ export function meanOfOutages(
     outage.until - outage.inner.until > UNSEEN_SHARE * outage.length &&
     requests.some(({ due, waited }) => waited > 0 && due < outage.until && due + waited > outage.inner.until);
   const mean = meanDuration(outages);
-  return mean && outages.some(hasUnseenEnd) ? { ...mean, isRough: true } : mean;
+  const bounds = boundsOf(outages, (lengths) => sumOf(lengths) / lengths.length);
+  return mean && { ...mean, ...bounds, ...(outages.some(hasUnseenEnd) && { isRough: true }) };
 }
 
 /** Whether no request was served after the fault, and none was seen to fail, so that its outage is unknown. */

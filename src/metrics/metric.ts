@@ -13,6 +13,8 @@ export const Sample = z
     exposure: z.number().exactOptional(),
     /** Set if no client was asking when an outage ended, so that the value may be far off. */
     isRough: z.boolean().exactOptional(),
+    /** If the value rests on rough outages: what the requests prove, and the most that they allow, if there is an end. */
+    bounds: z.object({ least: z.number(), most: z.number().exactOptional() }).readonly().exactOptional(),
     /** Set if the true value may be far higher: a latency at a timeout, an outage that did not end, or a throughput that is no capacity. */
     isLowerBound: z.boolean().exactOptional(),
     /** For a lower bound, a value that the true value does not exceed, if the run shows one. */
@@ -70,6 +72,8 @@ export interface Metric {
   readonly most?: number;
   /** Whether it is measured on the requests, so that each kind of operation has its own, such as `latency.read`. */
   readonly ofRequests?: boolean;
+  /** Whether its requests include the waits that the store has accepted. */
+  readonly countsWaits?: boolean;
   /** For a percentile of the lag of watches, the share of the events that come sooner. */
   readonly lagPercentile?: number;
   /** For a percentile of the latency, the share of the requests that are faster. */

@@ -17,7 +17,14 @@ import { type Arrivals, hasTimedOut } from "../../core/runner/arrivals.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
 import { handshakesIn } from "../../core/timeline/latency.ts";
-import { hasResult, isRequest, isWait, pauseIn } from "../../core/timeline/requests.ts";
+import {
+  hasResult,
+  isAcceptedWait,
+  isRequest,
+  isWait,
+  pauseIn,
+  surplusFailures,
+} from "../../core/timeline/requests.ts";
 import { symptomOf } from "../../core/timeline/symptoms.ts";
 import { ownPartOfQueues } from "./own-queues.ts";
 
@@ -30,11 +37,13 @@ export interface Request {
   readonly isLate?: boolean;
   /** From `due` until its response. It is at least the timeout if the request was lost. */
   readonly latency: Nanos;
-  /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. */
-  readonly outcome: "served" | "rejected" | "lost" | "unsent" | "misdirected";
+  /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. An "accepted" one was a wait, which only shares count. */
+  readonly outcome: "served" | "rejected" | "lost" | "unsent" | "misdirected" | "accepted";
   readonly error?: string | undefined;
-  /** Set if its latency includes the handshake of its client, and so does not count. */
-  readonly hasHandshake?: boolean;
+  /** Set if its latency does not count, since it includes a handshake, or is one of the `surplusFailures`. */
+  readonly isUntimed?: boolean;
+  /** Set if it was attempted again at another node. */
+  readonly isRetried?: boolean;
   /** Set if it waited for a free client mostly because the workload kept the clients busy with waits of its own. */
   readonly isBehindWaits?: boolean;
   /** The part of `latency` that is the workload's own doing: a pause, or the time behind its waits. */
@@ -62,6 +71,19 @@ const FIRST_REQUESTS = 7;
 /** The requests in the order in which they were due. Without arrivals, each request was due when it was sent. */
 export function requestsOf(
   operations: readonly Operation[],
+  circumstances: Circumstances,
+): readonly Request[] {
+  const all = outcomesOf(operations, circumstances);
+  const surplus = surplusFailures(
+    all.filter(({ outcome }) => outcome !== "misdirected"),
+    ({ outcome }) => outcome === "accepted",
+    ({ outcome }) => outcome !== "served",
+  );
+  return all.map((each) => (surplus.has(each) ? { ...each, isUntimed: true } : each));
+}
+
+function outcomesOf(
+  operations: readonly Operation[],
   { arrivals, timeout, isReal, firstFault }: Circumstances,
 ): readonly Request[] {
   const isOrdinary = ordinaryErrors(operations, timeout, firstFault);
@@ -69,6 +91,7 @@ export function requestsOf(
   const misdirected = misdirectedAmong(operations, refused);
   const ownPartOf = ownPartOfQueues(operations);
   const outcomeOf = (operation: Operation): Request["outcome"] => {
+    if (isWait(operation)) return "accepted";
     if (hasResult(operation)) return "served";
     if (misdirected.has(operation)) return "misdirected";
     return isOrdinary(operation) && !refused.has(operation) ? "rejected" : "lost";
@@ -85,7 +108,8 @@ export function requestsOf(
       attempts.find(hasResult) ??
       attempts.find((each) => isWait(each) || (isRequest(each) && outcomeOf(each) === "rejected"));
     const last = response ?? (attempts.at(-1) as Operation);
-    if (!isRequest(last) && (response || !attempts.some(isRequest))) return undefined;
+    if (!isRequest(last) && !isAcceptedWait(last) && (response || !attempts.some(isRequest)))
+      return undefined;
     const { completeTime, error } = last;
     const due = isReal && invokeTime - planned < TIMER_SLACK ? invokeTime : planned;
     const elapsed = Number.isFinite(completeTime) ? completeTime - due : 0;
@@ -98,6 +122,7 @@ export function requestsOf(
       ...{ f, due, waited: invokeTime - due, latency, outcome, error, deadline },
       ...(2 * behindWaits > invokeTime - due && { isBehindWaits: true }),
       ...(pause > 0 && { pause }),
+      ...(retries.length > 0 && { isRetried: true }),
     };
   };
   if (arrivals.length === 0) {
@@ -105,7 +130,7 @@ export function requestsOf(
     return operations.flatMap((each) => {
       const request = requestOf(each, each.invokeTime, Infinity);
       if (request === undefined) return [];
-      return handshakes.has(each) ? { ...request, hasHandshake: true } : request;
+      return handshakes.has(each) ? { ...request, isUntimed: true } : request;
     });
   }
   return arrivals.flatMap(({ sent, queued, unsent, retries, until: deadline }) => {
@@ -118,7 +143,9 @@ export function requestsOf(
       return isLate ? { ...request, isLate } : request;
     });
     // Without a timeout, the longest wait of a request that was sent stands for the wait of those that were not.
-    const patience = timeout || made.reduce((most, each) => Math.max(most, each?.waited ?? 0), 1);
+    const patience =
+      timeout ||
+      made.reduce((most, each) => Math.max(most, each && each.outcome !== "accepted" ? each.waited : 0), 1);
     // The workload never drew these, so they get the same mix of kinds as the others, of which some are no requests.
     const dropped = unsent.map((due, i): Request | undefined => {
       const f = made.length === 0 ? "" : made[i % made.length]?.f;
@@ -196,7 +223,7 @@ function misdirectedAmong(
 /** The requests whose time says how fast the system is, without the workload's own part of that time. */
 export function timedRequests(requests: readonly Request[]): Request[] {
   return requests
-    .filter(({ hasHandshake }) => !hasHandshake)
+    .filter(({ isUntimed }) => !isUntimed)
     .map((each) => (each.pause ? { ...each, latency: each.latency - each.pause, pause: 0 } : each));
 }
 

@@ -28,6 +28,7 @@ import {
   watchLag,
 } from "./measurements.ts";
 import { type Compared, MARGIN, type Metric, type Planned } from "./metric.ts";
+import { boundsOf } from "./rough-outages.ts";
 
 /** A record has the usual margin unless it gives another. */
 type Definition = Omit<Metric, "name" | "margin"> &
@@ -102,7 +103,7 @@ const TABLE = {
     heading: "mean failover",
     better: "less",
     needs:
-      "an outage that ends with an election while a majority is up; aim a fault at the leader, or measure outage",
+      "an outage that ends with an election while a majority is up, and a graceful handover may cause none; kill the leader, or measure outage",
     method: 3,
     awaits: "outage",
     compared: {
@@ -168,7 +169,11 @@ const TABLE = {
       const sample = known ? meanOfOutages(measured, [known]) : { value: 0 };
       return limitedBy(
         unfinishedOutage(measured, timeline.outages),
-        sample && { ...sample, ...(mayBeLonger && { isLowerBound: true, isRough: true }) },
+        sample && {
+          ...sample,
+          ...boundsOf(timeline.outages, (lengths) => Math.max(...lengths)),
+          ...(mayBeLonger && { isLowerBound: true, isRough: true }),
+        },
       );
     },
   },
@@ -192,6 +197,7 @@ const TABLE = {
     isDiluted: true,
     method: 3,
     most: 100,
+    countsWaits: true,
     ofRequests: true,
     compared: {
       noun: "share of operations without success",

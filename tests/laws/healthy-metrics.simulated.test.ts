@@ -101,9 +101,10 @@ describe.each(subjects)("$workload on $system", ({ system, workload, client }) =
       ({ f, error }) => !waits.includes(f) && error !== "cancelled by the client",
     );
     const conflicts = asked.filter(({ error = "" }) => CONFLICT.test(error)).length;
+    const waiting = study.operations.filter(({ f }) => waits.includes(f) && f !== "look").length;
     for (const samples of [ofStudy, ofNight]) {
       const { unserved, throughput, latency, "latency-p99": p99, ...others } = samples;
-      expect(unserved.value).toBeCloseTo((100 * conflicts) / asked.length, 1);
+      expect(unserved.value).toBeCloseTo((100 * conflicts) / (asked.length + waiting), 1);
       expect(Math.abs(throughput.value * DURATION - (asked.length - conflicts))).toBeLessThanOrEqual(3);
       expect(latency.value).toBeGreaterThanOrEqual(4);
       for (const [name, most] of Object.entries(MOST_ROUND_TRIPS))
@@ -129,6 +130,30 @@ describe.each(subjects)("$workload on $system", ({ system, workload, client }) =
     // Most requests were due while the store hung, unless the workload held them back.
     if (["kv", "watch", "config"].includes(workload)) expect(ofStudy.latency.value).toBeGreaterThan(300);
   });
+});
+
+it.each(["lock", "election"])(
+  "%s proves no outage and loses few waits if a follower dies",
+  async (workload) => {
+    const faultSchedule = [{ at: 3, fault: "kill", target: "follower", duration: 3 }];
+    const plan = { workload, seed: 5, nodes: 3, concurrency: 160, faults: ["kill"], faultSchedule };
+    const { study, ofStudy, ofNight } = await measure({ ...plan, availability: { outage: 0.5 } }, 0.25);
+    const failed = study.operations.filter(({ type }) => type === "info").length;
+    expect(failed).toBeGreaterThan(0);
+    for (const { unserved, latency, "longest-outage": longest } of [ofStudy, ofNight]) {
+      expect(unserved.value).toBeCloseTo((100 * failed) / (RATE * DURATION), 0);
+      expect(latency.value).toBeLessThan(100);
+      expect(longest.bounds?.least ?? longest.value).toBe(0);
+    }
+  },
+);
+
+it("a lost leader that no election replaces gives a lower bound of the failover", async () => {
+  const faultSchedule = [{ at: 2, fault: "one-way", target: "leader", duration: 3 }];
+  const plan = { nodes: 3, rate: 10, raftkv: { checkQuorum: false }, faults: ["one-way"], faultSchedule };
+  const { ofStudy } = await measure(plan, 0.25);
+  expect(ofStudy["leader-changes"].value).toBe(0);
+  expect(ofStudy.failover).toMatchObject({ value: expect.closeTo(3.1, 0), isLowerBound: true });
 });
 
 it("a leader that a client has asked for is no false election", async () => {

@@ -485,7 +485,9 @@ export class Tuning
   #shortage({ rated }: Conclusion, { seconds }: Spent): OutOfTime {
     const study = this.#study;
     const least = leastSeeds(study, rated);
-    const toDecide = rated.map(({ comparison }) => (study.addsSeeds && comparison?.seedsNeeded) || 0);
+    const toDecide = rated.map(({ comparison: { seedsNeeded = 0 } = {} }) =>
+      study.addsSeeds && Number.isFinite(seedsNeeded) ? seedsNeeded : 0,
+    );
     const needed = rated.map((each, i) => {
       const own = each.standing === "best" ? Math.max(...toDecide) : (toDecide[i] as number);
       return Math.max(this.#seeds[i] as number, hasLost(each) ? 0 : Math.max(least, own));

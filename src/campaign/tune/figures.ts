@@ -5,6 +5,7 @@ import { sumOf } from "../../../core/statistics.ts";
 import { isBoundOfMean } from "../../metrics/blind-spots.ts";
 import { isLagOpen } from "../../metrics/measurements.ts";
 import { atWorst, type Sample } from "../../metrics/metric.ts";
+import { atBound } from "../../metrics/rough-outages.ts";
 import { fewestPairs, interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
 import { roomForRareRuns, SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
@@ -92,6 +93,36 @@ export function forLimits({ addsSeeds, limits }: Study, own: Figures, seeds: num
     });
   }
   return { ...own, figures };
+}
+
+/** The figures for limits, whose intervals reach from what rough outages prove to what they allow. */
+export function limitedFigures(
+  study: Study,
+  readings: readonly Reading[],
+  needsInterval: (metric: string) => boolean,
+): Figures {
+  const of = (metrics: readonly string[], some: readonly Reading[]): Figures =>
+    forLimits(study, figuresOf(metrics, some, needsInterval), some.length);
+  const own = of(study.metrics, readings);
+  const figures = { ...own.figures };
+  for (const metric of Object.keys(study.limits)) {
+    const seen = figures[metric];
+    if (seen === undefined || !isRough(metric, readings)) continue;
+    const at = (end: "least" | "most"): Interval => {
+      const moved = readings.map((each) => {
+        const sample = each.samples[metric];
+        return { ...each, samples: sample ? { [metric]: atBound(sample, end) } : {} };
+      });
+      return of([metric], moved).figures[metric] ?? seen;
+    };
+    const [low, high] = [Math.min(seen.low, at("least").low), Math.max(seen.high, at("most").high)];
+    figures[metric] = { ...seen, low, high };
+  }
+  return { ...own, figures };
+}
+
+export function isRough(metric: string, readings: readonly Reading[]): boolean {
+  return readings.some(({ samples }) => samples[metric]?.bounds);
 }
 
 export function curvesOfAll(readings: readonly Reading[]): Curves {

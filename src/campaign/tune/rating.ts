@@ -23,10 +23,11 @@ import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import type { ServerLimit } from "./causes/server-limits.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
-import { curvesOfAll, figuresOf, forLimits, withLeaderChanges } from "./figures.ts";
+import { curvesOfAll, isRough, limitedFigures, withLeaderChanges } from "./figures.ts";
 import { readingsBehind, withIncident } from "./incident.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { PooledLatencies } from "./load/latencies.ts";
+import { whyRetryIsHidden } from "./load/moving-on.ts";
 import { Curves, LoadFigures, meanLoad } from "./load/profile.ts";
 import { Exercise } from "./mechanisms.ts";
 import { FaultOutages, hasMoreOutages, outagesByFault } from "./outages.ts";
@@ -34,7 +35,7 @@ import { Reading } from "./reading.ts";
 import { Server } from "./server.ts";
 import { FREE_BYTES, freeSizes } from "./sizes.ts";
 import { isRepeatable, type Study } from "./study.ts";
-import { compared, Figures, figure, limitText, named } from "./words.ts";
+import { compared, Figures, figure, isTimedOut, limitText, named, subjectOf } from "./words.ts";
 
 /**
  * `best` has the best mean of the goal among those within the limits. Compared with it, `as good` is equivalent within the
@@ -114,12 +115,7 @@ export function rate(
 ): Rated[] {
   const all = measured.map((each) => ({
     ...each,
-    ...withIncident(
-      study,
-      forLimits(study, figuresOf(study.metrics, each.readings, needsInterval), each.readings.length),
-      each.readings,
-      needsInterval,
-    ),
+    ...withIncident(study, limitedFigures(study, each.readings, needsInterval), each.readings, needsInterval),
   }));
   const { goal } = study;
   const axes = decisive(study);
@@ -371,6 +367,12 @@ function obstacleTo(
   const [alike, seeds] = [seedsAlike(own, best), Math.min(own.readings.length, best.readings.length)];
   if (alike === seeds || (verdict === "equivalent" && 2 * alike > seeds))
     return `${SAME_RUN} with ${alike} of ${seeds} seeds, so the runs do not exercise the difference between them`;
+  const variesRetry = differingPaths(study, [own.setting, best.setting]).some((path) =>
+    /^retry\b/.test(path),
+  );
+  const load = meanLoad(own.readings.flatMap((reading) => reading.load ?? []));
+  const hidden = variesRetry && load && whyRetryIsHidden(goal, { ...own, load });
+  if ((verdict === "equivalent" || isNear) && hidden) return hidden;
   const [isOwnBound, isBestBound] = [own, best].map(({ lowerBounds }) => lowerBounds?.includes(goal));
   if (isOwnBound && own.readings.some(({ samples }) => samples[goal]?.isCongested))
     return `the requests of ${own.setting} waited until they timed out, so its capacity is unknown`;
@@ -381,9 +383,10 @@ function obstacleTo(
   if (!isThroughput(goal) && (isBestBound || (isOwnBound && verdict === "equivalent"))) {
     const bounded = isBestBound ? best : own;
     const blindSpot = blindSpotOf(goal, bounded);
-    return blindSpot
-      ? `with ${bounded.setting}, ${blindSpot}`
-      : `so many requests failed or timed out that the ${goal} could not be measured`;
+    if (blindSpot) return `with ${bounded.setting}, ${blindSpot}`;
+    return isTimedOut(goal, bounded)
+      ? `so many requests failed or timed out that the ${goal} could not be measured`
+      : `with ${bounded.setting}, the requests give only a lower bound of the ${subjectOf(goal)}`;
   }
   if (verdict !== "equivalent" || isDeterministic(own.plan)) return undefined;
   const unproven = differingPaths(study, [own.setting, best.setting]).filter(
@@ -480,6 +483,9 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
     const [least, most] = better === "less" ? [known.low, known.value] : [-known.high, -known.value];
     const bound = better === "less" ? limit : -limit;
     const against = `${named(metric, candidate)}, ${better === "less" ? "above" : "below"} the limit of ${limitText(metric, limit)}`;
+    const isSeen =
+      !isRough(metric, candidate.readings) ||
+      candidate.readings.some(({ samples: { [metric]: own } }) => own?.bounds?.least ?? own?.value);
     // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
     const isBounded = (candidate.upperBounds?.[metric] ?? Infinity) <= limit;
     if (candidate.lowerBounds?.includes(metric) && !isBounded && most > bound === (better === "more"))
@@ -493,9 +499,10 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
           .join(", since "),
       };
     // No further run brings a mean back to 0.
-    else if (least > bound || (bound === 0 && most > 0))
+    else if (least > bound || (bound === 0 && most > 0 && isSeen))
       return { standing: "bad", reason: against, keepsLimits: false };
-    else if (most > bound) doubt ??= { standing: "doubtful", reason: `${against}, but not significantly` };
+    else if (most > bound)
+      doubt ??= { standing: "doubtful", reason: `${against}, but ${whyUnproven(metric, candidate)}` };
     else if (better === "less" && metricOf(metric).ofRequests && isBehind(candidate))
       doubt ??= {
         standing: "doubtful",
@@ -503,6 +510,12 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
       };
   }
   return doubt;
+}
+
+function whyUnproven(metric: string, { readings }: Measurement): string {
+  return isRough(metric, readings)
+    ? "not significantly, and the requests give only rough bounds for some outages"
+    : "not significantly";
 }
 
 function isBehind({ readings }: Measurement): boolean {
@@ -530,7 +543,7 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
       ? "the runs cannot rule out rare events"
       : (own.upperBounds?.[open] ?? own.figures[open]?.value) === 0
         ? `${own.readings.length} runs are too few to show that; it takes ${SEEDS_FOR_RARE_EVENTS} (--trials)`
-        : "not significantly";
+        : whyUnproven(open, own);
   return { standing: "undecided", reason: `${within(open)}, but ${doubt}` };
 }
 

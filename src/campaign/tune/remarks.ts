@@ -6,6 +6,7 @@ import { listed } from "../../../reports/html/format.ts";
 import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Skipped } from "./impossible.ts";
 import type { Ceiling } from "./load/capacity.ts";
+import { onMovingOn } from "./load/moving-on.ts";
 import type { Rated } from "./rating.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
@@ -125,6 +126,8 @@ export function remarksOn(study: Study, rated: readonly Rated[], readings: reado
     old > 0 &&
       `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
     ...(study.metrics.some(isThroughput) ? Object.values(onThroughput(study, rated)).flat() : []),
+    onMovingOn(study.metrics, rated),
+    study.metrics.includes("unserved") && onGivingUp(rated),
     hasLatency && study.metrics.includes("unserved") && onUnserved(rated),
     ...(hasLatency ? Object.values(onLatency(rated)).flat() : []),
   ].filter((remark) => remark !== false);
@@ -214,6 +217,16 @@ function isSaturated(own: Rated, rated: readonly Rated[], metrics: readonly stri
     (other) =>
       isDeepStrictEqual({ ...own.plan, concurrency: 0 }, { ...other.plan, concurrency: 0 }) &&
       (gainsNothing(own, other) || gainsNothing(other, own)),
+  );
+}
+
+function onGivingUp(rated: readonly Rated[]): string | false {
+  const share = ({ load }: Rated): number => load?.gaveUp ?? 0;
+  const [worst] = rated.toSorted((a, b) => share(b) - share(a));
+  return (
+    worst !== undefined &&
+    share(worst) > NOTABLE_SHARE &&
+    `With ${worst.setting}, the clients gave up ${figure(100 * share(worst))}% of their waits for a lock or for leadership. Those waits do not count as unserved, since contenders cause them too.`
   );
 }
 

@@ -153,7 +153,7 @@ export const MOST_ADVISED_SEEDS = 200;
 
 /** "; about 20 runs each would decide", or nothing if no number of runs would. */
 function moreRuns(needed = Infinity): string {
-  if (needed === Infinity) return "";
+  if (!Number.isFinite(needed)) return "";
   return needed > MOST_ADVISED_SEEDS
     ? "; the difference is too small to tell"
     : `; about ${needed} runs each would decide`;

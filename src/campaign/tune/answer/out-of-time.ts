@@ -20,6 +20,8 @@ export const OutOfTime = z
 export type OutOfTime = z.infer<typeof OutOfTime>;
 
 export function shortageOf({ done, needed, secondsPerRun }: OutOfTime): string {
+  if (needed <= done)
+    return `The time ran out after ${counted(done, "run")}, which do not show how many more a decision would take.`;
   const start = `The time ran out after ${done} of ${counted(needed, "run")}.`;
   const budget = `--budget ${budgetText(RESERVE * needed * secondsPerRun)}`;
   return done === 0
@@ -30,7 +32,8 @@ export function shortageOf({ done, needed, secondsPerRun }: OutOfTime): string {
 /** The scope with all runs that the study lacks, in place of those that its last round lacked. */
 export function withShortage(scope: Scope, { done, needed }: OutOfTime): Scope {
   const others = scope.notTried.filter(({ remedy }) => remedy !== MORE_TIME);
-  return { ...scope, notTried: [...cutShort(amount(needed - done, "run"), "budget"), ...others] };
+  const lacking = needed > done ? amount(needed - done, "run") : ["further runs"];
+  return { ...scope, notTried: [...cutShort(lacking, "budget"), ...others] };
 }
 
 export const UNRATED: Answer = { headline: "No answer yet: too few runs have finished" };

@@ -81,7 +81,7 @@ export function knownRatio(
 
 /** A sentence with a leading space, or nothing if no number of `seeds` would decide. A study that ran out of time first needs the budget that it names. */
 export function effortToDecide({ secondsPerSeed, isOutOfTime }: Context, seeds = Infinity): string {
-  if (seeds === Infinity || isOutOfTime) return "";
+  if (!Number.isFinite(seeds) || isOutOfTime) return "";
   if (seeds > MOST_ADVISED_SEEDS)
     return ` Beside the variation between runs, the difference is too small to tell: a decision would take over ${MOST_ADVISED_SEEDS} runs each.`;
   if (secondsPerSeed === undefined) return ` About ${seeds} runs each would decide: add --trials ${seeds}.`;

@@ -7,6 +7,7 @@ import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
 import { playOf } from "../../../../core/script/play.ts";
 import { atRank } from "../../../../core/statistics/rank.ts";
 import { meanOf, median } from "../../../../core/statistics.ts";
+import { GAVE_UP } from "../../../../core/timeline/requests.ts";
 import type { Measured } from "../../../metrics/measured.ts";
 import { byLatency, fallsBehind, shareOf } from "../../../metrics/requests.ts";
 
@@ -33,6 +34,10 @@ export const LoadFigures = z.object({
   lateMs: z.number().optional(),
   /** The share of the offered load for which the workload had no request. */
   heldBack: share,
+  /** The share of the requests that were attempted again at another node. Missing if there are none, and before release 0.9. */
+  retried: share.optional(),
+  /** The share of the waits for a lock or for leadership that their clients gave up. Missing likewise. */
+  gaveUp: share.optional(),
   /** Set if the system fell behind the load, so that its latency kept growing. For several runs, most of them did. */
   isBehind: z.boolean().optional(),
 });
@@ -57,7 +62,10 @@ const LONGEST_TIMELINE_SECONDS = 60;
 const REQUESTS_PER_INTERVAL = 3;
 
 export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
-  const { requests, run } = measured;
+  const { requests, asked, operations, run } = measured;
+  const retried = asked.filter(({ isRetried }) => isRetried).length;
+  const givenUp = operations.filter(({ error }) => error?.startsWith(GAVE_UP));
+  const waits = operations.filter(({ f }) => f === givenUp[0]?.f);
   const heldBack = (run.arrivals ?? []).reduce((sum, each) => sum + each.heldBack, 0);
   const count = Math.max(1, requests.length);
   const delays = requests.flatMap(({ isLate, waited }) => (isLate ? waited / MILLISECOND : []));
@@ -65,16 +73,18 @@ export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
     rate: plan.rate,
     clients: plan.concurrency,
     timeout: plan.timeout,
-    requests: requests.length,
+    requests: asked.length,
     isOpenLoop: run.arrivals !== undefined,
-    lost: shareOf(requests, "lost", "unsent"),
-    rejected: shareOf(requests, "rejected"),
-    misdirected: shareOf(requests, "misdirected"),
+    lost: shareOf(asked, "lost", "unsent"),
+    rejected: shareOf(asked, "rejected"),
+    misdirected: shareOf(asked, "misdirected"),
     waited:
       requests.filter(({ waited, isLate, isBehindWaits }) => waited > 0 && !isLate && !isBehindWaits).length /
       count,
     ...(delays.length > 0 && { late: delays.length / count, lateMs: meanOf(delays) }),
     heldBack: heldBack / (heldBack + count),
+    ...(retried > 0 && { retried: retried / asked.length }),
+    ...(givenUp.length > 0 && { gaveUp: givenUp.length / waits.length }),
     ...(run.arrivals && fallsBehind(requests) && { isBehind: true }),
   };
 }
@@ -148,6 +158,9 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
     rounded(meanOf(all.map((each) => each[name])) ?? 0);
   const late = meanOf(all.map(({ late = 0 }) => late)) ?? 0;
   const delay = meanOf(all.map(({ late = 0, lateMs = 0 }) => late * lateMs)) ?? 0;
+  const [retried = 0, gaveUp = 0] = (["retried", "gaveUp"] as const).map((name) =>
+    meanOf(all.map((each) => each[name] ?? 0)),
+  );
   if (all[0] === undefined) return undefined;
   const { isBehind: _, ...first } = all[0];
   return {
@@ -160,6 +173,8 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
     waited: mean("waited"),
     ...(late > 0 && { late: rounded(late), lateMs: rounded(delay / late) }),
     heldBack: mean("heldBack"),
+    ...(retried > 0 && { retried: rounded(retried) }),
+    ...(gaveUp > 0 && { gaveUp: rounded(gaveUp) }),
   };
 }
 

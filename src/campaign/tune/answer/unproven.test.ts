@@ -1,0 +1,58 @@
+/** A study claims no more than its runs prove. */
+import { expect, it } from "vitest";
+import type { Sample } from "../../../metrics/metric.ts";
+import type { LoadFigures } from "../load/profile.ts";
+import { type Measurement, rate } from "../rating.ts";
+import { remarksOn } from "../remarks.ts";
+import { parseStudy } from "../study.ts";
+import { shortageOf } from "./out-of-time.ts";
+
+const LOAD: LoadFigures = {
+  ...{ rate: 20, clients: 6, timeout: 5, requests: 100, isOpenLoop: true },
+  ...{ lost: 0, rejected: 0, misdirected: 0, waited: 0, heldBack: 0 },
+};
+
+function runsOf(setting: string, metric: string, sample: Sample, load: LoadFigures = LOAD): Measurement {
+  const readings = Array.from({ length: 40 }, (_, seed) => ({
+    ...{ seed, validity: "valid" as const, summary: "", load, fingerprint: `${setting} ${seed}` },
+    samples: { [metric]: { ...sample, value: sample.value * (1 + seed / 4_000) } },
+  }));
+  return { network: "lan", setting, plan: {}, readings };
+}
+
+it.each<[number, Sample["bounds"], boolean | undefined]>([
+  [0, { least: 0, most: 3.1 }, undefined],
+  [0.5, { least: 0, most: 3.1 }, undefined],
+  [2, { least: 0, most: 3.1 }, undefined],
+  [4, { least: 0, most: 3.1 }, true],
+  [0.5, { least: 0.8, most: 3.1 }, false],
+  [0.5, undefined, false],
+  [2, undefined, true],
+])("a limit of %d s on an outage of 1.1 s within %o is kept: %s", (limit, bounds, isKept) => {
+  for (const metric of ["longest-outage", "mean-outage", "failover"]) {
+    const fields = { settings: { a: {} }, metrics: [metric], limits: { [metric]: limit } };
+    const study = parseStudy({ name: "s", question: "?", ...fields }, "s");
+    const [own] = rate(study, [runsOf("a", metric, { value: 1.1, ...(bounds && { bounds }) })], false);
+    expect(own?.keepsLimits, metric).toBe(isKept);
+  }
+});
+
+it.each([
+  [1_000, "undecided", 1],
+  [200, "as good", 0],
+])("values of retry.after with a p99 of %i ms are %s if clients move on", (value, standing, remarks) => {
+  const settings = { a: { "retry.after": 0.1 }, b: { "retry.after": 3 } };
+  const study = parseStudy(
+    { name: "s", question: "?", settings, metrics: ["latency-p99"], goal: "latency-p99" },
+    "s",
+  );
+  const all = ["a", "b"].map((name) => runsOf(name, "latency-p99", { value }, { ...LOAD, retried: 0.1 }));
+  const rated = rate(study, all, false);
+  expect(rated[1]?.standing).toBe(standing);
+  expect(remarksOn(study, rated, [])).toHaveLength(remarks);
+});
+
+it("advises no budget if the runs do not show how many more it takes", () => {
+  expect(shortageOf({ done: 60, needed: 60, secondsPerRun: 0.4 })).not.toContain("--budget");
+  expect(shortageOf({ done: 60, needed: 90, secondsPerRun: 0.4 })).toContain("--budget 50s");
+});
