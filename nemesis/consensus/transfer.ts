@@ -43,8 +43,9 @@ export const transfer: Fault = spanFault({
       evidence: { to, effect, ...(on && { on }), instant: true },
       async heal() {
         const isOverdue = isPending && runtime.clock.monotonic() - accepted >= HANDOVER;
-        const hasStayed = to === leader || (isOverdue && (await stillLeads()));
-        return { evidence: {}, hits: hasStayed ? 0 : 1 };
+        if (to !== leader && !(isOverdue && (await stillLeads()))) return { evidence: {}, hits: 1 };
+        const obstacle = to === leader ? "its target was the leader already" : "the leader stayed the same";
+        return { evidence: { obstacle }, hits: 0 };
       },
     };
   },

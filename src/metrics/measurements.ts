@@ -84,6 +84,10 @@ function meanDuration(durations: readonly Duration[]): Sample | undefined {
   };
 }
 
+function boundsOfMean(outages: readonly Duration[]): Pick<Sample, "bounds"> {
+  return boundsOf(outages, (lengths) => sumOf(lengths) / lengths.length);
+}
+
 const UNENDED = "an outage had not ended when the load ended; end the faults earlier, or raise the duration";
 const UNELECTED =
   "the clients lost the leader in some runs, and no election followed; let the fault last longer, or measure outage";
@@ -134,8 +138,7 @@ export function meanOfOutages(
     outage.until - outage.inner.until > UNSEEN_SHARE * outage.length &&
     requests.some(({ due, waited }) => waited > 0 && due < outage.until && due + waited > outage.inner.until);
   const mean = meanDuration(outages);
-  const bounds = boundsOf(outages, (lengths) => sumOf(lengths) / lengths.length);
-  return mean && { ...mean, ...bounds, ...(outages.some(hasUnseenEnd) && { isRough: true }) };
+  return mean && { ...mean, ...boundsOfMean(outages), ...(outages.some(hasUnseenEnd) && { isRough: true }) };
 }
 
 /** Whether no request was served after the fault, and none was seen to fail, so that its outage is unknown. */
@@ -164,18 +167,18 @@ export function meanOutage(measured: Measured): Sample | undefined {
 
 /** The mean over the faults, in which a harmless fault counts as 0. */
 export function outagePerFault({ timeline, faults, incidents }: Measured): Sample | undefined {
-  return meanDuration(
-    faults.flatMap((fault) => {
-      const outage = timeline.outageOf(fault);
-      // A harmless limit beside a kill would halve the mean.
-      if (outage.length === 0 && incidents.length > 0 && !incidents.includes(fault)) return [];
-      // If a second kill takes the majority away, a short failover after the first must not halve the mean either.
-      const joining = faults.filter(({ from }) => from > fault.from && from < fault.until);
-      return joining
-        .map((each) => timeline.outageOf(each))
-        .reduce((longest, each) => (each.length > longest.length ? each : longest), outage);
-    }),
-  );
+  const outages = faults.flatMap((fault) => {
+    const outage = timeline.outageOf(fault);
+    // A harmless limit beside a kill would halve the mean.
+    if (outage.length === 0 && incidents.length > 0 && !incidents.includes(fault)) return [];
+    // If a second kill takes the majority away, a short failover after the first must not halve the mean either.
+    const joining = faults.filter(({ from }) => from > fault.from && from < fault.until);
+    return joining
+      .map((each) => timeline.outageOf(each))
+      .reduce((longest, each) => (each.length > longest.length ? each : longest), outage);
+  });
+  const mean = meanDuration(outages);
+  return mean && { ...mean, ...boundsOfMean(outages) };
 }
 
 /** The mean over the faults that were healed under load. Probes of the nodes, if the run has any, replace its clients. */

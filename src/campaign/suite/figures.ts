@@ -10,7 +10,8 @@ import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
 import { Measured } from "../../metrics/measured.ts";
 import { isMostlyBounds } from "../../metrics/metric.ts";
-import { COMPARED, WATCHED } from "../../metrics/table.ts";
+import { atBound, isMostlyUnproven, leastOf } from "../../metrics/rough-outages.ts";
+import { COMPARED, isWatched, WATCHED } from "../../metrics/table.ts";
 import { accountsOf } from "./accounts.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Attempt, Trial } from "./trial.ts";
@@ -54,6 +55,11 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
   const lowerBounds = samples.flatMap(([metric, { isLowerBound }]) => (isLowerBound ? metric : []));
   const figures = {
     ...Object.fromEntries(samples.map(([metric, { value }]) => [metric, value])),
+    ...Object.fromEntries(
+      samples.flatMap(([metric, own]) =>
+        isWatched(metric) && isMostlyUnproven(own) ? [[leastOf(metric), atBound(own, "least").value]] : [],
+      ),
+    ),
     ...(hasOutage && {
       "unavoidable-outage": longest ? timeline.unavoidable(longest) / SECOND : 0,
       ...(longest && timeline.isOfLoneNode(longest) && { "lone-node-outages": 1 }),

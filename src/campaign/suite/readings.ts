@@ -7,6 +7,7 @@ import { z } from "zod";
 import { digestOf } from "../../../cluster/digest.ts";
 import { isObject } from "../../../core/history/json.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { leastOf } from "../../metrics/rough-outages.ts";
 import { WATCHED } from "../../metrics/table.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
@@ -75,7 +76,7 @@ export function isMeasured(cell: Cell): boolean {
 /** The figures are rounded as they are stored. */
 export function measurementOf(trial: Trial): Measurement {
   const { seed, figures = {}, lowerBounds } = trial;
-  const rounded = WATCHED.flatMap((name) =>
+  const rounded = [...WATCHED, ...WATCHED.map(leastOf)].flatMap((name) =>
     name in figures ? [[name, Number(figures[name]?.toPrecision(4))]] : [],
   );
   return hasFigures(trial)

@@ -2,6 +2,7 @@
 import { pValue } from "../../../../core/statistics.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
+import { leastOf } from "../../../metrics/rough-outages.ts";
 import { fewestPairs, LEVEL } from "../../../metrics/statistics/paired.ts";
 import { bySeed, meanIn, type Paired, paired } from "../../../metrics/statistics/pairs.ts";
 import { roomForRareRuns } from "../../../metrics/statistics/rare.ts";
@@ -138,7 +139,13 @@ export function decide(
   const bound = 1 + limit / 100;
   // A lower bound of B can prove that the limit is broken, and one of A that it has held, but never the opposite.
   const [isCutInA, isCutInB] = [count.a, count.b].map(({ bounds, times }) => isMostlyBounds(bounds, times));
-  const isProven = isSlower && (isFinal ? ratio.value : likely.low) > bound;
+  const exceeds = (change: Pick<ReturnType<typeof changeIn>, "isSlower" | "ratio" | "likely">): boolean =>
+    change.isSlower && (isFinal ? change.ratio.value : change.likely.low) > bound;
+  const rough = runs.b.filter(({ figures = {} }) => leastOf(metric.name) in figures).length;
+  const isProven =
+    exceeds({ isSlower, ratio, likely }) &&
+    (rough === 0 ||
+      exceeds(changeIn(metric, paired(metric.name, runs.a, atLeast(metric, runs.b)), criteria)));
   if (isProven && !isCutInA) return { result: "broken", seeds, before, after };
   // Runs that hide the metric on both sides alike are part of the test. Further runs of that kind in B may hide a slowdown.
   const [cutA, cutB] = [count.a, count.b].map(({ bounds, times }) => ({ times: bounds, tries: times })) as [
@@ -176,9 +183,15 @@ export function decide(
   // A change may act only in some runs, so equal figures need as many seeds as any other figures.
   const { length: alike } = behavesAlike(runs) ? sharedSeeds(runs) : [];
   const isUnchanged = criteria.isSameCode ? alike > 0 : alike >= fewestPairs(1) && roomFor(alike) <= bound;
-  const isWithin = pairs.length >= fewestPairs(1) && staysWithin(bound, roomFor(pairs.length));
+  const isRough = isMostlyBounds(rough, count.b.times);
+  const isWithin = !isRough && pairs.length >= fewestPairs(1) && staysWithin(bound, roomFor(pairs.length));
   if (pairs.length > 0 && (isWithin || isUnchanged))
     return { result: "held", seeds, ...(ratio.value > bound && { isTooSmall: true }) };
+  if (isRough) {
+    const why = `the requests gave only rough bounds for it in ${rough} of ${counted(count.b.times, "run")} of ${sides.b}`;
+    // Equal runs show that nothing has changed, once there are enough of them.
+    return open("lower bound", why, alike > 0, "b");
+  }
   if (isSeldom) return open("not measured", `it was measured in only ${measured}`, true, "b");
   const change = Math.round(100 * (ratio.value - 1));
   const amount = Number.isFinite(change)
@@ -186,6 +199,14 @@ export function decide(
     : "was 0 before";
   const why = `it ${amount}, but ${counted(pairs.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
   return open("too few runs", why, true);
+}
+
+/** The runs with what their requests prove in place of a rough figure. */
+function atLeast({ name }: ComparedMetric, runs: readonly Measurement[]): Measurement[] {
+  return runs.map((run) => {
+    const least = run.figures?.[leastOf(name)];
+    return least === undefined ? run : { ...run, figures: { ...run.figures, [name]: least } };
+  });
 }
 
 type Share = Readonly<Record<"times" | "tries", number>>;

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../../core/runtime/random.ts";
 import { watchedMetric } from "../../../metrics/table.ts";
 import { cellsOf, parseSuite } from "../suite.ts";
+import { decide } from "./decision.ts";
 import { requireMeasurable } from "./declared.ts";
 import { counterparts, outlinesOf } from "./matching.ts";
 import { omissionOf } from "./omission.ts";
@@ -162,3 +163,24 @@ describe("a limit of 20% on a test with two seeds", () => {
     expect(failures).toMatchObject([{ seed: 4 }]);
   });
 });
+
+it.each([
+  [3, undefined, "broken"],
+  [3, 0, "open"],
+  [9, 3, "broken"],
+  [1.01, undefined, "held"],
+  [1.01, 0, "open"],
+  [1, 0, "held"],
+])(
+  "a limit on an outage that goes from 1 s to %d s, of which %s s are proven, is %s",
+  (value, least, result) => {
+    const runsOf = (outage: number, others = {}) =>
+      Array.from({ length: 60 }, (_, seed) => ({
+        seed,
+        figures: { outage: outage + seed / 1e3, ...others },
+      }));
+    const runs = { a: runsOf(1), b: runsOf(value, least === undefined ? {} : { "least-outage": least }) };
+    const criteria = { margin: 10, limit: 50, rivals: 1, looksOnce: true, isFinal: true };
+    expect(decide(watchedMetric("outage"), runs, criteria, { a: "A", b: "B" }).result).toBe(result);
+  },
+);

@@ -7,6 +7,7 @@ import type { Omission } from "../../../../core/scope.ts";
 import { listed } from "../../../../reports/html/format.ts";
 import { isOfOtherBranch } from "../../../findings/ancestry.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
+import { leastOf } from "../../../metrics/rough-outages.ts";
 import { missedInWords, SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import { otherVariables } from "../../../run/outside/variables.ts";
@@ -248,6 +249,11 @@ function resultOf(check: Check, limit: Limit, references: References, measuring:
     if (failure) return failure.step ?? renewal;
     if (isOutOfTime) return "Give a larger `--budget`, since the limits get a quarter of that time on top.";
     if (side === "a") return renewal;
+    if (
+      obstacle === "lower bound" &&
+      measuring.runsOf(cell).some(({ figures = {} }) => leastOf(metric.name) in figures)
+    )
+      return "Lower the test's `timeout`, or set the limit on a test whose clients do not wait, such as one of `register`.";
     if (obstacle === "lower bound")
       return metric.percentile === undefined
         ? "Raise the test's `duration`, or let its faults end sooner."
