@@ -13,6 +13,11 @@ import type { StatefulSet } from "./stateful-set.ts";
 const PAUSE_MS = 2_000;
 /** How long kubectl may take to deliver the first line of a new container. A silent program has none. */
 const FIRST_LINE_MS = 3_000;
+/** The log of a container ends so soon after its exit. The kubelet checks once a second whether it still runs. */
+const END_OF_LOG_MS = 2_000;
+/** How long the status of a pod may take to show an exit. */
+const STATUS_MS = 10_000;
+const POLL_MS = 100;
 /** With such a line, Go begins a dump of all stacks, which may be far longer than the lines that are kept. */
 const DUMP = /^(?:panic|fatal error|SIG[A-Z]+): /;
 
@@ -20,6 +25,8 @@ interface Stream {
   readonly command: LastingKubectl;
   readonly tail: Tail;
   readonly begun: Promise<void>;
+  /** Since when the log has been followed, by `performance.now`. It is unset when the stream ends. */
+  openSince: number | undefined;
 }
 
 /** What may explain the exit of a container. */
@@ -96,6 +103,24 @@ export class PodLogs {
     await this.#streams.get(container)?.begun;
   }
 
+  /**
+   * Waits until the pods' statuses show every exit of a store up to now. A status may lag behind by seconds, in which a
+   * container can crash and serve again. But the kubelet ends the log of such a container, without regard to the status.
+   * Resolves to the names of the pods that are still said to run a container whose log has ended.
+   */
+  async untilCurrent(): Promise<string[]> {
+    const began = performance.now();
+    const isInDoubt = (name: string): boolean => {
+      const { running, isDeleted } = this.#pods.get(name) ?? {};
+      if (running === undefined || isDeleted) return false;
+      const since = this.#streams.get(running)?.openSince;
+      return since === undefined || performance.now() - since < END_OF_LOG_MS;
+    };
+    await sleep(END_OF_LOG_MS);
+    while (this.#set.pods.some(isInDoubt) && performance.now() - began < STATUS_MS) await sleep(POLL_MS);
+    return this.#set.pods.filter(isInDoubt);
+  }
+
   async close(): Promise<void> {
     await Promise.all([...this.#streams.keys()].map((container) => this.followed(container)));
     this.#isClosed = true;
@@ -128,8 +153,10 @@ export class PodLogs {
       tail.hasAnnouncedExit ||= this.#announcesExit(name, text);
       this.#write(name, line);
     });
-    this.#streams.set(container, { command, tail, begun });
+    const stream: Stream = { command, tail, begun, openSince: performance.now() };
+    this.#streams.set(container, stream);
     void command.ended.then(async (message) => {
+      stream.openSince = undefined;
       begin();
       if (/forbidden/i.test(message)) return void this.failures.set(name, message);
       await sleep(PAUSE_MS, undefined, { ref: false });

@@ -85,6 +85,8 @@ export class KubernetesSession {
   #hasBegunRecovery = false;
   /** Whether another run has started an agent during this run, which has none. */
   #hasRival = false;
+  /** The pods whose stores may have exited at the end of the run, although their statuses show no exit. */
+  #unconfirmed: readonly string[] = [];
 
   constructor(options: SessionOptions) {
     const { set, mark, patienceMs } = options;
@@ -210,6 +212,7 @@ export class KubernetesSession {
 
   /** Resolves when `observed` is complete. */
   async settled(): Promise<void> {
+    this.#unconfirmed = (await this.#logs?.untilCurrent()) ?? [];
     await this.#exits?.settled();
   }
 
@@ -254,6 +257,12 @@ export class KubernetesSession {
       ...(this.#partitions?.hasDroppedNothing ? [NOTHING_DROPPED] : []),
       ...(isCut ? [] : states).map(([name, state]) =>
         warning(`the recovery of pod ${name}`, `at the end, pod ${name} ${state}`),
+      ),
+      ...this.#unconfirmed.map((name) =>
+        warning(
+          `the last seconds of pod ${name}`,
+          `the log of pod ${name} could not be followed to the end, so a late exit of its store may have gone unseen`,
+        ),
       ),
       ...[...new Set(this.#logs?.failures.values())]
         .slice(0, 1)
