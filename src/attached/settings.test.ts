@@ -4,12 +4,16 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { UsageError } from "../../core/usage-error.ts";
+import { requireSeen } from "../campaign/suite/limits/declared.ts";
+import { cellsOf, parseSuite } from "../campaign/suite/suite.ts";
 import { NEEDS } from "../doctor/kubernetes/permissions.ts";
 import { withAttachedOptions } from "../etcd/preflight/attached.ts";
 import { attachingOf } from "../flags/attached.ts";
+import { metrics } from "../metrics/table.ts";
 import { builtins } from "../registry.ts";
 import { assemble } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
+import { whyUnseen } from "../run/unseen-metrics.ts";
 import { withAttached } from "./project.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-attach-"));
@@ -49,6 +53,36 @@ it.each([
   };
   expect(attempt).toThrow(UsageError);
   expect(attempt).toThrow(message);
+});
+
+describe("a metric that rests on the events of nodes", () => {
+  const attachments = [{ endpoints: ["a.invalid:1", "b.invalid:1", "c.invalid:1"] }];
+  const registry = withAttached(builtins, {}, { attachments, isConfirmed: false });
+  const unseenOn = (place) =>
+    metrics.flatMap(({ name }) =>
+      whyUnseen(name, resolve({ system: "etcd", place }, registry), registry) ? name : [],
+    );
+
+  it("cannot be measured on an attached cluster", () => {
+    expect(unseenOn("attached")).toEqual([
+      "false-elections",
+      "leader-changes",
+      "false-detections",
+      "failover",
+    ]);
+    expect(unseenOn("processes")).toEqual([]);
+  });
+
+  it("cannot be limited by a suite whose tests are all attached", () => {
+    const limiting = (...places) => {
+      const matrices = places.map((place) => ({ name: place, base: { system: "etcd", place } }));
+      const suite = parseSuite({ name: "s", maxSlowdown: { failover: 20, outage: 20 }, matrices }, "s");
+      const cells = cellsOf(suite, () => {});
+      return () => requireSeen(suite, cells, registry);
+    };
+    expect(limiting("attached")).toThrow(/maxSlowdown\.failover: .*attached.*remove the limit/);
+    expect(limiting("attached", "processes")).not.toThrow();
+  });
 });
 
 it("the shipped roles grant what doctor asks for", () => {

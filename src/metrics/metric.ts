@@ -63,6 +63,8 @@ export interface Metric {
   readonly isMaximum?: boolean;
   /** Whether, in a study, it is a mean that leaves out the faults that interrupted nothing. */
   readonly isMeanOfOutages?: boolean;
+  /** Set if it counts the events that nodes report, or needs to know when each leader took over. */
+  readonly restsOn?: "events" | "leaders";
   readonly margin: Margin;
   /** Raise this number whenever a change of Faultline alters the metric of an unchanged system. */
   readonly method: number;

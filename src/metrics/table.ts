@@ -68,6 +68,7 @@ const TABLE = {
   "false-elections": {
     unit: "/h",
     summary: "elections without a fault",
+    restsOn: "events",
     better: "less",
     needs: `a system that reports its leaders, and ${CALM}; measure leader-changes, which also counts during faults`,
     method: 2,
@@ -78,6 +79,7 @@ const TABLE = {
   "leader-changes": {
     unit: "/run",
     summary: "times that a leader was elected under load, also during faults",
+    restsOn: "events",
     better: "less",
     needs: "a system that reports its leaders; measure outage instead",
     method: 1,
@@ -87,6 +89,7 @@ const TABLE = {
   "false-detections": {
     unit: "/h",
     summary: "times that a node suspected a peer without a fault",
+    restsOn: "events",
     better: "less",
     needs: `a system that reports the events suspect and trust, and ${CALM}; use fewer faults or longer runs`,
     method: 1,
@@ -101,6 +104,7 @@ const TABLE = {
     unit: "s",
     summary: "median time without service while a majority was there and elected a new leader",
     heading: "mean failover",
+    restsOn: "leaders",
     better: "less",
     needs:
       "an outage that ends with an election while a majority is up, and a graceful handover may cause none; kill the leader, or measure outage",

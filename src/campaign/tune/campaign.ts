@@ -14,6 +14,7 @@ import { builtins, isDeterministic, type Registry, systemOf } from "../../regist
 import { onlyObserves, operationsOfPlan } from "../../run/assemble.ts";
 import { requireRunnable, resolve, withDefaults, withSystem } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
+import { whyUnseen } from "../../run/unseen-metrics.ts";
 import type { Shard } from "../../settings/shard.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readNamed } from "../../store/settings-file.ts";
@@ -204,6 +205,10 @@ function requireData(study: Study, candidates: readonly Candidate[], project: Re
       onlyObserves: onlyObserves(plan, project),
     };
   });
+  for (const metric of new Set([...decisive(study), ...study.metrics])) {
+    const reasons = planned.map(({ plan }) => whyUnseen(metric, plan, project));
+    if (reasons.every(Boolean)) throw withoutData(study, metric, reasons[0] as string);
+  }
   const ofMock = planned.every((each) => each.onlyObserves)
     ? study.metrics.filter((name) => isOfClients(metricOf(name)))
     : [];

@@ -3,8 +3,12 @@ import { dirname, isAbsolute, join, resolve } from "node:path";
 import { slashed } from "../../../../cluster/files.ts";
 import { playedFaults } from "../../../../core/script/play.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
+import { ATTACHED } from "../../../attached/backend.ts";
 import { type ComparedMetric, WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
+import type { Registry } from "../../../registry.ts";
+import { resolve as resolvePlan } from "../../../run/resolve.ts";
 import type { Session } from "../../../run/session.ts";
+import { whyUnseen } from "../../../run/unseen-metrics.ts";
 import { isMeasured } from "../readings.ts";
 import type { Cell, Suite } from "../suite.ts";
 import { readFigures } from "./stored-figures.ts";
@@ -41,6 +45,17 @@ export function requireMeasurable(suite: Suite, cells: readonly Cell[]): void {
   );
 }
 
+/** Throws UsageError if a limit applies only to tests on an attached cluster, which cannot measure its metric. */
+export function requireSeen(suite: Suite, cells: readonly Cell[], project: Registry): void {
+  for (const name of WATCHED) {
+    const limited = cells.filter((cell) => limitsOn(cell, suite).some(({ metric }) => metric.name === name));
+    if (limited.some(({ plan, impossible }) => plan.place !== ATTACHED || impossible !== undefined)) continue;
+    const reasons = limited.map(({ plan }) => whyUnseen(name, resolvePlan(plan, project), project));
+    if (reasons.length > 0 && reasons.every(Boolean))
+      throw new UsageError(`${suite.name}: maxSlowdown.${name}: ${reasons[0]}, or remove the limit`);
+  }
+}
+
 /** The reference that the suite names for a test. `file` is its path, if it is a file of figures. */
 export function namedReference(cell: Cell, suite: Suite, origin = ".") {
   const own = suite.matrices.find(({ name }) => name === cell.matrix)?.reference;
@@ -55,10 +70,11 @@ export function requireLimits(
   suite: Suite,
   cells: readonly Cell[],
   origin: string | undefined,
-  { commits, saveReference, notify }: Session,
+  { commits, saveReference, notify, project }: Session,
 ): void {
   const { name, compareSince } = suite;
   requireMeasurable(suite, cells);
+  requireSeen(suite, cells, project);
   const latest = Date.now() + (compareSince?.includes("T") ? 0 : EARLIEST_ZONE);
   if (compareSince && Date.parse(compareSince) > latest)
     throw new UsageError(
