@@ -17,6 +17,6 @@ export function requireReal(plan: Plan): void {
         value !== (simulated[group] as { readonly [name: string]: unknown })[name]
       )
         throw new UsageError(
-          `${group}.${name} describes simulated machines; backend ${plan.place} has real ones: leave it out`,
+          `${group}.${name} describes simulated machines; backend ${plan.place} has real ones: leave it out, or use --place simulated`,
         );
 }

@@ -33,7 +33,10 @@ export const PASSWORD = "FAULTLINE_PASSWORD";
 export function placeOf(flags: AttachFlags): string | undefined {
   if ((flags.endpoints ?? flags.attach) === undefined) return flags.place;
   if ((flags.place ?? ATTACHED) === ATTACHED) return ATTACHED;
-  throw new UsageError(`--place ${flags.place} starts its own nodes; leave it out, or else the endpoints`);
+  const flag = flags.attach === undefined ? "--endpoints" : "--attach";
+  throw new UsageError(
+    `--place ${flags.place} starts its own nodes, but ${flag} names a cluster that runs already; leave one of the two flags out`,
+  );
 }
 
 /** Returns what the flags say, and flags that repeat it without a secret. Throws a UsageError that quotes no value. */

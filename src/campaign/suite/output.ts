@@ -227,9 +227,11 @@ export function caveatsOfNight(
   { cells, unbuilt, stale, trend, overrides = [] }: SuiteSummary,
   most = Infinity,
 ): Caveat[] {
+  // A night records --attach and --endpoints only as their backend, which the user has not typed.
+  const typed = overrides.filter((flag) => flag !== "--place attached");
   const flags: Caveat = [
-    "the suite ran with ",
-    span("code", overrides.join(" ")),
+    `the suite ran${typed.length < overrides.length ? " on an attached cluster" : ""}${typed.length > 0 ? " with " : ""}`,
+    ...(typed.length > 0 ? [span("code", typed.join(" "))] : []),
     trend?.references?.some(({ kind }) => kind === "commit")
       ? ", and so did its reference; if the flags select the code under test, use --save-reference"
       : ", and the charts of its trends leave out nights with other flags",

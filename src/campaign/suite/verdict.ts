@@ -13,7 +13,10 @@ export function withDeclarations(night: SuiteSummary, more: readonly Declaration
 }
 
 /** The result of a test's own runs. A test that the user has declared optional, and that cannot run here, has none. */
-export function declarationOfTest(cell: CellSummary, night: Pick<SuiteSummary, "broken">): Declaration | [] {
+export function declarationOfTest(
+  cell: CellSummary,
+  night: Pick<SuiteSummary, "broken" | "isInterrupted">,
+): Declaration | [] {
   const { id: name, state } = cell;
   const subject = { kind: "test", name } as const;
   if (state === "impossible") return [];
@@ -22,7 +25,7 @@ export function declarationOfTest(cell: CellSummary, night: Pick<SuiteSummary, "
   if (state === "invalid") return broken(subject, why);
   const steps = {
     broken: "Remove the cause of the error, and continue the night with --resume",
-    "not run": "Raise --budget, or continue the night with --resume",
+    "not run": night.isInterrupted ? RESUME : "Raise --budget, or continue the night with --resume",
     vacuous: "Raise the test's duration, rate or seeds",
     unknown: "Open the test's report, which says what its run has lacked",
   };

@@ -30,6 +30,7 @@ export function flagsOf(settings: Overrides): readonly string[] {
 
 /** The sentence that names the overrides, if there are any. */
 export function overridesNote(overrides: Overrides = {}): string[] {
-  const flags = flagsOf(overrides);
+  // The user has typed --attach or --endpoints instead, and the answer names the backend anyway.
+  const flags = flagsOf(overrides).filter((flag) => flag !== "--place attached");
   return flags.length === 0 ? [] : [`Every run had ${flags.join(" ")}.`];
 }

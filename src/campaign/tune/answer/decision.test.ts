@@ -51,6 +51,17 @@ it.each([
   );
 });
 
+it("says in an undecided headline that the faster configuration may break a limit", () => {
+  const fields = { vary: { timeout: [1, 2] }, goal, limits: { "leader-changes": 1.3 }, seeds: 4 };
+  const text = printed(fields, [0, 0], ({ timeout }, seed) => ({
+    samples: {
+      outage: { value: timeout + seed / 100 },
+      "leader-changes": { value: timeout === 1 ? 1 + (seed % 2) : 1 },
+    },
+  }));
+  expect(text).toMatch(/Undecided: .*, which may break the limit on leader-changes$/m);
+});
+
 it("recommends nothing if real nodes contradict the order", () => {
   const confirmation = { place: "docker", answer: "", rated: [], contradicted: ["lan"] };
   const text = lines({ ...concluded({ vary, goal }, [3, 1, 5]), confirmation }).join("\n");

@@ -52,7 +52,7 @@ export function answerByGoal(decision: GoalDecision, context: Context): Answer {
   if (decision.kind === "undecided") {
     const { rival } = decision;
     return {
-      headline: `Undecided: the ${subjectOf(goal)} is ${measure(goal, best)} with ${mentionOf(study, best)}, and ${measure(goal, rival)} with ${mentionOf(study, rival, best)}`,
+      headline: `Undecided: the ${subjectOf(goal)} is ${measure(goal, best)} with ${mentionOf(study, best)}, and ${measure(goal, rival)} with ${mentionOf(study, rival, best)}${reservationAbout(rival, study)}`,
       caveats: [whyUndecided(best, rival, context), ...caveats],
       details,
     };
@@ -85,6 +85,13 @@ function headlineOf(decision: Extract<GoalDecision, { chosen: unknown }>, { stud
   if (rival === undefined) return `With ${names}, ${contrast(study, metric, chosen[0])}`;
   const extreme = metricOf(metric).better === "less" ? "lowest" : "highest";
   return `The ${subjectOf(metric)} is ${extreme} with ${names}: ${versus(study, metric, chosen[0], rival)}`;
+}
+
+/** Without this clause, a rival that cannot be recommended would look like the best choice. */
+function reservationAbout(rival: Rated, study: Study): string {
+  if (rival.standing !== "doubtful") return "";
+  const [metric] = unprovenLimits(study, rival);
+  return metric === undefined ? ", which cannot be recommended" : `, which may break the limit on ${metric}`;
 }
 
 function whyUndecided(best: Rated, rival: Rated, context: Context): string {
