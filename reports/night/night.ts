@@ -54,6 +54,8 @@ export interface NightTest {
   readonly runs: number;
   readonly latency?: Nanos | undefined;
   readonly failover?: Nanos | undefined;
+  /** Which of these two medians are only lower bounds. */
+  readonly lowerBounds?: readonly string[] | undefined;
   readonly longestOutage?: Nanos | undefined;
   readonly isOutageLowerBound?: boolean | undefined;
   /** The first figure is the one whose trend the test's line shows. */

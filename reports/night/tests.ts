@@ -70,8 +70,16 @@ function columnsOf(nights: readonly PastNight[], sparklines: Sparklines, linkTo:
       isNumeric: true,
       cellOf: ({ runs }) => ({ content: amount(runs), value: runs }),
     },
-    { title: "Median latency", isNumeric: true, cellOf: ({ latency }) => timeCell(latency) },
-    { title: "Failover", isNumeric: true, cellOf: ({ failover }) => timeCell(failover) },
+    {
+      title: "Median latency",
+      isNumeric: true,
+      cellOf: ({ latency, lowerBounds }) => timeCell(latency, lowerBounds?.includes("latency")),
+    },
+    {
+      title: "Failover",
+      isNumeric: true,
+      cellOf: ({ failover, lowerBounds }) => timeCell(failover, lowerBounds?.includes("failover")),
+    },
     {
       title: "Max outage",
       isNumeric: true,

@@ -61,7 +61,8 @@ export function remarksOn({ cell: { id }, onlyIn, edits, lent = [], doubt }: Tes
       `The working tree no longer has the test "${id}", so both sides have run the commit's version.`,
     conditions.length > 0 &&
       `The working tree has changed ${listed(conditions)} in the test "${id}", so both sides have run both versions of the test.`,
-    options.length > 0 && `In the test "${id}", each side has run with its own ${listed(options)}.`,
+    options.length > 0 &&
+      `In the test "${id}", each side has run with its own value of ${listed(options.map((name) => `"${name}"`))}.`,
     lent.length > 0 &&
       doubt === undefined &&
       `The commit has no test "${id}", so it has run that test with the working tree's ${listed(lent)}.`,

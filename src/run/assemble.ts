@@ -297,7 +297,9 @@ function withEntry(system: SystemDefinition, { service }: WorkloadFactory<unknow
 function requireBug({ bug }: Plan, { name, bugs = [] }: SystemDefinition): void {
   if (bug === "") return;
   if (bugs.length === 0)
-    throw new UsageError(`bug ${bug}: system ${name} has no planted bugs; leave --bug out`);
+    throw new UsageError(
+      `bug ${bug}: system ${name} has no planted bugs; remove the setting bug, or the flag --bug`,
+    );
   lookUp("bug", bug, bugs);
 }
 

@@ -194,6 +194,7 @@ function testOf(
     runs: countsOf([cell]).runs,
     latency: nanosOf("latency", medians?.latency),
     failover: nanosOf("failover", medians?.failover),
+    lowerBounds: figures?.lowerBounds,
     longestOutage: hasOutageFigure(cell) ? nanosOf("outage", figures?.longestOutage) : undefined,
     isOutageLowerBound: figures?.isOutageLowerBound,
     figures: medians ? historiesOf(cell, suite, nights) : [],

@@ -6,6 +6,8 @@ import { meanFor, type Pair } from "./ratio.ts";
 export interface Pairable {
   readonly seed: number;
   readonly figures?: Readonly<Record<string, number>>;
+  /** The metrics whose true value may be higher than the figure. */
+  readonly lowerBounds?: readonly string[] | undefined;
 }
 
 /** What A and B have measured of one figure. The seed is that of B. */
@@ -13,6 +15,8 @@ export interface Paired {
   readonly seed: number;
   readonly a: number;
   readonly b: number;
+  /** The sides whose value is only a lower bound, if there are any. */
+  readonly bounds?: readonly ("a" | "b")[];
 }
 
 /**
@@ -21,11 +25,21 @@ export interface Paired {
  */
 export function paired(metric: string, a: readonly Pairable[], b: readonly Pairable[]): Paired[] {
   const [before, after] = [valuesOf(metric, a), valuesOf(metric, b)];
-  const spare = [...before].filter(([seed]) => !after.has(seed)).values();
+  const spare = [...before.keys()].filter((seed) => !after.has(seed)).values();
+  const boundsIn = (runs: readonly Pairable[]): ReadonlySet<number> =>
+    new Set(runs.flatMap(({ seed, lowerBounds }) => (lowerBounds?.includes(metric) ? seed : [])));
+  const cut = { a: boundsIn(a), b: boundsIn(b) };
   return [...after].flatMap(([seed, value]) => {
-    const other = before.get(seed) ?? spare.next().value?.[1];
-    return other === undefined ? [] : { seed, a: other, b: value };
+    const other = before.has(seed) ? seed : spare.next().value;
+    if (other === undefined) return [];
+    const bounds = (["a", "b"] as const).filter((side) => cut[side].has(side === "a" ? other : seed));
+    return { seed, a: before.get(other) as number, b: value, ...(bounds.length > 0 && { bounds }) };
   });
+}
+
+/** The pairs in which this side has its true value. Only those can show that the other side is higher. */
+export function exactIn(pairs: readonly Paired[], side: "a" | "b"): readonly Paired[] {
+  return pairs.filter(({ bounds }) => !bounds?.includes(side));
 }
 
 /** By their seeds, in ascending order. */

@@ -4,7 +4,7 @@ import { counted } from "../../../../reports/html/format.ts";
 import { isMostlyBounds } from "../../../metrics/metric.ts";
 import { leastOf } from "../../../metrics/rough-outages.ts";
 import { fewestPairs, LEVEL } from "../../../metrics/statistics/paired.ts";
-import { bySeed, meanIn, type Paired, paired } from "../../../metrics/statistics/pairs.ts";
+import { bySeed, exactIn, meanIn, type Paired, paired } from "../../../metrics/statistics/pairs.ts";
 import { roomForRareRuns } from "../../../metrics/statistics/rare.ts";
 import { compare, isGeometric } from "../../../metrics/statistics/ratio.ts";
 import { COMPARED, type ComparedMetric } from "../../../metrics/table.ts";
@@ -39,8 +39,14 @@ export type Decision =
   | Absent
   /** `seeds` is the number of seeds that both sides have run. `isTooSmall` is set if the means differ by more than the limit, but by less than the metric's least difference. */
   | { readonly result: "held"; readonly seeds: number; readonly isTooSmall?: boolean }
-  /** `before` and `after` are the means of both sides. */
-  | { readonly result: "broken"; readonly seeds: number; readonly before: number; readonly after: number }
+  /** `before` and `after` are the means of both sides. `isAtLeast` is set if some runs of B have only a lower bound. */
+  | {
+      readonly result: "broken";
+      readonly seeds: number;
+      readonly before: number;
+      readonly after: number;
+      readonly isAtLeast?: boolean;
+    }
   | Open;
 
 /**
@@ -97,6 +103,16 @@ export function changeIn(
     ).ratio.high *
       room <=
       1;
+  // A lower bound that counts as a value makes its side look faster than it is.
+  const [exactA, exactB] = [exactIn(pairs, "a"), exactIn(pairs, "b")];
+  const isAlso = (expected: typeof verdict, some: readonly Paired[]): boolean =>
+    verdict === expected &&
+    (some.length === pairs.length || compareMeans(some, { tests: rivals, looksOnce }).verdict === expected);
+  const exact = exactIn(exactA, "b");
+  const exactRatio =
+    exactB.length < pairs.length && exact.length > 0
+      ? meanIn(metric, exact, "b") / meanIn(metric, exact, "a")
+      : 0;
   return {
     seeds: bySeed(metric, pairs),
     before,
@@ -106,9 +122,12 @@ export function changeIn(
     isLarge,
     likely,
     /** Whether B, times the `room`, is shown to be at most this factor times A, or to exceed A by less than the metric's least difference. */
-    staysWithin: (factor: number, room = 1): boolean => likely.high * room <= factor || isNegligible(room),
-    isSlower: verdict === "worse" && isLarge,
-    isBetter: verdict === "better" && isLarge,
+    staysWithin: (factor: number, room = 1): boolean =>
+      (likely.high * room <= factor && !(exactRatio > factor)) || isNegligible(room),
+    isSlower: isAlso("worse", exactA) && isLarge,
+    isBetter: isAlso("better", exactB) && isLarge,
+    /** Whether B would be slower if the lower bounds of A were its true values. */
+    seemsSlower: verdict === "worse" && isLarge,
   };
 }
 
@@ -135,18 +154,25 @@ export function decide(
   const isSeldom = isIncidental(count.a, isFinal) && isIncidental(count.b, isFinal);
   if (isSeldom && count.a.times + count.b.times === 0) return { result: "absent", seeds };
   const pairs = paired(metric.name, runs.a, runs.b);
-  const { before, after, ratio, likely, isSlower, staysWithin } = changeIn(metric, pairs, criteria);
+  const whole = changeIn(metric, pairs, criteria);
+  const { ratio, staysWithin } = whole;
   const bound = 1 + limit / 100;
   // A lower bound of B can prove that the limit is broken, and one of A that it has held, but never the opposite.
   const [isCutInA, isCutInB] = [count.a, count.b].map(({ bounds, times }) => isMostlyBounds(bounds, times));
-  const exceeds = (change: Pick<ReturnType<typeof changeIn>, "isSlower" | "ratio" | "likely">): boolean =>
-    change.isSlower && (isFinal ? change.ratio.value : change.likely.low) > bound;
+  const exceeds = (change: typeof whole): boolean =>
+    change.seemsSlower && (isFinal ? change.ratio.value : change.likely.low) > bound;
   const rough = runs.b.filter(({ figures = {} }) => leastOf(metric.name) in figures).length;
   const isProven =
-    exceeds({ isSlower, ratio, likely }) &&
+    exceeds(whole) &&
     (rough === 0 ||
       exceeds(changeIn(metric, paired(metric.name, runs.a, atLeast(metric, runs.b)), criteria)));
-  if (isProven && !isCutInA) return { result: "broken", seeds, before, after };
+  if (isProven && !isCutInA) {
+    const exact = exactIn(pairs, "a");
+    const proof = exact.length === pairs.length ? whole : changeIn(metric, exact, criteria);
+    const { before, after } = proof;
+    const isAtLeast = exactIn(exact, "b").length < exact.length;
+    if (exceeds(proof)) return { result: "broken", seeds, before, after, ...(isAtLeast && { isAtLeast }) };
+  }
   // Runs that hide the metric on both sides alike are part of the test. Further runs of that kind in B may hide a slowdown.
   const [cutA, cutB] = [count.a, count.b].map(({ bounds, times }) => ({ times: bounds, tries: times })) as [
     Share,

@@ -81,6 +81,29 @@ describe("a limit of 20% on a test with two seeds", () => {
     expect(await remark(2e-4)).toBeUndefined();
   });
 
+  /** In two of five runs, the clients see only the beginning of the failover. */
+  const blind =
+    (version, seen = 0.2) =>
+    (seed) =>
+      seed % 5 > 2 ? { figures: { failover: seen }, lowerBounds: ["failover"] } : version(seed);
+
+  it("is not broken by the lower bounds of the reference, but by its true values", async () => {
+    expect(await night(blind(store("a")), store("b", 0.95))).toMatchObject({
+      obstacle: "lower bound",
+      side: "a",
+    });
+    const { result, before, isAtLeast } = await night(blind(store("a")), store("b", 2));
+    expect({ result, before, isAtLeast }).toEqual({ result: "broken", before: expect.closeTo(1, 0.5) });
+  });
+
+  it("does not hold by lower bounds that dilute a slowdown, and calls their mean a lower bound", async () => {
+    expect((await night(blind(store("a"), 2), blind(store("a", 1.35), 2))).result).not.toBe("held");
+    expect(await night(store("a"), blind(store("b", 4)))).toMatchObject({
+      result: "broken",
+      isAtLeast: true,
+    });
+  });
+
   it("holds if the behaviour has not changed, once a rare slow run would have shown", async () => {
     expect(await night(store("a"), store("a"))).toMatchObject({
       result: "held",

@@ -373,6 +373,7 @@ function figuresIn(
             figure,
             before: decision.before,
             after: decision.after,
+            ...(decision.isAtLeast && { isAtLeast: true }),
             ...realOf(cell),
             between: [source.night, tonight] as const,
             ...(limit !== undefined && { exceeds: limit, isCumulative: true }),

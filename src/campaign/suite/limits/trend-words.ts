@@ -121,8 +121,12 @@ function nightInWords({ started, commit }: NightName): Text {
 export function changeOf(slowdown: Slowdown): string {
   const { figure, before, after } = slowdown;
   return isManifold(slowdown)
-    ? `from ${measureOf(figure, before)} to ${measureOf(figure, after)}`
-    : `+${Math.round(100 * (after / before - 1))}%`;
+    ? `from ${measureOf(figure, before)} to ${atLeast(slowdown)}${measureOf(figure, after)}`
+    : `${atLeast(slowdown)}+${Math.round(100 * (after / before - 1))}%`;
+}
+
+function atLeast({ isAtLeast }: Slowdown): string {
+  return isAtLeast ? "at least " : "";
 }
 
 function isManifold({ before, after }: Slowdown): boolean {
@@ -145,7 +149,8 @@ export function slowdownSection(trend: Trend): Section {
     return [
       cell,
       watchedMetric(figure).noun,
-      ...[before, after].map((value) => measureOf(figure, value)),
+      measureOf(figure, before),
+      `${atLeast(slowdown)}${measureOf(figure, after)}`,
       isManifold(slowdown) ? "over 10 times" : changeOf(slowdown),
       rangeInWords(between),
       `${effect}${isReal ? "; measured in real time, so the machine may be the cause" : ""}`,

@@ -19,6 +19,8 @@ export const Slowdown = z
     /** The typical values of the runs before and tonight, in the figure's unit. */
     before: z.number(),
     after: z.number(),
+    /** True if some of tonight's runs have only a lower bound, so that `after` is one too. */
+    isAtLeast: z.boolean().exactOptional(),
     /** The reference, or the night before unless a limit is broken, and tonight. */
     between: z.tuple([NightName, NightName]).readonly(),
     /** Only before release 0.9: the range that the runs leave open, if it is wider. */
