@@ -54,8 +54,13 @@ export function availability({ outage = Infinity, recovery = Infinity, timeout =
         timeline.outages.some(({ least }) => least > outage) ||
         recoveries.some(({ least }) => least > recovery);
       const ofWaits = isDecided ? undefined : checkWaits(history, { outage, recovery }, slack, findings);
+      const silent = timeline.tracks.map(({ misses }) =>
+        misses.filter(({ symptom }) => symptom === "silent"),
+      );
       const unserved = new Set(
-        timeline.outages.flatMap(({ misses }) => misses.map(({ row }) => history.columns.invokeIndex[row])),
+        [...timeline.outages.map(({ misses }) => misses), ...silent]
+          .flat()
+          .map(({ row }) => history.columns.invokeIndex[row]),
       );
       const asked = history.client.filter(({ invokeTime }) => periodAt(timeline.load, invokeTime));
       const refused = asked.filter(

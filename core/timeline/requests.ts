@@ -29,7 +29,11 @@ const ABOUT_DATA =
 
 /** A wait that the store has failed is a request after all, since the store should have accepted it at once. */
 export function isRequest(operation: Operation): boolean {
-  return !isWait(operation) && !UNASKED.test(operation.error ?? "");
+  return !isWait(operation) && !isUnasked(operation.error ?? "");
+}
+
+export function isUnasked(error: string): boolean {
+  return UNASKED.test(error);
 }
 
 /** Whether it has ended as planned, after a time that the workload or other clients decide, and not the store. */

@@ -7,6 +7,7 @@ import { type FaultSpan, faultSpans, fields, strings } from "../history/fault-sp
 import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { withAbsences } from "./absences.ts";
 import { mayHideOutage } from "./brief-outages.ts";
 import { caughtUpAt } from "./catch-up.ts";
 import { findsDeadConnection, withoutDeadConnections } from "./dead-connections.ts";
@@ -51,8 +52,9 @@ export class Timeline {
     const unconditional = history.nemesis.flatMap(({ f, value }) =>
       f === "heal-all" ? strings(fields(value).unconditional) : [],
     );
-    this.tracks = withoutHabits(tracksOf(history, this.load, this.calm), this.calm, unconditional).map(
-      (track) => withoutLockWaits(track, history),
+    const tracks = withAbsences(tracksOf(history, this.load, this.calm), history, this.faults);
+    this.tracks = withoutHabits(tracks, this.calm, unconditional).map((track) =>
+      withoutLockWaits(track, history),
     );
     const all = outagesIn({
       tracks: withoutDeadConnections(this.tracks, history, this.faults),

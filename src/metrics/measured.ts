@@ -15,7 +15,7 @@ import { isWait } from "../../core/timeline/requests.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
 import { LIMITS } from "../../nemesis/limits.ts";
 import { electionsAmong, type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
-import { hiddenOutages, limitedBy } from "./blind-spots.ts";
+import { hiddenOutages, limitedBy, unclearOutages } from "./blind-spots.ts";
 import { AFTERMATH } from "./measurements.ts";
 import { isOfClients, type Sample } from "./metric.ts";
 import { type Request, requestsOf } from "./requests.ts";
@@ -88,7 +88,7 @@ export class Measured {
 
   /** Why the timeline may lack outages; empty if there is no such reason. */
   get blindSpotOfOutages(): string {
-    this.#blindSpotOfOutages ??= hiddenOutages(this) ?? "";
+    this.#blindSpotOfOutages ??= hiddenOutages(this) ?? unclearOutages(this) ?? "";
     return this.#blindSpotOfOutages;
   }
 
