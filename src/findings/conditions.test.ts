@@ -48,3 +48,10 @@ it("needs no setting that only its shrunk plan has", () => {
 it("names the fault at the end of a run", () => {
   expect(after({ faults: [], ending: "partition" }).untested).toMatch(/^a partition at the end/);
 });
+
+it("calls a setting needless only after a run that has changed no other setting of the user", () => {
+  const cause = { faults: [], settings: [{ setting: "kv.lease=5", ...spare }] } as never;
+  const spared = (...needless: string[]): string =>
+    conditionsOf({ patterns, needless, experiments: { cause, traceHash: "" } }, [], []).needless;
+  expect([spared(), spared("kv.a=1"), spared("kv.a=1", "kv.b=2")]).toEqual(["kv.lease=5", "kv.a=1", ""]);
+});

@@ -47,6 +47,12 @@ export function conditionsOf(
     ...those(({ isNeeded, without }) => !isNeeded && without.failed === 0),
     ...(ending ? [`${faultInWords(ending)} at the end of the run`] : []),
   ];
+  // With several settings changed, the same symptom may have another cause, so such a run says nothing about each.
+  const dropped = needless.filter((each) => each.includes("="));
+  const isSetting = (words: string): boolean => settings.some(({ setting }) => setting === words);
+  const spared = those(({ without }) => without.failed > 0).filter(
+    (words) => dropped.length === 0 || !isSetting(words),
+  );
   const said = [
     ...(experiments ? effects : []),
     ...settings.map(({ setting }) => setting),
@@ -55,10 +61,7 @@ export function conditionsOf(
   ];
   return {
     needed: listed(those(({ isNeeded }) => isNeeded)),
-    needless: [
-      ...those(({ without }) => without.failed > 0),
-      ...needless.filter((each) => each.includes("=")),
-    ].join(" or "),
+    needless: [...spared, ...(dropped.length === 1 ? dropped : [])].join(" or "),
     untested: [listed(open), needsInWords(patterns, said)].filter(Boolean).join(", and "),
   };
 }

@@ -35,7 +35,10 @@ export function settingsOf(given: PlanInput, plan: PlanInput = given): string[] 
 export function withoutSettings(plan: PlanInput, given: PlanInput, project: Project): PlanInput {
   const { system, workload, place } = plan;
   const usual = resolve({ ...settingsIn(given), system, workload, place, faults: [] }, project);
-  return difference(plan, { ...settingsIn(usual), bug: usual.bug }) as PlanInput;
+  const own = difference(plan, { ...settingsIn(usual), bug: usual.bug });
+  // The shrinker may have put the default in place of a given setting.
+  const defaults = unlessThrown(() => resolve({ system, workload, place, faults: [] }, project));
+  return difference(own, settingsIn({ ...defaults, bug: undefined })) as PlanInput;
 }
 
 /** The settings that a plan has without setting any. A stored plan spells them all out. */

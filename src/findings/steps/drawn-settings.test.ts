@@ -21,9 +21,9 @@ it("names the settings that a run has, unless they are usual or the finding has 
 });
 
 it("names the settings that shrinking has removed, and not those that it has changed", () => {
-  expect(wordsFor({}, LOSSY)).toBe("fails without network.loss=0.25 too");
+  expect(wordsFor({}, LOSSY)).toBe("the shrunk run has the default in place of network.loss=0.25");
   expect(wordsFor(LOSSY, { network: { loss: 0.5 }, workloadOptions: { keys: 7 } })).toBe(
-    "its run has network.loss=0.25; fails without workloadOptions.keys=7 too",
+    "its run has network.loss=0.25; the shrunk run has the default in place of workloadOptions.keys=7",
   );
 });
 

@@ -12,8 +12,8 @@ const MOST_NAMED = 3;
 const LONGEST_VALUE = 24;
 
 /**
- * Which settings the `shown` run has, and which ones of the `original` run its failure has done without. `said` is what
- * the finding says already. Returns "" if there is nothing to add.
+ * Which settings the `shown` run has, and which ones of the `original` run it lacks. `said` is what the finding says
+ * already. Returns "" if there is nothing to add.
  */
 export function drawnSettings(
   shown: StoredFinding,
@@ -25,15 +25,17 @@ export function drawnSettings(
     const plan = RunDirectory.open(directory).plan();
     const all = changedSettings(plan, registry);
     const ordered = [...CONDITIONS, plan.system, ...OPTIONS].flatMap((group) =>
-      all.filter(({ path }) => path.startsWith(`${group}.`) && !said.includes(`${path}=`)),
+      all.filter(({ path }) => path.startsWith(`${group}.`)),
     );
     return new Map(ordered.map(({ path, value }) => [path, textOf(path, value)]));
   };
-  const kept = settingsOf(shown);
-  const dropped = [...(original ? settingsOf(original) : [])].filter(([path]) => !kept.has(path));
+  const own = settingsOf(shown);
+  const kept = [...own].flatMap(([path, text]) => (said.includes(`${path}=`) ? [] : text));
+  const dropped = [...(original ? settingsOf(original) : [])].filter(([path]) => !own.has(path));
   return [
-    kept.size > 0 && `its run has ${inWords([...kept.values()])}`,
-    dropped.length > 0 && `fails without ${inWords(dropped.map(([, text]) => text))} too`,
+    kept.length > 0 && `its run has ${inWords(kept)}`,
+    dropped.length > 0 &&
+      `the shrunk run has the default in place of ${inWords(dropped.map(([, text]) => text))}`,
   ]
     .filter(Boolean)
     .join("; ");

@@ -15,6 +15,7 @@ import { type Step, wordsOf } from "../../../core/script/steps.ts";
 import { withoutSteps } from "../../../core/script/without-steps.ts";
 import { ddmin } from "./ddmin.ts";
 import { endingFault, shownAt } from "./ending.ts";
+import { keepingCause, ownOptions } from "./own-options.ts";
 import { changedSettings, withValue } from "./settings.ts";
 import { type Found, SEEDS, type Shrinking } from "./shrinking.ts";
 import { playing } from "./small-scripts.ts";
@@ -88,7 +89,11 @@ class Thinning {
     if (shrinking.best.run.trace.every(({ kind }) => kind !== STEP_UNSERVED))
       await this.#apply(WITHOUT_OUTAGES);
     // A default may be weaker than what was tested, so no search follows.
-    await this.#apply(changedSettings(shrinking.plan, defaults).map(({ reset }) => reset));
+    const settings = changedSettings(shrinking.plan, defaults);
+    if (await keepingCause(shrinking, () => this.#apply(settings.map(({ reset }) => reset)))) return;
+    const own = ownOptions(shrinking).map((name) => `${shrinking.space.group}.${name}=`);
+    const others = settings.filter(({ text }) => !own.some((each) => text.startsWith(each)));
+    await this.#apply(others.map(({ reset }) => reset));
   }
 
   get #steps(): readonly Step[] {

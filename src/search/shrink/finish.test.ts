@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { z } from "zod";
 import { parseHistory } from "../../../core/history/notation.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import { finish, minimize } from "./finish.ts";
@@ -20,4 +21,35 @@ it("keeps a heal that the next start of its fault would make unseen, and removes
   await minimize(shrinking, "given");
   await finish(shrinking);
   expect(shrinking.plan.script.map(({ f }) => f)).toEqual(calls.slice(0, 3));
+});
+
+const OPTIONS = z.object({ warm: z.boolean().default(false), signal: z.string().default("USR1") });
+
+it.each([
+  [
+    "keeps the options whose defaults fail for another cause",
+    ({ warm, signal }) => !warm || signal === "TERM",
+    { warm: true, signal: "TERM" },
+  ],
+  [
+    "resets the option that the failure does not need",
+    ({ signal }) => signal === "TERM",
+    { warm: false, signal: "TERM" },
+  ],
+  ["resets all options if it needs none", () => true, { warm: false, signal: "USR1" }],
+])("%s", async (_, fails, left) => {
+  const script = [{ at: 0, f: "start-kill", value: null }];
+  const plan = { ...parsePlan({ script }), system: "kv", kv: { warm: true, signal: "TERM" } };
+  const failure = { checker: "set", anomaly: "lost element" };
+  const run = async ({ script, kv }) => {
+    const validity = script.length > 0 && fails(kv) ? "invalid" : "valid";
+    const anomalies = validity === "valid" ? [] : [{ name: failure.anomaly, guarantee: "g", witness: [] }];
+    const verdicts = [{ checker: "set", validity, anomalies }];
+    const result = { validity, counts: { events: 1 }, nodeEnds: [], phases: {}, verdicts };
+    return { history: parseHistory(""), trace: [], result };
+  };
+  const options = { run, spent: () => 0, system: { name: "kv", options: OPTIONS } };
+  const shrinking = new Shrinking(options, [failure], { plan, failure, run: await run(plan) });
+  await finish(shrinking);
+  expect(shrinking.plan.kv).toEqual(left);
 });

@@ -10,6 +10,7 @@ import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { LINGER, operationsOf, scripted } from "../../../core/script/recorded.ts";
 import { isRandom, makeConcrete } from "./concrete.ts";
 import { focus } from "./focus.ts";
+import { keepingCause, ownOptions } from "./own-options.ts";
 import { reduce, toScript } from "./reduce.ts";
 import { exceedsProof } from "./relevance.ts";
 import { callsOf, SEEDS, type Shrinking, THINNED, TOLERABLE } from "./shrinking.ts";
@@ -70,10 +71,10 @@ async function resetOptions(shrinking: Shrinking): Promise<void> {
   shrinking.allowed = 1;
   const { branches, ...unbranched } = shrinking.plan;
   if (branches !== undefined) await shrinking.accept(unbranched);
-  const space = shrinking.space;
-  const others = Object.keys(space.options(shrinking.plan)).filter((name) => !space.tunables.includes(name));
-  for (const name of space.changed(shrinking.plan, others))
-    await shrinking.accept(space.reset(shrinking.plan, [name]));
+  await keepingCause(shrinking, async () => {
+    for (const name of ownOptions(shrinking))
+      await shrinking.accept(shrinking.space.reset(shrinking.plan, [name]));
+  });
 }
 
 /** A script ends with its last call. This removes the calls that only make it last until the failure. */
