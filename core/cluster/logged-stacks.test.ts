@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { reasonOfExit } from "./logged-errors.ts";
-import { ownFrames, stackAt } from "./logged-stacks.ts";
+import { namedStackAt, ownFrames, stackAt } from "./logged-stacks.ts";
 
 const GO = `panic: gone
 
@@ -55,4 +55,22 @@ it.each([
     error,
     lines,
   ]);
+});
+
+it("keeps the frames of Java that have no line, without those that only make the exception", () => {
+  const log = [
+    "Caused by: ERROR XSDG2: Invalid checksum",
+    "\tat org.db.Errors.newException(Unknown Source)",
+    "\tat org.db.Page.validate(Unknown Source)",
+    "\tat org.db.Page.load(Page.java)",
+    "\tat java.base/java.security.AccessController.doPrivileged(AccessController.java:569)",
+  ];
+  expect(namedStackAt(log, 0)).toEqual({
+    frames: [
+      "org.db.Page.validate (Unknown Source)",
+      "org.db.Page.load (Page.java)",
+      "java.security.AccessController.doPrivileged (AccessController.java:569)",
+    ],
+    functions: ["org.db.Page.validate", "org.db.Page.load"],
+  });
 });

@@ -4,6 +4,8 @@ import type { CallSite } from "./call-site.ts";
 
 const NODE = /^\s+at (?:async )?(?:.*\()?(?:file:\/\/)?([^(]+):(\d+):\d+\)?(?: \{)?$/;
 const JAVA = /^\s+at \S+\((\w+\.\w+):(\d+)\)/;
+/** A class that was compiled without debug information has no lines, or no file either. */
+const JAVA_WITHOUT_LINE = /^\s+at \S+\((Unknown Source|Native Method|\w+\.\w+)\)/;
 const GO = /^\s+(\S+\.go):(\d+)(?: |$)/;
 const PYTHON = /^\s+File "(.+)", line (\d+)/;
 const FRAMES = [NODE, JAVA, GO, PYTHON];
@@ -21,8 +23,8 @@ const MOST_LINES = 400;
 /** The function in a frame of Java or Python. Go has it on the line before, after the directory of its package. */
 const FUNCTION = /(?:^\s+at (?:\S+\/)?|, in )([^\s(]+)/;
 const GO_FUNCTION = /^(?:\S*\/)?(\S+)\([^()]*\)$/;
-/** Go's runtime and loggers report a failure through functions with these names. */
-const REPORTING = /(?:^|\.)(?:go|sig)?(?:panic|Panic|fatal|Fatal|throw$)\w*$/;
+/** Go's runtime and loggers, and Java's factories of exceptions, report a failure through functions with these names. */
+const REPORTING = /(?:^|\.)(?:go|sig)?(?:panic|Panic|fatal|Fatal|throw$|(?:new|get|create)\w*Exception$)\w*$/;
 const STANDARD_LIBRARY =
   /^(?:runtime|sync|javax?|jdk|sun)\.|\(<frozen |\/lib(?:64)?\/python[\d.]+\/(?!(?:site|dist)-packages)/;
 const [MOST_REPORTING, MOST_FRAMES] = [8, 32];
@@ -61,9 +63,11 @@ export function stackAt(log: readonly string[], at: number): string[] {
 /** The same for Go, Java and Python, from the function that has failed on. The code that reports the failure is left out. */
 export function namedStackAt(log: readonly string[], at: number): Stack {
   const all = traceAt(log, at).flatMap((line, i, lines) => {
-    const [, file, number] = [JAVA, GO, PYTHON].map((each) => each.exec(line)).find(Boolean) ?? [];
+    const [, file, number] =
+      [JAVA, JAVA_WITHOUT_LINE, GO, PYTHON].map((each) => each.exec(line)).find(Boolean) ?? [];
     const [, name] = (GO.test(line) ? GO_FUNCTION.exec(lines[i - 1] ?? "") : FUNCTION.exec(line)) ?? [];
-    return file === undefined || name === undefined ? [] : { name, text: `${name} (${file}:${number})` };
+    const place = number === undefined ? file : `${file}:${number}`;
+    return file === undefined || name === undefined ? [] : { name, text: `${name} (${place})` };
   });
   const afterReporting = all.slice(0, MOST_REPORTING).findLastIndex(({ name }) => REPORTING.test(name)) + 1;
   const frames = all.slice(afterReporting, afterReporting + MOST_FRAMES);

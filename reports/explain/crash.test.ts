@@ -81,3 +81,24 @@ it.each([
   expect(story?.steps.map(({ text }) => text)).toContain(step);
   expect(story?.note.includes(NO_FAULT)).toBe(isSaid);
 });
+
+const EXITED =
+  "ended by itself (exit code 1): Caused by: the store has an invalid checksum on its second page";
+
+it("quotes only the words of a program, and not how it has ended", () => {
+  expect(headline([], 1, EXITED)).toBe(
+    'Crash: n2 ended with exit code 1: "Caused by: the store has an invalid checksum on its second page"',
+  );
+});
+
+it.each([
+  [[1], true],
+  [[1, 3], false],
+  [[], false],
+])("names durableBoot for a crash after the power losses at %j: %s", (times, isSaid) => {
+  const trace = times.flatMap((time) => powerLoss(time, "n2", ["b"]));
+  const time = ((times.at(-1) ?? 0) + 2.1) * 1e9;
+  const result = { verdicts: [], nodeEnds: [{ kind: "crash", node: "n2", time, reason: EXITED }] };
+  const story = storyOf({ history: parseHistory(""), trace, messages: [], result } as never);
+  expect(story?.note.includes("durableBoot")).toBe(isSaid);
+});

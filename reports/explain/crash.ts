@@ -19,6 +19,15 @@ export function lossBeforeCrash({ run, scene, anomaly }: Incident<Recording>): D
   return crash && ENDS.includes(anomaly.name) ? lossBefore(crash, scene) : undefined;
 }
 
+/** A program that does not survive its first power loss may lack a file that it writes only once. */
+export function firstBootNote(incident: Incident<Recording>): string | undefined {
+  const loss = lossBeforeCrash(incident);
+  if (loss === undefined || incident.anomaly.facts?.exit === undefined) return undefined;
+  return incident.scene.losses.some(({ node, time }) => node === loss.node && time < loss.time)
+    ? undefined
+    : "A power loss also takes what a node wrote at its first boot and never synced, unless the definition sets durableBoot: true.";
+}
+
 const TOP_FRAMES = 4;
 
 /** The innermost frames of the crash that is the violation. */

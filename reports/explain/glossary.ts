@@ -450,7 +450,12 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     `a read ${BEHIND}`,
     "no commit order explains the reads of {keys}",
   ],
-  crash: ["Crash", "{node} got {signal}[ in {function}]", '{node} ended with "{error}"[ in {function}]'],
+  crash: [
+    "Crash",
+    "{node} got {signal}[ in {function}]",
+    '{node} ended with {exit}: "{words}"[ in {function}]',
+    '{node} ended with "{error}"[ in {function}]',
+  ],
   "fatal log entry": ["Fatal log entry", '{node} logged "{line}"'],
   "gone late": ["Late lease expiry", "lease {lease} or its key remained {elapsedNs} longer than allowed"],
   "no recovery": [

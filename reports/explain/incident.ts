@@ -250,7 +250,15 @@ function firstCrash({ result }: Recording): Verdict[] {
   const where = functions.length === 0 ? "" : ` (in ${functions.join(", called by ")})`;
   const explanation = `${node} crashed: ${reason}${where}`;
   // The last words before an abort say what has failed. Before any other signal, they are just a line of the log.
-  const facts = { node, error: reason, function: functions[0], ...(signal !== "SIGABRT" && { signal }) };
+  const [, exit, words] = /^ended by itself \((.*?)\): (.+)/s.exec(reason) ?? [];
+  const facts = {
+    node,
+    error: reason,
+    exit,
+    words,
+    function: functions[0],
+    ...(signal !== "SIGABRT" && { signal }),
+  };
   const anomalies = [{ name: CRASH, guarantee: "no crash", explanation, witness: [], time, facts }];
   return [
     {

@@ -20,6 +20,8 @@ export interface DataLoss {
   readonly gone?: readonly string[];
   /** How many pages the other files lost in all, wholly or in part. */
   readonly pages?: number;
+  /** How many of those pages they lost only in part. */
+  readonly tornPages?: number;
   /** Set if the error of a crash names its file. */
   readonly isBlamed?: boolean;
 }
@@ -55,6 +57,7 @@ export function dataLosses({ trace }: Traced, spans: readonly FaultSpan[]): Data
               isGone: strings(detail.gone).length > 0,
               gone: strings(detail.gone),
               pages: Number(detail.lostPages ?? 0) + Number(detail.tornPages ?? 0),
+              tornPages: Number(detail.tornPages ?? 0),
             },
           ];
     },
@@ -63,7 +66,7 @@ export function dataLosses({ trace }: Traced, spans: readonly FaultSpan[]): Data
 
 function taken({ lostPages = 0, tornPages = 0, lostNames = 0, files, gone }: Fields): string | undefined {
   const pages = Number(lostPages) + Number(tornPages);
-  const amount = `${Number(lostPages) === 0 ? "part of " : ""}${pages === 1 ? "a page" : `${pages} pages`}`;
+  const amount = pagesInWords(Number(lostPages), Number(tornPages));
   const [vanished, damaged] = [strings(gone), pages > 0 ? strings(files) : []];
   const room = vanished.length > 0 && damaged.length > 0 ? ROOM / 2 : ROOM;
   const parts = [
@@ -73,6 +76,12 @@ function taken({ lostPages = 0, tornPages = 0, lostNames = 0, files, gone }: Fie
   if (parts.length > 0) return parts.join(" and ");
   if (Number(lostNames) === 0) return undefined;
   return `${counted(Number(lostNames), "unsynced rename or creation was", "unsynced renames or creations were")} undone`;
+}
+
+function pagesInWords(lost: number, torn: number): string {
+  const pages = (count: number): string => (count === 1 ? "a page" : `${count} pages`);
+  if (lost === 0) return `part of ${pages(torn)}`;
+  return torn === 0 ? pages(lost) : `${pages(lost)} and part of ${torn} more`;
 }
 
 function named(files: readonly string[], room: number): string {
@@ -117,8 +126,9 @@ function takenInAll(losses: readonly [DataLoss, ...DataLoss[]]): string {
   if (losses.length === 1) return losses[0].text;
   const gone = [...new Set(losses.flatMap((each) => each.gone ?? []))];
   const files = [...new Set(losses.flatMap((each) => each.files.slice(each.gone?.length)))];
-  const lostPages = losses.reduce((sum, { pages = 0 }) => sum + pages, 0);
-  return taken({ gone, files, lostPages }) ?? losses[0].text;
+  const tornPages = losses.reduce((sum, each) => sum + (each.tornPages ?? 0), 0);
+  const lostPages = losses.reduce((sum, { pages = 0 }) => sum + pages, 0) - tornPages;
+  return taken({ gone, files, lostPages, tornPages }) ?? losses[0].text;
 }
 
 /** A long path keeps its file's name. */

@@ -17,7 +17,7 @@ import { describeFailedRecovery } from "./consensus/recovery.ts";
 import { repetitionSteps } from "./consensus/repetitions.ts";
 import { stuckIn, stuckStep } from "./consensus/stuck.ts";
 import { contradictionOf } from "./contradiction.ts";
-import { crashSteps } from "./crash.ts";
+import { crashSteps, firstBootNote } from "./crash.ts";
 import type { Explainer, Explanation } from "./explainer.ts";
 import { failoverOf } from "./failover.ts";
 import { type Headline, headlineOf, type Statement, statementOf } from "./headline.ts";
@@ -145,7 +145,9 @@ function storyAbout<Run extends Recording>(
     headline,
     form: account ? "table" : cycle ? "ring" : "lanes",
     steps,
-    note: [account?.noteOn(steps) ?? needsNote(whole), unseenSyncsNote(whole)].filter(Boolean).join(" "),
+    note: [account?.noteOn(steps) ?? needsNote(whole), unseenSyncsNote(whole), firstBootNote(whole)]
+      .filter(Boolean)
+      .join(" "),
     operations: marksIn(contradiction.rows, (mark) => "call" in mark),
     faults: faults.toSorted((a, b) => a.from - b.from).map((fault) => ({ fault })),
     edges: [...contradiction.edges, ...conflicts],

@@ -8,7 +8,7 @@ const ITEMS = 4;
 const VALUE_LENGTH = 40;
 /** Fields that quote an error or a log. */
 const QUOTE_LENGTH = 100;
-const QUOTES: readonly string[] = ["error", "line", "property", "operation", "writes", "difference"];
+const QUOTES: readonly string[] = ["error", "words", "line", "property", "operation", "writes", "difference"];
 
 export function clipped(text: string, characters: number): string {
   return text.length <= characters ? text : `${text.slice(0, characters - 1).trimEnd()}…`;

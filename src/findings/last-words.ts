@@ -35,6 +35,8 @@ export function logMessage(line: string, data?: ReadonlySet<string>): string | u
 
 /** The reason or the line in a headline or a summary. It ends with "…" if it is not all there. */
 export function quoteIn(headline: string): string {
+  const [, how, words] = /^[^"]*ended with ([^"]+): "(.*)"/s.exec(headline) ?? [];
+  if (how !== undefined) return `ended by itself (${how}): ${words}`;
   const [, quoted, plain] = /(?:ended with|logged) "(.*)"|(?:crashed|logged): (.*)/s.exec(headline) ?? [];
   return quoted ?? plain ?? "…";
 }

@@ -3,6 +3,7 @@ import { withoutData } from "../../checkers/details.ts";
 import { Findings } from "../../checkers/findings.ts";
 import { logsVerdict } from "../../cluster/services/log-patterns.ts";
 import { withSignature } from "../../core/result.ts";
+import { quoteIn } from "./last-words.ts";
 import { isOfKind, Pattern, withQuote } from "./pattern.ts";
 import { isNamed, kindOf, violationsOf } from "./violation.ts";
 
@@ -172,4 +173,8 @@ describe("a native crash", () => {
     expect(isOfKind(patternOf(old), crashIn("apply", "now leader"))).toBe(true);
     expect(isNamed(crashIn("apply", "now leader"), old.signature)).toBe(true);
   });
+});
+
+it("reads the reason of a crash back from its headline", () => {
+  expect(quoteIn('Crash: api-1 ended with exit code 3: "giving up" in die')).toBe(exited(3, "giving up"));
 });
