@@ -58,6 +58,10 @@ describe("a valid run", () => {
     [{ ...unstarted, idle: 2 }, "pause waited for an event that never came (add a fault"],
     [{ ...unstarted, starts: 2 }, "pause never took effect (raise --duration"],
     [
+      { ...unstarted, fault: "disk-full", starts: 2 },
+      "(remove disk-full if the server writes and syncs no file",
+    ],
+    [
       { ...unstarted, starts: 2, obstacle: "it is encrypted" },
       "but pause never took effect (it is encrypted).",
     ],

@@ -7,6 +7,7 @@
 
 import { precedence, type Validity, type Verdict } from "../checker.ts";
 import { worst } from "../result/compose.ts";
+import { remedyForIdle } from "../result/idle-faults.ts";
 import {
   type FaultSummary,
   hitsOf,
@@ -84,6 +85,13 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
   const unstarted = vain.filter(({ starts, failed }) => starts === 0 && failed === undefined);
   // If other injections overlapped requests and had no effect, more requests would not help.
   const isUnseen = ({ unseen = 0, starts }: FaultSummary): boolean => unseen > 0 && unseen >= starts;
+  const idle = vain.filter(
+    (each) => each.starts > 0 && !isUnseen(each) && !each.unconfirmed && !each.obstacle,
+  );
+  const remedy = remedyForIdle(
+    idle.map(({ fault }) => fault),
+    "raise --duration, or lower --fault-interval",
+  );
   const say = (faults: readonly FaultSummary[], what: string): string[] =>
     faults.length === 0 ? [] : [`${faults.map(({ fault }) => fault).join(", ")} ${what}`];
   return [
@@ -113,10 +121,7 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
       vain.filter((each) => isUnseen(each) && !each.unconfirmed && !each.obstacle),
       `overlapped no request (${scripted ? "add a call to the script while the fault lasts" : "raise --rate, or make the fault begin earlier or last longer"})`,
     ),
-    ...say(
-      vain.filter((each) => each.starts > 0 && !isUnseen(each) && !each.unconfirmed && !each.obstacle),
-      `never took effect${scripted ? "" : " (raise --duration, or lower --fault-interval)"}`,
-    ),
+    ...say(idle, `never took effect${scripted ? "" : ` (${remedy})`}`),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** The table of a night's tests for Markdown and `--verbose`, and the words for the result of a test. */
 
+import { remedyForIdle } from "../../../core/result/idle-faults.ts";
 import { amount } from "../../../reports/html/format.ts";
 import type { TestResult } from "../../../reports/night/night.ts";
 import { measureOf } from "../../metrics/words.ts";
@@ -98,7 +99,7 @@ export function whyInconclusive(cell: CellSummary): string {
   if (state === "not run") return "the suite ended before its first run had finished";
   if (incomplete !== undefined) return incomplete;
   if (state === "vacuous")
-    return `${toothless.join(", ")} never took effect; raise the test's duration, rate or seeds`;
+    return `${toothless.join(", ")} never took effect; ${remedyForIdle(toothless, "raise the test's duration, rate or seeds")}`;
   if (unknown === 0) return "a known bug of this system may still be there";
   // An exploration may lack a verdict although each of its runs has one.
   const subject = cell.tested?.kind === "explore" ? "the search" : shareOfRuns(unknown, cell);

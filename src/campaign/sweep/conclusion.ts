@@ -6,6 +6,7 @@ import { groupBy } from "../../../core/history/group.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { describeUnmet, mergeAssertions, unmetAssertions } from "../../../core/result/assertions/summary.ts";
 import type { Failure } from "../../../core/result/failure.ts";
+import { remedyForIdle } from "../../../core/result/idle-faults.ts";
 import { unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
 import { ineffectiveFaults } from "../../../core/result.ts";
 import { Cutoff } from "../../../core/runtime/cutoff.ts";
@@ -215,7 +216,7 @@ function coverageOf(
     [
       ineffective.length > 0 &&
         (whyScriptIsVacuous(results, input) ??
-          `${ineffective.join(", ")} never took effect in any run; raise --trials or --duration`),
+          `${ineffective.join(", ")} never took effect in any run; ${remedyForIdle(ineffective, "raise --trials or --duration")}`),
       missed.length > 0 && `${missed.join("; ")} in any run; raise --trials, or add faults that lead there`,
       requireSites &&
         (unreached.length > 0 || !hasPoints) &&
