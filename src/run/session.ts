@@ -84,7 +84,8 @@ export interface CellsEvent {
 
 /**
  * A cell of a suite has finished, has failed for the first time, or cannot run here. The review at the suite's end has
- * the last word: it decides whether a failure in the state `review` is an accepted finding, and may fail further cells.
+ * the last word: it decides whether a failure in the state `review` is an accepted finding, and may fail further cells,
+ * which are then reported again.
  */
 export interface CellEvent {
   readonly kind: "cell";

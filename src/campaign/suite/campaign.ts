@@ -355,7 +355,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
       .filter((trial) => trial.status === "invalid" && !this.#trials.has(keyOf(trial)));
     // The real clusters of a queue run on its workers.
     const realSeconds = this.#session.queue ? 0 : secondsForRealScripts(this.budget, seconds);
-    return concludeSuite(
+    const outcome = await concludeSuite(
       this.#directory,
       this.#cells,
       [...this.#trials.values(), ...partial],
@@ -367,6 +367,8 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
         runCells: furtherRuns(this.#directory, { ...this.#session, confirm: async () => {} }),
       },
     );
+    this.#progress.revise(outcome);
+    return outcome;
   }
 }
 

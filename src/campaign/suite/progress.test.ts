@@ -103,3 +103,11 @@ it("waits for the trial that stores a failure, if a later seed fails sooner", ()
   progress.absorb(stored("a", "r"));
   expect(lines).toEqual(["a invalid: headline of lost in r"]);
 });
+
+it("reports a cell again if the review fails it after its runs have passed", () => {
+  const { progress, lines } = progressOf(["a", "b", "c"].map((name) => ({ name })));
+  for (const each of [trial("a", 0), failing("b", 0), trial("c", 0)]) progress.absorb(each);
+  const cells = ["a", "b", "c"].map((id) => ({ id, state: id === "c" ? "valid" : "invalid", invalid: 0 }));
+  progress.revise({ cells, broken: [] } as never);
+  expect(lines.slice(3)).toEqual([expect.stringMatching(/^a invalid: .* a known bug .* still fail$/)]);
+});

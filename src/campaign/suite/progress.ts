@@ -5,9 +5,10 @@ import type { Acceptance } from "../../findings/accepted.ts";
 import { isNamed, signatureOf, type Violation } from "../../findings/violation.ts";
 import type { CellEvent } from "../../run/session.ts";
 import type { CellsProgress } from "../progress.ts";
+import { remarkOn } from "./cell-table.ts";
 import { countsInColumns, figuresOfCell } from "./figures.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
-import { type CellSummary, summarize } from "./summary.ts";
+import { type CellSummary, type SuiteSummary, summarize } from "./summary.ts";
 import { failuresIn, type Trial } from "./trial.ts";
 
 /** The seconds that a real cluster is assumed to need besides its load, until one trial has shown how long it takes. */
@@ -22,7 +23,8 @@ interface Track {
   /** How many trials this process has timed, and the seconds that they took together. */
   readonly timed: { count: number; seconds: number };
   hasFailed: boolean;
-  isReported: boolean;
+  /** The state with which it was reported. */
+  reported?: CellEvent["state"];
 }
 
 /** Reads the headline of a violation from the directory of a stored run. */
@@ -54,7 +56,6 @@ export class SuiteProgress {
       running: [],
       timed: { count: 0, seconds: 0 },
       hasFailed: false,
-      isReported: false,
     });
     this.#tracks = new Map(cells.map((cell) => [cell.id, trackOf(cell)]));
     this.#accepted = accepted;
@@ -88,6 +89,15 @@ export class SuiteProgress {
   /** Reports the cells that the budget or an interruption has ended. */
   stop(): void {
     for (const track of this.#tracks.values()) if (track.trials.size > 0) this.#report(track);
+  }
+
+  /** Reports a cell again if its runs have passed, and the review has failed it. */
+  revise(suite: Pick<SuiteSummary, "cells" | "broken" | "trend">): void {
+    for (const cell of suite.cells)
+      if (cell.state === "invalid" && this.#tracks.get(cell.id)?.reported === "valid") {
+        const text = `after the review: ${remarkOn(cell, suite)}`;
+        this.#notify({ kind: "cell", id: cell.id, state: cell.state, text });
+      }
   }
 
   /** Times a trial that has just begun. `now` gives the seconds of the suite. */
@@ -187,8 +197,7 @@ export class SuiteProgress {
   }
 
   #report(track: Track): void {
-    if (track.isReported) return;
-    track.isReported = true;
+    if (track.reported !== undefined) return;
     const { cell } = track;
     const trials = [...track.trials.values()];
     const summary = summarize(this.#suite, [cell], trials, "").cells[0] as CellSummary;
@@ -197,6 +206,7 @@ export class SuiteProgress {
     const isInDoubt = failing === undefined && summary.state === "invalid";
     const state = failing ? "invalid" : isInDoubt ? "review" : summary.state;
     const text = failing ? this.#headlineOf(track, failing) : textOf(state, summary, trials);
+    track.reported = state;
     this.#notify({ kind: "cell", id: cell.id, state, text });
   }
 }
