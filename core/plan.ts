@@ -7,6 +7,7 @@ import { z } from "zod";
 import { effectOf, type Fault, takesShape } from "./fault.ts";
 import { faultCall } from "./history/fault-call.ts";
 import { fields } from "./history/fault-spans.ts";
+import { groupBy } from "./history/group.ts";
 import { isObject } from "./history/json.ts";
 import type { Json } from "./history/op.ts";
 import { between, int, positive, share } from "./plan/bounds.ts";
@@ -580,11 +581,13 @@ function wording(schema: z.ZodType, issue: z.core.$ZodIssue): string {
       return `${given} is not ${issue.values.map(String).join(" or ")}`;
     case "unrecognized_keys": {
       const fields = fieldsAt(schema, issue.path);
-      return issue.keys
-        .map(
-          (key) =>
-            `there is no ${JSON.stringify(key)}; ${fields.length > 0 ? suggestion(key, fields) : "leave it out"}`,
-        )
+      // The advice may list all fields, so it is given once.
+      const alike = groupBy(issue.keys, (key) => (fields.length > 0 ? suggestion(key, fields) : key));
+      return [...alike]
+        .map(([advice, keys]) => {
+          const names = keys.map((key) => JSON.stringify(key)).join(" or ");
+          return `there is no ${names}; ${fields.length > 0 ? advice : "leave it out"}`;
+        })
         .join("; ");
     }
     default:

@@ -21,6 +21,12 @@ describe("a scenario file", () => {
     expect(planOf(scenario, "right")).toEqual({ script: [{ wait: 0.25 }], network: { loss: 0.1 } });
   });
 
+  it("is no saved bug", () => {
+    expect(() => read("{ id: F-de80fd, scripts: [], patterns: [] }")).toThrow(
+      /run npx faultline repro F-de80fd$/,
+    );
+  });
+
   it("has forms that differ by their settings", () => {
     const scenario = read(
       "{ raftkv: { checkQuorum: false }, broken: { settings: { raftkv.preVote: false } } }",

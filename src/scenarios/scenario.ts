@@ -114,6 +114,8 @@ export function parseScenario(file: Settings, name: string): Scenario {
     throw new UsageError(
       `${name}: has format version ${file.version}, and this release reads only ${VERSION}; upgrade Faultline`,
     );
+  if (typeof file.id === "string" && Array.isArray(file.scripts) && Array.isArray(file.patterns))
+    throw new UsageError(`${name}: is a saved bug, and no scenario; run npx faultline repro ${file.id}`);
   // A system's options stand under its name, whatever that is.
   const isOwn = ([field]: [string, unknown]): boolean =>
     Object.hasOwn(ScenarioFields.shape, field) && field !== file.system;
