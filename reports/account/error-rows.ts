@@ -3,6 +3,7 @@
 import { errorIn, isOfLibrary, loggedText } from "../../core/cluster/logged-errors.ts";
 import { ownFrames, stackAt } from "../../core/cluster/logged-stacks.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
+import { programEndIn } from "../../core/result/program-end.ts";
 import { CRASH, type NodeEnd } from "../../core/result.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { RANK, type Row } from "../explain/row.ts";
@@ -126,7 +127,7 @@ function crashRow({ node, time, reason, stack = [] }: NodeEnd, errors: readonly 
   const logged = errors.findLast((error) => error.node === node && reason.endsWith(error.text));
   const ofGuest = ownFrames(stack.map((frame) => ` at ${frame}`));
   const sites = (ofGuest.length > 0 ? ofGuest : ownFrames(logged?.stack ?? [])).slice(0, 2);
-  const text = `crashes: ${reason.replace(/^ended by itself \(.*?\): /, "")}`;
+  const text = `crashes: ${programEndIn(reason)?.words ?? reason}`;
   return {
     time,
     order: time + 1,

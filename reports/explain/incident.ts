@@ -7,6 +7,7 @@ import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
+import { programEndIn } from "../../core/result/program-end.ts";
 import { CRASH, type RunResult } from "../../core/result.ts";
 import { type Certificate, certify } from "../certificate/certificate.ts";
 import { named, PROBE_KEY } from "../names.ts";
@@ -250,12 +251,10 @@ function firstCrash({ result }: Recording): Verdict[] {
   const where = functions.length === 0 ? "" : ` (in ${functions.join(", called by ")})`;
   const explanation = `${node} crashed: ${reason}${where}`;
   // The last words before an abort say what has failed. Before any other signal, they are just a line of the log.
-  const [, exit, words] = /^ended by itself \((.*?)\): (.+)/s.exec(reason) ?? [];
   const facts = {
     node,
     error: reason,
-    exit,
-    words,
+    ...programEndIn(reason),
     function: functions[0],
     ...(signal !== "SIGABRT" && { signal }),
   };

@@ -5,8 +5,8 @@
 import { withoutData } from "../../checkers/details.ts";
 import { errorIn, messageOf } from "../../core/cluster/logged-errors.ts";
 import { LENGTH, template } from "../../core/cluster/template.ts";
+import { programEndIn } from "../../core/result/program-end.ts";
 
-const ENDED = /^ended by itself \((.*?)\): (.*)/s;
 /** A shell or a container reports a signal as a status above 128. */
 const SIGNAL = /SIG|\b1(?:29|[3-5]\d)$/;
 /** A quoted word or a path. Quoted text with spaces is often the message itself. */
@@ -16,12 +16,12 @@ const LONGEST = 200;
 
 /** Whether the reason of a crash is the end of a program, and no exception of simulated code. */
 export function isOfProgram(reason: string): boolean {
-  return ENDED.test(reason);
+  return programEndIn(reason) !== undefined;
 }
 
 /** Its exit code and its message without data; undefined if the signature has all of that. */
 export function crashMessage(reason: string, data?: ReadonlySet<string>): string | undefined {
-  const [, how, words = reason] = ENDED.exec(reason) ?? [];
+  const { exit: how, words = reason } = programEndIn(reason) ?? {};
   if (how === undefined) return reason.split(": ").length > 2 ? bare(reason, data) : undefined;
   // A signal may come after any line.
   return SIGNAL.test(how) && errorIn(words) === undefined ? how : `${how}: ${bare(words, data)}`;
