@@ -147,7 +147,7 @@ function probed(trace: readonly ClusterEvent[]): Leadership[] {
       term,
       from: leaderships.get(name)?.from ?? time,
       until: time,
-      isElected,
+      isElected: leaderships.get(name)?.isElected ?? isElected,
       end: "fell silent",
     });
   }

@@ -187,7 +187,12 @@ export class Measured {
 
   get finishedFailovers(): readonly Outage[] {
     if (this.timeline.longestOutage === undefined) return [];
-    return this.timeline.failovers(electionsAmong(this.#leadersUntil(this.run.history.end)));
+    const leaders = this.#leadersUntil(this.run.history.end);
+    // A probe may find a leader long after its election, such as when it aims the next fault.
+    const probes = leaders.flatMap(({ from, end, isElected }) =>
+      end === "fell silent" && !isElected ? from : [],
+    );
+    return this.timeline.failovers(electionsAmong(leaders).filter((time) => !probes.includes(time)));
   }
 
   /**

@@ -46,6 +46,17 @@ const killed = `
   25s 0 ok     read 1
 `;
 
+it("takes no failover from the time at which a probe has found the next leader", () => {
+  const failover = (kind: string, detail: object) => {
+    const first = { time: 0, node: "n1", kind: "seen-leading", detail: { term: 1 } };
+    const later = { time: 30 * SECOND, node: "n2", kind: "seen-leading", detail: { term: 2 } };
+    const trace = [first, { time: 12 * SECOND, node: "n2", kind, detail }, later] as ClusterEvent[];
+    return measured("failover", { history: killed, trace });
+  };
+  expect(failover("logged", { event: "become-leader", term: 2 })).toBeDefined();
+  expect(failover("seen-leading", { term: 2 })).toBeUndefined();
+});
+
 it("requests that were never sent count like the slowest, and give only a lower bound", () => {
   const some = (count: number, outcome: string, ms: number) =>
     Array(count).fill({ outcome, latency: ms * 1e6 });
