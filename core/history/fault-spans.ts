@@ -102,11 +102,12 @@ export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan
 
 /** A fault may have found no process, connection or clock. Only a heal of its own counts its effects. */
 export function tookEffect({ needs, refused, hits, did, nodes }: FaultSpan): boolean {
-  const { effects, connections, offsets = null, byMs, rate } = fields(did);
+  const { effects, connections, obstacle, offsets = null, byMs, rate } = fields(did);
   const isUnmoved = (node: NodeId): boolean => fields(offsets)[node] === 0 || byMs === 0 || rate === 1;
   const isEmpty =
     (effects !== undefined && nodes.length === 0) ||
     connections === 0 ||
+    obstacle !== undefined ||
     (needs?.includes("clocks") && hits === undefined && "nodes" in fields(did) && nodes.every(isUnmoved));
   return refused === undefined && hits !== 0 && !isEmpty;
 }

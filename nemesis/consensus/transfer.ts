@@ -7,7 +7,7 @@ import type { Nanos } from "../../core/history/op.ts";
 import { rosterOf } from "../../core/runner/members.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { cutBetween, cutTowards, written } from "../network/partition.ts";
-import { spanFault, total } from "../spans.ts";
+import { type Healed, spanFault, total } from "../spans.ts";
 import { oneOfTarget } from "../targets.ts";
 import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
@@ -39,13 +39,15 @@ export const transfer: Fault = spanFault({
     const accepted = runtime.clock.monotonic();
     const stillLeads = async (): Promise<boolean> => String(await cluster.leaders()) === leader;
     const isPending = on === undefined && (await stillLeads());
+    const vain = to === leader && { obstacle: "its target was the leader already" };
     return {
-      evidence: { to, effect, ...(on && { on }), instant: true },
-      async heal() {
+      evidence: { to, effect, ...(on && { on }), ...vain, instant: true },
+      async heal(): Promise<Healed> {
+        if (vain) return { evidence: vain, hits: 0 };
         const isOverdue = isPending && runtime.clock.monotonic() - accepted >= HANDOVER;
-        if (to !== leader && !(isOverdue && (await stillLeads()))) return { evidence: {}, hits: 1 };
-        const obstacle = to === leader ? "its target was the leader already" : "the leader stayed the same";
-        return { evidence: { obstacle }, hits: 0 };
+        if (isOverdue && (await stillLeads()))
+          return { evidence: { obstacle: "the leader stayed the same" }, hits: 0 };
+        return { evidence: {}, hits: 1 };
       },
     };
   },

@@ -46,6 +46,7 @@ it.each([
       ({ kind, time }) => kind === "become-leader" && time > load && time < recovery,
     );
     expect([result.faults.map(hitsOf), moves.length]).toEqual([[hits], hits]);
+    expect(result.summary.includes("its target was the leader already")).toBe(hits === 0);
   }
 });
 

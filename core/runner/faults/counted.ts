@@ -53,7 +53,10 @@ export function countedFaults(
     const hits = ownsRest
       ? Math.max(0, hitsOf(summary) - sumOfHits([...missed, ...own.filter(isUnconfirmed)]))
       : Math.min(hitsOf(summary), sumOfHits(seen));
-    const [obstacle] = hits > 0 ? [] : strings(own.map(({ healed }) => fields(healed).obstacle ?? null));
+    const [obstacle] =
+      hits > 0
+        ? []
+        : strings(own.map(({ did, healed }) => fields(healed).obstacle ?? fields(did).obstacle ?? null));
     return {
       ...summary,
       hits,
