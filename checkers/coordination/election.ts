@@ -27,7 +27,7 @@ import {
   simultaneous,
   type Tenure,
 } from "./lease-lifetime.ts";
-import { checkOverdueLeaders, withExpirySeen } from "./overdue-holders.ts";
+import { checkOverdueLeaders, withTakeoverSeen } from "./overdue-holders.ts";
 import { reportRepeated } from "./repeated-events.ts";
 import { firstToReach } from "./revision-order.ts";
 import { checkSuccession, checkTokens, TERMS } from "./tokens.ts";
@@ -184,7 +184,7 @@ class ElectionCheck {
         observations: this.#sights.length,
       },
     });
-    return withExpirySeen(
+    return withTakeoverSeen(
       this.#expiry?.addedTo(verdict) ?? verdict,
       history as unknown as History,
       this.#outlived,

@@ -14,6 +14,7 @@ import { partsOf } from "../../core/result/excused.ts";
 import { loadPeriods } from "../../core/timeline/periods.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
+import { withBound } from "../tried-bound.ts";
 import { type Act, firstHeardOf, seconds } from "./lease-lifetime.ts";
 
 /** How much later than its TTL a lease may expire, unless a workload's options say otherwise. */
@@ -94,8 +95,8 @@ export class Expiry {
   readonly #outcomes = new Map<number | undefined, Excuse | "in time">();
   readonly #loads: readonly Span[];
   #overstay: Overstay | undefined;
-  /** Whether a lease has expired under load, and whether one has overstayed after the load. */
-  readonly #seen = { expiry: false, laterOverstay: false };
+  /** Whether a lease has expired at all, whether one has under load, and whether one has overstayed after the load. */
+  readonly #seen = { gone: false, expiry: false, laterOverstay: false };
 
   constructor(
     history: Pick<History, "nemesis" | "end">,
@@ -180,9 +181,15 @@ export class Expiry {
   foundGone(life: LeaseLife, look: Act): void {
     const grant = life.renewals[0]?.invokeIndex;
     this.#overstay ??= { longestNs: 0, isLowerBound: false };
+    this.#seen.gone = true;
     this.#seen.expiry ||= look.invokeTime < this.#endOfLoad(look);
     if (!this.#outcomes.has(grant) && look.completeTime <= endOf(life, look) + this.#slack)
       this.#outcomes.set(grant, "in time");
+  }
+
+  /** Whether `foundGone` has been told of any lease. */
+  get hasFoundGone(): boolean {
+    return this.#seen.gone;
   }
 
   /**
@@ -210,8 +217,7 @@ export class Expiry {
       ],
       evidence: { ...fields(verdict.evidence ?? null), overstay },
     };
-    const isOmitted = partsOf(whole).omitted.some(({ what }) => what === GUARANTEE);
-    return isOmitted && rest !== undefined ? { ...whole, guarantee: rest } : whole;
+    return isMostlyExcused(whole) && rest !== undefined ? { ...whole, guarantee: rest } : whole;
   }
 
   /** Whether a client knew of a later revision before this read began. Such a read says nothing of the present. */
@@ -234,6 +240,25 @@ export class Expiry {
       { lease, elapsedNs: over },
     );
   }
+}
+
+/**
+ * A store whose leases never expire passes every run in which no client has seen one expire, so the verdict of such a run
+ * names that. `rest` is what a checker that is known for checking expiry has still checked.
+ */
+export function withExpirySeen(
+  verdict: Verdict,
+  isSeen: boolean,
+  { why, remedy, rest }: { readonly why: string; readonly remedy: string; readonly rest?: string },
+): Verdict {
+  // The excuses say the same, and give its cause.
+  if (!isSeen && isMostlyExcused(verdict)) return verdict;
+  const whole = withBound(verdict, isSeen, { what: "the expiry of a lease", why, remedy });
+  return isSeen || rest === undefined || verdict.validity !== "valid" ? whole : { ...whole, guarantee: rest };
+}
+
+function isMostlyExcused(verdict: Verdict): boolean {
+  return partsOf(verdict).omitted.some(({ what }) => what === GUARANTEE);
 }
 
 /** When the TTL ended after the last renewal that began before `look` had ended; Infinity if there is no such renewal. */

@@ -3,12 +3,14 @@
  * a new leader starts the time afresh. So a response is checked only if one leader has served without a fault since
  * the grant. Times are those of the tester.
  */
+import type { Verdict } from "../../core/checker.ts";
 import { causesIn } from "../../core/history/causes.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";
+import { withBound } from "../tried-bound.ts";
 import type { LeaseCheckerOptions, LeaseSignature } from "./lease.ts";
 import { seconds } from "./lease-lifetime.ts";
 
@@ -16,11 +18,21 @@ type Done<F extends keyof LeaseSignature> = OperationOf<LeaseSignature, F> & { r
 /** An operation that names a lease. */
 type Use = OperationOf<LeaseSignature, "keepalive" | "inspect" | "revoke" | "put">;
 
+/** Counts the responses that have reported a living lease. */
+interface Replies {
+  checked: number;
+  /** Those that a fault or an election may have changed. */
+  disturbed: number;
+  /** Those for which no client can tell whether there was an election. */
+  withoutTerm: number;
+}
+
 export function checkReplies(
   history: History<LeaseSignature>,
   options: LeaseCheckerOptions,
   findings: Findings,
-): void {
+): Replies {
+  const replies = { checked: 0, disturbed: 0, withoutTerm: 0 };
   const causes = causesIn(history);
   const done = history.client.filter((each) => each.type === "ok");
   const stamped = done.filter((each) => each.f === "put" || each.f === "read");
@@ -36,12 +48,36 @@ export function checkReplies(
       if (inspect.f !== "inspect" || inspect.type !== "ok" || inspect.output.ttl < 0) continue;
       const after = stamped[lowerBound(stamped, (each) => each.invokeIndex < inspect.completeIndex)];
       const earlier = own.filter(({ invokeIndex }) => invokeIndex < inspect.completeIndex);
-      if (before === undefined || before.output.term !== after?.output.term) continue;
       if (earlier.some(({ f, type }) => f === "revoke" || (f === "keepalive" && type === "info"))) continue;
-      if (causes({ from: grant.invokeTime, until: inspect.completeTime }).length > 0) continue;
-      checkReply(grant, earlier, inspect, options, findings);
+      if (causes({ from: grant.invokeTime, until: inspect.completeTime }).length > 0) replies.disturbed++;
+      else if (before === undefined || after === undefined) replies.withoutTerm++;
+      else if (before.output.term !== after.output.term) replies.disturbed++;
+      else {
+        replies.checked++;
+        checkReply(grant, earlier, inspect, options, findings);
+      }
     }
   }
+  return replies;
+}
+
+/** Names the responses that `checkReplies` has left out. */
+export function withReplies(verdict: Verdict, replies: Replies | undefined): Verdict {
+  if (replies === undefined) return verdict;
+  const { checked, disturbed, withoutTerm } = replies;
+  const calm =
+    checked + withoutTerm === 0
+      ? verdict
+      : withBound(verdict, checked > 0, {
+          what: "the remaining TTL that a lease reports",
+          why: "no response before its grant and after its inspect has named the leader's term",
+          remedy: "In a script, add a read before the grant.",
+        });
+  if (disturbed === 0) return calm;
+  return withBound(calm, false, {
+    what: "the remaining TTL that a lease reports after an election or a fault",
+    why: "a new leader may start a lease's time afresh",
+  });
 }
 
 function checkReply(

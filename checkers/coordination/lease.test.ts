@@ -46,6 +46,34 @@ describe("lease checker", () => {
     expect(verdict).toMatchObject({ validity: "valid", checked: 1, evidence: { seenExpired: 1 } });
   });
 
+  const omitted = ({ notCompared = [] }: Verdict): string[] => notCompared.map(({ what }) => what);
+  const inspect = (at: number, ttl: number): string => `
+    ${at}ms      0 invoke inspect {"lease":"7"}
+    ${at + 10}ms 0 ok     inspect {"ttl":${ttl},"keys":["k1"]}`;
+
+  it("claims expiry only if a client has seen a lease expire", () => {
+    const alive = GRANTED + read(400, 2, ["k1"]);
+    const revoked = `${alive}
+      500ms 0 invoke revoke {"lease":"7"}
+      510ms 0 ok     revoke {"revision":3}`;
+    for (const unseen of [alive, revoked + read(5_000, 3, []) + inspect(6_000, -1)]) {
+      expect(check(unseen)).toMatchObject({ validity: "valid", guarantee: "the minimum lifetime of leases" });
+      expect(omitted(check(unseen))).toEqual(["the expiry of a lease"]);
+    }
+    for (const end of [read(5_000, 3, []), inspect(5_000, -1)])
+      expect(omitted(check(alive + end))).toEqual([]);
+  });
+
+  it("names the remaining TTLs that it has not checked", () => {
+    const [later, before] = [inspect(500, 1), read(0, 1, []).replace("10ms", "0ms")];
+    const end = (term: number): string => read(5_000, 3, [], false, "7", term);
+    expect(omitted(check(before + GRANTED + later + end(1)))).toEqual([]);
+    expect(omitted(check(before + GRANTED + later + end(2)))).toEqual([
+      "the remaining TTL that a lease reports after an election or a fault",
+    ]);
+    expect(omitted(check(GRANTED + later + end(1)))).toEqual(["the remaining TTL that a lease reports"]);
+  });
+
   it("names a key that is gone too early", () => {
     expect(found(check(GRANTED + read(1_900, 3, [])))).toEqual([["gone early", [0, 1, 3, 5]]]);
   });

@@ -11,10 +11,10 @@ import type { Checker, Verdict } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
-import { Expiry, type LeaseLife } from "./expiry.ts";
+import { Expiry, type LeaseLife, withExpirySeen } from "./expiry.ts";
 import { type Act, firstHeardOf } from "./lease-lifetime.ts";
 import { checkRecalls, withRecalls } from "./lease-recalls.ts";
-import { checkReplies } from "./lease-replies.ts";
+import { checkReplies, withReplies } from "./lease-replies.ts";
 import { checkRevisionOrder, firstToReach, type Stamp } from "./revision-order.ts";
 
 const SECOND = 1_000_000_000;
@@ -134,7 +134,7 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
         for (const read of history.byFunction("read"))
           if (read.type === "ok")
             for (const put of shown.get(read)?.impossible ?? []) reportOrigin(put, read, findings);
-      if (findings.none) checkReplies(history, options, findings);
+      const replies = findings.none ? checkReplies(history, options, findings) : undefined;
       if (findings.none) checkRecalls(history, findings);
       const observed = observedIn(history, leases);
       const doubt =
@@ -142,7 +142,14 @@ export function leaseChecker(options: LeaseCheckerOptions): Checker<LeaseSignatu
       const found = findings.verdict("lease", observed, "leases", { doubt, evidence });
       const verdict =
         found.validity === "unknown" && doubt !== undefined ? { ...found, reason: doubt } : found;
-      return withRecalls(expiry.addedTo(verdict, "the minimum lifetime of leases"), history);
+      const rest = "the minimum lifetime of leases";
+      const isSeen = expiry.hasFoundGone || isReportedExpired(history, leases);
+      const bounded = withExpirySeen(expiry.addedTo(verdict, rest), isSeen, {
+        why: "no client saw a lease end that was not revoked",
+        remedy: "Raise --duration, or let a script wait until a lease has expired.",
+        rest,
+      });
+      return withRecalls(withReplies(bounded, replies), history);
     },
   };
 }
@@ -156,6 +163,16 @@ function observedIn({ client }: History<LeaseSignature>, leases: ReadonlyMap<str
   for (const each of client)
     if (each.type === "ok" && (each.f === "inspect" || each.f === "keepalive")) asked.add(each.input.lease);
   return [...leases.values()].filter(({ id, present, absent }) => asked.has(id) || present || absent).length;
+}
+
+/** Whether the store has said of a lease that it is gone, before any client had asked to revoke it. A lease may have no keys. */
+function isReportedExpired({ client }: History<LeaseSignature>, leases: ReadonlyMap<string, Lease>): boolean {
+  return client.some((each) => {
+    if (each.type !== "ok" || (each.f !== "inspect" && each.f !== "keepalive")) return false;
+    const lease = leases.get(each.input.lease);
+    if (lease === undefined || lease.grant.completeIndex > each.invokeIndex) return false;
+    return lease.revokeAsked > each.completeIndex && each.output.ttl < (each.f === "inspect" ? 0 : 1);
+  });
 }
 
 /** No rule applies to a call for a lease that nobody has granted, so a script with such a call tests less than it says. */

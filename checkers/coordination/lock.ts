@@ -13,7 +13,7 @@ import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
 import { comesNear, withBound } from "../tried-bound.ts";
-import { Expiry } from "./expiry.ts";
+import { Expiry, withExpirySeen } from "./expiry.ts";
 import {
   type Act,
   begin,
@@ -376,8 +376,7 @@ function hasSeenExpiry({ client }: History<HoldsSignature>): boolean {
 
 function withExpiryTried(verdict: Verdict, history: History<HoldsSignature>): Verdict {
   if (leaseIn(history) === null) return verdict;
-  return withBound(verdict, hasSeenExpiry(history), {
-    what: "the expiry of a lease",
+  return withExpirySeen(verdict, hasSeenExpiry(history), {
     why: "no client got the lock before its holder had released it",
     remedy: "Run a script with the steps acquire, a wait for three leases and 30 s, and try.",
   });

@@ -33,7 +33,7 @@ import {
   type Tenure,
   withoutRivals,
 } from "./lease-lifetime.ts";
-import { AT_HEAD, checkOverdueHolders, withExpirySeen } from "./overdue-holders.ts";
+import { AT_HEAD, checkOverdueHolders, withTakeoverSeen } from "./overdue-holders.ts";
 import { checkSuccession, checkTokens, FENCES } from "./tokens.ts";
 
 export type LockSignature = {
@@ -120,7 +120,7 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
         },
       });
       if (expiry === undefined) return verdict;
-      return withExpirySeen(expiry.addedTo(verdict), history as unknown as History, outlived);
+      return withTakeoverSeen(expiry.addedTo(verdict), history as unknown as History, outlived);
     },
   };
 }

@@ -9,9 +9,8 @@ import type { Nanos, Process } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { GAVE_UP } from "../../core/timeline/requests.ts";
 import type { Findings } from "../findings.ts";
-import { withBound } from "../tried-bound.ts";
 import type { ElectionSignature } from "./election.ts";
-import { Expiry, type LeaseLife } from "./expiry.ts";
+import { Expiry, type LeaseLife, withExpirySeen } from "./expiry.ts";
 import type { Overlap, Tenure } from "./lease-lifetime.ts";
 import type { LockSignature } from "./mutual-exclusion.ts";
 
@@ -45,7 +44,7 @@ function expiryIn(history: History, f: string, slack: Nanos): Expiry {
  * a rival has taken over from a tenure that had `outlived` its lease. A store may end a lease only when it refuses
  * a late renewal, so a takeover after such a renewal proves nothing.
  */
-export function withExpirySeen(
+export function withTakeoverSeen(
   verdict: Verdict,
   history: History,
   outlived: readonly Overlap<Tenure, Tenure>[],
@@ -58,8 +57,7 @@ export function withExpirySeen(
         invokeIndex > begun.completeIndex &&
         invokeIndex < news.begun.completeIndex,
     );
-  return withBound(verdict, outlived.some(isUnprompted), {
-    what: "the expiry of a lease",
+  return withExpirySeen(verdict, outlived.some(isUnprompted), {
     why: "no client took over from one that had fallen silent",
     remedy: "Raise --duration, or run the workload `lease`.",
   });

@@ -14,7 +14,7 @@ import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
-import { Expiry, type LeaseLife } from "./expiry.ts";
+import { Expiry, type LeaseLife, withExpirySeen } from "./expiry.ts";
 import { type Act, begin, firstHeardOf, lifeLeft, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 import { reportRepeated } from "./repeated-events.ts";
 import { checkRevisionOrder, firstToReach, type Stamp } from "./revision-order.ts";
@@ -152,7 +152,10 @@ class RegistryCheck {
       doubt: blind,
       evidence: { entries: this.#entries.size, looks: this.#holdings.length, seenToEnd: this.#vanished },
     });
-    return this.#expiry.addedTo(verdict);
+    return withExpirySeen(this.#expiry.addedTo(verdict), this.#expiry.hasFoundGone, {
+      why: "no client saw an entry go that was not deregistered",
+      remedy: "Raise --duration, or let a script wait until an entry has expired.",
+    });
   }
 
   #collectEntries(history: History<RegistrySignature>): void {

@@ -5,7 +5,7 @@
  * A resume is not counted as a renewal, and one that is refused not as the end: the leader decides both alone, and the
  * next leader may know of neither. A list follows a write, and so shows what was committed.
  */
-import { Expiry } from "../../../checkers/coordination/expiry.ts";
+import { Expiry, withExpirySeen } from "../../../checkers/coordination/expiry.ts";
 import { Findings, who } from "../../../checkers/findings.ts";
 import type { Checker } from "../../../core/checker.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
@@ -47,7 +47,14 @@ export const sessionExpiry: Checker<SessionSignature> = {
       doubt,
       evidence: { expired: gone.size },
     });
-    return expiry?.addedTo(verdict, "the minimum lifetime of sessions") ?? verdict;
+    const rest = "the minimum lifetime of sessions";
+    const isSeen =
+      gone.size > 0 || history.byFunction("final-list").some(({ output }) => output?.length === 0);
+    return withExpirySeen(expiry?.addedTo(verdict, rest) ?? verdict, isSeen, {
+      why: "no client saw a session expire",
+      remedy: "Raise --duration, or let a script wait until a session has expired.",
+      rest,
+    });
   },
 };
 
