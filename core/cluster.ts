@@ -37,11 +37,11 @@ export interface Cluster<Api> {
    */
   apparentLeader?(): Promise<NodeId | undefined>;
   /**
-   * What `leaders` falls back on if no node says that it leads.
+   * What `leaders` falls back on if no node says that it leads, and how often it has waited for an election.
    *
    * @hidden
    */
-  readonly search?: { inferred: () => readonly NodeId[] };
+  readonly search?: { inferred: () => readonly NodeId[]; readonly vacancies?: number };
   /**
    * Returns the end of a node's log, if it has one.
    *

@@ -31,6 +31,9 @@ import { joined } from "./events.ts";
 import type { Machines } from "./machines.ts";
 import type { SimulatedService } from "./services.ts";
 
+/** A node that has not said within this time whether it leads is taken to hang. */
+const HANGING: Nanos = 100 * MILLISECOND;
+
 /** The pause between two attempts of a probe. */
 const PAUSE: Nanos = 100 * MILLISECOND;
 /** The same in the script of a store, since its nodes refuse every read during an election. */
@@ -129,12 +132,30 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
             live,
             live.map((node) => isLastElected(machines, node)),
           )
-        : await this.search.among(running, (node) =>
-            this.#attempt(node, (context) => machines.service(node).definition.leads?.(context)),
-          );
+        : await this.search.among(running, (node) => this.#claimOf(node));
     for (const node of leaders.filter((each) => isOnlyAsked(machines.service(each))))
       machines.note({ time: machines.world.now, node, kind: FOUND_LEADING, detail: {} });
     return leaders;
+  }
+
+  /** Asks a node whether it leads. A node that hangs is waited for only until the logs show that another one was elected. */
+  #claimOf(node: NodeId): Promise<unknown> {
+    const machines = this.#machines;
+    const { nodes, definition } = machines.service(node);
+    const claim = this.#attempt(node, (context) => definition.leads?.(context));
+    if (!logsLeaders(definition as RealSystem)) return claim;
+    return new Promise((resolve, reject) => {
+      const hasRival = (): boolean => nodes.some((other) => other !== node && isLastElected(machines, other));
+      const look = (isFirst: boolean): void => {
+        if (!hasRival()) timer = machines.runtime.timer(HANGING, () => look(false));
+        else {
+          if (!isFirst) this.search.vacancies++;
+          resolve(undefined);
+        }
+      };
+      let timer = machines.runtime.timer(HANGING, () => look(true));
+      claim.finally(() => timer.cancel()).then(resolve, reject);
+    });
   }
 
   /** Asks for the leaders after the last operation, where nothing else shows a failover, or if none was found so far. */

@@ -37,6 +37,8 @@ export class Outcomes {
   readonly #scene: Scene;
   readonly #injections = new Map<number, Injection>();
   readonly #failedHeals = new Map<number, string>();
+  /** For each step that Faultline itself has delayed by much, the reason. */
+  readonly #delays = new Map<number, string>();
   /** For each step, how many of its calls may have been heard, and why another was not. */
   readonly #calls = new Map<number, { heard: number; why?: string }>();
   /** For each step with `on`, the other node at which its calls have ended. Undefined once a named node has had one. */
@@ -60,6 +62,10 @@ export class Outcomes {
   noteFailedHeal(span: Span, position?: number): void {
     const step = position ?? [...this.#injections].find(([, each]) => each.span === span)?.[0];
     if (step !== undefined) this.#failedHeals.set(step, healFailed(span.fault, span.error));
+  }
+
+  noteDelay(position: number, why: string | undefined): void {
+    if (why !== undefined) this.#delays.set(position, why);
   }
 
   noteLoad(position: number): void {
@@ -127,6 +133,7 @@ export class Outcomes {
         (fault !== undefined ? this.#whyNotInjected(step, fault, isHealed, unseen) : undefined) ??
         (load ? this.#whyNotLoaded(step, history) : undefined) ??
         (calls?.heard === 0 ? calls.why : undefined) ??
+        this.#delays.get(step) ??
         this.#failedHeals.get(step);
       return why === undefined ? [] : { step, why };
     });

@@ -74,7 +74,7 @@ export class Player {
     this.#pauses = pausesOf(scene.plan);
     const calls = new Calls(scene, this.#damage, this.#outcomes);
     this.#clients = new Clients(scene, this.feed, this.#damage, calls, sleep, this.#pauses.settling);
-    this.#cast = new Cast(scene, this.#damage, this.#clients, sleep);
+    this.#cast = new Cast(scene, this.#damage, this.#clients, this.#clients.lookups, sleep);
   }
 
   /** Plays the plan's steps, heals their faults, and then makes its calls. */
@@ -178,10 +178,15 @@ export class Player {
     const step = steps[position] as Step;
     const { now } = this.#scene;
     const [owedBefore, began] = [this.#damage.tolerableSince, now()];
+    const { lookups } = this.#clients;
+    lookups.beginStep();
     try {
       if (this.#needsLeaderFirst(steps, position)) await this.#cast.groupsOf("leader");
       const { excuses } = this.#clients.outages;
       await this.#playStep(step, position, due);
+      // A condition has no time at which it is due, and an entry of a schedule is one of many in a random load.
+      if ((step.f ?? step.fault) !== undefined && this.#scene.plan.scriptSteps !== undefined)
+        this.#outcomes.noteDelay(position, lookups.whyLate);
       if (step.f === undefined && this.#clients.outages.excuses > excuses)
         this.#outcomes.noteUnserved(position);
       return true;

@@ -1,5 +1,7 @@
 /** A script passes only if each of its steps has happened as written. This holds for every kind of step, in both kinds of script. */
 import { describe, expect, it } from "vitest";
+import { viewOf } from "../../core/cluster/views.ts";
+import type { Place } from "../../core/place.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { anomaliesOf } from "../../core/result/failure.ts";
 import { exitCode, ineffectiveFaults } from "../../core/result.ts";
@@ -13,9 +15,11 @@ type Script = NonNullable<PlanInput["script"]>;
 interface Variant extends PlanInput {
   /** Says whether the nemesis's call fails, given how often the script has made it before. The recovery is left alone. */
   readonly fails?: (f: string, earlier: number) => boolean;
+  /** For how many seconds a node leaves the question open whether it leads. */
+  readonly hangs?: number;
 }
 
-async function resultOf({ fails, ...plan }: Variant) {
+async function resultOf({ fails, hangs, ...plan }: Variant) {
   const test = assemble(resolve({ nodes: 3, concurrency: 3, seed: 1, ...plan }));
   const made: string[] = [];
   const faults = test.faults.map((fault): typeof fault => ({
@@ -31,7 +35,20 @@ async function resultOf({ fails, ...plan }: Variant) {
       return injector;
     },
   }));
-  return (await run({ ...test, faults }, { record() {}, messages: false })).result;
+  const place = hangs === undefined ? test.place : withSlowLookups(test.place, hangs);
+  return (await run({ ...test, faults, place }, { record() {}, messages: false })).result;
+}
+
+function withSlowLookups<Api>(place: Place<Api>, seconds: number): Place<Api> {
+  return viewOf(place, {
+    async boot(...given) {
+      const stage = await place.boot(...given);
+      const { cluster, runtime } = stage;
+      const leaders = cluster.leaders.bind(cluster);
+      cluster.leaders = () => new Promise((done) => runtime.timer(seconds * 1e9, () => done(leaders())));
+      return stage;
+    },
+  });
 }
 
 const refusing = (call: string, nth?: number): Variant => ({
@@ -59,6 +76,8 @@ const BY_ROLES: Row[] = [
   ["a call to a node that is down", byRoles(kill, { f: "read", on: "n2" }), byRoles(kill, { f: "read", on: "n1" }), 2, "n1 was down"],
   ["a call that no node serves", { ...byRoles(kill, { f: "read" }), outageWait: 1 }, byRoles({ ...kill, target: "all" }, { f: "read" }), 2, "was down"],
   ["a call that is cut short", { workload: "watch", timeout: 9, script: [put("1"), watch(7)] }, { timeout: 5 }, 1, "cut short"],
+  ["a call that a lookup delays", { ...byRoles({ f: "read", on: "leader" }), hangs: 1 }, { hangs: 5 }, 1, "5.0 s late"],
+  ["a fault that a lookup delays", { ...byRoles({ ...kill, target: "follower" }), hangs: 1 }, { hangs: 5 }, 1, "5.0 s late"],
   ["a fault that fails", byRoles({ ...kill, duration: 0 }, kill), refusing("start-kill", 1), 2, "its kill failed"],
   ["a fault without an effect", byRoles(kill, { ...kill, target: "n2" }), byRoles(kill, kill), 2, "no effect"],
   ["a heal that fails", byRoles(kill, { heal: "kill" }), refusing("heal-kill", 0), 2, "heal of kill failed"],

@@ -9,6 +9,8 @@ import type { Omission } from "../../../core/scope.ts";
 export class LeaderSearch {
   /** The leaders of a system that has no `leads`, as far as the runner can tell. */
   inferred: () => readonly NodeId[] = () => [];
+  /** How often a search has waited for an election. That time is the store's, and no delay by the tester. */
+  vacancies: number = 0;
   #found: boolean | undefined;
   #defect: Error | undefined;
 

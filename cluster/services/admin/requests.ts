@@ -70,6 +70,7 @@ export abstract class Requests {
     for (;;) {
       const leading = await this.#leading();
       if (leading.length > 0 || nodes.running().length === 0) return leading;
+      this.search.vacancies++;
       // Only the last attempt allows for a slow system, since it waits as long for a node that hangs.
       if (nodes.now() > deadline) return longest > SHORT_TIMEOUT ? this.#leading(longest) : leading;
       await nodes.sleep(PROBE_PAUSE);
