@@ -163,7 +163,11 @@ function compared(
     }),
   );
   const successors = new Successors(history);
-  for (const watch of watches) watch.end(successors);
+  // Only the first few losses are explained, and a watch of the user's load or script is a better witness than a final read.
+  const healed = history.nemesis.findLast(({ f }) => f === "heal-all")?.index ?? Infinity;
+  for (const isFinal of [false, true])
+    for (const [i, { opening }] of streams.entries())
+      if (opening.invokeIndex > healed === isFinal) watches[i]?.end(successors);
   for (const stream of unansweredIn(history)) new CheckedWatch(stream, reference).end(successors);
   return { findings, streams, log, watches };
 }

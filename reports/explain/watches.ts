@@ -149,7 +149,7 @@ export function responsesTo(position: number, heard: readonly WatchOperation[]):
   );
 }
 
-function keysOf({ key, end }: WatchRequest): string {
+export function keysOf({ key, end }: WatchRequest): string {
   if (end === "") return key;
   const isPrefix = end === key.slice(0, -1) + String.fromCharCode(key.charCodeAt(key.length - 1) + 1);
   return isPrefix ? `${key}*` : `[${key}, ${end === "\0" ? "∞" : end})`;

@@ -73,6 +73,34 @@ it.each(
   },
 );
 
+it.each([
+  [[5e8], /from revision 4\..*n3 delivers progress/],
+  [[], /from revision 4, and gets no event in 1.0 s.*A final read repeats the watch/],
+])("a lost event is shown by the script's own watch, which asks for progress at %j", async (ask, steps) => {
+  const key = "watch/a";
+  const watches = [
+    {
+      key: "watch/",
+      end: "watch0",
+      start: 4,
+      previous: false,
+      progress: false,
+      fragment: false,
+      filters: [],
+    },
+  ];
+  const script = [
+    { f: "put", value: { key, value: "1" } },
+    { f: "put", value: { key: "watch/b", value: "2" } },
+    { f: "delete", value: { key, end: "" } },
+    { f: "compact", value: { revision: 4 } },
+    { wait: 1 },
+    { f: "watch", on: "n3", value: { watches, lifetime: 1e9, ask, until: 0, continues: false, keep: false } },
+  ];
+  const plan = { workload: "watch", bug: "compaction-drops-tombstone", nodes: 3, seed: 1, script };
+  expect(firstScreenOf(await simulate(plan))).toMatch(steps);
+});
+
 it.each(oneIn(3, [3, 2, 5, 4, 6, 7, 8, 9]))(
   "split-brain of %i nodes heals, and lists the lost writes",
   async (nodes) => {

@@ -1,17 +1,17 @@
 /** Lost watch events: where the stream broke, where it resumed, and which revision fell between. */
-import type { WatchSignature } from "../../../checkers/watch/signature.ts";
+import type { WatchRequest, WatchSignature } from "../../../checkers/watch/signature.ts";
 import type { ClientNote } from "../../../core/cluster/client-notes.ts";
 import { type FaultSpan, fields, tookEffect } from "../../../core/history/fault-spans.ts";
 import type { Operation } from "../../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
-import { MILLISECOND } from "../../../core/runtime/runtime.ts";
+import { MILLISECOND, seconds } from "../../../core/runtime/runtime.ts";
 import { isCausedBy } from "../../../core/timeline/fault-outages.ts";
 import { firstRevision } from "../../certificate/revisions.ts";
 import type { Recording } from "../incident.ts";
 import type { Row } from "../row.ts";
 import type { Scene } from "../scene.ts";
 import { literal } from "../values.ts";
-import { type Stream, streamsOf } from "../watches.ts";
+import { keysOf, type Stream, streamsOf } from "../watches.ts";
 import { eventStep, type Narrator, notesUpTo, operationStep, operationsOf } from "./narrative.ts";
 
 const TITLE = "Lost watch event";
@@ -193,15 +193,17 @@ export const skippedEvent: Narrator = ({ run, anomaly, witness, window: { agains
         `History is compacted at revision ${revision}`,
       );
     });
+  const own = silentTwinOf(run, stream, missed);
+  const server = watch.node ?? (own ? "the server" : "The server");
   const last = operationStep(
     watch,
     { call: "watch", result: `rev ${after ?? passed.response.revision}`, time: passed.time },
-    `${watch.node ?? "The server"} delivers ${delivered}${isCompacted ? " without a compaction error" : ""}`,
+    `${own ? "A final read repeats the watch: " : ""}${server} delivers ${delivered}${isCompacted ? " without a compaction error" : ""}`,
   );
   const change = changeStep(against, key, missed);
   return {
     steps: [
-      openingStep(run, watch, stream),
+      own ?? openingStep(run, watch, stream),
       { ...change, time: Math.min(change.time, passed.time) },
       // What the system knows of the loss comes first.
       ...compactions.map((step) => ({ ...step, rank: 1.1 })),
@@ -210,6 +212,34 @@ export const skippedEvent: Narrator = ({ run, anomaly, witness, window: { agains
     edges: [[against, watch, "never delivered"]],
   };
 };
+
+/**
+ * A watch that gets no event may only be slow, so it often takes a final read to prove a loss. The step for the earlier
+ * watch that this read repeats, if that watch has waited in vain for the same revision.
+ */
+function silentTwinOf(run: Recording, { opening, position }: Stream, missed: number): Row | undefined {
+  const final = run.result?.phases?.final ?? Infinity;
+  const request = opening.input.watches[position];
+  if (request === undefined || request.start === 0 || opening.invokeTime < final) return undefined;
+  const asked = ({ key, end, start, filters }: WatchRequest): string =>
+    JSON.stringify([key, end, start, filters]);
+  for (const each of operationsOf<WatchSignature>(run).toReversed()) {
+    if (each.f !== "watch" || each.type !== "ok" || each.invokeTime >= final) continue;
+    if (each.input.keep || each.input.continues) continue;
+    const i = each.input.watches.findIndex((other) => asked(other) === asked(request));
+    const heard = each.output.watches[i];
+    // The revision existed when the watch was created, and nothing has come since.
+    const [created, ...later] = heard?.responses ?? [];
+    if (heard?.ended !== "" || created?.kind !== "created" || created.revision < missed || later.length > 0)
+      continue;
+    return eventStep(
+      each,
+      { time: each.invokeTime, label: `watch from ${request.start}` },
+      `Client ${each.process} watches ${keysOf(request)} from revision ${request.start}, and gets no event in ${seconds(each.completeTime - each.invokeTime, 1)}`,
+    );
+  }
+  return undefined;
+}
 
 /** A stream resumes the process's previous one if it has the same keys, and starts right after what that delivered. */
 function openingStep(
