@@ -12,3 +12,17 @@ it.each([
   const line = JSON.stringify({ level: "fatal", msg: "discovery failed", error });
   expect((logs.expectedExit as RegExp).test(line)).toBe(isExpected);
 });
+
+it.each([
+  [
+    "snapshot-restored",
+    ["applying snapshot", "restoring mvcc store", "restored mvcc store", "applied snapshot"],
+  ],
+  ["snapshot-sent", ["sending merged snapshot", "sending database snapshot", "sent merged snapshot"]],
+  ["snapshot-received", ["saved database snapshot to disk", "received and saved database snapshot"]],
+  ["auth-changed", ["deleted a user", "deleted a simple token"]],
+  ["defragmentation-begun", ["starting defragment", "defragmenting"]],
+  ["defragmentation-finished", ["finished defragmenting directory", "finished defragment"]],
+])("the lines of one %s give one event", (event, messages) => {
+  expect(messages.filter((msg) => logs.events[event].test(JSON.stringify({ msg })))).toHaveLength(1);
+});

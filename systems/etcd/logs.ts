@@ -61,7 +61,7 @@ export const logs: LogPatterns = {
     "snapshot-saved": /"msg":"saved snapshot(?: to disk)?"/,
     "snapshot-sent": /"msg":"sending merged snapshot"/,
     "snapshot-received": /"msg":"received and saved database snapshot"/,
-    "snapshot-restored": /"msg":"(?:applying snapshot|restoring mvcc store)"/,
+    "snapshot-restored": /"msg":"applying snapshot"/,
     "auto-compaction-begun": /"msg":"starting auto (?:periodic|revision) compaction"/,
     "compaction-begun": /"msg":"compact tree index"/,
     "compaction-resumed": /"msg":"resume scheduled compaction"/,
@@ -70,8 +70,9 @@ export const logs: LogPatterns = {
     "defragmentation-finished": /"msg":"(?:defragmented|finished defragmenting directory)"/,
     // From 3.6 on, etcd logs no line for it.
     "alarm-raised": /"msg":"alarm raised"/,
+    // A token that expires changes no user and no role.
     "auth-changed":
-      /"msg":"(?:(?:en|dis)abled authentication|(?:added|created|deleted|granted|revoked)\S* a )/,
+      /"msg":"(?:(?:en|dis)abled authentication|(?:added|created|deleted|granted|revoked)\S* a (?!simple token))/,
     "node-starting": /"msg":"(?:re)?starting local member"/,
     "node-stopping": /"msg":"received signal; shutting down"/,
   },
