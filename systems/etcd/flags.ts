@@ -3,7 +3,10 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { EtcdOptions, EtcdServiceOptions } from "./options.ts";
 
 /** The first versions that have these options. */
-const SINCE = { catchUpEntries: "3.5.14", compactionSleepMs: "3.5.16" } as const;
+const SINCE = { watchProgressMs: "3.4.11", catchUpEntries: "3.5.14", compactionSleepMs: "3.5.16" } as const;
+/** etcd's default, and the fixed interval of the versions without that option. */
+export const WATCH_PROGRESS_MS = 600_000;
+const UNSET: Partial<EtcdOptions> = { watchProgressMs: WATCH_PROGRESS_MS };
 const STORES_CHECKPOINTS = "3.5.2";
 /** From this version on, experimental flags have lost their prefix, and switches among them are feature gates. */
 export const GRADUATED = "3.7.0";
@@ -15,6 +18,11 @@ export function hasOption(version: string | undefined, option: keyof typeof SINC
   return isAtLeast(version, SINCE[option]);
 }
 
+/** False for an unknown version. */
+export function lacksOption(version: string | undefined, option: keyof typeof SINCE): boolean {
+  return version !== undefined && !hasOption(version, option);
+}
+
 export function isAtLeast(version: string | undefined, first: string): boolean {
   return version !== undefined && version.localeCompare(first, "en", { numeric: true }) >= 0;
 }
@@ -23,7 +31,7 @@ export function isAtLeast(version: string | undefined, first: string): boolean {
 export function requireOptions(options: EtcdOptions, version: string): void {
   const field = options.image === undefined ? "binary=PATH" : "image=NAME";
   for (const option of Object.keys(SINCE) as (keyof typeof SINCE)[])
-    if (options[option] !== undefined && !hasOption(version, option))
+    if (options[option] !== UNSET[option] && !hasOption(version, option))
       throw new UsageError(
         `etcd.${option} needs etcd ${SINCE[option]} or later, and ${options.image ?? options.binary} is ${version}; leave it out, or name another by --set etcd.${field}`,
       );
@@ -48,7 +56,9 @@ export function flagsOf(options: EtcdServiceOptions, version: string | undefined
   const tuning = settings(`--${experimental}`, {
     "compaction-batch-limit": options.compactionBatchLimit,
     "compaction-sleep-interval": ms(options.compactionSleepMs),
-    "watch-progress-notify-interval": ms(options.watchProgressMs),
+    "watch-progress-notify-interval": lacksOption(version, "watchProgressMs")
+      ? undefined
+      : ms(options.watchProgressMs),
     "snapshot-catchup-entries": options.catchUpEntries,
     "corrupt-check-time": ms(corruptCheckMs),
   });

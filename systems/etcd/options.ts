@@ -3,6 +3,7 @@ import { int } from "../../core/plan/bounds.ts";
 import { type MechanismName, through } from "../../core/plan/mechanisms.ts";
 import { markOption, RENEWED_LEASES } from "../../core/plan/option-marks.ts";
 import { checkpointsLeases, overridingFlag, weakeningsOfFlags } from "./extra-flags.ts";
+import { WATCH_PROGRESS_MS } from "./flags.ts";
 
 /** The mechanisms of the flags that operators tune. */
 const FLAGS: readonly (readonly [RegExp, MechanismName])[] = [
@@ -37,7 +38,7 @@ export const EtcdOptions = z.strictObject({
   ),
   watchProgressMs: through(
     "progress notifications",
-    int(1).default(600_000).describe("interval of progress notifications"),
+    int(1).default(WATCH_PROGRESS_MS).describe("interval of progress notifications"),
   ),
   catchUpEntries: through(
     "snapshot transfers",

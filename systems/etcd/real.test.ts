@@ -131,3 +131,11 @@ it("a snapshot is restored by the tool beside the binary, which from 3.6 on has 
   const own = install("release", "etcdutl");
   expect(backup.restore({ options, nodes: [] }, "file")[0]).toBe(own);
 });
+
+it("a version without the interval of progress notifications gets no such flag, and refuses another interval", () => {
+  const options = EtcdOptions.parse({});
+  expect(flagsOf(options, "3.4.10").join()).not.toContain("watch-progress");
+  expect(flagsOf(options, "3.4.11").join()).toContain("watch-progress");
+  expect(() => requireOptions(options, "3.4.3")).not.toThrow();
+  expect(() => requireOptions({ ...options, watchProgressMs: 100 }, "3.4.3")).toThrow("needs etcd 3.4.11");
+});

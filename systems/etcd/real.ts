@@ -12,7 +12,7 @@ import { backup, checkBackup } from "./backup.ts";
 import { clientEvents } from "./client/reporting.ts";
 import { checkExclusive } from "./exclusive.ts";
 import { settingsOfFlags } from "./extra-flags.ts";
-import { flagsOf, requireOptions } from "./flags.ts";
+import { flagsOf, isAtLeast, requireOptions } from "./flags.ts";
 import { logs } from "./logs.ts";
 import { clientDefaults, lapseFlags, memberFlags, PORTS } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
@@ -20,6 +20,8 @@ import { expectedVersion, versionIn, versionOf, versions } from "./versions.ts";
 
 /** Entries before a snapshot that etcd keeps by default. */
 const CATCH_UP_ENTRIES = 5_000;
+/** The first version with the flag `--auth-token-ttl`. */
+const SETS_TOKEN_TTL = "3.4.10";
 /** Where an image has the binary of this machine. */
 const PACKED = "/usr/local/bin/etcd";
 
@@ -44,7 +46,13 @@ export function check(plan: Plan, options: EtcdOptions): void {
   if (image !== undefined)
     throw new UsageError(`etcd.image: backend ${place} has no containers; add --place docker`);
   // Hosts have their own binary, whose version shows when they are reached.
-  if (place !== "ssh") requireOptions(options, versionOf(binary));
+  if (place === "ssh") return;
+  const version = versionOf(binary);
+  requireOptions(options, version);
+  if (lapseFlags(plan).includes("--auth-token-ttl") && !isAtLeast(version, SETS_TOKEN_TTL))
+    throw new UsageError(
+      `workload lapse with simple tokens needs etcd ${SETS_TOKEN_TTL} or later, and ${binary} is ${version}; add --set workloadOptions.tokens=jwt, or name another by --set etcd.binary=PATH`,
+    );
 }
 
 function checkLapse(lapse: ReturnType<typeof lapseOptions>, { electionMs }: EtcdOptions): void {

@@ -1,6 +1,6 @@
 /** What a hunt draws for etcd. Small limits bring within seconds what takes a default cluster days. */
 import type { SwarmDraw, SwarmHints } from "../../core/plan/hints.ts";
-import { hasOption } from "./flags.ts";
+import { hasOption, lacksOption, WATCH_PROGRESS_MS } from "./flags.ts";
 import { EtcdOptions } from "./options.ts";
 import { expectedVersion } from "./versions.ts";
 
@@ -42,6 +42,7 @@ function draw({ pick, given, faults, input, network }: SwarmDraw<EtcdOptions>): 
     electionMs,
     heartbeatMs: Math.ceil(electionMs / 10),
     snapshotCount: pick("snapshot", needsSnapshots ? [10, 50] : [10, 50, 1_000, 100_000]),
+    ...(lacksOption(version, "watchProgressMs") && { watchProgressMs: WATCH_PROGRESS_MS }),
     ...(hasOption(version, "catchUpEntries") && {
       catchUpEntries: pick("catch-up", needsSnapshots ? [10] : [10, 10, 100, 5_000]),
     }),
