@@ -7,8 +7,9 @@
  */
 import type { Checker } from "../../core/checker.ts";
 import { Findings } from "../findings.ts";
+import { checkAfterEvents, type Served } from "../watch/arrivals.ts";
 import { checkCompaction } from "./compaction.ts";
-import { described, FITTING } from "./mismatch.ts";
+import { described, FITTING, ORDER } from "./mismatch.ts";
 import { checkOrder, eventsOf } from "./order.ts";
 import { checkRefused } from "./refused.ts";
 import { crossCheck } from "./sample.ts";
@@ -16,8 +17,8 @@ import { search } from "./search.ts";
 import type { EtcdSignature } from "./signature.ts";
 import { Timeline } from "./timeline.ts";
 
-/** `first` is the revision of the store before the history, when it was empty. */
-export function etcdChecker(first = 1): Checker<EtcdSignature> {
+/** `first` is the revision of the store before the history, when it was empty. `isOwn` says that Faultline's client has recorded it. */
+export function etcdChecker(first = 1, isOwn = false): Checker<EtcdSignature> {
   return {
     name: "etcd",
     check(history, budget) {
@@ -35,6 +36,7 @@ export function etcdChecker(first = 1): Checker<EtcdSignature> {
         deadlines === undefined
           ? { doubt: undefined, filled: 0 }
           : search(timeline, deadlines, findings, budget);
+      if (findings.none) checkAfterEvents(timeline.watches, isOwn, servedIn(timeline), ORDER, findings);
       if (findings.none && doubt === undefined && first === 1) crossCheck(history);
       const evidence = { revisions: timeline.last - first, filled };
       return findings.verdict("etcd", timeline.replies.length, "replies with a revision", {
@@ -43,4 +45,10 @@ export function etcdChecker(first = 1): Checker<EtcdSignature> {
       });
     },
   };
+}
+
+function* servedIn({ replies }: Timeline): Generator<Served> {
+  for (const { record, revision, role } of replies)
+    if (record.f !== "range" || record.input.serializable !== true)
+      yield { by: record, revision, isWrite: role === "writes" };
 }

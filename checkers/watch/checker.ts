@@ -13,6 +13,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { excusingOnlyIfNeeded } from "../shared-store.ts";
+import { checkAfterEvents, type Served } from "./arrivals.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
 import { checkImplied, type ImpliedChange } from "./implied.ts";
@@ -31,6 +32,8 @@ export interface WatchRules {
   /** True for a store whose watches deliver only the latest value, as blocking queries do. */
   readonly isLatestOnly?: boolean;
   readonly longestSilence?: Nanos;
+  /** True for the history of Faultline's own client of etcd, whose reads and writes are also compared with the events. */
+  readonly isOwn?: boolean;
   /** The changes that other responses prove. */
   readonly implied?: readonly ImpliedChange[];
 }
@@ -55,11 +58,12 @@ export function watchCheckerFor(rules: WatchRules): Checker<WatchSignature> {
 }
 
 export const watchChecker = watchCheckerFor({});
-export const sharedWatchChecker = watchCheckerFor({ isShared: true });
+export const ownWatchChecker = watchCheckerFor({ isOwn: true });
+export const sharedWatchChecker = watchCheckerFor({ isOwn: true, isShared: true });
 /** For a store that Faultline has started, but that may compact by itself or have other users. */
 export const selfCompactingWatchChecker = excusingOnlyIfNeeded(
-  watchChecker,
-  watchCheckerFor({ isShared: true, hasAllFaults: true }),
+  ownWatchChecker,
+  watchCheckerFor({ isOwn: true, isShared: true, hasAllFaults: true }),
   {
     what: COMPACTIONS.what,
     why: "the store reported compactions that no client had requested, which the option shared allows",
@@ -192,6 +196,10 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   if (findings.none) checkImplied(rules.implied ?? [], watches, log, findings);
   // A key that outlives its delete may only be the consequence of another anomaly.
   if (findings.none) log.checkSurvivors();
+  if (findings.none && rules.isOwn) {
+    const answered = history.byFunction("watch").filter((each) => each.type === "ok");
+    checkAfterEvents(answered, true, servedIn(history), "linearizability", findings);
+  }
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
   const silences = silencesOf(history, streams, longestSilence, findings);
   const evidence = { ...counts, changes: log.entries.length, ...measured.end() };
@@ -210,6 +218,12 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
     remedy: `In a history of your own, record endedAt, or "ended": "${STOPPED}" if the client closed the watch.`,
   };
   return { ...verdict, notCompared: [omission] };
+}
+
+function* servedIn(history: History<WatchSignature>): Generator<Served> {
+  for (const by of history.client)
+    if (by.type === "ok" && by.f !== "watch" && by.f !== "compact")
+      yield { by, revision: by.output.revision, isWrite: by.f !== "read" && effects(by).length > 0 };
 }
 
 /** A client that has not waited long enough for a revision opens the same watch again, and then that watch decides. */

@@ -373,6 +373,8 @@ export class EventLog {
     }
     const follows = this.#follows(event, entry.before);
     entry.hidden = follows === "hidden";
+    // A wrong version is no reference for later events, which would be blamed for being right.
+    if (follows === "impossible") [entry.created, entry.version] = [0, 0];
     settle(entry);
     if (follows !== "impossible") return;
     const { before } = entry;

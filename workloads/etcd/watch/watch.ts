@@ -8,9 +8,9 @@
 
 import { z } from "zod";
 import {
+  ownWatchChecker,
   selfCompactingWatchChecker,
   sharedWatchChecker,
-  watchChecker,
 } from "../../../checkers/watch/checker.ts";
 import type { Change, WatchRequest, WatchSignature } from "../../../checkers/watch/signature.ts";
 import { matches } from "../../../checkers/watch/signature.ts";
@@ -191,7 +191,7 @@ export const watch: WorkloadFactory<KvApi> = {
         awaitUnfinished(),
       ),
       settlesWithin: 2 * LONGEST_SILENCE,
-      checkers: [isShared ? sharedWatchChecker : asked.shared ? selfCompactingWatchChecker : watchChecker],
+      checkers: [isShared ? sharedWatchChecker : asked.shared ? selfCompactingWatchChecker : ownWatchChecker],
       open: (api, _process, runtime) => new WatchClient(api, runtime, { clientsMove }),
     };
     return withScan(workload, PREFIX, (operation) => writesOf(operation, parsed.keys));

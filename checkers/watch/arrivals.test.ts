@@ -1,0 +1,94 @@
+import { expect, it } from "vitest";
+import { Budget } from "../../core/checker.ts";
+import { parseHistory } from "../../core/history/notation.ts";
+import { etcdChecker } from "../etcd/checker.ts";
+import { ownWatchChecker } from "./checker.ts";
+
+const json = JSON.stringify;
+const MS = 1e6;
+const ASKED = { key: "a", end: "", start: 2, previous: false, progress: false, fragment: false, filters: [] };
+
+/** A put times out. A watch from 10 ms to `end` listens for 100 ms, and has the put's event after 20 ms. */
+function history(end: number, readAt: number, read: readonly string[], isTimed = false) {
+  const event = { type: "put", key: "a", value: "1", created: 2, revision: 2, version: 1 };
+  const response = {
+    kind: "events",
+    at: 20 * MS,
+    revision: 2,
+    events: [event],
+    fragment: false,
+    compactRevision: 0,
+  };
+  const input = { watches: [ASKED], lifetime: 100 * MS, ask: [], until: 0, continues: false, keep: false };
+  const lines = [
+    [0, '0 invoke put {"key":"a","value":"1"}'],
+    [5, '0 info put {"key":"a","value":"1"} ! timeout'],
+    [10, `1 invoke watch ${json(input)}`],
+    [end, `1 ok watch ${json({ watches: [{ responses: [response], ended: "", isTimed }] })}`],
+    [readAt, `2 invoke ${read[0]}`],
+    [readAt + 1, `2 ok ${read[1]}`],
+  ] as const;
+  return parseHistory(
+    lines
+      .toSorted(([a], [b]) => a - b)
+      .map(([ms, text]) => `${ms}ms ${text}`)
+      .join("\n"),
+  );
+}
+
+const range = (serializable = false) => [
+  `range ${json({ key: "a", serializable })}`,
+  'range {"revision":1,"entries":[],"count":0}',
+];
+const namesOf = (checker, recorded) =>
+  checker.check(recorded, new Budget(1_000)).anomalies.map(({ name }) => name);
+
+it.each([
+  ["after the event", 110, 40, ["stale read"]],
+  ["before the event", 110, 25, []],
+  ["before the event, if the client was slow to begin", 150, 60, []],
+  ["after the event, even if the client was slow to begin", 150, 80, ["stale read"]],
+  ["before the end of a watch that was cut short", 60, 50, []],
+])("judges an old read that begins %s", (_, end, readAt, names) => {
+  expect(namesOf(etcdChecker(1, true), history(end, readAt, range()))).toEqual(names);
+  expect(namesOf(ownWatchChecker, history(end, readAt, ["read null", 'read {"revision":1}']))).toEqual(names);
+});
+
+it.each([
+  ["has the event's time", history(110, 40, range(), true), ["stale read"]],
+  ["has the same time for both", history(110, 30, range(), true), []],
+  ["has only the watch's end", history(110, 40, range()), []],
+  ["has the read after the watch's end", history(110, 120, range()), ["stale read"]],
+  ["has a serializable read", history(110, 120, range(true), true), []],
+])("judges an old read in another tool's history that %s", (_, recorded, names) => {
+  expect(namesOf(etcdChecker(), recorded)).toEqual(names);
+});
+
+it("blames a wrong create flag, and not the right previous value of the next event", () => {
+  const version = (revision, created, count) => ({
+    value: `v${revision}`,
+    created,
+    revision,
+    version: count,
+  });
+  const events = [
+    version(2, 2, 1),
+    { ...version(3, 3, 1), previous: version(2, 2, 1) },
+    { ...version(4, 2, 3), previous: version(3, 2, 2) },
+  ].map((each) => ({ type: "put", key: "a", ...each }));
+  const response = { kind: "events", at: 0, revision: 4, events, fragment: false, compactRevision: 0 };
+  const input = {
+    watches: [{ ...ASKED, previous: true }],
+    lifetime: 1,
+    ask: [],
+    until: 0,
+    continues: false,
+    keep: false,
+  };
+  const puts = events.map(
+    ({ value, revision }) => `0 invoke put ${json({ key: "a", value })}\n0 ok put ${json({ revision })}\n`,
+  );
+  const text = `${puts.join("")}1 invoke watch ${json(input)}\n1 ok watch ${json({ watches: [{ responses: [response], ended: "" }] })}`;
+  const { anomalies } = ownWatchChecker.check(parseHistory(text), new Budget(0));
+  expect(anomalies.map(({ name, facts }) => [name, facts.revision])).toEqual([["wrong create flag", 3]]);
+});
