@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
-import { type LockSignature, mutualExclusionChecker } from "./mutual-exclusion.ts";
+import { type LockSignature, mutualExclusionChecker, UNCONFIRMED } from "./mutual-exclusion.ts";
 
 function check(text: string, clockSlack = 0): Verdict {
   return mutualExclusionChecker({ clockSlack }).check(parseHistory<LockSignature>(text), new Budget(0));
@@ -30,6 +30,16 @@ describe("mutual exclusion checker", () => {
       510ms 1 ok     acquire ${held(6)}
       520ms 0 ok     release`);
     expect(verdict).toMatchObject({ validity: "valid", checked: 2 });
+  });
+
+  it("says so if a grant could not be checked", () => {
+    const { anomalies, notCompared } = check(`
+      0ms  0 invoke acquire {"ttl":2}
+      10ms 0 info   acquire {"ttl":2} ! ${UNCONFIRMED}: no leader`);
+    expect(anomalies).toEqual([]);
+    expect(notCompared).toContainEqual(
+      expect.objectContaining({ what: expect.stringContaining("owned it") }),
+    );
   });
 
   it("names two holders at once", () => {

@@ -15,7 +15,7 @@
  * the evidence, so that they are not mistaken for a bug of the server.
  * Times are those of the tester. `clockSlack` shortens each guaranteed life for servers whose clocks run fast.
  */
-import type { Checker, Excused } from "../../core/checker.ts";
+import type { Checker, Excused, Verdict } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
@@ -64,6 +64,9 @@ export type LockSignature = {
   /** The counter at the end. */
   read: { in: null; out: number };
 };
+
+/** Begins the error of an acquire that was granted, if the client could not find out whether it owned the lock then. */
+export const UNCONFIRMED = "the lock was given, but its ownership key could not be read";
 
 export interface MutualExclusionOptions {
   /** Taken off each guaranteed life. */
@@ -119,10 +122,24 @@ export function mutualExclusionChecker(options: MutualExclusionOptions): Checker
           unknownIncrements: unknown,
         },
       });
-      if (expiry === undefined) return verdict;
-      return withTakeoverSeen(expiry.addedTo(verdict), history as unknown as History, outlived);
+      const whole =
+        expiry && withTakeoverSeen(expiry.addedTo(verdict), history as unknown as History, outlived);
+      return withUnconfirmed(whole ?? verdict, history);
     },
   };
+}
+
+function withUnconfirmed(verdict: Verdict, history: History<LockSignature>): Verdict {
+  const grants = history.byFunction("acquire").filter(({ error }) => error?.startsWith(UNCONFIRMED));
+  const [first] = grants;
+  if (first === undefined) return verdict;
+  const omission = {
+    what: "whether every client that was given the lock owned it",
+    why: "an ownership key could not be read after the grant",
+    detail:
+      grants.length === 1 ? `the grant to ${who(first)}` : `${grants.length} grants, first to ${who(first)}`,
+  };
+  return { ...verdict, notCompared: [...(verdict.notCompared ?? []), omission] };
 }
 
 /** A client that gives up at the head of the line cannot tell a lost wake-up from a slow response. */

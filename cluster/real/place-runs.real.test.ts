@@ -49,7 +49,13 @@ describe.each(combinations)("a whole run of $system at place $place.name", ({ pl
     // etcd 3.4 has bugs of its own, which this finds more often than not: in watches (etcd-io/etcd#15220, #18089,
     // #20221), and in transactions that fail, after which members count revisions differently (#18667).
     const known = system === "etcd" ? ["watch", "etcd", "final-state"] : [];
-    expect(broken.filter(({ checker }) => !known.includes(checker))).toEqual([]);
+    // It also gives a lock to a waiter whose lease has expired (#11456).
+    const isKnown = ({ checker, anomalies }) =>
+      known.includes(checker) ||
+      (system === "etcd" &&
+        anomalies.length > 0 &&
+        anomalies.every(({ name }) => name === "lock without ownership"));
+    expect(broken.filter((verdict) => !isKnown(verdict))).toEqual([]);
     expect(result.faults.reduce((sum, { hits }) => sum + hits, 0)).toBeGreaterThan(0);
   });
 });

@@ -19,6 +19,8 @@ it.each([
   ["3.5.9", "watches: watch: missed event", false],
   ["3.6.0", "compactions: watch: missed event", false],
   ["3.6.4", "leases: lease: keepalive of a revoked lease", true],
+  ["3.4.23", "locks: mutual-exclusion: lock without ownership", true],
+  ["3.5.0", "locks: mutual-exclusion: lock without ownership", false],
 ])("for etcd %s, lists %s: %s", (version, finding, isListed) => {
   expect(knownIn(version).includes(finding)).toBe(isListed);
 });

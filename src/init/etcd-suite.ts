@@ -7,6 +7,8 @@ const EXPOSED: { readonly [matrix: string]: readonly KnownBug["needs"][] } = {
   "container-watches": ["watches"],
   compactions: ["watches", "compactions"],
   leases: ["leases"],
+  locks: ["locks"],
+  keys: ["locks"],
 };
 
 /** Lists the bugs of `version` as known, in the matrices that can show them. It is undefined if etcd is missing. */

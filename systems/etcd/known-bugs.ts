@@ -1,13 +1,15 @@
-/** The bugs of etcd that the workloads `watch` and `lease` can show. The versions are from etcd's changelogs. */
+/** The bugs of etcd that the workloads `watch`, `lease` and `lock` can show. The versions are from etcd's changelogs. */
 
 export interface KnownBug {
   /** As a suite lists it under `known`. */
   readonly finding: string;
   /** The issue or pull request in etcd-io/etcd. */
   readonly reference: number;
-  readonly needs: "watches" | "compactions" | "leases";
+  readonly needs: "watches" | "compactions" | "leases" | "locks";
   /** The first release without it, for each minor version that had it. */
   readonly fixed: readonly string[];
+  /** A minor version that has it and no known fix, so that the next minor version is the first without it. */
+  readonly unfixed?: string;
   /** Describes another cause of the same finding, which those releases do not fix. */
   readonly otherCause?: string;
 }
@@ -52,6 +54,13 @@ const BUGS: readonly KnownBug[] = [
     needs: "leases",
     fixed: ["3.4.38", "3.5.23", "3.6.5"],
   },
+  {
+    finding: "mutual-exclusion: lock without ownership",
+    reference: 11456,
+    needs: "locks",
+    fixed: ["3.5.0"],
+    unfixed: "3.4.",
+  },
 ];
 
 /** Those of a version such as "3.5.16", each with the release of its line that fixes it. */
@@ -59,6 +68,7 @@ export function knownBugs(version: string): (KnownBug & { readonly fixedIn: stri
   const line = version.slice(0, version.lastIndexOf(".") + 1);
   const patchOf = (release: string): number => Number(release.slice(line.length));
   return BUGS.flatMap((bug) => {
+    if (bug.unfixed === line) return { ...bug, fixedIn: bug.fixed[0] as string };
     const fixedIn = bug.fixed.find((release) => release.startsWith(line));
     return fixedIn !== undefined && patchOf(version) < patchOf(fixedIn) ? { ...bug, fixedIn } : [];
   });

@@ -123,3 +123,26 @@ describe.each([false, true])(
     });
   },
 );
+
+it("a lock that the server has given is no error, whatever becomes of the read of its key", async () => {
+  const granted = Buffer.from([0x0a, 2, 0x18, 7, 0x12, 1, 0x6b]);
+  const emptyRange = Buffer.from([0x0a, 2, 0x18, 9]);
+  for (const status of ["0", "14"]) {
+    const server = http2.createServer().on("stream", (stream, headers) => {
+      const isLock = headers[":path"].endsWith("/Lock");
+      const body = isLock ? granted : emptyRange;
+      stream
+        .resume()
+        .respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
+      stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": isLock ? "0" : status }));
+      stream.end(Buffer.concat([Buffer.from([0, 0, 0, 0, body.length]), body]));
+    });
+    const scripted = await listening(server as unknown as net.Server);
+    const client = new EtcdClient(scripted.address, { timeout: 600 * SECOND });
+    const answer = await client
+      .request({ kind: "lock", name: "l", lease: "1" })
+      .finally(() => client.close());
+    await scripted.end();
+    expect(answer).toMatchObject({ key: "k", revision: 0, header: { revision: 7 } });
+  }
+});

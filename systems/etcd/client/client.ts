@@ -427,20 +427,17 @@ export class EtcdClient implements ServerApi {
     }
   }
 
-  /** etcd's Lock does not say which revision the ownership began with, so that is asked for. */
+  /** etcd's Lock does not name the key's create revision, so the key is read. No result of that read undoes the grant. */
   async #lock(
     request: Extract<Special, { readonly kind: "lock" }>,
     user: string | undefined,
   ): Promise<KvResponse<"lock">> {
     if (request.value !== undefined) return this.#call(campaignCall(request, request.value), user);
-    const { key } = await this.#call(lockCall(request), user);
+    const { key, header } = await this.#call(lockCall(request), user);
     const read = this.#call(callOf({ kind: "range", key }), user) as Promise<KvResponse<"range">>;
-    const { kvs, header } = await read.catch((error: unknown) => {
-      // The lock is held, however sure it is that this read failed.
-      throw error instanceof ApiError ? new ApiError(error.code, error.message, false) : error;
+    const found = await read.catch((error: unknown) => {
+      if (!(error instanceof ApiError)) throw error;
     });
-    const [owner] = kvs;
-    if (owner === undefined) throw new ApiError("UNKNOWN", "mutex: session is expired", true);
-    return { kind: "lock", key, revision: owner.createRevision, header };
+    return { kind: "lock", key, revision: found?.kvs[0]?.createRevision ?? 0, header };
   }
 }

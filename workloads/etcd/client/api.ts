@@ -68,7 +68,7 @@ export type KvResponses = {
     readonly keys: readonly kv.Bytes[];
   };
   "lease-leases": { readonly kind: "lease-leases"; readonly leases: readonly kv.LeaseId[] };
-  /** The key that stands for the ownership, and its create revision; it lives as long as the lease. */
+  /** The ownership key, which lives as long as the lease, and its create revision: 0 if a read after the grant did not find it. */
   lock: { readonly kind: "lock"; readonly key: kv.Bytes; readonly revision: kv.Revision };
   unlock: { readonly kind: "unlock" };
   proclaim: { readonly kind: "proclaim" };

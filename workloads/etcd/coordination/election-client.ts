@@ -7,7 +7,7 @@ import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { KeyValue, RequestOp, WatchEvent } from "../client/request.ts";
 import { createdAt, KvClient, keysUnder, sendRead, txn } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
-import { abandon, abandoningIfUnknown, grantKept } from "./kept-lease.ts";
+import { abandon, abandoningIfUnknown, giveUp, grantKept } from "./kept-lease.ts";
 
 const PREFIX = "election/";
 const ALL = keysUnder(PREFIX);
@@ -82,11 +82,7 @@ export class ElectionClient
       const { header } = await api.request(txn([put], [createdAt(key, 0)]));
       const term = header.revision;
       const revision = await this.#waitForTurn(term, deadline);
-      if (revision === undefined) {
-        // The lease takes the place in the queue with it; only its revocation makes the failure definite.
-        await api.request({ kind: "lease-revoke", id: lease.id });
-        return { type: "fail", error: GAVE_UP + BEHIND_ANOTHER };
-      }
+      if (revision === undefined) return await giveUp(api, lease.id, GAVE_UP + BEHIND_ANOTHER);
       this.#leadership = { lease: lease.id, key, term };
       return ok({ term, revision, ttl: lease.ttl, renewed: lease.renewed });
     } catch (error) {

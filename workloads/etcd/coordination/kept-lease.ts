@@ -2,7 +2,7 @@
 
 import type { Json, Nanos, Outcome } from "../../../core/history/op.ts";
 import { type Runtime, SECOND, type Timer } from "../../../core/runtime/runtime.ts";
-import type { KvApi } from "../client/api.ts";
+import { ApiError, type KvApi } from "../client/api.ts";
 
 export interface KeptLease {
   readonly id: string;
@@ -19,6 +19,21 @@ export interface KeptLease {
 /** Ends a session that its client cannot go on with, so that nobody has to wait for the lease to expire. Never rejects. */
 export async function abandon(api: KvApi, lease: string): Promise<void> {
   await api.request({ kind: "lease-revoke", id: lease }).catch(() => undefined);
+}
+
+/**
+ * Ends a wait in line with this error. The lease takes the place in the queue with it, so only its revocation makes the
+ * failure definite. An error of the revocation is marked as such, since the store has not answered the wait with it.
+ */
+export async function giveUp(api: KvApi, lease: string, error: string): Promise<Outcome<never>> {
+  try {
+    await api.request({ kind: "lease-revoke", id: lease });
+    return { type: "fail", error };
+  } catch (thrown) {
+    if (!(thrown instanceof ApiError)) throw thrown;
+    const { code, message, definite } = thrown;
+    throw new ApiError(code, `${message} (in the revocation that ended the wait)`, definite);
+  }
 }
 
 /** The outcome of an operation. If it is unknown, which ends the client's process, the lease is abandoned first. */

@@ -1,11 +1,14 @@
 import { expect, it } from "vitest";
 import { TAKEN } from "../../../checkers/coordination/lock.ts";
+import { UNCONFIRMED } from "../../../checkers/coordination/mutual-exclusion.ts";
 import { BEHIND, BEHIND_ANOTHER, GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
 import { parseHistory } from "../../../core/history/notation.ts";
 import { historyOf, steady } from "../../../core/timeline/testing/model-server.ts";
 import { timelineOf } from "../../../core/timeline/timeline.ts";
 import { builtins } from "../../../src/registry.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
+import { ApiError } from "../client/api.ts";
+import { lock } from "./lock.ts";
 
 it("does not blame the cluster if clients give up before an answer can come", async () => {
   const plan = { workload: "lock", faults: [], nodes: 3, concurrency: 2, duration: 1, seed: 1 };
@@ -50,4 +53,41 @@ it("a wait for a lock is an outage from the time of the release", () => {
       7s     1@n1 ok     acquire {"ttl":9}`),
   );
   expect(outages.map(({ length }) => Math.round(length / 1e9))).toEqual([3]);
+});
+
+it("a script without faults has no operation that fails", async () => {
+  const script = [{ f: "acquire", value: { ttl: 5 } }];
+  const { history } = await runInMemory(
+    { workload: "lock", faults: [], nodes: 3, seed: 1, script },
+    builtins,
+  );
+  expect(history.client.filter(({ type }) => type !== "ok")).toEqual([]);
+  expect(history.byFunction("release")).toHaveLength(2);
+});
+
+it.each([
+  ["existed at the grant", 7, () => [{ createRevision: 5 }], { type: "ok", value: { fence: 5 } }],
+  ["was gone at the grant", 7, () => [], { type: "ok", value: { fence: 0 } }],
+  [
+    "has no revision to be read at",
+    0,
+    () => [],
+    { type: "info", error: expect.stringContaining(UNCONFIRMED) },
+  ],
+  [
+    "cannot be read at the grant",
+    7,
+    () => Promise.reject(new ApiError("OUT_OF_RANGE", "compacted", true)),
+    { type: "info", error: expect.stringContaining(UNCONFIRMED) },
+  ],
+])("records the grant of a lock whose key is gone now, and %s", async (_, revision, past, outcome) => {
+  const request = async (asked) => {
+    if (asked.kind === "range") return { kvs: asked.revision ? await past() : [] };
+    return { id: "1", ttl: 2, key: "k", header: { revision } };
+  };
+  const runtime = { clock: { monotonic: () => 0 }, timer: () => ({ cancel() {} }) };
+  const client = await lock
+    .create({ options: {}, timeout: 5e9, nodes: [], concurrency: 1 })
+    .open({ request }, 0, runtime);
+  expect(await client.invoke.acquire({ ttl: 2 })).toMatchObject(outcome);
 });

@@ -9,30 +9,35 @@ import { z } from "zod";
 import {
   type LockSignature,
   mutualExclusionChecker,
+  UNCONFIRMED,
 } from "../../../checkers/coordination/mutual-exclusion.ts";
 import { AT_HEAD, BEHIND, BEHIND_ANOTHER, GAVE_UP } from "../../../checkers/coordination/overdue-holders.ts";
 import { requiring, rival } from "../../../checkers/preconditions.ts";
 import type { Client } from "../../../core/client.ts";
-import { concurrencyLimit, once, phases, repeat, untilOk } from "../../../core/generator/combinators.ts";
+import { concurrencyLimit, phases, repeat, untilOk } from "../../../core/generator/combinators.ts";
+import type { OpGenerator } from "../../../core/generator/generator.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import { delay, sleep, timeLimit } from "../../../core/generator/timing.ts";
-import type { Call, Nanos, Outcome } from "../../../core/history/op.ts";
+import type { History } from "../../../core/history/history.ts";
+import type { Call, Nanos, Outcome, Process } from "../../../core/history/op.ts";
 import { int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
+import { oneEach } from "../../awaited-watches.ts";
 import { finalReads } from "../../final-reads.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
+import { inOnePass, inStages } from "../../read-back.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
 import { beforeWriting } from "../client/adapter.ts";
-import type { KvApi } from "../client/api.ts";
+import { ApiError, type KvApi } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { Revision } from "../client/request.ts";
 import { patience } from "../client/wait-limit.ts";
 import * as shared from "../options.ts";
 import { createdAt, KvClient, keysUnder, sendRead, txn } from "../requests.ts";
 import { lockFunctions } from "./functions.ts";
-import { abandon, abandoningIfUnknown, grantKept } from "./kept-lease.ts";
+import { abandon, abandoningIfUnknown, giveUp, grantKept } from "./kept-lease.ts";
 import { thinning } from "./thinning.ts";
 
 const Options = z.strictObject({
@@ -115,12 +120,15 @@ export const lock: WorkloadFactory<KvApi> = {
         eachThread(stateful<LockSignature, Turn>({ holding: false }, turns(parsed, clientsMove))),
       ),
       // Whatever became of its owners, somebody can have the lock again, and let go of it.
-      final: phases<LockSignature>(
-        eachThread(once(RELEASE)),
-        sleep(ttl * SECOND),
-        concurrencyLimit(1, untilOk(timeLimit(BLOCKED, delay(SECOND, repeat(acquire))))),
-        eachThread(once(RELEASE)),
-        finalReads(READ),
+      readBack: inStages<LockSignature>(
+        inOnePass((history) =>
+          phases(
+            releases(history),
+            sleep(ttl * SECOND),
+            concurrencyLimit(1, untilOk(timeLimit(BLOCKED, delay(SECOND, repeat(acquire))))),
+          ),
+        ),
+        inOnePass((history) => phases(releases(history), finalReads(READ))),
       ),
       checkers: [
         requiring(
@@ -137,6 +145,15 @@ export const lock: WorkloadFactory<KvApi> = {
     });
   },
 };
+
+/** Each client that still takes itself for a holder releases the lock. The others have nothing to release. */
+function releases(history: History<LockSignature>): OpGenerator<LockSignature> {
+  const holders = new Set<Process>();
+  for (const each of history.client)
+    if (each.f === "release") holders.delete(each.process);
+    else if (each.f === "acquire" && each.type === "ok" && each.output.fence > 0) holders.add(each.process);
+  return oneEach((process) => (holders.has(process) ? RELEASE : undefined));
+}
 
 function turns(
   { ttl, steps, pauses, leased }: Options,
@@ -220,13 +237,13 @@ class LockClient
     const lease = await grantKept(api, this.runtime, ttl);
     try {
       const given = await this.#waitForLock(lease.id, limit);
-      if (typeof given === "string") return await this.#giveUp(lease.id, given);
+      if (typeof given === "string") return await giveUp(api, lease.id, given);
       const { key: ownership, revision } = given;
-      const { kvs } = await api.request({ kind: "range", key: ownership });
-      const fence = kvs[0]?.createRevision ?? 0;
-      // Its lease may have ended since, but not before.
-      if (fence === 0 && (await this.#existedAt(ownership, revision)))
-        return await this.#giveUp(lease.id, "the ownership was gone at once");
+      const fence = await this.#fenceOf(ownership, revision);
+      if (typeof fence === "string") {
+        if (this.options.clientsMove) await abandon(api, lease.id);
+        return { type: "info", error: `${UNCONFIRMED}: ${fence}` };
+      }
       if (fence > 0) this.#held = { lease: lease.id, ownership, fence };
       return ok({ lease: lease.id, ownership, fence, ttl: lease.ttl, renewed: lease.renewed });
     } catch (error) {
@@ -237,12 +254,21 @@ class LockClient
     }
   }
 
-  /** For all that can be found out. */
-  #existedAt(key: string, revision: Revision): Promise<boolean> {
-    return this.api.request({ kind: "range", key, revision }).then(
-      ({ kvs }) => kvs.length > 0,
-      () => true,
-    );
+  /**
+   * The create revision that the ownership key had when the lock was given, 0 if the key was gone by then, or the reason
+   * why that is unknown. A key that is gone now may have expired since the grant, so the revision of the grant decides.
+   */
+  async #fenceOf(key: string, granted: Revision): Promise<number | string> {
+    try {
+      const [present] = (await this.api.request({ kind: "range", key })).kvs;
+      if (present !== undefined) return present.createRevision;
+      if (granted <= 0) return "the key is gone, and the response names no revision";
+      const [past] = (await this.api.request({ kind: "range", key, revision: granted })).kvs;
+      return past?.createRevision ?? 0;
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      return `${error.code}: ${error.message}`;
+    }
   }
 
   /** Puts the ownership key as soon as there is none: whoever does so has the lock, for as long as it likes. */
@@ -298,12 +324,6 @@ class LockClient
         },
       );
     });
-  }
-
-  /** The lease takes the place in the queue with it; only its revocation makes the failure definite. */
-  async #giveUp(lease: string, error: string): Promise<Outcome<never>> {
-    await this.api.request({ kind: "lease-revoke", id: lease });
-    return { type: "fail", error };
   }
 
   async #increment(think: Nanos): Promise<Outcome<LockSignature["increment"]["out"]>> {
