@@ -20,7 +20,7 @@ it.each([
   ],
   ["snapshot-sent", ["sending merged snapshot", "sending database snapshot", "sent merged snapshot"]],
   ["snapshot-received", ["saved database snapshot to disk", "received and saved database snapshot"]],
-  ["auth-changed", ["deleted a user", "deleted a simple token"]],
+  ["auth-changed", ["deleted a user", "deleted a simple token", "created a new WAL segment"]],
   ["defragmentation-begun", ["starting defragment", "defragmenting"]],
   ["defragmentation-finished", ["finished defragmenting directory", "finished defragment"]],
 ])("the lines of one %s give one event", (event, messages) => {

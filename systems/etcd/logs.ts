@@ -70,9 +70,9 @@ export const logs: LogPatterns = {
     "defragmentation-finished": /"msg":"(?:defragmented|finished defragmenting directory)"/,
     // From 3.6 on, etcd logs no line for it.
     "alarm-raised": /"msg":"alarm raised"/,
-    // A token that expires changes no user and no role.
+    // etcd also logs in these words that it has created other things, and that a token has expired.
     "auth-changed":
-      /"msg":"(?:(?:en|dis)abled authentication|(?:added|created|deleted|granted|revoked)\S* a (?!simple token))/,
+      /"msg":"(?:(?:en|dis)abled authentication|(?:added|created|deleted|granted|revoked)\S* a (?!simple token|new (?!user|role)))/,
     "node-starting": /"msg":"(?:re)?starting local member"/,
     "node-stopping": /"msg":"received signal; shutting down"/,
   },
