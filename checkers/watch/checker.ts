@@ -221,9 +221,10 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
 }
 
 function* servedIn(history: History<WatchSignature>): Generator<Served> {
-  for (const by of history.client)
-    if (by.type === "ok" && by.f !== "watch" && by.f !== "compact")
-      yield { by, revision: by.output.revision, isWrite: by.f !== "read" && effects(by).length > 0 };
+  for (const f of ["put", "delete", "txn", "read"] as const)
+    for (const by of history.byFunction(f))
+      if (by.type === "ok")
+        yield { by, revision: by.output.revision, isWrite: by.f !== "read" && effects(by).length > 0 };
 }
 
 /** A client that has not waited long enough for a revision opens the same watch again, and then that watch decides. */
