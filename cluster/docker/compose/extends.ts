@@ -2,47 +2,37 @@
 import { dirname, resolve } from "node:path";
 import { isObject } from "../../../core/history/json.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { pairsOf, type Table } from "./values.ts";
+import { changed, merged, untagged } from "./merge.ts";
+import type { Table } from "./values.ts";
 
-/** Lists that are one value, and lists that stand for tables. Any other is appended to. */
-const WHOLE = ["command", "entrypoint", "test"];
-const TABLES = ["environment", "args", "sysctls", "depends_on", "networks"];
-const LISTS = ["env_file", "tmpfs"];
-
-/** The service `name` of `file` without `extends`. `servicesIn` reads a file. Throws UsageError. */
-export function extended(
-  file: string,
-  name: string,
-  servicesIn: (file: string) => Table,
-  seen: readonly string[] = [],
-): unknown {
-  const services = servicesIn(file);
-  if (!Object.hasOwn(services, name)) throw new UsageError(`extends: ${file} has no service ${name}`);
-  if (seen.includes(`${file} ${name}`)) throw new UsageError(`extends has a cycle through ${name}`);
-  const given = services[name];
-  if (!isObject(given) || given.extends === undefined) return given;
-  const { extends: base, ...own } = given;
-  const { service, file: other = file } = isObject(base) ? base : { service: base };
-  const source = resolve(dirname(file), String(other));
-  const inherited = extended(source, String(service), servicesIn, [...seen, `${file} ${name}`]);
-  return merged("", withWholePaths(Object(inherited), dirname(source)), own);
+interface Origin {
+  readonly file: string;
+  /** Relative paths begin there. */
+  readonly directory: string;
 }
 
-/** `above` on top of `below`, as Compose merges the values of the field `key`. */
-export function merged(key: string, below: unknown, above: unknown): unknown {
-  if (below === undefined || above === undefined) return above === undefined ? below : above;
-  const [a, b] = [below, above].map((value) => longForm(key, value));
-  if (Array.isArray(a) && Array.isArray(b) && !WHOLE.includes(key)) return [...new Set([...a, ...b])];
-  if (!isObject(a) || !isObject(b)) return b;
-  return Object.fromEntries(
-    Object.keys({ ...a, ...b }).map((each) => [each, merged(each, a[each], b[each])]),
+/** The content of a file without `extends`, which sees no override of that file. Throws UsageError. */
+export function withoutExtends(first: Origin, read: (file: string) => Table): Table {
+  const extended = (given: unknown, { file, directory }: Origin, seen: readonly string[]): unknown =>
+    changed(given, ({ extends: reference, ...own }) => {
+      const base = untagged(reference);
+      if (base === undefined) return own;
+      const { service, file: other } = isObject(base) ? base : { service: base, file: undefined };
+      const source = other === undefined ? file : resolve(directory, String(other));
+      const origin = { file: source, directory: source === file ? directory : dirname(source) };
+      const name = String(service);
+      if (seen.includes(`${source} ${name}`)) throw new UsageError(`extends has a cycle through ${name}`);
+      const { services: all } = read(source);
+      const services: Table = Object(Object(all)["!override"] ?? all);
+      if (!Object.hasOwn(services, name)) throw new UsageError(`extends: ${source} has no service ${name}`);
+      const inherited = untagged(extended(services[name], origin, [...seen, `${source} ${name}`]));
+      return merged(withWholePaths(Object(inherited), origin.directory), own);
+    });
+  const document = read(first.file);
+  const services = changed(document.services, (all) =>
+    Object.fromEntries(Object.entries(all).map(([name, service]) => [name, extended(service, first, [])])),
   );
-}
-
-function longForm(key: string, value: unknown): unknown {
-  if (key === "build" && typeof value === "string") return { context: value };
-  if (TABLES.includes(key)) return pairsOf(value);
-  return LISTS.includes(key) ? [value].flat() : value;
+  return { ...document, services };
 }
 
 /** Its paths are relative to its own file. */

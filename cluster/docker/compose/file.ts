@@ -1,15 +1,15 @@
 /** Reads a compose file as Compose does: its variables, its YAML, and the services that extend others. */
 import fs from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { isNode, isPair, parseDocument, visit } from "yaml";
 import type { z } from "zod";
-import { isObject } from "../../../core/history/json.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { readEnvFile } from "./env-file.ts";
-import { extended, merged } from "./extends.ts";
+import { withoutExtends } from "./extends.ts";
 import { FileFields } from "./fields.ts";
-import { pairsOf, type Table, withoutExtensions } from "./values.ts";
+import { merged, untagged } from "./merge.ts";
+import type { Table } from "./values.ts";
 import { interpolate, interpolateAll, type Variables } from "./variables.ts";
+import { readYaml } from "./yaml.ts";
 
 export interface ComposeFile extends Pick<z.output<typeof FileFields>, "services" | "secrets" | "configs"> {
   readonly variables: Variables;
@@ -20,8 +20,6 @@ export interface ComposeFile extends Pick<z.output<typeof FileFields>, "services
   /** By name, why a service that may not be needed cannot be run. It is not among `services`. */
   readonly unusable: ReadonlyMap<string, string>;
 }
-
-const MOST_ALIASES = 100_000;
 
 /**
  * `given` overrides the environment, which overrides `.env` beside the file. The services that are `needed` must be
@@ -34,12 +32,10 @@ export function readCompose(
   needed?: readonly string[],
 ): ComposeFile {
   const directory = dirname(file);
-  const document = readMerged(file, override);
-  const variables = variablesOf(directory, document, given);
-  const whole = interpolateAll(document, variables) as Table;
-  const servicesIn = (path: string): Table =>
-    Object(path === file ? whole.services : interpolateAll(readYaml(path).services, variables));
-  const all = Object.keys(servicesIn(file)).map((name) => [name, extended(file, name, servicesIn)] as const);
+  const variables = variablesOf(directory, readMerged(file, override), given);
+  const read = (path: string): Table => interpolateAll(readYaml(path), variables) as Table;
+  const whole = readMerged(file, override, (path) => withoutExtends({ file: path, directory }, read));
+  const all = Object.entries<unknown>(Object(whole.services));
   const active = all.flatMap(([name, service]) =>
     isActive([Object(service).profiles ?? []].flat(), variables) ? name : [],
   );
@@ -80,54 +76,15 @@ export function overrideOf(file: string): string | undefined {
     .find((path) => fs.existsSync(path));
 }
 
-/** The YAML of a file with that of its override on top, before any variable is filled in. */
-export function readMerged(file: string, override: string | undefined): Table {
-  if (override === undefined) return readYaml(file);
-  // Services may share a table by an anchor.
-  const below: Table = JSON.parse(JSON.stringify(readYaml(file)));
-  const drop = (keys: readonly string[]): void => {
-    const parent = keys.slice(0, -1).reduce((table, key) => {
-      if (Array.isArray(table[key])) table[key] = pairsOf(table[key]);
-      return Object(table[key]);
-    }, Object(below));
-    delete parent[keys.at(-1) ?? ""];
-  };
+/** A file with its override on top. By default, no variable is filled in, and `extends` stays. */
+export function readMerged(file: string, override: string | undefined, read = readYaml): Table {
+  const below = untagged(read(file)) as Table;
+  if (override === undefined) return below;
   try {
-    return merged("", below, readYaml(override, drop)) as Table;
+    return untagged(merged(below, read(override))) as Table;
   } catch (error) {
     throw new UsageError(`${basename(override)}: ${(error as Error).message}`);
   }
-}
-
-/** `drop` gets the keys that lead to each value with the tag `!reset` or `!override`. */
-function readYaml(file: string, drop?: (keys: readonly string[]) => void): Table {
-  // YAML also ends a line at a lone carriage return, which the parser does not know.
-  const text = fs.readFileSync(file, "utf8").replace(/\r\n?/g, "\n");
-  const document = parseDocument(text, { merge: true, logLevel: "error" });
-  if (document.errors[0] !== undefined) throw document.errors[0];
-  visit(document, {
-    Pair(_, pair, above) {
-      const tag = isNode(pair.value) ? pair.value.tag : undefined;
-      if (drop === undefined || (tag !== "!reset" && tag !== "!override")) return undefined;
-      drop([...above, pair].flatMap((each) => (isPair(each) ? String(each.key) : [])));
-      return tag === "!reset" ? visit.REMOVE : undefined;
-    },
-    Scalar(key, node) {
-      if (key !== "key" && node.type === "PLAIN" && node.tag === undefined)
-        node.value = integerOf(node.source ?? "") ?? node.value;
-    },
-  });
-  const value: unknown = document.toJS({ maxAliasCount: MOST_ALIASES });
-  return isObject(value) ? withoutExtensions(value) : {};
-}
-
-/** Compose reads 0440 as octal, and 1_000 as a number. One that a number would round is given as text. */
-function integerOf(source: string): number | string | undefined {
-  const [, sign, digits] = /^([-+]?)(\d[\d_]*|0b[01_]+|0o[0-7_]+|0x[\da-f_]+)$/i.exec(source) ?? [];
-  const plain = digits?.replaceAll("_", "").replace(/^0(?=[0-7]+$)/, "0o");
-  if (plain === undefined || /^0[box]$/i.test(plain)) return undefined;
-  const value = sign === "-" ? -BigInt(plain) : BigInt(plain);
-  return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
 }
 
 function complaintOf({ issues }: z.ZodError): string {

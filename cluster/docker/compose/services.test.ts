@@ -51,6 +51,73 @@ it.each([
   expect(unapplied.map(({ key }) => key).sort()).toEqual(expected.sort());
 });
 
+/** The settings of each service, by its name. */
+function settings(text: string, above = "") {
+  const [file, override] = ["compose.yaml", "above.yaml"].map((name) => join(home, name));
+  fs.writeFileSync(file, text);
+  fs.writeFileSync(override, above);
+  const { nodes } = composeLayout({ file, override });
+  return Object.fromEntries(nodes.map(({ hostname, settings }) => [hostname, settings]));
+}
+
+const BASE = "{ image: x, tmpfs: [/a], cap_add: [A], environment: { A: 1, B: 2 }, command: a, user: u }";
+
+it.each([
+  ["tmpfs: !reset [/b]", "cap_add: [A], environment: [A=1, B=2], command: a, user: u"],
+  [
+    "tmpfs: /b, cap_add: !override [B, !reset C], environment: { A: !reset null }, user: !reset null",
+    "tmpfs: [/a, /b], cap_add: [B], environment: [B=2], command: a",
+  ],
+  [
+    "cap_add: &tagged !override [], tmpfs: *tagged, environment: { A: null }",
+    "cap_add: [], environment: [A, B=2], command: a, user: u",
+  ],
+  [
+    "tmpfs: null, cap_add: null, environment: null, command: null, user: null",
+    "tmpfs: /a, cap_add: [A], environment: [A=1, B=2], user: u",
+  ],
+])("merges %s alike with extends and in an override", (keys, result) => {
+  const { a: expected } = settings(`services: { a: { image: x, ${result} } }`);
+  const { b, c } = settings(`services: { a: ${BASE}, b: { extends: a, ${keys} }, c: { extends: b } }`);
+  const { tmpfs } = settings(`services: { tmpfs: ${BASE} }`, `services: { tmpfs: { ${keys} } }`);
+  expect([b, c, tmpfs]).toEqual([expected, expected, expected]);
+});
+
+it("resolves extends in each file before it merges the files", () => {
+  const { a, b, c, ...rest } = settings(
+    `services: { a: ${BASE}, b: { extends: a }, c: { extends: a }, gone: { image: x } }`,
+    "services: { a: { tmpfs: !reset [], cap_add: [B] }, c: { extends: a, user: !reset null }, gone: !reset null }",
+  );
+  expect(
+    [a, b, c].map(({ User, HostConfig }) => [User, HostConfig.CapAdd, Object.keys(HostConfig.Tmpfs ?? {})]),
+  ).toEqual([
+    ["u", ["A", "B"], []],
+    ["u", ["A"], ["/a"]],
+    [undefined, ["A", "B"], ["/a"]],
+  ]);
+  expect(rest).toEqual({});
+});
+
+it.each([
+  ["2024-1-2", "2024-01-02 00:00:00 +0000 UTC"],
+  ["2024-01-02t03:04:05.120+02:00", "2024-01-02 03:04:05.12 +0200 +0200"],
+  ["2024-01-02T03:04:05", "2024-01-02T03:04:05"],
+  ["2024-02-30", "2024-02-30"],
+  ["1000000.0", "1e+06"],
+  ["100000.0", "100000"],
+  ["0.00001", "1e-05"],
+  ["123456789012345678901234", "1.2345678901234569e+23"],
+])("gives the plain value %s as %s", (value, text) => {
+  const { a } = settings(`services: { a: { image: x, shm_size: 1e6, environment: { A: ${value} } } }`);
+  expect(a).toMatchObject({ Env: [`A=${text}`], HostConfig: { ShmSize: 1e6 } });
+});
+
+it("reads the escapes of a command", () => {
+  const command = JSON.stringify(String.raw`"x\ny" x\ty 'x\ny' "x\\ny" "x\ry"`);
+  const { a } = settings(`services: { a: { image: x, command: ${command} } }`);
+  expect(a.Cmd).toEqual(["x\ny", "x\ty", "x\\ny", "x\\ny", "xry"]);
+});
+
 /** The environment of a service with this env file, beside this `.env`. */
 function environment(text: string | Buffer, dotenv = "") {
   fs.writeFileSync(join(home, "a.env"), text);

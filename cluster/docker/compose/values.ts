@@ -42,7 +42,7 @@ export const Mode = z.union(
 );
 
 export const Bytes = Text.pipe(
-  z.string().regex(/^(-1|\d+(\.\d+)? ?([kmgt]i?)?b?)$/i, "expected a size, such as 512m"),
+  z.string().regex(/^(-1|\d+(\.\d+)?(e\+\d+)? ?([kmgt]i?)?b?)$/i, "expected a size, such as 512m"),
 ).transform((text) =>
   Math.floor(
     Number.parseFloat(text) * 1024 ** " kmgt".indexOf(/[kmgt]/.exec(text.toLowerCase())?.[0] ?? " "),
@@ -65,7 +65,8 @@ export const Seconds = z
     ),
   );
 
-const PIECE = /\\([\s\S])|'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|(`[^`]*`|\$\([^)]*\)|[^\s\\'";&|<>])/g;
+const ESCAPES: { readonly [pair: string]: string } = { "\\n": "\n", "\\t": "\t" };
+const PIECE = /\\[\s\S]|'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|(`[^`]*`|\$\([^)]*\)|[^\s\\'";&|<>])/g;
 const WORD = new RegExp(`\\s*(?!\\d+>)((?:${PIECE.source})+)`, "gy");
 
 /** A command. Compose splits a line without a shell, and drops everything from the first operator on, such as `&&`. */
@@ -77,8 +78,10 @@ export const Words = z.preprocess((given, context) => {
   return words.map(([, word = ""]) =>
     word.replace(
       PIECE,
-      (_, escaped, single, double, plain) =>
-        escaped ?? single ?? double?.replace(/\\([\s\S])/g, "$1") ?? plain,
+      (piece, single, double, plain) =>
+        single ??
+        plain ??
+        (double ?? piece).replace(/\\[\s\S]/g, (pair: string) => ESCAPES[pair] ?? pair.slice(1)),
     ),
   );
 }, z.array(Text).nullish());
