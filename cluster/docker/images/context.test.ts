@@ -1,7 +1,8 @@
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { expect, it } from "vitest";
 import { folderWith } from "../../services/start/testing/folder.ts";
-import { ignoredIn } from "./context.ts";
+import { ignoredIn, packContext } from "./context.ts";
 import { isListed, patternOf } from "./patterns.ts";
 
 it.each([
@@ -43,3 +44,17 @@ it.each(
     ["a\0\n\0", /save it as UTF-8/] as const,
   ].map(([text, message]) => [text, message, folderWith({ ".dockerignore": text })] as const),
 )("refuses %j", (_, message, folder) => expect(() => ignoredIn(folder, "Dockerfile")).toThrow(message));
+
+const project = folderWith({ "app/.dockerignore": "*", "app/in/file": "FROM a", "out/file": "FROM b" });
+it.each([
+  ["in/file", "FROM a"],
+  [join(project, "app/in/file"), "FROM a"],
+  ["../out/file", "FROM b"],
+  [join(project, "out/file"), "FROM b"],
+])("packs a Dockerfile wherever it is (%#)", async (path, content) => {
+  const { archive, dockerfile } = packContext(join(project, "app"), path);
+  // In a tar archive, a header of 512 bytes begins with the name, and the content follows it.
+  const tar = await text(archive);
+  const header = tar.indexOf(`${dockerfile}\0`);
+  expect([header % 512, tar.slice(header + 512, header + 512 + content.length)]).toEqual([0, content]);
+});

@@ -1,17 +1,36 @@
 /** The files that a build may use. dockerode's own packing drops an ignored Dockerfile, and sends ignored nested files. */
 import fs from "node:fs";
-import { join, normalize, relative, resolve, sep } from "node:path";
+import { isAbsolute, join, relative, resolve, sep } from "node:path";
 import { pack } from "tar-fs";
 import { UsageError } from "../../../core/usage-error.ts";
 import { namesIn, slashed, statsOf, textOf } from "../../files.ts";
 import { isListed, mayHoldException, type PathPattern, patternOf } from "./patterns.ts";
 
-/** A tar stream of the directory. The daemon reads the Dockerfile and `.dockerignore` even if they are ignored. */
-export function packContext(directory: string, dockerfile: string): NodeJS.ReadableStream {
+/** The name in the archive of a Dockerfile that is outside the directory. */
+const ADDED = ".dockerfile.faultline";
+
+/**
+ * A tar stream of the directory, and the Dockerfile's name in it. The daemon reads the Dockerfile and `.dockerignore`
+ * even if they are ignored.
+ */
+export function packContext(
+  directory: string,
+  dockerfile: string,
+): { readonly archive: NodeJS.ReadableStream; readonly dockerfile: string } {
   const isIgnored = ignoredIn(directory, dockerfile);
-  const isRead = (name: string): boolean =>
-    name === ".dockerignore" || (normalize(dockerfile) + sep).startsWith(name + sep);
-  return pack(directory, { ignore: (path) => !isRead(relative(directory, path)) && isIgnored(path) });
+  const file = resolve(directory, dockerfile);
+  const inside = relative(directory, file);
+  const added = inside.startsWith(`..${sep}`) || isAbsolute(inside) ? fs.readFileSync(file) : undefined;
+  const isRead = (name: string): boolean => name === ".dockerignore" || (inside + sep).startsWith(name + sep);
+  const archive = pack(directory, {
+    ignore: (path) => !isRead(relative(directory, path)) && isIgnored(path),
+    finalize: false,
+    finish(packed) {
+      if (added !== undefined) packed.entry({ name: ADDED, mtime: new Date(0) }, added);
+      packed.finalize();
+    },
+  });
+  return { archive, dockerfile: added === undefined ? slashed(inside) : ADDED };
 }
 
 /** Tells the paths that the Dockerfile's own `.dockerignore` lists, or else the directory's. Throws UsageError. */

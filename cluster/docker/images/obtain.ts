@@ -1,7 +1,7 @@
 /** Images that the daemon has, pulls or builds. They are kept for the next run. */
 
 import fs from "node:fs";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import type Docker from "dockerode";
 import { asTask } from "../../../core/runner/tasks.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -16,7 +16,7 @@ export type Inspected = Docker.ImageInspectInfo;
 /** An image that is built from a directory of this machine. */
 export interface Build {
   readonly context: string;
-  /** Relative to the context. */
+  /** Absolute, or relative to the context. */
   readonly dockerfile: string;
   readonly args: { readonly [name: string]: string };
   readonly target?: string | undefined;
@@ -52,23 +52,25 @@ export async function present(docker: Docker, name: string, platform?: string): 
  */
 export async function built(docker: Docker, build: Build): Promise<Inspected> {
   const { context, dockerfile, args, target } = build;
+  const file = resolve(context, dockerfile);
   const t = `faultline-build:${digestOf(JSON.stringify(build), 12)}`;
   const isClassic = /^(0|false)$/i.test(process.env.DOCKER_BUILDKIT ?? "");
   const session = isClassic ? undefined : await openSession(docker, (host) => loginFor(`${host}/`));
   try {
-    const text = fs.readFileSync(join(context, dockerfile), "utf8");
-    const options = { t, dockerfile, buildargs: args, forcerm: true, ...(target && { target }) };
+    const text = fs.readFileSync(file, "utf8");
+    const options = { t, buildargs: args, forcerm: true, ...(target && { target }) };
     // For the version as a string, dockerode would open a session of its own, which knows only one registry.
     const builder: object = session
       ? { version: 2, session: session.id, ...(await networkOf(docker)) }
       : { registryconfig: loginsFor(text, args) };
-    await asTask(`building the image of ${join(context, dockerfile)}`, async () => {
-      const output = await docker.buildImage(packContext(context, dockerfile), { ...options, ...builder });
+    await asTask(`building the image of ${file}`, async () => {
+      const { archive, dockerfile: name } = packContext(context, dockerfile);
+      const output = await docker.buildImage(archive, { ...options, ...builder, dockerfile: name });
       await progress(docker, output, session && failedStep);
     });
     return await docker.getImage(t).inspect();
   } catch (error) {
-    throw new UsageError(`${join(context, dockerfile)} cannot be built: ${reasonOf(error)}`);
+    throw new UsageError(`${file} cannot be built: ${reasonOf(error)}`);
   } finally {
     session?.close();
   }
