@@ -28,7 +28,7 @@ import { ContainerMember } from "./containers/member.ts";
 import { projectCopy } from "./containers/project.ts";
 import { ServiceContainer } from "./containers/service-container.ts";
 import { Startup } from "./containers/startup.ts";
-import { type Mount, mountsOf, volumesOf } from "./containers/volumes.ts";
+import { DATA, mountsOf, volumesOf } from "./containers/volumes.ts";
 import { connect } from "./daemon/engine.ts";
 import { HelperWatch, type Loss, lossInWords } from "./daemon/helper-watch.ts";
 import { nameOf } from "./daemon/labels.ts";
@@ -367,7 +367,7 @@ export class DockerMachines implements Machines {
     const mounts = mountsOf(this.mark, name, volumesOf(service, image), others, disk);
     // Else the faults would hit a disk that nobody writes to.
     const declared = service.volumes.length + Object.keys(image.Config.Volumes ?? {}).length > 0;
-    if (root !== undefined && mounts.every(({ shared }) => shared)) {
+    if (root !== undefined && mounts.length > 0 && mounts.every(({ shared }) => shared)) {
       const sharers = others.filter(({ volumes }) =>
         volumes.some(({ name }) => name !== undefined && service.volumes.some((own) => own.name === name)),
       );
@@ -376,13 +376,15 @@ export class DockerMachines implements Machines {
         `faults of disks and power reach only volumes that no other container mounts, but ${service.hostname} shares ${mounts.map(({ path }) => path).join(", ")} with ${names}; remove that mount from ${names} (a run needs no job for chown, since it gives each new volume to the service's user)`,
       );
     }
-    if (root !== undefined && !declared && sample?.commands.length === 0)
+    if (root !== undefined && (mounts.length === 0 || (!declared && sample?.commands.length === 0)))
       throw new UsageError(
         `faults of disks and power need to know where ${service.hostname} keeps its data: ${system.compose === undefined ? "set image.dataDirectory" : "give the service a volume of its own"}`,
       );
-    const directory = posix.join(mounts[0]?.path as string, nested ? name : "");
+    const own = `${nameOf(this.mark)}-${name}`;
+    const [data = { path: DATA, source: `${own}-0`, shared: false }] = mounts;
+    const directory = posix.join(data.path, nested ? name : "");
     const networkMode = this.#network.modeOf(name);
-    const project = sample && projectCopy(sample, mounts[0] as Mount, `${nameOf(this.mark)}-${name}`);
+    const project = sample && projectCopy(sample, data, own);
     return new ServiceContainer({
       docker,
       daemon,

@@ -13,7 +13,7 @@ import type { Inspected } from "../images/obtain.ts";
 import type { Service } from "../service.ts";
 
 const execute = promisify(execFile);
-const DATA = "/data";
+export const DATA = "/data";
 
 export interface Mount {
   /** The path in the container. */
@@ -23,15 +23,19 @@ export interface Mount {
   readonly shared: boolean;
 }
 
-/** The service's volumes and those that its image declares, the data directory first. */
+/** The service's volumes and those that its image declares, the data directory first. A tmpfs may leave none. */
 export function volumesOf({ volumes, settings }: Service, image: Inspected): Service["volumes"] {
   const normal = (path: string): string => posix.join(path, ".");
   const own = volumes.map((volume) => ({ ...volume, path: normal(volume.path) }));
-  const taken = [...own.map(({ path }) => path), ...Object.keys(settings.HostConfig?.Tmpfs ?? {})];
+  const taken = [
+    ...own.map(({ path }) => path),
+    ...Object.keys(settings.HostConfig?.Tmpfs ?? {}).map(normal),
+  ];
+  const isFree = (path: string): boolean => !taken.includes(path);
   const declared = Object.keys(image.Config.Volumes ?? {})
     .map(normal)
-    .filter((path) => !taken.includes(path));
-  const first = own.length === 0 && declared.length !== 1 ? [DATA] : [];
+    .filter(isFree);
+  const first = own.length === 0 && declared.length !== 1 ? [DATA].filter(isFree) : [];
   return [...own, ...[...new Set([...first, ...declared])].map((path) => ({ path }))];
 }
 
