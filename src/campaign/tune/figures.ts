@@ -107,6 +107,7 @@ export function limitedFigures(
   const figures = { ...own.figures };
   for (const metric of Object.keys(study.limits)) {
     const seen = figures[metric];
+    if (seen?.high === 0) figures[metric] = { ...seen, high: boundOfUncounted(metric, readings) };
     if (seen === undefined || !isRough(metric, readings)) continue;
     const at = (end: "least" | "most"): Interval => {
       const moved = readings.map((each) => {
@@ -152,6 +153,14 @@ function estimatedMean(metric: string, readings: readonly Reading[], hasBounds: 
 /** Runs without an event say nothing about its size. They bound a figure only if they would have shown a rare event. */
 function boundOfNothing(runs: number): number {
   return runs < SEEDS_FOR_RARE_EVENTS ? Infinity : 0;
+}
+
+/** An event that is counted has a least size, so runs without one cannot prove a limit below this. */
+function boundOfUncounted(metric: string, readings: readonly Reading[]): number {
+  const { unit, ofRequests } = metricOf(metric);
+  if (unit === "/run") return rateOfNothing(readings.length);
+  const requests = unit === "%" && ofRequests ? poolOf(readings, kindOf(metric))?.requests : undefined;
+  return requests ? 100 * rateOfNothing(requests) : 0;
 }
 
 /** The 95% confidence bound for the end of a uniform distribution, such as that of election timeouts. */

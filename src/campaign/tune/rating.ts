@@ -581,13 +581,19 @@ export function isUnseen(study: Study, own: Rated): boolean {
   );
 }
 
-/** Whether no run has shown an event, and the limit is 0 or a rate of such events. Any other limit just needs more runs. */
-function restsOnAbsence({ limits }: Study, metric: string, { figures }: Figures): boolean {
+/** Whether no run has shown an event, and the limit is 0, a rate of such events, or below what the runs rule out. Any other limit just needs more runs. */
+function restsOnAbsence(
+  { limits }: Study,
+  metric: string,
+  { figures, readings, lowerBounds }: Figured,
+): boolean {
   const { better, unit } = metricOf(metric);
+  const isOfManyRuns =
+    readings.length >= SEEDS_FOR_RARE_EVENTS && !lowerBounds?.includes(metric) && !isRough(metric, readings);
   return (
     figures[metric]?.value === 0 &&
     better === "less" &&
-    (limits[metric] === 0 || unit === "/h" || unit === "/M")
+    (limits[metric] === 0 || unit === "/h" || unit === "/M" || isOfManyRuns)
   );
 }
 

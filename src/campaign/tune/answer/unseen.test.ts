@@ -18,6 +18,13 @@ it.each(["false-elections", "leader-changes"])("a stricter limit on %s never loo
 });
 
 it.each([
+  [0.005, undefined],
+  [0.5, true],
+])("forty runs without a change of leader prove a limit of %d: %s", (limit, isKept) => {
+  expect(conclude(...raced("leader-changes", limit, { seeds: 40 })).rated[1].keepsLimits).toBe(isKept);
+});
+
+it.each([
   [
     "false-elections",
     {},
