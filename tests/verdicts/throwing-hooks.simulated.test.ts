@@ -57,6 +57,7 @@ const FLAGS: { readonly [hook: string]: string } = {
   "swarm.draw": "--swarm",
   "services.db.url": "",
   "services.db.simulatedAs": "",
+  "services.db.observesIn": "",
   "services.db.admin.own": "--faults own",
   "workload.connect": OWN,
   "workload.close": OWN,
