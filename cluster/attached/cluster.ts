@@ -77,7 +77,9 @@ export class AttachedCluster<Api> implements Cluster<Api> {
   async leaders(): Promise<readonly NodeId[]> {
     const longest = patienceOf(this.#parts.plan, LEADER_TIMEOUT);
     const leading = await this.#leading(LEADER_TIMEOUT);
-    return leading.length === 0 && longest > LEADER_TIMEOUT ? this.#leading(longest) : leading;
+    if (leading.length > 0 || longest <= LEADER_TIMEOUT) return leading;
+    this.search.vacancies++;
+    return this.#leading(longest);
   }
 
   #leading(timeout: Nanos): Promise<readonly NodeId[]> {

@@ -6,8 +6,8 @@ import type { Nanos, NodeId } from "../history/op.ts";
 import { SECOND, seconds } from "../runtime/runtime.ts";
 import type { Scene } from "./scene.ts";
 
-/** More than a real cluster's lookup takes to give up on a node. */
-const TOLERATED: Nanos = 2 * SECOND;
+/** More than the lookup of a real or an attached cluster takes to give up on a node. */
+const TOLERATED: Nanos = 3 * SECOND;
 
 export class Lookups {
   readonly #scene: Scene;
