@@ -193,6 +193,7 @@ describe("a configuration", () => {
   it.each([
     ["periodic", "0", undefined],
     ["periodic", "90s", { mode: "periodic", time: 90 * SECOND }],
+    ["periodic", "1h30m", { mode: "periodic", time: 5400 * SECOND }],
     ["periodic", "2", { mode: "periodic", time: 7200 * SECOND }],
     ["revision", "1000", { mode: "revision", revisions: 1000, interval: 300 * SECOND }],
   ])("keeps history by %s %s", (mode, text, retention) => {

@@ -220,13 +220,13 @@ function retention(read: Reader): Retention | undefined {
     const revisions = read.integer("auto-compaction-retention", 0, 1e15);
     return revisions === 0 ? undefined : { mode, revisions, interval: compactionInterval(read) };
   }
-  const match = /^(\d+)(ms|s|m|h|)$/.exec(text);
-  if (match === null)
+  // A number without a unit counts hours.
+  const ms = parseDuration(/^\d+$/.test(text) ? `${text}h` : text);
+  if (ms === undefined)
     throw new UsageError(
       `--auto-compaction-retention ${JSON.stringify(text)} has to be a time such as 30m or 1h`,
     );
-  const units: { readonly [unit: string]: number } = { ms: 1, s: 1e3, m: 6e4, h: 36e5, "": 36e5 };
-  const time = Number(match[1]) * (units[match[2] as string] as number) * MILLISECOND;
+  const time = Math.round(ms * MILLISECOND);
   return time === 0 ? undefined : { mode, time };
 }
 
