@@ -20,6 +20,16 @@ import { type Act, firstHeardOf, seconds } from "./lease-lifetime.ts";
 /** How much later than its TTL a lease may expire, unless a workload's options say otherwise. */
 export const EXPIRY_SLACK: Nanos = 10_000_000_000;
 
+/**
+ * The most that a new leader adds to the TTL of every lease, which is its election timeout. A server grants no TTL below
+ * 1.5 election timeouts, so the granted `ttls`, in seconds, bound that timeout however it was set.
+ */
+export function longestExtension(ttls: Iterable<number>): Nanos {
+  let shortest = Infinity;
+  for (const ttl of ttls) shortest = Math.min(shortest, ttl);
+  return shortest === Infinity ? 0 : Math.round((Math.max(0, shortest) * 1e9) / 1.5);
+}
+
 const GUARANTEE = "lease: gone after its ttl";
 const NEW_LEADER = "a new leader had renewed them";
 const HINDERED = "a fault or an error had hindered the store";

@@ -145,16 +145,16 @@ describe("lease checker", () => {
   });
 
   it("names a key that a settled read still has", () => {
-    expect(found(check(GRANTED + read(3_400, 2, ["k1"], true)))).toEqual([["gone late", [1, 3, 5]]]);
+    expect(found(check(GRANTED + read(4_700, 2, ["k1"], true)))).toEqual([["gone late", [1, 3, 5]]]);
     expect(check(GRANTED + read(3_400, 2, ["k1"], false)).validity).toBe("valid");
-    expect(check(GRANTED + read(3_300, 2, ["k1"], true)).validity).toBe("valid");
+    expect(check(GRANTED + read(4_600, 2, ["k1"], true)).validity).toBe("valid");
   });
 
-  it("lets a new leader start the lease afresh, once", () => {
+  it("lets a new leader start the lease afresh, once, and add the longest election timeout that the granted TTL allows", () => {
     const deposed = GRANTED + read(1_000, 2, ["k1"], false, "7", 2);
-    expect(check(deposed + read(4_000, 2, ["k1"], true, "7", 2)).validity).toBe("valid");
-    expect(found(check(deposed + read(4_100, 2, ["k1"], true, "7", 2)))).toEqual([["gone late", [1, 3, 7]]]);
-    expect(check(deposed + read(4_100, 2, ["k1"], true, "7", 3)).validity).toBe("valid");
+    expect(check(deposed + read(5_300, 2, ["k1"], true, "7", 2)).validity).toBe("valid");
+    expect(found(check(deposed + read(5_400, 2, ["k1"], true, "7", 2)))).toEqual([["gone late", [1, 3, 7]]]);
+    expect(check(deposed + read(5_400, 2, ["k1"], true, "7", 3)).validity).toBe("valid");
   });
 
   it("gives a keepalive of unknown outcome the benefit of the doubt in both directions", () => {

@@ -11,7 +11,7 @@ import type { Checker, Verdict } from "../../core/checker.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
-import { Expiry, type LeaseLife, withExpirySeen } from "./expiry.ts";
+import { Expiry, type LeaseLife, longestExtension, withExpirySeen } from "./expiry.ts";
 import { type Act, firstHeardOf } from "./lease-lifetime.ts";
 import { checkRecalls, withRecalls } from "./lease-recalls.ts";
 import { checkReplies, withReplies } from "./lease-replies.ts";
@@ -86,6 +86,8 @@ interface Lease {
   lastRenewal: Nanos;
   readonly renewals: LeaseLife["renewals"][number][];
   ttl: number;
+  /** What a new leader may add to the ttl. */
+  readonly extension: Nanos;
   /** Index of the first invocation of a revocation whose effect cannot be excluded. */
   revokeAsked: number;
   /** The first revocation that was acknowledged. */
@@ -250,6 +252,7 @@ function reportOrigin(put: AttemptedPut, read: Read, findings: Findings): void {
 
 function collectLeases(history: History<LeaseSignature>, findings: Findings): ReadonlyMap<string, Lease> {
   const leases = new Map<string, Lease>();
+  const extension = longestExtension(history.byFunction("grant").flatMap(({ output }) => output?.ttl ?? []));
   for (const grant of history.byFunction("grant")) {
     if (grant.type !== "ok") continue;
     const { lease: id, ttl } = grant.output;
@@ -272,6 +275,7 @@ function collectLeases(history: History<LeaseSignature>, findings: Findings): Re
       lastRenewal: grant.completeTime,
       renewals: [grant],
       ttl,
+      extension,
       revokeAsked: Number.POSITIVE_INFINITY,
       revoked: undefined,
       puts: [],
@@ -362,15 +366,15 @@ function checkAlive(
   findings: Findings,
   put?: Put,
 ): void {
-  const over =
-    observation.invokeTime - (Math.max(lease.lastRenewal, since) + lease.ttl * SECOND + expirySlack);
+  const start = Math.max(lease.lastRenewal, since + lease.extension);
+  const over = observation.invokeTime - (start + lease.ttl * SECOND + expirySlack);
   if (over <= 0) return;
   findings.add(
     "gone late",
     "lease: gone after its ttl",
     [lease.grant.completeIndex, lease.renewal.completeIndex, ...keyOf(put), observation.completeIndex],
     () =>
-      `Lease ${lease.id}, granted to ${who(lease.grant)} for ${lease.ttl} s, was ${lease.renewal === lease.grant ? "never renewed" : `last renewed by ${who(lease.renewal)}`}. Counted from ${(Math.max(lease.lastRenewal, since) / SECOND).toFixed(3)} s, ${since > lease.lastRenewal ? "since when clients had seen the same leader (a new one would count afresh)" : "the latest that its time can have begun"}, and with an allowance of ${expirySlack / SECOND} s, it had to be gone by ${((observation.invokeTime - over) / SECOND).toFixed(3)} s; but ${(over / SECOND).toFixed(3)} s after that, ${who(observation)} ${how}.`,
+      `Lease ${lease.id}, granted to ${who(lease.grant)} for ${lease.ttl} s, was ${lease.renewal === lease.grant ? "never renewed" : `last renewed by ${who(lease.renewal)}`}. Counted from ${(start / SECOND).toFixed(3)} s, ${start > lease.lastRenewal ? "the longest possible election timeout after clients first saw this leader (a new one would count afresh)" : "the latest that its time can have begun"}, and with an allowance of ${expirySlack / SECOND} s, it had to be gone by ${((observation.invokeTime - over) / SECOND).toFixed(3)} s; but ${(over / SECOND).toFixed(3)} s after that, ${who(observation)} ${how}.`,
     { lease: lease.id, elapsedNs: over },
   );
 }

@@ -80,11 +80,11 @@ describe("registry checker", () => {
     const ended = register(0, 1, 2) + deregister(100, 1, 3);
     expect(found(check(ended + list(200, 3, [1])))).toEqual([["lingering entry", [3, 5]]]);
     expect(found(check(ended + follow(200, 2, [1], went(3, 1))))).toEqual([["stale read", [3, 4, 5]]]);
-    expect(found(check(register(0, 1, 2) + list(3_100, 2, [1], true)))).toEqual([
+    expect(found(check(register(0, 1, 2) + list(4_400, 2, [1], true)))).toEqual([
       ["lingering entry", [1, 3]],
     ]);
-    expect(check(register(0, 1, 2) + list(3_000, 2, [1], true)).validity).toBe("valid");
-    const newLeader = register(0, 1, 2) + list(3_100, 2, [1], true, 2);
+    expect(check(register(0, 1, 2) + list(4_300, 2, [1], true)).validity).toBe("valid");
+    const newLeader = register(0, 1, 2) + list(4_400, 2, [1], true, 2);
     expect(check(newLeader).validity).toBe("valid");
   });
 

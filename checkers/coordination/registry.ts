@@ -14,7 +14,7 @@ import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
-import { Expiry, type LeaseLife, withExpirySeen } from "./expiry.ts";
+import { Expiry, type LeaseLife, longestExtension, withExpirySeen } from "./expiry.ts";
 import { type Act, begin, firstHeardOf, lifeLeft, renew, seconds, type Tenure } from "./lease-lifetime.ts";
 import { reportRepeated } from "./repeated-events.ts";
 import { checkRevisionOrder, firstToReach, type Stamp } from "./revision-order.ts";
@@ -411,6 +411,9 @@ class RegistryCheck {
       firstHeardOf(stamped),
       new Expiry(history, expirySlack, { writes, stamped, lists }),
     ];
+    const extension = longestExtension(
+      history.byFunction("register").flatMap(({ output }) => output?.ttl ?? []),
+    );
     for (const list of stamped) {
       if (list.f !== "list" || (!list.input.settled && expiry.isStale(list))) continue;
       for (const id of list.output.ids) {
@@ -418,7 +421,10 @@ class RegistryCheck {
         if (entry === undefined) continue;
         const [{ renewals }, ttl] = [entry, entry.ttl * SECOND];
         expiry.foundAlive({ ttl, renewals }, list);
-        const since = Math.max(renewals.at(-1)?.completeTime ?? 0, began.get(list.output.term) as Nanos);
+        const since = Math.max(
+          renewals.at(-1)?.completeTime ?? 0,
+          (began.get(list.output.term) as Nanos) + extension,
+        );
         const over = list.input.settled
           ? list.invokeTime - (since + ttl + expirySlack)
           : expiry.overdue({ ttl, renewals }, list);

@@ -5,12 +5,11 @@ import { type LeaseSignature, leaseChecker } from "../../../checkers/coordinatio
 import { revisionsToRecall } from "../../../checkers/coordination/lease-recalls.ts";
 import { revisionDurability } from "../../../checkers/durability/revisions.ts";
 import { phases } from "../../../core/generator/combinators.ts";
-import { sleep } from "../../../core/generator/timing.ts";
 import { fields } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { Call, Json } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
-import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { untyped, type WorkloadFactory } from "../../../core/workload.ts";
 import { finalReads, inTurn } from "../../final-reads.ts";
 import { boundOf, FAILOVER_ROUND_TRIPS, parseOptions } from "../../options.ts";
@@ -21,6 +20,7 @@ import { attemptRead, ok } from "../client/outcome.ts";
 import * as shared from "../options.ts";
 import { keysUnder, revisionOf, sendRead, sendWrite } from "../requests.ts";
 import { leaseFunctions } from "./functions.ts";
+import { untilExpired } from "./granted-ttls.ts";
 
 const Options = z
   .strictObject({
@@ -57,6 +57,7 @@ export const lease: WorkloadFactory<KvApi> = {
     const { minTtl, maxTtl, pool, clockSlackMs } = parsed;
     const clockSlack = Math.round(clockSlackMs * MILLISECOND);
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
+    const ttls = new Set<number>();
     return untyped<LeaseSignature, KvApi>({
       name: "lease",
       functions: () => leaseFunctions(PREFIX),
@@ -67,7 +68,7 @@ export const lease: WorkloadFactory<KvApi> = {
       final: phases<LeaseSignature>(
         // Once the leases have expired, a loss no longer shows.
         inTurn([{ f: "read", value: { settled: false } }]),
-        sleep(maxTtl * SECOND + expirySlack + clockSlack),
+        untilExpired(ttls, maxTtl, expirySlack + clockSlack),
         finalReads({ f: "read", value: { settled: true } }),
       ),
       readBack: inOnePass((history) => inTurn(lastLooks(history))),
@@ -78,10 +79,10 @@ export const lease: WorkloadFactory<KvApi> = {
       open: (api) => ({
         invoke: {
           grant: ({ ttl, lease: id = "0" }) =>
-            sendWrite(api, { kind: "lease-grant", id, ttl }, (granted) => ({
-              lease: granted.id,
-              ttl: granted.ttl,
-            })),
+            sendWrite(api, { kind: "lease-grant", id, ttl }, (granted) => {
+              ttls.add(granted.ttl);
+              return { lease: granted.id, ttl: granted.ttl };
+            }),
           // Renewing is no read: an answer that got lost may have prolonged the lease.
           keepalive: ({ lease: id }) =>
             sendWrite(api, { kind: "lease-keep-alive", id }, ({ ttl }) => ({ ttl })),

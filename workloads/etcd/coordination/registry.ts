@@ -13,7 +13,6 @@ import { revisionDurability } from "../../../checkers/durability/revisions.ts";
 import type { Client } from "../../../core/client.ts";
 import { phases } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
-import { sleep } from "../../../core/generator/timing.ts";
 import type { Nanos, Outcome } from "../../../core/history/op.ts";
 import { int, share } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
@@ -28,6 +27,7 @@ import { KvClient, keysUnder, revisionOf, sendRead, sendWrite } from "../request
 import { listen } from "../watch/listening.ts";
 import { type Follows, withWatchProbe } from "../watch/probe.ts";
 import { registryFunctions } from "./functions.ts";
+import { untilExpired } from "./granted-ttls.ts";
 
 const Options = z
   .strictObject({
@@ -76,6 +76,7 @@ export const registry: WorkloadFactory<KvApi> = {
     const expirySlack = boundOf(run, parsed, "expirySlackMs", FAILOVER_ROUND_TRIPS);
     const idle: Instance = { made: 0, left: undefined, due: 0 };
     const entries = new Map<number, Entry>();
+    const ttls = new Set<number>();
     return withWatchProbe(FOLLOWS, {
       name: "registry",
       functions: registryFunctions,
@@ -85,14 +86,14 @@ export const registry: WorkloadFactory<KvApi> = {
       final: phases<RegistrySignature>(
         // Once the leases have expired, a loss no longer shows.
         inTurn([{ f: "list", value: { settled: false } }]),
-        sleep(parsed.maxTtl * SECOND + expirySlack + clockSlack),
+        untilExpired(ttls, parsed.maxTtl, expirySlack + clockSlack),
         finalReads({ f: "list", value: { settled: true } }),
       ),
       checkers: [
         registryChecker({ clockSlack, expirySlack, firstRevision: 1 }),
         revisionDurability("register", "list"),
       ],
-      open: (api, _process, runtime) => new RegistryClient(api, runtime, { ...parsed, entries }),
+      open: (api, _process, runtime) => new RegistryClient(api, runtime, { ...parsed, entries, ttls }),
     });
   },
 };
@@ -148,8 +149,8 @@ interface Entry {
   readonly lease: string | undefined;
 }
 
-/** `entries` are those of all clients of the run, by their ids. */
-type ClientOptions = Options & { readonly entries: Map<number, Entry> };
+/** `entries` are those of all clients of the run, by their ids, and `ttls` are the TTLs that they were granted. */
+type ClientOptions = Options & { readonly entries: Map<number, Entry>; readonly ttls: Set<number> };
 
 class RegistryClient extends KvClient<ClientOptions> implements Client<RegistrySignature> {
   #entry: Entry | undefined;
@@ -162,6 +163,7 @@ class RegistryClient extends KvClient<ClientOptions> implements Client<RegistryS
         const { id: lease, ttl } = this.options.leased
           ? await this.api.request({ kind: "lease-grant", id: "0", ttl: asked })
           : { id: undefined, ttl: asked };
+        this.options.ttls.add(ttl);
         const hung = lease === undefined ? {} : { lease };
         const { header } = await this.api.request({ kind: "put", key, value: "", ...hung });
         this.#entry = { key, lease };
