@@ -50,7 +50,7 @@ import { levels } from "../transactions/commit-order.ts";
 import { g2 } from "../transactions/g2.ts";
 import { longFork } from "../transactions/long-fork.ts";
 import { weakIsolationChecker } from "../transactions/weak-isolation.ts";
-import { watchChecker, withShortWatches } from "../watch/checker.ts";
+import { watchChecker, watchCheckerFor, withShortWatches } from "../watch/checker.ts";
 import type { WatchSignature } from "../watch/signature.ts";
 import * as calls from "./calls.ts";
 import {
@@ -162,7 +162,8 @@ const registerModel: Pick<Specification, "init" | "heeds" | "fits" | "checker"> 
 
 const importedWatches = untyped<WatchSignature>({
   name: watchChecker.name,
-  check: (history, budget) => withShortWatches(watchChecker.check(history, budget), history),
+  check: (history, budget) =>
+    withShortWatches(watchCheckerFor({ client: "foreign" }).check(history, budget), history),
 });
 
 const broadcastModel = setModel(setChecker({ linearizable: false }));

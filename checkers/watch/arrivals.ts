@@ -73,5 +73,7 @@ function latestBeginning({ input, output, invokeTime, completeTime }: WatchOpera
     output.watches.some(({ ended }) => ended === "") &&
     completeTime - invokeTime >= whole;
   const lastTimes = output.watches.map(({ responses }) => responses.at(-1)?.at ?? 0);
-  return completeTime - Math.max(0, hasRunOut ? whole : 0, ...lastTimes);
+  const listened = Math.max(0, hasRunOut ? whole : 0, ...lastTimes);
+  // Times that do not fit into the operation prove nothing.
+  return listened > completeTime - invokeTime ? Number.POSITIVE_INFINITY : completeTime - listened;
 }

@@ -32,8 +32,8 @@ export interface WatchRules {
   /** True for a store whose watches deliver only the latest value, as blocking queries do. */
   readonly isLatestOnly?: boolean;
   readonly longestSilence?: Nanos;
-  /** True for the history of Faultline's own client of etcd, whose reads and writes are also compared with the events. */
-  readonly isOwn?: boolean;
+  /** If it is set, reads and writes are also compared with the events before them. It says whose client has recorded the watches. */
+  readonly client?: "own" | "foreign";
   /** The changes that other responses prove. */
   readonly implied?: readonly ImpliedChange[];
 }
@@ -58,12 +58,12 @@ export function watchCheckerFor(rules: WatchRules): Checker<WatchSignature> {
 }
 
 export const watchChecker = watchCheckerFor({});
-export const ownWatchChecker = watchCheckerFor({ isOwn: true });
-export const sharedWatchChecker = watchCheckerFor({ isOwn: true, isShared: true });
+export const ownWatchChecker = watchCheckerFor({ client: "own" });
+export const sharedWatchChecker = watchCheckerFor({ client: "own", isShared: true });
 /** For a store that Faultline has started, but that may compact by itself or have other users. */
 export const selfCompactingWatchChecker = excusingOnlyIfNeeded(
   ownWatchChecker,
-  watchCheckerFor({ isOwn: true, isShared: true, hasAllFaults: true }),
+  watchCheckerFor({ client: "own", isShared: true, hasAllFaults: true }),
   {
     what: COMPACTIONS.what,
     why: "the store reported compactions that no client had requested, which the option shared allows",
@@ -196,9 +196,9 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   if (findings.none) checkImplied(rules.implied ?? [], watches, log, findings);
   // A key that outlives its delete may only be the consequence of another anomaly.
   if (findings.none) log.checkSurvivors();
-  if (findings.none && rules.isOwn) {
+  if (findings.none && rules.client !== undefined) {
     const answered = history.byFunction("watch").filter((each) => each.type === "ok");
-    checkAfterEvents(answered, true, servedIn(history), "linearizability", findings);
+    checkAfterEvents(answered, rules.client === "own", servedIn(history), "linearizability", findings);
   }
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
   const silences = silencesOf(history, streams, longestSilence, findings);

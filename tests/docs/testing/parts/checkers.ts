@@ -23,7 +23,7 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   etcd: ["order", "mismatch", "execution", "leases", "replay", "compaction", "refused", "checker"].map(
     (file) => `checkers/etcd/${file}.ts`,
   ),
-  watch: ["comparison", "log", "silence"].map((file) => `checkers/watch/${file}.ts`),
+  watch: ["comparison", "log", "silence", "arrivals"].map((file) => `checkers/watch/${file}.ts`),
   api: ["checker", "observation"].map((file) => `workloads/etcd/conformance/${file}.ts`),
   ...inFolder("etcd", "authorization replica snapshot"),
   ...inFolder("coordination", "config"),

@@ -120,7 +120,8 @@ function passOfModel(
   // A model has the default slack, since it knows no plan.
   if (model === undefined || "expirySlackMs" in options || "clockSlackMs" in options) return undefined;
   const check = (checker: Checker): Verdict[] => [...checkAll([checker], history, new Budget(plan.budget))];
-  const [verdict] = check(model.checker({ init: null, nilIsUnknown: false }));
+  const ofModel = model.checker({ init: null, nilIsUnknown: false });
+  const [verdict] = checkAll([ofModel], withTimedWatches(history), new Budget(plan.budget));
   if (verdict?.validity !== "valid") return undefined;
   const inRun = checkers.filter(({ name }) => name === verdict.checker).flatMap(check);
   const isConvicted = inRun.some(
@@ -129,6 +130,18 @@ function passOfModel(
       validity === "invalid" && notCompared.length >= (verdict.notCompared?.length ?? 0),
   );
   return isConvicted ? { ...verdict, checker: `the model ${model.name}` } : undefined;
+}
+
+/** A run knows how its own client times the responses of a watch, whereas a model has to be told. */
+function withTimedWatches(history: History): History {
+  return new History(
+    history.events.map((event) => {
+      const { watches } =
+        event.f === "watch" && event.type === "ok" ? Object(event.value) : { watches: undefined };
+      if (!Array.isArray(watches)) return event;
+      return { ...event, value: { watches: watches.map((watch) => ({ ...watch, isTimed: true })) } } as Op;
+    }),
+  );
 }
 
 function compared(
