@@ -49,7 +49,7 @@ it.each([
   ["before the event, if the client was slow to begin", 150, 60, []],
   ["after the event, even if the client was slow to begin", 150, 80, ["stale read"]],
   ["before the end of a watch that was cut short", 60, 50, []],
-])("judges an old read that begins %s", (_, end, readAt, names) => {
+])("checks an old read that begins %s", (_, end, readAt, names) => {
   expect(namesOf(etcdChecker(1, true), history(end, readAt, range()))).toEqual(names);
   expect(namesOf(ownWatchChecker, history(end, readAt, ["read null", 'read {"revision":1}']))).toEqual(names);
 });
@@ -60,7 +60,7 @@ it.each([
   ["has only the watch's end", history(110, 40, range()), []],
   ["has the read after the watch's end", history(110, 120, range()), ["stale read"]],
   ["has a serializable read", history(110, 120, range(true), true), []],
-])("judges an old read in another tool's history that %s", (_, recorded, names) => {
+])("checks an old read in another tool's history that %s", (_, recorded, names) => {
   expect(namesOf(etcdChecker(), recorded)).toEqual(names);
 });
 
