@@ -1,6 +1,9 @@
 /** Written scripts for the mistakes of Go services on etcd, and what their accounts show. */
 
 import { expect, it } from "vitest";
+import type { PlanInput } from "../../core/plan.ts";
+import { builtins } from "../../src/registry.ts";
+import { runInMemory } from "../../src/run/stored-run.ts";
 import { type Case, projectsOf, testCases } from "./testing/cases.ts";
 import { END_STATES } from "./testing/end-states.ts";
 
@@ -60,4 +63,16 @@ it("shows the effects of both leaders right after the end of the lease", async (
   });
   const [steps = ""] = /lease.* of api-1 expires(.*\n){4}/.exec(out) ?? [];
   expect(steps.match(/POST.*/g), out).toHaveLength(2);
+});
+
+it("a call for the leader is sent in time while the old leader hangs", async () => {
+  const script = [
+    { f: "write" },
+    { fault: "disk-slow", target: "leader", value: { latencyMs: 12_000 }, as: "old", duration: 11 },
+    { f: "write", on: "old" },
+    { f: "write", on: "leader" },
+  ];
+  const plan = { system: "etcd", place: "simulated", nodes: 3, timeout: 5, seed: 1, script };
+  const { result } = await runInMemory(plan as PlanInput, builtins);
+  expect([result.validity, result.missedSteps], result.summary).toEqual(["valid", undefined]);
 });
