@@ -3,7 +3,7 @@ import type { History, Operation } from "../../core/history/history.ts";
 import * as calls from "./calls.ts";
 import type { Specification } from "./catalogue.ts";
 
-/** The models whose writes return nothing that is checked. */
+/** The models whose checkers accept any order of writes, unless a write has a result to check. */
 const BLIND: readonly calls.Calls[] = [
   calls.register,
   calls.causalRegister,
@@ -12,8 +12,13 @@ const BLIND: readonly calls.Calls[] = [
   calls.texts,
   calls.queue,
   calls.stack,
+  calls.versionedRegister,
+  calls.changingSet,
+  calls.counter,
+  calls.registers,
+  calls.transactions,
 ];
-const WRITES = new Set(["write", "put", "set", "delete", "append", "enqueue", "push"]);
+const WRITES = new Set(["write", "put", "set", "delete", "append", "enqueue", "push", "add", "remove"]);
 
 /** Models that hold or fail whatever the order of operations is. */
 const ORDERLESS: readonly calls.Calls[] = [
@@ -49,11 +54,25 @@ export function observesNothing(
   nilIsUnknown: boolean,
 ): boolean {
   if (!BLIND.includes(specification.calls)) return false;
-  for (const operation of history.operations()) {
-    const isLeftOut = nilIsUnknown && isNilRead(specification, operation);
-    if (operation.type === "ok" && !WRITES.has(operation.f) && !isLeftOut) return false;
-  }
+  const skipsNil = nilIsUnknown && specification.heeds?.includes("nilIsUnknown") === true;
+  for (const operation of history.operations())
+    if (operation.type === "ok" && observes(specification, operation, skipsNil)) return false;
   return true;
+}
+
+/** Whether a successful operation has a result that the model checks. */
+function observes(specification: Specification, operation: Operation, skipsNil: boolean): boolean {
+  const { f, input, output } = operation;
+  if (f === "txn") {
+    const steps = [output, input].find(Array.isArray) ?? [];
+    return steps.some(
+      (step) => Array.isArray(step) && String(step[0]).startsWith("r") && !(skipsNil && step[2] === null),
+    );
+  }
+  if (specification.calls === calls.versionedRegister && Array.isArray(output) && output[0] !== null)
+    return true;
+  if (WRITES.has(f)) return specification.calls === calls.changingSet && typeof output === "boolean";
+  return !(skipsNil && isNilRead(specification, operation));
 }
 
 export function needsOrder(specification: Specification): boolean {

@@ -104,6 +104,37 @@ describe("stores", () => {
   });
 });
 
+describe("a history of writes alone", () => {
+  const writes: Record<string, (n: number) => Call> = {
+    "list-append": (n) => ["txn", [["append", "x", n]]],
+    "rw-register read-committed read-atomic causal-consistency multi-register": (n) => [
+      "txn",
+      [["w", "x", n]],
+    ],
+    "register cas-register kv-register causal-register sequential watch-log": (n) => ["write", n],
+    "versioned-register": (n) => ["write", [null, n]],
+    "long-fork": (n) => ["write", [["w", n, 1]]],
+    "set g-set causal-reverse linearizable-set counter pn-counter linearizable-counter": (n) => ["add", n],
+    broadcast: (n) => ["broadcast", n],
+    "queue total-queue fifo-queue unordered-queue": (n) => ["enqueue", n],
+    stack: (n) => ["push", n],
+    kv: (n) => ["append", `${n}`],
+    "bank overdraft-bank": (n) => ["transfer", { from: 0, to: 1, amount: n }],
+  };
+  it.each(
+    Object.entries(writes).flatMap(([models, write]) => models.split(" ").map((model) => ({ model, write }))),
+  )("is unknown for $model", async ({ model, write }) => {
+    expect(await code(fileOf(write(1), write(2)), "--model", model)).toBe(2);
+  });
+
+  it.each([
+    ["versioned-register", ["write", [null, 7], [1, 7]]],
+    ["linearizable-set", ["add", 7, true]],
+  ] as [string, Call][])("is valid for %s if the writes have results", async (model, write) => {
+    expect(await code(fileOf(write), "--model", model)).toBe(0);
+  });
+});
+
 describe("--init", () => {
   type Row = [init: unknown, ...calls: Call[]];
   const value: Row = [7, ["read", null, 7], ["write", 1]];
