@@ -146,6 +146,39 @@ describe("a history of any origin", () => {
     ]);
   });
 
+  it.each([
+    ["g-set", "[1]", "[1,2]"],
+    ["pn-counter", "1", "3"],
+  ])(
+    "keeps in the final reads of %s an add of unknown outcome, once it was read",
+    (model, without, whole) => {
+      const adds = "0 invoke add 1\n0 ok add 1\n2 invoke add 2\n2 info add ! timed out\n";
+      const inTurn = (first: string, second: string) =>
+        verdictOf(model, `${adds}1 invoke read\n1 ok read ${first}\n0 invoke read\n0 ok read ${second}`);
+      expect(inTurn(whole, without)?.validity).toBe("invalid");
+      expect(inTurn(without, whole)?.validity).toBe("valid");
+      const together = `${adds}1 invoke read\n0 invoke read\n1 ok read ${whole}\n0 ok read ${without}`;
+      expect(verdictOf(model, together)?.validity).toBe("valid");
+    },
+  );
+
+  it.each(["counter", "pn-counter", "linearizable-counter"])("may have fractions that %s rounds", (model) => {
+    const validityOf = (amounts: number[], ...reads: number[]) =>
+      verdictOf(
+        model,
+        [
+          ...amounts.map((amount) => `0 invoke add ${amount}\n0 ok add ${amount}`),
+          ...reads.map((read, i) => `${i + 1} invoke read\n${i + 1} ok read ${read}`),
+        ].join("\n"),
+      )?.validity;
+    expect(validityOf([0.1, 0.2, 0.3], 0.1 + 0.2 + 0.3, 0.6)).toBe("valid");
+    expect(validityOf([0.1, 0.2, -0.3], 0)).toBe("valid");
+    expect(validityOf([0.1, 0.7], 0.8)).toBe("valid");
+    expect(validityOf([0.1, 0.2, 0.3], 0.5999999)).toBe("invalid");
+    expect(validityOf([1e-12, 2e-12], 2e-12)).toBe("invalid");
+    expect(validityOf([2 ** 52, 1], 2 ** 52)).toBe("invalid");
+  });
+
   it("is not checked by a model that its values are not of", () => {
     const counter = specifications.find(({ name }) => name === "counter") as (typeof specifications)[0];
     const history = parseHistory('0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read {"a":1}');

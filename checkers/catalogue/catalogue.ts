@@ -28,7 +28,6 @@ import type { EtcdSignature } from "../etcd/signature.ts";
 import { snapshotChecker } from "../etcd/snapshot.ts";
 import { translated as asWatched, recordedWatches } from "../etcd/watches.ts";
 import { asCalled, linearizable } from "../linearizable/checker.ts";
-import { counter as sum } from "../models/counter.ts";
 import { kv } from "../models/kv.ts";
 import { multiRegister } from "../models/multi-register.ts";
 import { ownedMutex, reentrantMutex } from "../models/mutex.ts";
@@ -70,7 +69,7 @@ import {
   answersAsText,
   asCanonical,
   asSet,
-  counterCall,
+  linearizableCounter,
   perKey,
   readingNil,
   registerChecker,
@@ -456,7 +455,7 @@ const entries: readonly Specification[] = [
   {
     name: "linearizable-counter",
     summary: "linearizable: a number with add and read",
-    ...counterModel(linearizable(sum, counterCall)),
+    ...counterModel(linearizableCounter),
   },
   {
     name: "bank",

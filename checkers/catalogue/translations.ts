@@ -8,7 +8,7 @@ import type { History, Operation } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
 import { independent } from "../independent.ts";
 import { asCalled, type Called, linearizable } from "../linearizable/checker.ts";
-import type { CounterCall } from "../models/counter.ts";
+import { type CounterCall, counter, roundedCounter, roundingOf } from "../models/counter.ts";
 import type { KvCall } from "../models/kv.ts";
 import type { MultiRegisterCall, RegisterStep } from "../models/multi-register.ts";
 import { type RegisterCall, register } from "../models/register.ts";
@@ -148,8 +148,20 @@ export function versionedCall({ f, input, output }: Operation): Called<RegisterC
   };
 }
 
+/** The checker of a linearizable counter. It allows for the rounding of the history's amounts. */
+export const linearizableCounter: Checker = {
+  name: linearizable(counter, counterCall).name,
+  check: (history, budget) => counterCheckerFor(history).check(history, budget),
+  linearizations: (history) => counterCheckerFor(history).linearizations?.(history) ?? [],
+};
+
+function counterCheckerFor(history: History): Checker {
+  const amounts = history.byFunction("add").map(({ input }) => input as number);
+  return linearizable(roundedCounter(roundingOf(amounts)), counterCall);
+}
+
 /** Jepsen repeats what was added. */
-export function counterCall(operation: Operation): Called<CounterCall, Json> {
+function counterCall(operation: Operation): Called<CounterCall, Json> {
   const called = asCalled<CounterCall>(operation);
   return operation.f === "add" && operation.output !== undefined ? { ...called, output: null } : called;
 }

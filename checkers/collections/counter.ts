@@ -14,6 +14,7 @@ import type { History, OperationOf } from "../../core/history/history.ts";
 import type { Omission } from "../../core/scope.ts";
 import type { Replicas } from "../convergence/replicas.ts";
 import { Findings, who } from "../findings.ts";
+import { roundingOf } from "../models/counter.ts";
 import { omitting } from "../omitting.ts";
 import { visitPrecedents } from "../precedence.ts";
 import { doubtOfEarly, lastReads } from "./last-reads.ts";
@@ -72,8 +73,12 @@ export function counterChecker({
         const lagging = all.filter((read) => !due.has(read));
         checkLagging(adds, lagging, findings);
       }
-      for (const direction of linearizable ? ([1, -1] as const) : [])
-        if (adds.some((add) => add.input * direction > 0)) checkDirection(adds, reads, direction, findings);
+      // With `replicas`, the checker of convergence compares the last reads with each other.
+      const isOrdered = linearizable || (!isFresh && replicas === undefined);
+      const guarantee = linearizable ? "counter: linearizability" : "counter: convergence";
+      for (const direction of isOrdered ? ([1, -1] as const) : [])
+        if (adds.some((add) => add.input * direction > 0))
+          checkDirection(adds, reads, direction, guarantee, findings);
       const succeeded = adds.filter((add) => add.type === "ok").length;
       const verdict = findings.verdict(
         "counter",
@@ -146,13 +151,14 @@ function checkBounds(adds: readonly Add[], reads: readonly Read[], findings: Fin
 
   const mayRise = new Sum(rising, attempted);
   const mayFall = new Sum(falling, attempted);
+  const rounding = roundingOf(adds.map(({ input }) => input));
   let widest = 0;
   for (const read of byCompletion(reads)) {
     const { low, high } = certain.get(read) as { low: number; high: number };
     const least = low + mayFall.before(read.completeIndex);
     const most = high + mayRise.before(read.completeIndex);
     widest = Math.max(widest, most - least);
-    if (read.output >= least && read.output <= most) continue;
+    if (read.output >= least - rounding && read.output <= most + rounding) continue;
     const short = read.output < least;
     findings.add(
       short ? "value below the bounds" : "value above the bounds",
@@ -226,14 +232,15 @@ function checkSums(adds: readonly Add[], reads: readonly Read[], findings: Findi
 function checkLagging(adds: readonly Add[], reads: readonly Read[], findings: Findings): void {
   let sums: Sums = { least: 0, width: 0, bits: 1n };
   let [most, next] = [0, 0];
+  const rounding = roundingOf(adds.map(({ input }) => input));
   for (const read of byCompletion(reads)) {
     for (let add = adds[next]; add && add.invokeIndex < read.completeIndex; add = adds[++next]) {
       sums = withOptional(sums, add);
       most += Math.max(0, add.input);
     }
     const { output: value } = read;
-    const isExcess = value > most;
-    if (!isExcess && value >= sums.least && isAmong(sums, value)) continue;
+    const isExcess = value > most + rounding;
+    if (!isExcess && value >= sums.least - rounding && isAmong(sums, value)) continue;
     findings.add(
       isExcess ? "value above the bounds" : "impossible sum",
       "counter: every read within its bounds",
@@ -255,6 +262,7 @@ function checkDirection(
   adds: readonly Add[],
   reads: readonly Read[],
   direction: 1 | -1,
+  guarantee: string,
   findings: Findings,
 ): void {
   const opposite = adds.filter((add) => add.input * direction < 0);
@@ -263,19 +271,20 @@ function checkDirection(
   const affected = opposite.length > 0 ? reads : [];
   const doneBefore = new Map(affected.map((read) => [read, done.before(read.invokeIndex)]));
   const begunBefore = new Map(byCompletion(affected).map((read) => [read, begun.before(read.completeIndex)]));
+  const rounding = roundingOf(adds.map(({ input }) => input));
   visitPrecedents(
     reads,
     (read) => (read.output - (doneBefore.get(read) ?? 0)) * direction,
     (read, earlier) => {
       const between = Math.abs((begunBefore.get(read) ?? 0) - (doneBefore.get(earlier) ?? 0));
-      if ((earlier.output - read.output) * direction <= between) return;
+      if ((earlier.output - read.output) * direction <= between + rounding) return;
       const limit =
         opposite.length === 0
           ? `the counter only ${direction > 0 ? "rises" : "falls"}`
           : `the adds that may lie between the two reads ${direction > 0 ? "lower" : "raise"} the counter by at most ${between}`;
       findings.add(
         "counter went back",
-        "counter: linearizability",
+        guarantee,
         [earlier.completeIndex, read.invokeIndex, read.completeIndex],
         () =>
           `${who(earlier)} had read ${earlier.output} before ${who(read)} began a read that gave ${read.output}, yet ${limit}.`,

@@ -173,7 +173,7 @@ export function setChecker({
         linearizable ? "linearizable" : isRegular ? "regular" : "eventual",
         findings,
       );
-      const missing = isFresh ? undefined : missingIn(last, elements.all);
+      const missing = isFresh ? undefined : missingIn(last, elements.all, replicas === undefined);
 
       const ends = isFresh ? [] : last.map((read) => [read, new Set(read.output)] as const);
 
@@ -221,7 +221,7 @@ export function setChecker({
 
       const lag = doubtOfEarly(history, replicas, (found) => {
         checkDeleted(history, early, "eventual", found);
-        for (const [element, gone] of missingIn(early, elements.all))
+        for (const [element, gone] of missingIn(early, elements.all, false))
           found.addLazily("lost element", "", () =>
             lossOf({ element, gone, kept: undefined }, undefined, {}),
           );
@@ -362,14 +362,22 @@ function noteAbsences(elements: Elements, reads: readonly Answered[]): void {
   }
 }
 
-/** The elements that a last read lacks, with that read, of those known before the first of these reads began. */
-function missingIn(last: readonly Answered[], elements: readonly Element[]): ReadonlyMap<Element, Answered> {
-  const calm = last[0]?.invokeIndex ?? 0;
-  const known = elements.filter(({ knownAt, deletedAt }) => knownAt < calm && deletedAt === Infinity);
+/**
+ * The elements that a last read lacks, with that read, of those known before the first of these reads began. If no checker
+ * of convergence compares the last reads, `isAlone` also demands the elements that an earlier last read has shown.
+ */
+function missingIn(
+  last: readonly Answered[],
+  elements: readonly Element[],
+  isAlone: boolean,
+): ReadonlyMap<Element, Answered> {
+  const kept = elements.filter(({ deletedAt }) => deletedAt === Infinity);
   const missing = new Map<Element, Answered>();
   for (const read of last) {
     const values = new Set(read.output);
-    for (const element of known) if (!values.has(element.value)) missing.set(element, read);
+    const { invokeIndex } = isAlone ? read : (last[0] as Answered);
+    for (const element of kept)
+      if (element.knownAt < invokeIndex && !values.has(element.value)) missing.set(element, read);
   }
   return missing;
 }

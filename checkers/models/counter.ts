@@ -25,3 +25,26 @@ export const counter: Model<number, CounterCall, Json> = {
     return typeof output === "number" ? `${added} and got ${output}` : added;
   },
 };
+
+/**
+ * By how much sums of these amounts may differ only because they were rounded in another order, or in decimal. It allows
+ * for a comparison of four such sums. Sums of integers are exact.
+ */
+export function roundingOf(amounts: readonly number[]): number {
+  if (amounts.every(Number.isInteger)) return 0;
+  const total = amounts.reduce((sum, amount) => sum + Math.abs(amount), 0);
+  return 2 * amounts.length * total * Number.EPSILON;
+}
+
+/** The model of a counter whose results may differ from the sum by `rounding`. */
+export function roundedCounter(rounding: number): typeof counter {
+  if (rounding === 0) return counter;
+  return {
+    ...counter,
+    step(state, call, output) {
+      const after = counter.step(state, call, undefined) as number;
+      const isNear = typeof output === "number" && Math.abs(output - after) <= rounding;
+      return isNear ? after : counter.step(state, call, output);
+    },
+  };
+}
