@@ -167,6 +167,24 @@ it.each([
   expect(checked([], 25).validity).toBe("valid");
 });
 
+it.each([
+  ["most", 4.5],
+  ["a third", 9],
+])("finds stalls that keep coming and hold %s of the unconditional writes", (_, period) => {
+  const checked = (took, limit = 2) =>
+    availability({ outage: limit * SECOND }).check(
+      historyOf(steady(70, 0.5), ({ at, f }) => (f === "write" ? { took: took(at) } : {}), [
+        [75, "heal-all", { unconditional: ["write"] }],
+      ]),
+      new Budget(1),
+    );
+  const stalls = (at) => (at > 5 && at < 59 ? Math.max(0, 4.5 - ((at - 5) % period)) : 0) + 0.002;
+  expect(checked(stalls).anomalies).toMatchObject([{ name: "long outage" }]);
+  expect(checked(stalls, 6).validity).toBe("valid");
+  // Slow writes that are served all the time are no outage.
+  expect(checked(() => 3).validity).toBe("valid");
+});
+
 it("names the waits beyond the limit that a habit excuses", () => {
   const answer = ({ at, f }) => ({ took: f === "write" && Math.floor(at) % 8 === 0 ? 3 : 0.01 });
   const history = historyOf(steady(70, 0.25, ["n1", "n2", "n3"]), answer);

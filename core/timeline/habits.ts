@@ -4,7 +4,7 @@
  */
 import { groupBy } from "../history/group.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import { patienceFor } from "./hang.ts";
+import { patienceFor, STALL } from "./hang.ts";
 import { type Period, periodAt } from "./periods.ts";
 import { isPlain } from "./symptoms.ts";
 import {
@@ -36,6 +36,11 @@ export function withoutHabits(
   return tracks.map((track) => {
     const everyday = everydayErrors(track, isCalm);
     const stopped = new Set(unconditional.includes(track.f) ? lastingMisses(track) : []);
+    // A stall of such writes is an outage, however often it comes.
+    const isStalled = ({ symptom, sent, seen, ended }: Miss): boolean =>
+      symptom === "held" &&
+      unconditional.includes(track.f) &&
+      Math.min(track.served.gapAt(seen).until, ended) - sent > STALL;
     const isWaiting = ({ symptom, sent, seen, ended }: Miss): boolean =>
       symptom !== "refused" &&
       ended - sent > patienceFor(track.latency) &&
@@ -47,7 +52,8 @@ export function withoutHabits(
     const excused = unconditional.includes(track.f) ? JITTER * longest : Infinity;
     const [misses, waits]: [Miss[], Miss[]] = [[], []];
     for (const miss of track.misses) {
-      if (isBlocking && isWaiting(miss) && miss.ended - miss.sent <= excused) waits.push(miss);
+      if (isBlocking && isWaiting(miss) && miss.ended - miss.sent <= excused && !isStalled(miss))
+        waits.push(miss);
       else if (isPlain(miss.symptom)) misses.push(miss);
       // A client has refused such a call by itself, as when it releases a lock that it does not hold.
       else if (miss.ended === miss.sent) continue;

@@ -1,9 +1,12 @@
 /** When a request counts as having hung. */
 import type { Nanos } from "../history/op.ts";
-import { MILLISECOND } from "../runtime/runtime.ts";
+import { MILLISECOND, SECOND } from "../runtime/runtime.ts";
 
 /** A request has hung if it took longer than both of these. */
 export const HANG = { medians: 5, least: 100 * MILLISECOND };
+
+/** Writes that have nothing to wait for have stalled, if one waits for longer than this while none is served. */
+export const STALL: Nanos = SECOND;
 
 /** After how long a request of a kind with this usual latency has hung. */
 export function patienceFor(latency: Nanos): Nanos {

@@ -52,7 +52,7 @@ export class Timeline {
     const unconditional = history.nemesis.flatMap(({ f, value }) =>
       f === "heal-all" ? strings(fields(value).unconditional) : [],
     );
-    const tracks = withAbsences(tracksOf(history, this.load, this.calm), history, this.faults);
+    const tracks = withAbsences(tracksOf(history, this.load, this.calm, unconditional), history, this.faults);
     this.tracks = withoutHabits(tracks, this.calm, unconditional).map((track) =>
       withoutLockWaits(track, history),
     );

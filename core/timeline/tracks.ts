@@ -8,7 +8,7 @@ import type { History } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { atRank } from "../statistics/rank.ts";
 import { lowerMedian } from "../statistics.ts";
-import { HANG, patienceFor } from "./hang.ts";
+import { HANG, patienceFor, STALL } from "./hang.ts";
 import { Moments, type Period, periodAt } from "./periods.ts";
 import { type Symptom, symptomOf } from "./symptoms.ts";
 
@@ -68,12 +68,26 @@ const LATENCY_SAMPLES = { least: 10, most: 1_000 };
 /** So many successes in a row do not happen by chance in a store whose nodes refuse what they do not own. */
 const SIDE_BY_SIDE = 12;
 
-export function tracksOf(history: History, load: readonly Period[], calm: readonly Period[]): Track[] {
+/** The `unconditional` kinds are writes that never wait on purpose. */
+export function tracksOf(
+  history: History,
+  load: readonly Period[],
+  calm: readonly Period[],
+  unconditional: readonly string[] = [],
+): Track[] {
   const { columns } = history;
   const rowsByKind = columns.functions.map((): number[] => []);
   for (const row of history.rows) rowsByKind[columns.f[row] as number]?.push(row);
   const kinds = rowsByKind.filter(({ length }) => length > 0);
-  const latencies = kinds.map((rows) => usualLatency(columns, rows, load, calm));
+  const latencies = kinds.map((rows) => {
+    const usual = usualLatency(columns, rows, load, calm);
+    const f = columns.functions[columns.f[rows[0] as number] as number] as string;
+    if (usual === undefined || usual.latency <= HANG.least || !unconditional.includes(f)) return usual;
+    // If most requests fall into stalls, their median is the length of a stall, and would hide them all.
+    const others = outsideStalls(columns, rows);
+    const well = others.length >= LATENCY_SAMPLES.least ? usualLatency(columns, others, load, calm) : usual;
+    return well !== undefined && usual.latency > patienceFor(well.latency) ? well : usual;
+  });
   const ofOthers = lowerMedian(latencies.flatMap((usual) => usual?.latency ?? [])) || 0;
   const assumed = { latency: ofOthers, tail: JITTER * ofOthers };
   return kinds.map((rows, i) => trackOf(history, rows, load, latencies[i] ?? assumed));
@@ -198,6 +212,18 @@ function usualLatency(
   if (candidates.length === 0) return undefined;
   const latency = Math.min(...candidates.map((some) => lowerMedian(sorted(some))));
   return { latency, tail: Math.max(latency, Math.min(...candidates.map(tailOf))) };
+}
+
+/** The successes that were not sent in a stall, or in the time between the last success and that stall. */
+function outsideStalls({ type, invokeTime, completeTime }: Columns, rows: readonly number[]): number[] {
+  const successes = rows.filter((row) => type[row] === 0);
+  const served = new Moments(successes.map((row) => completeTime[row] as Nanos));
+  const nextSuccess = (row: number): Nanos => served.gapAt(invokeTime[row] as Nanos).until;
+  const stalled = successes.filter(
+    (row) => Math.min(nextSuccess(row), completeTime[row] as Nanos) - (invokeTime[row] as Nanos) > STALL,
+  );
+  const ends = new Set(stalled.map(nextSuccess));
+  return successes.filter((row) => !ends.has(nextSuccess(row)));
 }
 
 /** The symptom of a row that has failed. Each text is classified only once. */
