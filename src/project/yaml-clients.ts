@@ -104,7 +104,7 @@ export function withEtcdClient(system: SystemDefinition, given: unknown, file: s
     ...(system.services === undefined && etcd),
     ...system,
     ...(system.admin && { admin: { ...etcd.admin, ...system.admin } }),
-    workloadDefaults: (workload, options) => etcd.workloadDefaults?.(workload, options) ?? {},
+    workloadDefaults: (workload, options) => etcd.workloadDefaults?.call(system, workload, options) ?? {},
     clients: { ...etcd.clients, ...system.clients },
     check(plan, options) {
       for (const { check } of [system, etcd]) check?.call(this, plan, options);

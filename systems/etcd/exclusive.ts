@@ -1,6 +1,7 @@
-/** Refuses the workloads that account for every change of the store if something else changes it, however etcd is configured. */
+/** Refuses the workloads whose model of the store does not fit etcd's settings, however etcd is configured. */
 import type { Plan } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { MAX_REQUEST_BYTES, MAX_TXN_OPS } from "../../workloads/etcd/conformance/model/validation.ts";
 import { ETCD_COMPACTION_SECONDS } from "../../workloads/etcd/watch/lapse.ts";
 
 /** By the names of etcd's flags, without the leading dashes. */
@@ -11,6 +12,7 @@ const EXCLUSIVE: readonly string[] = ["api", "kv", "mirror", "quiet", "replica",
 /** A generous allowance for the boot, the recovery and the final reads. */
 const BESIDE_LOAD_SECONDS = 180;
 const UNIT_SECONDS: { readonly [unit: string]: number } = { ms: 0.001, s: 1, m: 60, h: 3_600 };
+const DEFAULT_LIMITS = { "max-txn-ops": MAX_TXN_OPS, "max-request-bytes": MAX_REQUEST_BYTES };
 
 export function refuseWorkload({ workload }: Plan, why: string): never {
   throw new UsageError(
@@ -34,6 +36,20 @@ export function checkExclusive(
       : otherIntrusion?.();
   if (intrusion !== undefined)
     refuseWorkload(plan, `needs a new store that nothing else changes, but ${intrusion}`);
+  if (plan.workload === "api") checkLimits(plan, settings, where);
+}
+
+/** Under a lower limit, the server may refuse any request. A higher one matters only to the requests that test it. */
+function checkLimits(plan: Plan, settings: Settings, where: string): void {
+  const { invalid, limits } = plan.workloadOptions;
+  for (const [flag, usual] of Object.entries(DEFAULT_LIMITS)) {
+    const limit = Number(settings[flag] ?? usual);
+    if (limit === usual) continue;
+    const why = `expects etcd's default of ${usual} for --${flag}, but ${where} sets it to ${settings[flag]}`;
+    if (limit < usual) refuseWorkload(plan, why);
+    if (invalid !== false && limits !== false)
+      throw new UsageError(`workload api ${why}; add --set workloadOptions.limits=false`);
+  }
 }
 
 export function compactsByItself(settings: Settings): boolean {

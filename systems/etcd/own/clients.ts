@@ -83,8 +83,12 @@ export function etcdClients<Options = unknown>(
     clientEvents,
     tenancy: etcdTenancy,
     swarm: faultHints,
-    // Nothing tells a store that skips revisions or compacts by design, as Kine does, from one that does so by mistake.
-    workloadDefaults: (workload) => (workload === "register" || workload === "watch" ? { shared: true } : {}),
+    workloadDefaults(this: Partial<SystemDefinition>, workload) {
+      // Only a compose file shows the limits of the members.
+      if (workload === "api" && (this.compose ?? this.services) === undefined) return { limits: false };
+      // Nothing tells a store that skips revisions or compacts by design, as Kine does, from one that does so by mistake.
+      return workload === "register" || workload === "watch" ? { shared: true } : {};
+    },
     check(this: SystemDefinition, plan, options) {
       if (plan.place === "attached") return;
       const { user, password } = parse(EtcdLogin, loginOf(options), "etcdClients");

@@ -142,7 +142,7 @@ export function drawRequest(draw: Draw): ApiRequest {
     [20, () => keys.put()],
     [5, () => keys.delete()],
     [20, () => keys.txn()],
-    [share(options.invalid, 0.5), () => keys.oversized()],
+    [share(options.invalid && options.limits, 0.5), () => keys.oversized()],
     [share(options.invalid, 0.5), () => drawUnknownEnum(draw)],
     [share(options.compactions, 2.5), compact],
     [share(options.leases, 12), () => drawLease(draw)],

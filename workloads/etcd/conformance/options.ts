@@ -7,6 +7,9 @@ const feature = z.boolean().default(true);
 export const Options = z.strictObject({
   invalid: feature.describe("malformed requests, such as empty keys or inverted ranges"),
   fatal: z.boolean().default(false).describe("with `invalid`: also the enumeration values that crash etcd"),
+  limits: feature.describe(
+    "with `invalid`: requests at and beyond etcd's default limits on operations and bytes",
+  ),
   nested: feature.describe("nested transactions"),
   txnRevisions: feature.describe(
     "reads of compacted or future revisions and of forbidden keys, in transactions that write",

@@ -54,8 +54,9 @@ export const apiWorkload: WorkloadFactory<KvApi> = {
       largeBytes: [0, 10_000, 10_000, 100_000],
     },
   },
-  create({ options, timeout }) {
-    const parsed = parseOptions("api", Options, options);
+  create({ options, timeout, isShared }) {
+    // The limits of a cluster that somebody else runs are not known.
+    const parsed = parseOptions("api", Options, isShared ? { limits: false, ...options } : options);
     const lastReads = FINAL_READS.map((request) =>
       untilOk(limit(10, repeat<ApiSignature>(callOf(request, parsed)))),
     );
