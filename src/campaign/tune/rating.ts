@@ -74,6 +74,8 @@ const RatedFields = z.object({
   outages: z.array(FaultOutages).readonly().exactOptional(),
   /** The faults whose limit on CPU time or bandwidth was in force, and throttled no node in any run. */
   unreachedLimits: z.array(z.string()).readonly().exactOptional(),
+  /** The TTL in seconds that the server granted instead of a shorter one. */
+  raisedTtl: z.number().exactOptional(),
   /** Whether it keeps all of the study's limits; missing if there are none, or if the runs do not decide that. */
   keepsLimits: z.boolean().exactOptional(),
   /** The error that most of its unserved requests got, and their number in all runs. */
@@ -136,6 +138,7 @@ export function rate(
     const hits = readings.flatMap(({ faults = [] }) => faults.filter((count) => hitsOf(count) > 0));
     const unreachedLimits = unreachedIn(readings).filter((name) => !hits.some(({ fault }) => fault === name));
     const mechanisms = exercisesOf(study, readings);
+    const raisedTtl = readings.find((reading) => reading.raisedTtl)?.raisedTtl;
     // Which later runs were stored too depends on the number of jobs and shards.
     const isShown = (reading: Reading): boolean =>
       reading === readings[0] || reading === violation || !isRepeatable(plan);
@@ -153,6 +156,7 @@ export function rate(
       ...(groups.length > 0 && { groups: Object.fromEntries(groups) }),
       missedShare: missedShare(readings.length),
       ...(unreachedLimits.length > 0 && { unreachedLimits }),
+      ...(raisedTtl !== undefined && { raisedTtl }),
       ...(best && best !== each && { differences: differencesOf(study, each, best, all.length) }),
       ...(readings.every(({ faults }) => faults) && { faults: [...new Set(hits.map(({ fault }) => fault))] }),
       ...(outages.length > 0 && { outages }),

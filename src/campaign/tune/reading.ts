@@ -36,6 +36,8 @@ export const Reading = z
     faults: TrialResultFields.shape.faults.exactOptional(),
     /** The faults whose limit was in force under load, and never throttled a node. */
     unreachedLimits: z.array(z.string()).readonly().exactOptional(),
+    /** The TTL in seconds that the server granted instead of a shorter one. */
+    raisedTtl: z.number().exactOptional(),
     seed: z.number(),
     /** Only the first run of a configuration has it, and none before release 0.9. */
     server: Server.exactOptional(),

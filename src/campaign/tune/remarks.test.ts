@@ -12,3 +12,14 @@ it("takes the share of the commonest error only from the runs that the budget ha
     'The commonest error was "full", for 41% of the requests with a.',
   ]);
 });
+
+it("names the configurations whose TTL the server has raised", () => {
+  const rated = [
+    { setting: "ttl=1", raisedTtl: 8 },
+    { setting: "ttl=3", raisedTtl: 8 },
+    { setting: "ttl=10" },
+  ];
+  expect(observationsOf(rated.map((each) => ({ ...each, readings: [] })))).toEqual([
+    "With ttl=1 and ttl=3, the server granted a TTL of 8 s instead of a shorter one, so the shorter TTL was not tested.",
+  ]);
+});

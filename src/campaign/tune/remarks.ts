@@ -88,7 +88,7 @@ export function skippedIn(skipped: Skipped = []): string[] {
   return skipped.map(({ setting, reason }) => `Skipped ${setting}, which is impossible: ${reason}.`);
 }
 
-/** The limits that throttled nothing, and the commonest error if at least this share of the requests got it. */
+/** The limits that throttled nothing, the TTLs that the server raised, and the commonest error if at least this share of the requests got it. */
 export function observationsOf(rated: readonly Rated[], leastShare = 0): string[] {
   const [worst] = rated.toSorted((a, b) => errorShare(b) - errorShare(a));
   const isOneNetwork = rated.every(({ network }) => network === worst?.network);
@@ -100,8 +100,16 @@ export function observationsOf(rated: readonly Rated[], leastShare = 0): string[
       return `With ${listed(few(names, ""))}, the limit of ${fault} was in force, but never throttled a node.`;
     },
   );
+  const raised = [...groupBy(rated, ({ raisedTtl }) => raisedTtl)].map(([ttl, some]) => {
+    const names = some.map(({ setting, network }) => (isOneNetwork ? setting : `${setting} (${network})`));
+    return (
+      ttl !== undefined &&
+      `With ${listed(few(names, ""))}, the server granted a TTL of ${ttl} s instead of a shorter one, so the shorter TTL was not tested.`
+    );
+  });
   return [
     ...unreached,
+    ...raised,
     worst?.commonestError !== undefined &&
       errorShare(worst) >= leastShare &&
       `The commonest error was "${worst.commonestError.error}", for ${figure(100 * errorShare(worst))}% of the requests with ${worst.setting}${isOneNetwork ? "" : ` (${worst.network})`}.`,

@@ -28,6 +28,7 @@ import { findCapacity, type Step } from "./load/capacity.ts";
 import { errorsOf } from "./load/errors.ts";
 import { latenciesByKind, watchLagsOf } from "./load/latencies.ts";
 import { type Curve, curvesOf, hasSchedule, loadFiguresOf } from "./load/profile.ts";
+import { raisedTtlIn } from "./load/raised-ttl.ts";
 import { exercisesIn, mergeExercises } from "./mechanisms.ts";
 import { outagesOfRun } from "./outages.ts";
 import type { Reading } from "./reading.ts";
@@ -200,6 +201,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     ...(serverLimit && { serverLimit }),
     ...(stored && { stored: locationOf(stored) }),
     ...omissionsOf(run, plan),
+    ...raisedTtlIn(run.history, plan),
     ...(assertions && { assertions }),
     faults: run.result.faults.map(faultCountOf),
     load: loadFiguresOf(measured, plan),
