@@ -5,6 +5,7 @@ import {
   faultCompactions,
   mayHaveReached,
 } from "../../core/history/fault-compactions.ts";
+import type { History, Operation } from "../../core/history/history.ts";
 import { lowerBound } from "../bisect.ts";
 import type { Findings } from "../findings.ts";
 import { described } from "./mismatch.ts";
@@ -13,15 +14,25 @@ import type { Reply } from "./replies.ts";
 import type { EtcdRecord } from "./signature.ts";
 import type { Asking, Timeline } from "./timeline.ts";
 
-const GUARANTEE = "compaction";
-const COMPACTED = "required revision has been compacted";
+export const GUARANTEE = "compaction";
+export const COMPACTED = "required revision has been compacted";
 const FUTURE = "required revision is a future revision";
 
-type Compaction = Asking & { readonly f: "compact" };
+/** The compactions that may have happened: those of faults, and the `requests` of clients that were not refused. */
+export function possibleCompactions<Request extends Pick<Operation, "type" | "invokeIndex">>(
+  history: Pick<History, "nemesis">,
+  requests: readonly Request[],
+  revisionOf: (request: Request) => number,
+): FaultCompaction[] {
+  const requested = requests
+    .filter(({ type }) => type !== "fail")
+    .map((request) => ({ invokeIndex: request.invokeIndex, upTo: revisionOf(request) }));
+  return [...requested, ...faultCompactions(history)];
+}
 
 export function checkCompaction({ history, replies, asking }: Timeline, findings: Findings): void {
   const compactions = asking.filter((record) => record.f === "compact");
-  const byFaults = faultCompactions(history);
+  const possible = possibleCompactions(history, compactions, ({ input }) => input);
   const done = new Highest(
     compactions
       .filter(({ type }) => type === "ok")
@@ -35,7 +46,7 @@ export function checkCompaction({ history, replies, asking }: Timeline, findings
       known ??= new Highest(replies);
       checkFuture(record, revision, known, findings);
     } else if (record.type === "fail" && record.error.includes(COMPACTED))
-      checkRefusal(record, revision, compactions, byFaults, findings);
+      checkRefusal(record, revision, possible, findings);
   }
 }
 
@@ -73,15 +84,11 @@ function checkFuture(record: EtcdRecord, revision: number, known: Highest, findi
 function checkRefusal(
   record: Asking,
   revision: number,
-  compactions: readonly Compaction[],
-  byFaults: readonly FaultCompaction[],
+  possible: readonly FaultCompaction[],
   findings: Findings,
 ): void {
   const least = record.f === "compact" ? revision : revision + 1;
-  const explained = compactions.some(
-    ({ type, input, invokeIndex }) => type !== "fail" && input >= least && invokeIndex < record.completeIndex,
-  );
-  if (explained || mayHaveReached(byFaults, least, record.completeIndex)) return;
+  if (mayHaveReached(possible, least, record.completeIndex)) return;
   findings.add(
     "false compaction",
     GUARANTEE,
@@ -92,14 +99,15 @@ function checkRefusal(
   );
 }
 
-type Returned = Pick<Reply, "revision" | "completeIndex"> & { readonly record: EtcdRecord };
+type Answer = Pick<Reply, "revision" | "completeIndex">;
+type Returned = Answer & { readonly record: EtcdRecord };
 
 /** The greatest revision that was returned before an event. */
-class Highest {
+export class Highest<T extends Answer = Returned> {
   readonly #indexes: number[] = [];
-  readonly #highest: Returned[] = [];
+  readonly #highest: T[] = [];
 
-  constructor(replies: Iterable<Returned>) {
+  constructor(replies: Iterable<T>) {
     const sorted = [...replies].sort((a, b) => a.completeIndex - b.completeIndex);
     for (const reply of sorted) {
       if ((this.#highest.at(-1)?.revision ?? 0) >= reply.revision) continue;
@@ -108,7 +116,7 @@ class Highest {
     }
   }
 
-  before(index: number): Returned | undefined {
+  before(index: number): T | undefined {
     return this.#highest[lowerBound(this.#indexes, (other) => other < index) - 1];
   }
 }

@@ -60,6 +60,19 @@ describe("snapshot checker", () => {
     expect(check(unknown).validity).toBe("unknown");
   });
 
+  it("lets only a compaction past the revision of a backup explain its refusal", () => {
+    const refused = (...compactions: [type: string, revision: number][]) =>
+      names(`
+        0 invoke put {"key":"a","value":1}
+        0 ok put {"revision":5}
+        1 invoke backup {"id":1}
+        ${compactions.map(([type, at]) => `0 invoke compact {"revision":${at}}\n0 ${type} compact null${type === "ok" ? "" : " ! no"}`).join("")}
+        1 fail backup {"id":1} ! etcdserver: mvcc: required revision has been compacted`);
+    for (const found of [refused(), refused(["ok", 5]), refused(["fail", 6])])
+      expect(found).toEqual(["false compaction"]);
+    expect([refused(["ok", 6]), refused(["info", 6])]).toEqual([[], []]);
+  });
+
   it("says the same as comparing the two", () => {
     const content = fc.dictionary(fc.constantFrom("a", "b", "c"), fc.nat(2));
     fc.assert(

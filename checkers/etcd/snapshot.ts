@@ -2,12 +2,14 @@
  * A backup taken under load, restored beside the original, and read again: what comes back is what was backed up.
  *
  * That the backup itself is the state at one revision is for the revisions checker to say (checkers/etcd/revisions.ts),
- * which sees it as one large read. Linear.
+ * which sees it as one large read.
  */
 import type { Checker } from "../../core/checker.ts";
+import { mayHaveReached } from "../../core/history/fault-compactions.ts";
 import type { History, OperationOf } from "../../core/history/history.ts";
 import { Findings, who } from "../findings.ts";
 import { show } from "../models/value.ts";
+import { COMPACTED, GUARANTEE, Highest, possibleCompactions } from "./compaction.ts";
 
 export type Entry = {
   readonly key: string;
@@ -71,11 +73,39 @@ export const snapshotChecker: Checker<SnapshotSignature> = {
       verified++;
       checkRestore(backup, restore, verify, findings);
     }
+    checkRefusals(history, findings);
     return findings.verdict("snapshot", verified, "restored backups", {
       evidence: { backups: backups.size, restored: restores.size, verified },
     });
   },
 };
+
+/** A backup reads a revision no older than any that was returned before it began. Only a later compaction removes that. */
+function checkRefusals(history: History<SnapshotSignature>, findings: Findings): void {
+  const possible = possibleCompactions(history, history.byFunction("compact"), ({ input }) => input.revision);
+  const known = new Highest(
+    history.client.flatMap((each) =>
+      each.type === "ok" &&
+      (each.f === "put" || each.f === "delete" || each.f === "restore" || each.f === "discard")
+        ? [{ revision: each.output.revision, completeIndex: each.completeIndex }]
+        : [],
+    ),
+  );
+  for (const backup of history.byFunction("backup")) {
+    if (backup.type !== "fail" || !backup.error.includes(COMPACTED)) continue;
+    const earlier = known.before(backup.invokeIndex);
+    const revision = earlier?.revision ?? 1;
+    if (mayHaveReached(possible, revision + 1, backup.completeIndex)) continue;
+    findings.add(
+      "false compaction",
+      GUARANTEE,
+      [...(earlier ? [earlier.completeIndex] : []), backup.completeIndex],
+      () =>
+        `The backup of ${who(backup)} read revision ${revision} or a later one and was refused as compacted, but no compaction had removed it.`,
+      { revision },
+    );
+  }
+}
 
 function checkRestore(
   backup: Ok<"backup">,
