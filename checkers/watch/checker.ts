@@ -16,6 +16,7 @@ import { excusingOnlyIfNeeded } from "../shared-store.ts";
 import { checkAfterEvents, type Served } from "./arrivals.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
+import { NO_EVENT } from "./copies.ts";
 import { checkImplied, type ImpliedChange } from "./implied.ts";
 import { type LagFigures, Lags } from "./lags.ts";
 import { EventLog, effects } from "./log.ts";
@@ -203,7 +204,7 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
   const silences = silencesOf(history, streams, longestSilence, findings);
   const evidence = { ...counts, changes: log.entries.length, ...measured.end() };
-  const nothing = counts.events === 0 ? "no watch delivered an event" : undefined;
+  const nothing = counts.events === 0 ? NO_EVENT : undefined;
   const verdict = findings.verdict("watch", counts.watches, "watches", {
     doubt: nothing ?? behind,
     excused: [silences.excused],

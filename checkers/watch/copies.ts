@@ -18,6 +18,8 @@ export type MirrorSignature = Pick<SnapshotSignature, "put" | "delete" | "compac
         readonly value: number;
         readonly modRevision: number;
       }[];
+      /** Present if this look has listed the keys, so that the copy owes nothing to a watch. */
+      readonly listed?: true;
     };
   };
 };
@@ -25,16 +27,46 @@ export type MirrorSignature = Pick<SnapshotSignature, "put" | "delete" | "compac
 /** What is checked where the events themselves are not compared with the log of changes. */
 export const PROGRESS_OF_WATCHES = "progress of watches";
 
+/** Why a run in which an event was due is unknown, if its watches have all ended or stayed empty. */
+export const NO_EVENT = "no watch delivered an event";
+
 export const copyChecker: Checker<MirrorSignature> = {
   name: "watch",
   appliesTo: (history) => history.byFunction("look").some(({ type }) => type === "ok"),
   check(history) {
     const findings = new Findings();
     const { excused, count } = silencesOf(history, findings);
-    const verdict = findings.verdict("watch", count, "copies", { excused: [{ ...excused, isWhole: true }] });
+    const verdict = findings.verdict("watch", count, "copies", {
+      doubt: lacksDelivery(history) ? NO_EVENT : undefined,
+      excused: [{ ...excused, isWhole: true }],
+    });
     return { ...verdict, guarantee: PROGRESS_OF_WATCHES };
   },
 };
+
+/** Whether a key changed after the look that began at the event `index`. */
+export function hasChangeAfter({ client }: History<MirrorSignature>, index: number): boolean {
+  return client.some(
+    (by) =>
+      by.completeIndex > index &&
+      by.type === "ok" &&
+      (by.f === "put" || (by.f === "delete" && by.output.deleted)),
+  );
+}
+
+/** Whether a key changed after a client had listed the keys, and yet no copy has moved on except by another list. */
+export function lacksDelivery(history: History<MirrorSignature>): boolean {
+  const reached = new Map<Process, number>();
+  let firstList = Infinity;
+  for (const look of history.byFunction("look")) {
+    if (look.type !== "ok") continue;
+    const { revision, listed } = look.output;
+    if (listed) firstList = Math.min(firstList, look.invokeIndex);
+    else if (revision > (reached.get(look.process) ?? Infinity)) return false;
+    reached.set(look.process, revision);
+  }
+  return hasChangeAfter(history, firstList);
+}
 
 /** By process, the standing of its copy at the end of the history. */
 export function openCopies(history: History<MirrorSignature>): ReadonlyMap<Process, Standing> {

@@ -8,6 +8,8 @@ import { type Evidence, revisions } from "../../../checkers/etcd/revisions.ts";
 import { type Precondition, requiring } from "../../../checkers/preconditions.ts";
 import {
   copyChecker,
+  hasChangeAfter,
+  lacksDelivery,
   type MirrorSignature,
   openCopies,
   PROGRESS_OF_WATCHES,
@@ -15,18 +17,19 @@ import {
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Client } from "../../../core/client.ts";
 import { type Noter, noter } from "../../../core/cluster/client-notes.ts";
-import { phases } from "../../../core/generator/combinators.ts";
+import { concat, concurrencyLimit, phases, untilOk } from "../../../core/generator/combinators.ts";
 import { eachThread } from "../../../core/generator/threads.ts";
 import { sleep } from "../../../core/generator/timing.ts";
-import type { Operation } from "../../../core/history/history.ts";
+import type { History, Operation } from "../../../core/history/history.ts";
 import type { Call, Nanos } from "../../../core/history/op.ts";
 import { int } from "../../../core/plan/bounds.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../../core/runtime/runtime.ts";
-import type { Workload, WorkloadFactory } from "../../../core/workload.ts";
+import type { ReadBack, Workload, WorkloadFactory } from "../../../core/workload.ts";
 import { isAwaited, isUndecided, oneEach } from "../../awaited-watches.ts";
-import { finalReads } from "../../final-reads.ts";
+import { FINAL_ATTEMPTS, finalReads } from "../../final-reads.ts";
 import { PLAIN_READ } from "../../functions.ts";
 import { parseOptions } from "../../options.ts";
+import { inStages } from "../../read-back.ts";
 import { type Behaviour, stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptRead, ok } from "../client/outcome.ts";
@@ -66,16 +69,39 @@ const CHANGE_TO_DELIVER: Precondition = {
   why: "no key changed after a client had listed the keys",
   remedy: "let a client call look before a put",
   isListed: true,
-  isMet({ client }) {
-    const listed = client.find(({ f, type }) => f === "look" && type === "ok")?.invokeIndex ?? Infinity;
-    return client.some(
-      ({ f, type, output, completeIndex }) =>
-        completeIndex > listed &&
-        type === "ok" &&
-        (f === "put" || (f === "delete" && Object(output).deleted)),
-    );
+  isMet(history) {
+    const first = history.client.find(({ f, type }) => f === "look" && type === "ok");
+    return hasChangeAfter(history as unknown as History<MirrorSignature>, first?.invokeIndex ?? Infinity);
   },
 };
+
+/** Looks at the copies that lack a write, until they have it or have stalled. */
+const awaitCopies: ReadBack<MirrorSignature> = (history, pass) => {
+  const standings = openCopies(history);
+  if (!isUndecided(standings, pass)) return undefined;
+  return phases(
+    sleep(SECOND),
+    oneEach((process) => (isAwaited(standings.get(process)) ? LOOK : undefined)),
+  );
+};
+
+/** Faults and compactions can keep every event from a correct watch. Then one more write of `key` has to arrive. */
+function probe(key: string): ReadBack<MirrorSignature> {
+  return (history, pass) => {
+    if (pass > 0 || !lacksDelivery(history)) return undefined;
+    const greatest = history.byFunction("put").reduce((most, { input }) => Math.max(most, input.value), 0);
+    const puts = Array.from(
+      { length: FINAL_ATTEMPTS },
+      (_, i): Call<MirrorSignature> => ({ f: "put", value: { key, value: greatest + 1 + i } }),
+    );
+    return phases<MirrorSignature>(
+      finalReads(LOOK),
+      concurrencyLimit(1, untilOk(concat(...puts))),
+      sleep(SECOND),
+      finalReads(LOOK),
+    );
+  };
+}
 
 export const mirror: WorkloadFactory<KvApi> = {
   name: "mirror",
@@ -104,14 +130,7 @@ export const mirror: WorkloadFactory<KvApi> = {
         ),
       ),
       final: phases<MirrorSignature>(sleep(SECOND), finalReads(LOOK)),
-      readBack(history, pass) {
-        const standings = openCopies(history);
-        if (!isUndecided(standings, pass)) return undefined;
-        return phases(
-          sleep(SECOND),
-          oneEach((process) => (isAwaited(standings.get(process)) ? LOOK : undefined)),
-        );
-      },
+      readBack: inStages(awaitCopies, probe("k0"), awaitCopies),
       settlesWithin: LONGEST_SILENCE,
       checkers: [
         revisions((operation: Operation<MirrorSignature>) => evidenceOf(operation, pool)),

@@ -47,8 +47,9 @@ export class MirroredCopy {
 
   /** Lists the keys if it has to. Rejects with ApiError if that fails. */
   async look(): Promise<Copied> {
-    const entries = this.#entries ?? (await this.#list());
-    return { revision: this.#revision, entries: [...entries.values()] };
+    if (this.#entries) return { revision: this.#revision, entries: [...this.#entries.values()] };
+    const entries = await this.#list();
+    return { revision: this.#revision, entries: [...entries.values()], listed: true };
   }
 
   close(): void {

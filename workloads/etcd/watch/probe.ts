@@ -1,6 +1,7 @@
 /**
  * The recipes follow changes by watches that are too short to tell a stalled watch from a slow one. So if the last such
- * watches of a node have all missed a change, the run ends with a write that a watch on every node has to deliver.
+ * watches of a node have all missed a change, or if no watch has delivered any, the run ends with a write that a watch
+ * on every node has to deliver.
  */
 
 import { lowerBound } from "../../../checkers/bisect.ts";
@@ -11,7 +12,7 @@ import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Checker } from "../../../core/checker.ts";
 import { concat, concurrencyLimit, phases, untilOk } from "../../../core/generator/combinators.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
-import type { Call, Json, NodeId, Signature } from "../../../core/history/op.ts";
+import type { Call, Json, Nanos, NodeId, Signature } from "../../../core/history/op.ts";
 import { type ReadBack, untyped, type Workload } from "../../../core/workload.ts";
 import { LOOK } from "../../awaited-watches.ts";
 import { FINAL_ATTEMPTS, finalReads } from "../../final-reads.ts";
@@ -33,7 +34,7 @@ const REQUEST = {
   filters: [],
 };
 
-type Following = Signature & { follow: { in: Json; out: Json } };
+type Following = Signature & { follow: { in: { readonly lifetime: Nanos }; out: Json } };
 
 export interface Follows<S extends Following> {
   /** Whether a `follow` has received a change. */
@@ -58,6 +59,17 @@ function isSuspicious<S extends Following>(history: History, { hasHeard, isChang
   return [...silent.values()].some((count) => count >= SUSPICIOUS);
 }
 
+/** Whether no follow has received anything, although one was meant to last until a change. The store may end it sooner. */
+function lacksDelivery<S extends Following>(history: History, { hasHeard, isChange }: Follows<S>): boolean {
+  const follows = history.byFunction("follow").filter(({ type }) => type === "ok");
+  if (follows.some(({ output }) => hasHeard(output as S["follow"]["out"]))) return false;
+  const changes = history.client.filter((each) => each.type === "ok" && isChange(each as Operation<S>));
+  return follows.some(({ input, invokeTime }) => {
+    const change = changes[lowerBound(changes, (each) => each.invokeTime < invokeTime)];
+    return change !== undefined && change.invokeTime < invokeTime + (input as S["follow"]["in"]).lifetime;
+  });
+}
+
 /** The workload's checkers must ignore the functions `put` and `watch`. */
 export function withWatchProbe<S extends Following>(
   follows: Follows<S>,
@@ -65,7 +77,8 @@ export function withWatchProbe<S extends Following>(
 ): Workload<Signature, KvApi> {
   const inner = untyped(workload);
   const probe: ReadBack<WatchSignature> = (history, pass) => {
-    if (pass > 0 || !isSuspicious(history as unknown as History, follows)) return undefined;
+    const load = history as unknown as History;
+    if (pass > 0 || !(isSuspicious(load, follows) || lacksDelivery(load, follows))) return undefined;
     const value = { watches: [REQUEST], lifetime: LOOK, ask: [], until: 0, continues: false, keep: true };
     // Each attempt has a value of its own, since an attempt that has timed out may still take effect.
     const puts = Array.from(
@@ -85,7 +98,7 @@ export function withWatchProbe<S extends Following>(
     // One write says nothing of the events that the load's watches have received.
     check: (history, budget) => ({ ...watchChecker.check(history, budget), guarantee: PROGRESS_OF_WATCHES }),
     appliesTo: (history) =>
-      (["put", "watch"] as const).every((f) => history.byFunction(f).some(({ type }) => type === "ok")),
+      history.byFunction("watch").length > 0 && history.byFunction("put").some(({ type }) => type === "ok"),
   };
   return {
     ...inner,
