@@ -54,9 +54,8 @@ export const apiWorkload: WorkloadFactory<KvApi> = {
       largeBytes: [0, 10_000, 10_000, 100_000],
     },
   },
-  create({ options, timeout, isShared }) {
-    // The limits of a cluster that somebody else runs are not known.
-    const parsed = parseOptions("api", Options, isShared ? { limits: false, ...options } : options);
+  create({ options, timeout }) {
+    const parsed = parseOptions("api", Options, options);
     const lastReads = FINAL_READS.map((request) =>
       untilOk(limit(10, repeat<ApiSignature>(callOf(request, parsed)))),
     );
