@@ -152,7 +152,9 @@ function strongest(
     if (verdict.validity !== "invalid") return [];
     const direct = verdict.anomalies.filter(
       (anomaly) =>
-        !isBackwards(anomaly) && !isNeedlessProbe(anomaly, verdict) && !isOverwritten(anomaly, verdict),
+        !isRenumbered(anomaly, verdict) &&
+        !isNeedlessProbe(anomaly, verdict) &&
+        !isOverwritten(anomaly, verdict),
     );
     return { verdict, all: direct.length > 0 ? direct : verdict.anomalies };
   });
@@ -209,9 +211,14 @@ function isNeedlessProbe(anomaly: Anomaly, { anomalies }: Verdict): boolean {
   return isOfProbe(anomaly) && anomalies.some((other) => other.name === anomaly.name && !isOfProbe(other));
 }
 
-/** Once the nodes' revisions have diverged, a list seems to miss a registration that came only after it. */
-function isBackwards({ guarantee, facts }: Anomaly): boolean {
-  return familyOf(guarantee) === "registry" && Number(facts?.culprit) < Number(facts?.against);
+/**
+ * Once the nodes' revisions have diverged, a list seems to miss a registration that came only after it, and the event of
+ * a registration seems to be that of another put.
+ */
+function isRenumbered({ name, guarantee, facts }: Anomaly, { anomalies }: Verdict): boolean {
+  if (familyOf(guarantee) !== "registry") return false;
+  if (name === "phantom event") return anomalies.some((other) => other.name === "diverging views");
+  return Number(facts?.culprit) < Number(facts?.against);
 }
 
 /** Of two anomalies of one name, the later may be a mere consequence. The earlier must have a proof that can be read. */

@@ -27,7 +27,7 @@ const SCREENS: { readonly [scenario: string]: RegExp } = {
   "retry-after-timeout": /^Duplicate write.*pause.*retries without an idempotency key/,
   "retry-storm": STORM,
   "registry-lingers": /^Stale registration.*without a lease.*stops.*still lists/,
-  "registry-vanishes": /^Early lease expiry.*clock.*forward.*no longer lists/,
+  "registry-vanishes": /^Early lease expiry.*clock.*forward.*(no longer lists|the deletion of) the instance/,
   "config-mix": /^Fractured read.*one put at a time/,
   "backup-mix": /^Inconsistent backup.*each page at the newest revision/,
   "restore-loses-leases": /^Replica divergence.*restores the snapshot.*leases.*still lists/,
