@@ -18,6 +18,7 @@ const SLOW_PATCHING = ["cluster/simulator/node/**/*.slow.test.ts", "src/project/
 /** Tests that replace modules, which works only for the modules that Vitest has transformed. */
 const MOCKING = [
   "cluster/attached/kubernetes/exits.test.ts",
+  "cluster/attached/kubernetes/lifecycle.test.ts",
   "cluster/privileges.test.ts",
   "cluster/services/prepared/results.test.ts",
   "cluster/simulator/elsewhere.test.ts",

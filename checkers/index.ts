@@ -19,7 +19,7 @@ export type * from "../core/history/op.ts";
 export { checkAll, compose, worst } from "../core/result/compose.ts";
 export { type Conventions, type Specification, specifications } from "./catalogue/catalogue.ts";
 export { guess, mismatch } from "./catalogue/recognition.ts";
-export { Expiry } from "./coordination/expiry.ts";
+export { Expiry, withExpirySeen } from "./coordination/expiry.ts";
 export { Findings, who } from "./findings.ts";
 export { independent } from "./independent.ts";
 export { checkLinearizable, checkTransactions, checkWatch, readHistory } from "./library.ts";

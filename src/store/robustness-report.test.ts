@@ -239,7 +239,7 @@ describe("the watches of a report", () => {
   it("are invalid if an event arrives before its write has begun", () => {
     writeRewrites();
     write(2, "watch.json", from(2, rewrites, 49));
-    expect(anomalies()).toEqual(["phantom event"]);
+    expect(anomalies()).toEqual(["revision did not grow", "phantom event"]);
   });
 
   const timedOut = { Error: "etcdserver: request timed out" };

@@ -1,12 +1,11 @@
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, vi } from "vitest";
 import { faultSpans } from "../../../core/history/fault-spans.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
-import * as commands from "./kubectl.ts";
 import { PodLifecycle } from "./lifecycle.ts";
 
+vi.mock("./kubectl.ts");
+
 it("ends a stop without the agent when the replacement serves, and not at the heal", async () => {
-  const kubectl = vi.spyOn(commands, "kubectl").mockResolvedValue("");
-  onTestFinished(() => kubectl.mockRestore());
   const [old, next] = ["1", "2"].map((uid) => ({ name: "a", uid, running: uid }));
   const traced: string[] = [];
   const lifecycle = new PodLifecycle({

@@ -18,7 +18,7 @@ function remarksIf(areClientsBusy: boolean): string {
   });
   const arrivals = [queues.arrivals];
   const requests = requestsOf(operations, { arrivals, timeout: SECOND, isReal: true, firstFault: Infinity });
-  const load = meanLoad([loadFiguresOf({ requests, run: { arrivals } }, plan)]);
+  const load = meanLoad([loadFiguresOf({ requests, asked: requests, operations, run: { arrivals } }, plan)]);
   return remarksOn({ metrics: ["latency"], limits: {} }, [{ setting: "a", load }], []).join(" ");
 }
 
