@@ -70,7 +70,7 @@ it.each<[variant: string, settings: PlanInput, omitted: RegExp]>([
   ["wr/rw-register", { workloadOptions: { maxOps: 1 } }, /atomicity/],
   ["wr/rw-register", { workloadOptions: { keys: 1, writesPerKey: 1_000 } }, /atomicity/],
   ["jobs/jobs", {}, /duplicates that come/],
-  ["outbox/outbox", {}, /wrong effects that come/],
+  ["outbox/outbox", {}, /wrong effects and duplicates that come/],
 ])("says what %s cannot show with %j", async (variant, settings, omitted) => {
   const subject = variants.get(variant) as Subject;
   const input = { ...planOf(subject, 1), duration: 2, ...settings };
