@@ -197,7 +197,7 @@ export class Expiry {
       this.#outcomes.set(grant, "in time");
   }
 
-  /** Whether `foundGone` has been told of any lease. */
+  /** Whether `foundGone` has been called for any lease. */
   get hasFoundGone(): boolean {
     return this.#seen.gone;
   }

@@ -21,7 +21,7 @@ type Use = OperationOf<LeaseSignature, "keepalive" | "inspect" | "revoke" | "put
 /** Counts the responses that have reported a living lease. */
 interface Replies {
   checked: number;
-  /** Those that a fault or an election may have changed. */
+  /** The responses that a fault or an election may have changed. */
   disturbed: number;
   /** Those for which no client can tell whether there was an election. */
   withoutTerm: number;

@@ -18,7 +18,7 @@ export type MirrorSignature = Pick<SnapshotSignature, "put" | "delete" | "compac
         readonly value: number;
         readonly modRevision: number;
       }[];
-      /** Present if this look has listed the keys, so that the copy owes nothing to a watch. */
+      /** Present if this `look` has listed the keys, so the cache did not get them from a watch. */
       readonly listed?: true;
     };
   };

@@ -33,7 +33,7 @@ export function readYaml(file: string): Table {
   return isObject(value) ? withoutExtensions(value) : {};
 }
 
-/** Compose reads 0440 as octal, and 1_000 as a number. One that a number would round is given as text. */
+/** Compose reads 0440 as octal, and 1_000 as a number. An integer that JavaScript would round is given as text. */
 function integerOf(source: string): number | string | undefined {
   const [, sign, digits] = /^([-+]?)(\d[\d_]*|0b[01_]+|0o[0-7_]+|0x[\da-f_]+)$/i.exec(source) ?? [];
   const plain = digits?.replaceAll("_", "").replace(/^0(?=[0-7]+$)/, "0o");
