@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { History } from "../history/history.ts";
+import { parseHistory } from "../history/notation.ts";
 import { NEMESIS } from "../history/op.ts";
 import { seededRandom } from "../runtime/random.ts";
 import { SECOND } from "../runtime/runtime.ts";
@@ -80,4 +81,24 @@ it.each([
 ])("tells a habit from a hang if silent followers %s", async (_name, status, hasFault, blamed) => {
   const hanging = ["n2 read", "n2 write", "n3 read", "n3 write"];
   expect((await unserved(["n1", "n1"], status, STORE, hanging, hasFault)).sort()).toEqual(blamed.sort());
+});
+
+it("takes no declared error of a node that was down for a refusal", async () => {
+  const reads = (...served: string[]) =>
+    served.map((node) => `0@${node} invoke read\n0@${node} ok read 1`).join("\n");
+  const { unserved } = await probeAll({
+    probes: [{ f: "read", isRead: true }],
+    nodes: ["n1", "n2"],
+    // The standby takes over when the primary is killed, and hands the role back.
+    history: parseHistory(`nemesis invoke start-kill\nnemesis ok start-kill {"nodes": ["n1"]}
+      0@n1 invoke read\n0@n1 fail read ! not connected (declared)
+      nemesis invoke heal-kill\nnemesis ok heal-kill
+      ${reads("n2", "n1", "n2")}`),
+    runtime: { clock: { monotonic: () => 0 }, random: seededRandom(1) },
+    bound: 0,
+    timeout: SECOND,
+    invoke: async (node) => (node === "n2" ? { type: "ok", value: 1 } : { type: "fail", error: "standby" }),
+    isOver: () => false,
+  });
+  expect(unserved).toEqual([]);
 });

@@ -14,6 +14,7 @@ import { namesAssertion } from "../result/assertions/thrown.ts";
 import { classify, faultStarts, isMalfunction, isResponse, mayBeRole } from "../result/error-kinds.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
+import { withAbsentErrors } from "../timeline/absences.ts";
 import { destructiveAmong, plannedCauseOf } from "../timeline/planned.ts";
 import { lacksSpace, symptomOf } from "../timeline/symptoms.ts";
 import type { Probe, SessionProbe } from "../workload.ts";
@@ -61,7 +62,7 @@ export function dueAmong(probes: readonly SessionProbe[] = [], history: () => Hi
 }
 
 function earlierOf({ f, showsService }: Pair["probe"], history: History): readonly Operation[] {
-  const all = history.byFunction(f);
+  const all = withAbsentErrors(history.byFunction(f), history);
   return showsService ? all.filter((each) => each.type !== "ok" || showsService(each)) : all;
 }
 
@@ -217,7 +218,10 @@ function followersHold({ probe, node }: Pair, all: readonly Pair[], history: His
     succeeded > 0 || (failure !== undefined && isResponse(failure));
   const holds = ({ failure }: Pair): boolean =>
     failure !== undefined && classify(failure, probe.isRead).kind === "timeout";
-  const failed = history.client.filter(({ type }) => type !== "ok");
+  const failed = withAbsentErrors(
+    history.client.filter(({ type }) => type !== "ok"),
+    history,
+  );
   const firstFault = faultStarts(history)[0]?.index ?? Infinity;
   const isHabit =
     failed.some((each) => each.invokeIndex < firstFault && classify(each, true).kind === "timeout") &&

@@ -23,6 +23,7 @@ import { markingContention } from "./contention.ts";
 import { Driver } from "./driver.ts";
 import type { EndingScene } from "./ending.ts";
 import { CallEvents } from "./faults/calls.ts";
+import { ExitedNodes } from "./faults/exited-nodes.ts";
 import { Injectors } from "./faults/injectors.ts";
 import { NodeProbes } from "./faults/node-probes.ts";
 import { Ownership } from "./faults/ownership.ts";
@@ -54,6 +55,7 @@ export class Recording<Api> {
   readonly #test: Test<Api>;
   readonly #stage: Stage<Api>;
   readonly #mover: Mover<Api> | undefined;
+  readonly #exited: ExitedNodes;
   #probes: NodeProbes | undefined;
   /** The position of the node that thread 0 talks to. */
   #firstNode = 0;
@@ -71,6 +73,7 @@ export class Recording<Api> {
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
     const marked = traffic && plan.failOn?.length ? markingContention(traffic, isRace) : (event: Op) => event;
     this.ownership = new Ownership(stage.cluster, stage.runtime);
+    this.#exited = new ExitedNodes(stage.cluster.can.processes, this.ownership);
     const open = (fault: Fault): Injector => fault.open(this.ownership.view(), stage.runtime, calls);
     this.injectors = new Injectors(test.faults, open, playOf(plan).kind === "calls");
     this.#mover = test.mover?.(nodes, (node) => stage.cluster.api(node), stage.runtime);
@@ -218,6 +221,7 @@ export class Recording<Api> {
     return {
       runtime,
       timeout: (f) => this.timeout(f),
+      observe: (node) => this.#exited.observe(node),
       open: (process, servedBy) => {
         const node = nodeOf(process);
         const routed = mover?.open(node, (each) => cluster.api(each, process), servedBy);

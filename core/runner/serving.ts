@@ -10,6 +10,7 @@ import { isServed } from "../result/error-kinds.ts";
 import { PATIENCE, Poll } from "../runtime/poll.ts";
 import { type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
+import { withAbsentErrors } from "../timeline/absences.ts";
 import type { Probe } from "../workload.ts";
 
 export interface Caller {
@@ -61,9 +62,9 @@ export class Serving {
     this.#streak = Math.min(LONGEST_STREAK, Math.ceil(CALLS / probes.length));
     this.#pairs = probes.flatMap((probe) =>
       caller.nodes.flatMap((node) => {
-        const earlier = history
-          .byFunction(probe.f)
-          .filter((each) => each.askedNode === node && each.completeIndex < fault);
+        const earlier = withAbsentErrors(history.byFunction(probe.f), history).filter(
+          (each) => each.askedNode === node && each.completeIndex < fault,
+        );
         return earlier.length >= FEW && !earlier.some(isServed) ? [] : [{ probe, node }];
       }),
     );

@@ -25,6 +25,8 @@ export interface WorkerOptions {
   readonly timeout: (f: string) => Nanos;
   /** Whether a failure closes the client too. A new one does not pause before its first call. */
   readonly renewsClients?: boolean;
+  /** Is called when a request is sent to a node. The function that it returns gives the outcome to report. */
+  readonly observe?: (node: NodeId) => (outcome: Outcome) => Outcome;
 }
 
 /** The message of a thrown value. The stack is left out, since its paths differ between machines. */
@@ -88,13 +90,14 @@ export class Worker {
     const abort = this.#abort;
     if (client === undefined || abort === undefined)
       throw new Error("a worker must be prepared before it is used");
+    const observed = this.node === undefined ? undefined : this.#options.observe?.(this.node);
     let settled = false;
     const settle = (outcome: Outcome): void => {
       if (settled) return;
       settled = true;
       timer.cancel();
       if (outcome.type === "info" || (outcome.type === "fail" && this.#options.renewsClients)) this.close();
-      done(outcome);
+      done(observed?.(outcome) ?? outcome);
     };
     const timer = this.#options.runtime.timer(this.#options.timeout(call.f), () =>
       settle({ type: "info", error: "no answer in time" }),

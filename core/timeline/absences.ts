@@ -1,22 +1,66 @@
 /**
  * When a fault certainly kept a node from responding to its clients. An error in that time is no response of the node,
- * whatever its text says, and even if the client has declared it as definite.
+ * whatever its text says, and even if the client has declared it as definite. A history does not show when a node has
+ * exited by itself, so the runner applies this rule to such nodes as it records (core/runner/faults/exited-nodes.ts).
  */
 import { haltsNodes } from "../fault.ts";
-import { type FaultSpan, fields } from "../history/fault-spans.ts";
+import { type FaultSpan, faultSpans, fields } from "../history/fault-spans.ts";
 import { groupBy } from "../history/group.ts";
-import type { History } from "../history/history.ts";
+import type { History, Operation } from "../history/history.ts";
 import type { Nanos, NodeId } from "../history/op.ts";
 import { CLIENTS } from "../plan/regions.ts";
+import { DECLARED } from "../result/error-kinds.ts";
 import { type Period, partitionPoint } from "./periods.ts";
 import { isUnasked } from "./requests.ts";
-import { isPlain } from "./symptoms.ts";
+import { isPlain, type Symptom, symptomOf } from "./symptoms.ts";
 import type { Miss, Track } from "./tracks.ts";
+
+type Sent = Pick<Miss, "node" | "sent" | "ended">;
 
 /** The tracks in which each request that failed while its node was absent counts as one without a response. */
 export function withAbsences(tracks: Track[], history: History, faults: readonly FaultSpan[]): Track[] {
-  const isDoubtful = ({ symptom, error }: Miss): boolean => !isPlain(symptom) && !isUnasked(error);
+  const isDoubtful = ({ symptom, error }: Miss): boolean => looksLikeResponse(symptom, error);
   if (!tracks.some(({ misses }) => misses.some(isDoubtful))) return tracks;
+  const isAbsent = absenceIn(history, faults);
+  return tracks.map((track) => ({
+    ...track,
+    misses: track.misses.map((miss) =>
+      isDoubtful(miss) && isAbsent(miss) ? { ...miss, symptom: "silent" } : miss,
+    ),
+  }));
+}
+
+/** The same for some `operations` of a history: each such error says that there was no connection. */
+export function withAbsentErrors(operations: readonly Operation[], history: History): readonly Operation[] {
+  if (!operations.some(failsLikeResponse)) return operations;
+  const isAbsent = absenceIn(
+    history,
+    faultSpans(history).filter(({ refused }) => refused === undefined),
+  );
+  return operations.map((operation) => {
+    const { askedNode: node = "", invokeTime: sent, completeTime: ended, error = "" } = operation;
+    return failsLikeResponse(operation) && isAbsent({ node, sent, ended })
+      ? ({ ...operation, error: asUnanswered(error) } as Operation)
+      : operation;
+  });
+}
+
+/** Whether the outcome is an error that would pass for a refusal by a running server. */
+export function failsLikeResponse({ type, error }: Pick<Operation, "type" | "error">): boolean {
+  return type !== "ok" && error !== undefined && looksLikeResponse(symptomOf(type, error), error);
+}
+
+/** The text of such an error if its node was absent. */
+export function asUnanswered(error: string): string {
+  return `no connection: ${error.replace(DECLARED, "")}`;
+}
+
+function looksLikeResponse(symptom: Symptom | undefined, error: string): boolean {
+  return symptom !== undefined && !isPlain(symptom) && !isUnasked(error);
+}
+
+/** Tells whether the node of a request was absent from the request's beginning to its end. */
+function absenceIn(history: History, faults: readonly FaultSpan[]): (request: Sent) => boolean {
   const calls = history.nemesis.filter(({ type }) => type === "invoke");
   const absences = faults.flatMap((fault) => {
     // A node may respond as soon as its heal is invoked.
@@ -27,13 +71,8 @@ export function withAbsences(tracks: Track[], history: History, faults: readonly
       .map((node) => ({ node, ...period }));
   });
   const byNode = groupBy(absences, ({ node }) => node);
-  const isUnanswered = (miss: Miss): boolean =>
-    isDoubtful(miss) &&
-    (byNode.get(miss.node) ?? []).some(({ from, until }) => from < miss.sent && miss.ended < until);
-  return tracks.map((track) => ({
-    ...track,
-    misses: track.misses.map((miss) => (isUnanswered(miss) ? { ...miss, symptom: "silent" } : miss)),
-  }));
+  return ({ node, sent, ended }) =>
+    (byNode.get(node) ?? []).some(({ from, until }) => from < sent && ended < until);
 }
 
 /** The nodes that do not run, that are cut off from the clients, or whose connections were refused. */

@@ -8,6 +8,7 @@ const KILLED = "run --plan killed.yaml --shrink-budget 0";
 const DEMANDING = `${KILLED} --set availability.minority=10s`;
 const UNSCRIPTED =
   "run --system ids -w set -f kill --target store-1 -d 2s --rate 2 -s 1 --shrink-budget 0 --set availability.minority=5";
+const EXITING = UNSCRIPTED.replace("ids", "exiting");
 
 testCases(open, {
   "a run breaks a minority by itself": {
@@ -18,6 +19,17 @@ testCases(open, {
   },
   "a driver that moves on passes that run": {
     args: `${UNSCRIPTED} --verbose`,
+    code: 0,
+    prints: [/valid +minority/],
+  },
+  "a caller exits, and its client declares the lost connection as a definite error": {
+    args: `${EXITING} --set driver=pinned`,
+    code: 1,
+    anomaly: "minority: no failover",
+    prints: ["no connection: not connected"],
+  },
+  "such a caller passes if any member will do": {
+    args: `${EXITING} --verbose`,
     code: 0,
     prints: [/valid +minority/],
   },

@@ -60,6 +60,11 @@ export class Ownership {
     return viewOf(cluster, { can, ...(cluster.canIn && { canIn }) });
   }
 
+  /** Whether a fault keeps the node down or paused. */
+  isHalted(node: NodeId): boolean {
+    return this.#halts?.heldAgainst(Symbol(), node) !== undefined;
+  }
+
   /** Before all faults are healed. No fault then has to wait for another, or to restore what the recovery has ended. */
   clear(): void {
     this.#halts?.clear();

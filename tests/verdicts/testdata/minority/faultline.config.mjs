@@ -1,4 +1,4 @@
-import { defineConfig, defineSystem, defineWorkload, effects, etcd, uniqueId, z } from "faultline";
+import { DefiniteError, defineConfig, defineSystem, defineWorkload, effects, etcd, uniqueId, z } from "faultline";
 
 const ids = (name, add) =>
   defineWorkload({
@@ -16,6 +16,9 @@ const connected = defineWorkload({
   operations: ({ read }) => ({ look: read({ run: ({ http }) => http.get("/") }) }),
   final: { read: ({ http }) => http.get("/"), check: { "it is connected": (text) => String(text) === "true" } },
 });
+
+/** A request that found nobody listening has certainly failed. */
+const declaring = (error) => Promise.reject(/ECONNREFUSED/.test(error.message) ? new DefiniteError("not connected") : error);
 
 const options = z.object({ driver: z.string().default("right"), given: z.number().default(3) });
 const api = (file, env) => ({
@@ -37,6 +40,20 @@ export default defineConfig({
         set: ({ http }) => ({
           add: (element) => http.put(`/${element}`),
           read: async () => (await http.get("/")).map(Number),
+        }),
+      },
+    }),
+    defineSystem({
+      name: "exiting",
+      options,
+      services: {
+        store: etcd({ replicas: 3 }),
+        api: { ...api("exiting.mjs", ({ services }) => ({ ETCD: services.store.urls.join() })), restart: true },
+      },
+      clients: {
+        set: ({ http }) => ({
+          add: (element) => http.put(`/${element}`).catch(declaring),
+          read: async () => (await http.get("/").catch(declaring)).map(Number),
         }),
       },
     }),
