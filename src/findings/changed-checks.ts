@@ -47,6 +47,18 @@ export function changedOptionsOf({ patterns }: FindingRecord, given: PlanInput):
     : `the script now runs without ${listed(lost)}, with which it had failed`;
 }
 
+/**
+ * Says so if a setting that the shrinker has replaced by its default is no longer set. That change may have fixed the run
+ * that found the bug, while the script fails for another reason.
+ */
+export function droppedSettingsOf({ needless = [] }: FindingRecord, given: PlanInput): string | undefined {
+  const now = settingsOf(given);
+  const dropped = needless.filter((each) => !now.includes(each));
+  return dropped.length === 0
+    ? undefined
+    : `these steps failed without ${listed(dropped)} from the start, so they cannot test that change; to test it, repeat the command that found the bug`;
+}
+
 /** Says so if the limit that the finding exceeded is higher with the settings of `given`. */
 export function raisedLimitOf(
   record: FindingRecord,

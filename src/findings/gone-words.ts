@@ -3,12 +3,14 @@ import { counted, listed } from "../../reports/html/format.ts";
 import { commitName } from "../store/commit.ts";
 import type { Answer, HuntEvidence } from "./gone.ts";
 import { ASSUMED_SHARE } from "./reproducer.ts";
+import { rateInWords, undecidedSteps } from "./words.ts";
 
 /** How many faults, and how many other violations, are named. */
 const MOST_NAMED = { faults: 5, violations: 3 };
 
 /** Of a script that has passed often enough, or that no longer applies. */
-export function passesSentence({ counted: passes, rate, explored, isFallback }: Answer): string {
+export function passesSentence(answer: Answer): string {
+  const { counted: passes, rate, explored, isFallback } = answer;
   if (explored !== undefined)
     return "The steps that showed the bug no longer fit the code, so the hunt's systematic cases ran instead.";
   const { failed, runs, commit } = rate;
@@ -17,9 +19,20 @@ export function passesSentence({ counted: passes, rate, explored, isFallback }: 
       ? `How often they failed was never measured, so 1 run in ${1 / ASSUMED_SHARE} is assumed.`
       : `${commit ? `At commit ${commitName(commit)}` : "When the bug was last seen"}, they failed in ${failed} of ${runs}.`;
   const subject = isFallback
-    ? "The bug's shortest steps decide nothing any more. Other steps that showed the bug"
+    ? `The bug's ${undecidedSteps(answer)}. Other steps that showed the bug`
     : "The steps that showed the bug";
   return `${subject} passed ${counted(passes, "run")}. ${before}`;
+}
+
+/** Of a script that has failed. A run shows only a symptom, which a second bug may have too. */
+export function failureSentences(answer: Answer): string[] {
+  const { runs, rate, isFallback } = answer;
+  return [
+    isFallback
+      ? `the bug's ${undecidedSteps(answer)}, but another of its plans broke the same guarantee in run ${runs}`
+      : `the bug's steps broke the same guarantee again in run ${runs}; ${rateInWords(rate)}`,
+    "if you have fixed the bug, either the fix is partial, or these steps also show another bug",
+  ];
 }
 
 /** What the hunt has done, or why none ran, and the other violations. */

@@ -77,3 +77,13 @@ it("calls the bug gone after its fix, with as many passes as its rate needs", as
   expect(answer.needed).toBeGreaterThanOrEqual(10);
   expect(await night(0)).toMatchObject({ id: first.id, code: 0, state: "gone" });
 });
+
+it("says only what the script has shown today, and which change the script cannot test", async () => {
+  change();
+  const path = join(cwd, "store/findings", `${first.id}.json`);
+  const earlier = { headline: "Lost write: as it once read", needless: ["raftkv.preVote=false"] };
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, "utf8")), ...earlier }));
+  const { out } = await commandLine.run(["repro", first.id], { cwd });
+  expect(out).toMatch(new RegExp(`^THERE  ${first.id} (?!Lost write)`));
+  expect(out).toMatch(/also show another\s+bug.*failed without raftkv.preVote=false/s);
+});

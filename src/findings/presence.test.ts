@@ -70,8 +70,12 @@ it("says that another plan ran, only if the first one has decided nothing", asyn
     return [evidenceInWords(evidenceOf(presence)), passesSentence(presence)];
   };
   expect(await wordsAfter("vacuous")).toEqual([
-    expect.stringMatching(/^its shortest steps decide nothing any more, .* 0 of \d+ runs fail; .*2 of 20/),
-    expect.stringMatching(/^The bug's shortest steps decide nothing any more\. Other steps .* 2 of 20\.$/),
+    expect.stringMatching(
+      /^its shortest steps decide nothing any more \(.*fault.*\), .* 0 of \d+ runs fail; .*2 of 20/,
+    ),
+    expect.stringMatching(
+      /^The bug's shortest steps decide nothing any more \(.*fault.*\)\. Other steps .* 2 of 20\.$/,
+    ),
   ]);
   expect((await wordsAfter("pass")).join(" ")).not.toContain("shortest");
 });

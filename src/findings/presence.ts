@@ -48,6 +48,8 @@ const EvidenceFields = z.object({
   explored: z.number().exactOptional(),
   /** Set if the first reproducer decided nothing, so that the passes and the rate are those of a later one. */
   isFallback: z.boolean().exactOptional(),
+  /** Why that first reproducer decided nothing. */
+  whyFallback: z.string().exactOptional(),
   /** Only in the results of release 0.6: how many similar plans passed after the reproducer, and how many there were. */
   neighbours: z.object({ tried: z.number(), all: z.number() }).readonly().exactOptional(),
 });
@@ -86,7 +88,8 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
   let refused: Presence | undefined;
   let runs = 0;
   for (const reproducer of reproducers) {
-    const presence: Presence = { ...(await presenceBy(reproducer, lab)), ...(first && { isFallback: true }) };
+    const fallback = first && { isFallback: true, ...(first.why && { whyFallback: first.why }) };
+    const presence: Presence = { ...(await presenceBy(reproducer, lab)), ...fallback };
     runs += presence.runs;
     if (presence.state === "there") return { ...presence, runs };
     if (presence.state === "gone") return { ...(refused ?? presence), runs };
@@ -108,7 +111,8 @@ export function presenceAfter([best]: readonly Rate[], passes: number): Presence
   return { state: "unknown", why: "too few runs have passed", ...evidence };
 }
 
-export function evidenceOf({ runs, counted, needed, rate, explored, isFallback }: Evidence): Evidence {
+export function evidenceOf(evidence: Evidence): Evidence {
+  const { runs, counted, needed, rate, explored, isFallback, whyFallback } = evidence;
   return {
     runs,
     counted,
@@ -116,6 +120,7 @@ export function evidenceOf({ runs, counted, needed, rate, explored, isFallback }
     rate,
     ...(explored !== undefined && { explored }),
     ...(isFallback && { isFallback }),
+    ...(whyFallback && { whyFallback }),
   };
 }
 

@@ -73,19 +73,19 @@ function historyOf({ id, state, seen, why, step, evidence }: TrackedFinding): st
 }
 
 /** Why a finding is passing: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
-export function evidenceInWords({
-  counted: passes,
-  rate,
-  explored,
-  neighbours,
-  isFallback,
-}: Evidence): string {
+export function evidenceInWords(evidence: Evidence): string {
+  const { counted: passes, rate, explored, neighbours, isFallback } = evidence;
   if (explored !== undefined)
     return `the steps that showed it no longer fit the code, and none of ${counted(explored, "similar case")} fails in that way`;
   const instead = isFallback
-    ? "its shortest steps decide nothing any more, so another plan that showed it ran instead: "
+    ? `its ${undecidedSteps(evidence)}, so another plan that showed it ran instead: `
     : "";
   return `${instead}0 of ${passes} runs fail${neighboursInWords(neighbours)}; ${rateInWords(rate)}`;
+}
+
+/** Why a later reproducer has run in place of the first. It continues "its" or "the bug's". */
+export function undecidedSteps({ whyFallback }: Evidence): string {
+  return `shortest steps decide nothing any more${whyFallback ? ` (${whyFallback.split("\n", 1)[0]})` : ""}`;
 }
 
 /** For the stored results of release 0.6. It continues "0 of 10 runs fail". */

@@ -6,7 +6,8 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import type { Block } from "../../../campaign/output/half-screen.ts";
-import { changedOptionsOf, raisedLimitOf } from "../../../findings/changed-checks.ts";
+import { changedOptionsOf, droppedSettingsOf, raisedLimitOf } from "../../../findings/changed-checks.ts";
+import { storedHeadline } from "../../../findings/figure.ts";
 import { type Allowance, type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
 import { LaterScripts } from "../../../findings/later-scripts.ts";
@@ -199,6 +200,12 @@ export async function locatedBy(name: string, command: Command): Promise<Located
   return place === undefined ? located : { ...located, given: { ...located.given, place } };
 }
 
+/** After a partial fix, the failure may read differently from the finding. The run may show other bugs too. */
+function todaysHeadline(shown: StoredRun, { sighting, foundIn, newFailure }: Answer): string {
+  const violation = foundIn || newFailure ? undefined : sighting?.violation;
+  return (violation && storedHeadline(shown.directory.path, violation, project())) || headlineOf(shown);
+}
+
 function blocksOf(
   { record, suite, given, saved, isOnlyInStore }: Located,
   presence: Answer,
@@ -242,7 +249,8 @@ function blocksOf(
         : [];
   const raised =
     state === "gone" && (raisedLimitOf(record, given, project()) ?? changedOptionsOf(record, given));
-  const title = shown && (shown.plan.scriptSteps || foundIn || newFailure) ? headlineOf(shown) : headline;
+  const dropped = state === "there" && !foundIn && droppedSettingsOf(record, given);
+  const title = shown ? todaysHeadline(shown, presence) : headline;
   const [evidence, ...steps] = evidenceBlocks(presence, shown);
   return [
     {
@@ -250,6 +258,7 @@ function blocksOf(
         painted([labelOf(presence), newFailure ? `  ${title}` : `  ${id} ${title}`]),
         ...(raised ? [painted(["  ", raised])] : []),
         ...(evidence?.lines ?? []),
+        ...(dropped ? [painted(["  ", dropped])] : []),
       ],
     },
     { lines: origin.map((text) => painted(["  ", text])), rank: 1 },

@@ -9,10 +9,10 @@ import { span } from "../../../campaign/output/summary.ts";
 import { rechecking } from "../../../campaign/recheck/rechecking.ts";
 import { assumedFor, type FoundBy } from "../../../findings/found-by.ts";
 import type { Allowance, Answer } from "../../../findings/gone.ts";
-import { huntSentences, passesSentence } from "../../../findings/gone-words.ts";
+import { failureSentences, huntSentences, passesSentence } from "../../../findings/gone-words.ts";
 import type { Question } from "../../../findings/question.ts";
 import { settingsIn } from "../../../findings/settings.ts";
-import { passesInWords, rateInWords } from "../../../findings/words.ts";
+import { passesInWords } from "../../../findings/words.ts";
 import { jobsOf, timeBudget } from "../../../flags/limits.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
@@ -110,12 +110,9 @@ export function labelOf({ state, hunt, newFailure }: Answer): ReturnType<typeof 
 
 /** The lines that say what ran, and the script of the run that is `shown`. */
 export function evidenceBlocks(answer: Answer, shown: StoredRun | undefined): Block<string>[] {
-  const { state, foundIn, runs, rate, why = "", needed, newFailure, isFallback } = answer;
-  const before = isFallback
-    ? "its shortest steps decide nothing any more, so that run had another of its plans"
-    : rateInWords(rate);
+  const { state, foundIn, why = "", needed, newFailure } = answer;
   const ofScript = {
-    there: foundIn === undefined ? [`the bug is still there: it showed in run ${runs}; ${before}`] : [],
+    there: foundIn === undefined ? failureSentences(answer) : [],
     gone: [passesSentence(answer)],
     unknown: newFailure ? [] : [why, ...(needed > 0 ? [passesInWords(answer)] : [])],
   };
