@@ -87,3 +87,22 @@ it("says only what the script has shown today, and which change the script canno
   expect(out).toMatch(new RegExp(`^THERE  ${first.id} (?!Lost write)`));
   expect(out).toMatch(/also show another\s+bug.*failed without raftkv.preVote=false/s);
 });
+
+it.each([
+  ["other options", {}],
+  ["another workload", { workload: "set" }],
+])("keeps running the script with a planted bug that has moved to a test with %s", async (_, other) => {
+  const path = join(cwd, "store/findings", `${first.id}.json`);
+  const record = JSON.parse(readFileSync(path, "utf8"));
+  // As if the bug had also needed an option of its first test.
+  for (const { settings } of record.patterns) settings.push("raftkv.electionTicks=10");
+  writeFileSync(path, JSON.stringify(record));
+  const calm = { ...BASE, duration: 2, faults: [] };
+  const matrices = [
+    { name: "one", seeds: 1, base: { ...calm, bug: undefined, raftkv: { electionTicks: 10 } } },
+    { name: "two", seeds: 1, base: { ...calm, ...other } },
+  ];
+  writeFileSync(join(cwd, "suite.json"), JSON.stringify({ name: "reads", matrices }));
+  expect(await night(0)).toMatchObject({ id: first.id, code: 1, state: "ongoing" });
+  expect(await repro()).toMatchObject({ code: 1, presence: "there" });
+});

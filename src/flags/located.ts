@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { join, sep } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
 import { type PlanInput, parse } from "../../core/plan.ts";
-import { homeOf, mayShow } from "../campaign/suite/bugs/home.ts";
+import { homeOf, mayShow, withPlantedBug } from "../campaign/suite/bugs/home.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
 import { limitsOf, withoutGroups } from "../findings/found-by.ts";
@@ -87,10 +87,12 @@ function cellOf(
     ({ plan }) => unlessThrown(() => systemOf(plan, context.project).name) === record.system,
   );
   const home = homeOf(record, own, cells);
-  if (home === undefined || (home.id === cell && mayShow(home, record))) return home?.given;
+  if (home === undefined) return undefined;
+  const given = withPlantedBug(home.given, record, own);
+  if (home.id === cell && mayShow(home, record)) return given;
   // Any other test lends only its settings, since a hunt within its limits might never meet the bug.
-  const limits = limitsOf(home.given);
-  const rest = Object.entries(home.given).filter(([field]) => !(field in withoutGroups(limits)));
+  const limits = limitsOf(given);
+  const rest = Object.entries(given).filter(([field]) => !(field in withoutGroups(limits)));
   const recorded = { ...withoutGroups(record.foundBy?.limits ?? {}), system: record.system };
   return { ...Object.fromEntries(rest), ...limitsOf(parse(context.gate.schema(source), recorded, source)) };
 }

@@ -24,7 +24,7 @@ import { hasOwnTimings } from "../../scenarios/scenario.ts";
 import { byPath } from "../../settings/spellings.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { withCommits } from "./bugs/appeared.ts";
-import { homeOf, settingsFor, standInsFor, type Written } from "./bugs/home.ts";
+import { homeOf, plantedIn, settingsFor, standInsFor, type Written, withPlantedBug } from "./bugs/home.ts";
 import { knownElsewhere, otherSuites } from "./bugs/other-suites.ts";
 import { type ScriptPasses, stepFor } from "./bugs/results.ts";
 import { ScriptRuns } from "./bugs/script-runs.ts";
@@ -214,12 +214,12 @@ class SuiteReview {
       },
       covers: (record) => {
         const home = this.#homeOf(record);
-        const planted = record.patterns[0]?.settings.find((each) => each.startsWith("bug="));
+        const planted = plantedIn(record);
+        const { bug } = withPlantedBug(home?.given ?? {}, record, this.#cellsOf(record.system));
         // Without its planted bug, a script may not even reach its situation. A suite's real trial always does.
         const isRealTrial = record.by === "suite" && !isDeterministic({ place: record.backend });
-        if (planted !== undefined && !isRealTrial && !settingsOf(home?.given ?? {}).includes(planted))
-          return true;
-        const isWhole = home?.explore === true && home.plan.faults === undefined;
+        if (planted !== undefined && !isRealTrial && bug !== planted) return true;
+        const isWhole = home?.explore === true && home.plan.faults === undefined && home.given.bug === bug;
         return isWhole && record.plans[0]?.exploredCase !== undefined && this.#validIn(home).length > 0;
       },
     };
@@ -237,7 +237,7 @@ class SuiteReview {
     const isGeneral = (setting: string): boolean =>
       general.some((each) => each.split("=")[0] === setting.split("=")[0]);
     const kept = wasDeclared ? (record.patterns[0]?.settings ?? []).filter((each) => !isGeneral(each)) : [];
-    const given = settingsFor(record, home, cells, kept);
+    const given = withPlantedBug(settingsFor(record, home, cells, kept), record, cells);
     const declared = cells.flatMap((cell) => Object.entries(cell.given));
     // Without a home, some options come from the record, which is data.
     const gate = this.#session.gate.allowing(declared);

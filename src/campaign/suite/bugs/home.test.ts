@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { homeOf, settingsFor, standInsFor } from "./home.ts";
+import { homeOf, settingsFor, standInsFor, withPlantedBug } from "./home.ts";
 
 const cell = (id, options = {}) => {
   const given = { system: "kv", workload: "register", kv: options };
@@ -46,4 +46,20 @@ it.each([
   const bug = { ...record, plans: [{ workload: "register", faults: ["power"] }] };
   for (const origin of ["suite.yaml", "renamed.yaml"])
     expect(standInsFor(bug, cells, origin)?.map(({ id }) => id)).toEqual(ids);
+});
+
+it.each([
+  ["plants it", { bug: "lag" }, [], "lag"],
+  ["plants it and expects another failure", { bug: "lag" }, ["logs: fatal"], "lag"],
+  ["plants it and expects its failure", { bug: "lag" }, ["revisions: stale read"], undefined],
+  [
+    "plants it under another workload, which expects a failure",
+    { bug: "lag", workload: "set" },
+    ["set: lost"],
+    undefined,
+  ],
+  ["plants another bug", { bug: "other" }, [], undefined],
+])("the planted bug of a script, if only a test beside its own %s", (_, given, known, bug) => {
+  const planted = { ...record, patterns: [{ signature: "revisions: stale read", settings: ["bug=lag"] }] };
+  expect(withPlantedBug({}, planted, [{ id: "two", plan: given, given, known }]).bug).toBe(bug);
 });

@@ -8,6 +8,7 @@ import { limitsOf } from "../../../findings/found-by.ts";
 import { isSubset } from "../../../findings/pattern.ts";
 import { type FindingRecord, reproducersIn } from "../../../findings/records.ts";
 import { isCondition, isOfSystem, planWith, settingsOf } from "../../../findings/settings.ts";
+import { isNamed } from "../../../findings/violation.ts";
 import type { Cell } from "../suite.ts";
 
 /** A cell with its plan as the user wrote it. */
@@ -30,11 +31,11 @@ export function homeOf(
   const ranksOf = (cell: Written): number[] => {
     const { id, plan, given, scenario } = cell;
     const own = settingsOf(given);
-    const isNamed = id === suite?.cell;
+    const isFinder = id === suite?.cell;
     return [
       Number((plan.place ?? "simulated") === backend),
-      Number(isSubset(seen, own) && (isNamed || scenario === undefined)),
-      Number(isNamed),
+      Number(isSubset(seen, own) && (isFinder || scenario === undefined)),
+      Number(isFinder),
       Number(scenario === undefined),
       own.filter((each) => seen.includes(each)).length,
       Number(mayShow(cell, record)),
@@ -109,6 +110,29 @@ export function settingsFor(
   const [first = [], ...others] = cells.map(({ given }) => settingsOf(given));
   const shared = first.filter((setting) => others.every((each) => each.includes(setting)));
   return { ...merged(planWith(shared, isOfSystem), optionsAmong(kept)), system, place };
+}
+
+/** The planted bug that a finding was seen with. */
+export function plantedIn({ patterns }: FindingRecord): string | undefined {
+  return planWith(patterns[0]?.settings ?? [], (field) => field === "bug").bug;
+}
+
+/**
+ * Moving a planted bug to another test is no fix, so the script keeps that bug while any of the `cells` plants it and does
+ * not expect to fail. Under another workload, the expected failure has a name of its own.
+ */
+export function withPlantedBug(
+  given: PlanInput,
+  record: FindingRecord,
+  cells: readonly Written[],
+): PlanInput {
+  const bug = plantedIn(record);
+  const expects = (cell: Written): boolean =>
+    cell.known.some(
+      (name) => !hasWorkloadOf(cell, record) || record.patterns.some((its) => isNamed(its, name)),
+    );
+  const isPlanted = bug !== undefined && cells.some((cell) => cell.given.bug === bug && !expects(cell));
+  return isPlanted ? { ...given, bug } : given;
 }
 
 /** The options of the system and of its clients. A planted bug is not among them. */
