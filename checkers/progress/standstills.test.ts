@@ -55,6 +55,14 @@ it.each([
   expect(checked(stuck, setting).verdict.anomalies).toMatchObject([{ name: "no recovery", facts }]);
 });
 
+it.each([
+  ["one kind of operation", ofWrites(TIMEOUT), ["write"]],
+  ["everything", () => TIMEOUT, undefined],
+  ["everything on one node", ofN2(TIMEOUT), undefined],
+])("names the operations that stood still, unless all did: %s", (_, stuck, stalled) => {
+  expect(checked(stuck).verdict.anomalies.map(({ facts }) => facts?.stalled)).toEqual([stalled]);
+});
+
 const ledBy =
   (leader: string) =>
   ({ node }: Request) =>

@@ -74,7 +74,8 @@ export function checkStandstills(
   const excused: (Excused & { readonly why: string })[] = [];
   const reported: Standstill[] = [];
   let doubt: string | undefined;
-  for (const standstill of standstillsIn(timeline, bound, allowances)) {
+  const standstills = standstillsIn(timeline, bound, allowances);
+  for (const standstill of standstills) {
     const {
       track: { f },
       from,
@@ -101,6 +102,10 @@ export function checkStandstills(
       doubt ??= `${outcome}; ${remedyForUnclear(standstill.error)}`;
     else {
       reported.push(standstill);
+      const overlaps = (other: Standstill): boolean => covers({ ...other, node: node && other.node });
+      const stalled = isTotal(standstill, timeline)
+        ? undefined
+        : [...new Set(standstills.filter(overlaps).map(({ track }) => track.f))];
       const first = operationAt(history.columns, misses[0].row);
       const last = operationAt(
         history.columns,
@@ -114,6 +119,7 @@ export function checkStandstills(
         {
           against: undefined,
           f,
+          ...(stalled && { stalled }),
           replica: node,
           error,
           fromNs: from,
@@ -160,6 +166,15 @@ function standstillsIn(
   );
   return [ofAll, ofOne.filter(mustServe)].flatMap((some) =>
     some.sort((a, b) => b.until - b.from - (a.until - a.from)),
+  );
+}
+
+/** Whether no kind of operation succeeded. The kinds stop and resume at slightly different times, so the edges do not count. */
+function isTotal({ node, from, until }: Standstill, { tracks }: Timeline): boolean {
+  const edge = (until - from) / 4;
+  return tracks.every(
+    ({ succeeded, servedBy }) =>
+      !(node === undefined ? succeeded : servedBy.get(node))?.between(from + edge, until - edge),
   );
 }
 

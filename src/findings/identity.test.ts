@@ -71,3 +71,33 @@ it("a node that does not serve and an operation that keeps failing explain each 
   // A script that shows the other symptom has not been fixed.
   expect(showing([ofAdd], [all[0]])).toBe(all[0]);
 });
+
+it("an accepted operation that keeps failing covers no other operation", async () => {
+  const ofLoad = (...stalled: string[]) => ({ f: stalled[0], stalled });
+  const runs = {
+    add: [ofLoad("add")],
+    "add at the end": [{ f: "add", signature: "add" }],
+    pay: [ofLoad("pay")],
+    "pay at the end": [{ f: "pay", signature: "pay" }],
+    "both at once": [ofLoad("add", "pay")],
+    "both in turn": [ofLoad("add"), ofLoad("pay")],
+    all: [{ f: "add" }],
+  };
+  const all = Object.entries(runs).map(([name, each]) => {
+    const anomaly = { name: "no recovery", guarantee: "liveness", explanation: "", witness: [] };
+    const anomalies = each.map((facts) => ({ ...anomaly, facts }));
+    const verdicts = [{ checker: "liveness", validity: "invalid", anomalies }];
+    const result = { validity: "invalid", nodeEnds: [], verdicts };
+    return { ...explored(violationsOf({ result, history: new History([]) } as never)[0]), name };
+  });
+  const lab = { shrink: async () => undefined, without: async () => [], hasOwnFunctions: () => false };
+  const coveredBy = async (own: Sighting) => {
+    const accepted = { patterns: [patternOf([own], false)], cases: [], acceptance: {} };
+    await group(all, [accepted as never], lab as never);
+    return accepted.cases.map(({ name }) => name);
+  };
+  expect(await coveredBy(all[0])).toEqual(["add", "add at the end"]);
+  expect(await coveredBy(all[1])).toEqual(["add", "add at the end"]);
+  expect(await coveredBy(all[6])).toEqual(Object.keys(runs));
+  expect(showing([patternOf([all[0]], false)], [all[2]])).toBe(all[2]);
+});

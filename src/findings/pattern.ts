@@ -13,7 +13,7 @@ import { listed } from "../../reports/html/format.ts";
 import { crashMessage, isInstance, logMessage, quoteIn } from "./last-words.ts";
 import type { Sighting } from "./sightings.ts";
 import { faultsIn, sorted } from "./traits.ts";
-import { isInvariant, kindOf, namesSite, type Violation } from "./violation.ts";
+import { isInvariant, kindOf, namesSite, stalledIn, type Violation } from "./violation.ts";
 
 export const FindingId = z.string().regex(/^F-[0-9a-f]{6}$/, "is not the id of a finding, such as F-3fa9c1");
 
@@ -35,6 +35,8 @@ export const Pattern = z.strictObject({
   requests: names,
   /** Likewise, what did not recover: "nodes" or "operations". The patterns of releases before 0.9 explain both. */
   unserved: z.array(z.string()).readonly().optional(),
+  /** Likewise, the operations that kept failing, unless all of them did. */
+  stalled: z.array(z.string()).readonly().optional(),
 });
 export type Pattern = z.infer<typeof Pattern>;
 
@@ -60,7 +62,10 @@ export function explains(pattern: Pattern, { violation, traits, settings, plans 
     isOfKind(pattern, violation) &&
     NEEDS.every((kind) => isSubset(pattern[kind], has[kind])) &&
     (pattern.requests.length === 0 || isSubset(violation.requests ?? [], pattern.requests)) &&
-    (violation.unserved === undefined || (pattern.unserved?.includes(violation.unserved) ?? true))
+    (violation.unserved === undefined || (pattern.unserved?.includes(violation.unserved) ?? true)) &&
+    (violation.unserved !== "operations" ||
+      pattern.stalled === undefined ||
+      (violation.stalled !== undefined && isSubset(violation.stalled, pattern.stalled)))
   );
 }
 
@@ -144,6 +149,7 @@ export function patternOf(all: readonly [Sighting, ...Sighting[]], hasOwnFunctio
   const faults = namesSite(failure) ? [] : common(({ traits }) => traits.faults);
   const services = common(({ traits }) => traits.services);
   const unserved = sorted(all.flatMap(({ violation }) => violation.unserved ?? []));
+  const stalled = stalledIn(all.map(({ violation }) => violation));
   return {
     signature,
     ...(detail !== undefined && { detail }),
@@ -155,6 +161,7 @@ export function patternOf(all: readonly [Sighting, ...Sighting[]], hasOwnFunctio
     settings: common(({ settings }) => settings),
     requests: sorted(all.flatMap(({ violation }) => violation.requests ?? [])),
     ...(unserved.length > 0 && { unserved }),
+    ...(stalled && { stalled }),
   };
 }
 

@@ -261,7 +261,8 @@ class FindingLab implements Lab {
 export function showing(patterns: readonly Pattern[], sightings: readonly Sighting[]): Sighting | undefined {
   return sightings.find((each) => {
     // A script that was shrunk only part of the way may lack some of what its trial had. Any lack of recovery is no fix.
-    const moot = { settings: [], unserved: undefined, ...(each.plans[0].script !== undefined && NO_TRAITS) };
+    const any = { settings: [], unserved: undefined, stalled: undefined };
+    const moot = { ...any, ...(each.plans[0].script !== undefined && NO_TRAITS) };
     return patterns.some((its) => explains({ ...its, ...moot }, each));
   });
 }

@@ -93,8 +93,8 @@ export class Sightings {
       outcome.stored && (given || this.unseen(violations).length > 0) ? outcome.stored : undefined;
     for (const each of sightingsOf(outcome, plan, given)) {
       const { violation, traits } = each;
-      const { requests, unserved } = violation;
-      const kind = JSON.stringify([kindOf(violation), requests, unserved, workload, traits, given]);
+      const { requests, unserved, stalled } = violation;
+      const kind = JSON.stringify([kindOf(violation), requests, unserved, stalled, workload, traits, given]);
       const known = this.#byKind.get(kind);
       if (known === undefined) this.#byKind.set(kind, { ...each, workload, trials: [trial], stored, shrunk });
       else if (known.trials.push(trial) <= PLANS) known.plans.push(plan);

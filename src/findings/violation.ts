@@ -4,7 +4,7 @@ import { z } from "zod";
 import { classOf } from "../../checkers/classes.ts";
 import { detailOf, withoutData } from "../../checkers/details.ts";
 import { type Anomaly, familyOf, precedence } from "../../core/checker.ts";
-import { fields } from "../../core/history/fault-spans.ts";
+import { fields, strings as listIn } from "../../core/history/fault-spans.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { Json } from "../../core/history/op.ts";
 import { probeResponses } from "../../core/history/probed.ts";
@@ -39,6 +39,12 @@ export const ViolationFields = z.object({
    * @hidden
    */
   unserved: z.string().exactOptional(),
+  /**
+   * The operations that kept failing, unless all of them did.
+   *
+   * @hidden
+   */
+  stalled: z.array(z.string()).readonly().exactOptional(),
   /** The same violation in the shrinker's terms. */
   failure: Failure,
   summary: z.string(),
@@ -96,7 +102,8 @@ export function violationsOf(run: Checked, withConsequences = false): readonly V
       typeof anomaly?.facts?.request === "string" ? anomaly.facts.request : [],
     );
     const size = sizeOf(same.flatMap(({ anomaly }) => anomaly ?? []));
-    const { violation } = same[0] as Instance;
+    const { stalled: _, ...violation } = (same[0] as Instance).violation;
+    const stalled = stalledIn(same.map((each) => each.violation));
     // The last log entry of a crash, or a loss that two checkers have seen, is only a second name for its cause.
     const consequences = all
       .filter((each) => same.some((cause) => causes.get(each) === cause))
@@ -109,9 +116,18 @@ export function violationsOf(run: Checked, withConsequences = false): readonly V
       ...violation,
       ...(consequences.length > 0 && { consequences: sorted(consequences) }),
       ...(requests.length > 0 && { requests: sorted(requests) }),
+      ...(stalled && { stalled }),
       ...(size && { size }),
     };
   });
+}
+
+/** The operations that kept failing in any of the violations. Undefined if none did, or all did. */
+export function stalledIn(violations: readonly Violation[]): string[] | undefined {
+  const lists = violations.filter(({ unserved }) => unserved === "operations").map(({ stalled }) => stalled);
+  return lists.length === 0 || lists.includes(undefined)
+    ? undefined
+    : sorted(lists.flatMap((each) => each ?? []));
 }
 
 /** The first of two violations of one kind, with the larger size and with whatever came after either of them. */
@@ -187,6 +203,8 @@ function instancesIn({ result, history }: Checked): readonly Instance[] {
       const quotes = (facts?.property ?? facts?.errorBody) !== undefined;
       const detail = detailOf(facts, quotes ? data() : undefined);
       const error = LIVENESS.has(checker) && (facts?.probeError ?? facts?.lastError ?? facts?.error);
+      // The probes at the end of a run have an anomaly for each operation.
+      const stalled = name === "no recovery" ? listIn(facts?.stalled ?? [facts?.signature ?? null]) : [];
       const formerKinds = (facts?.formerly as [string, string][] | undefined)?.map(([former, its]) =>
         kindOf({ signature: signatureOf({ checker, anomaly: former }), detail: its }),
       );
@@ -197,6 +215,7 @@ function instancesIn({ result, history }: Checked): readonly Instance[] {
           ...(detail !== undefined && { detail }),
           ...(typeof error === "string" && { error: withoutData(error.split("\n", 1)[0] as string, data()) }),
           ...(name === "no recovery" && { unserved: facts?.f === undefined ? "nodes" : "operations" }),
+          ...(stalled.length > 0 && { stalled }),
           ...(formerKinds && { formerKinds }),
         },
       };

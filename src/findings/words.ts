@@ -199,6 +199,7 @@ export function backendsOf({ crossCheck, sameAs, simulated, onRealBackends = [] 
 export function remarksOn(finding: TrackedFinding): string[] {
   const { accepted, also = [] } = finding;
   const symptoms = [...new Set(also.map(nameOf))].filter((name) => name !== nameOf(finding));
+  const stalled = [...new Set(finding.patterns?.flatMap((each) => each.stalled ?? []))];
   return [
     ...backendsOf(finding),
     ...returnOf(finding),
@@ -210,6 +211,8 @@ export function remarksOn(finding: TrackedFinding): string[] {
     conditionsInWords(finding),
     finding.otherSettings ?? "",
     "plan" in finding && Object(finding.plan).beginsAtSnapshot ? RESTARTED : "",
+    // The headline names only one of them.
+    stalled.length > 1 ? `the operations ${listed(stalled)} kept failing` : "",
     symptoms.length === 0 ? "" : `other symptoms: ${symptoms.join(", ")}`,
   ].filter((remark) => remark !== "");
 }

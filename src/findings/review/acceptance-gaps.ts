@@ -31,6 +31,9 @@ export function acceptanceGaps(
     needsShrinking && (!canShrink || (isRough && !reduction?.isMinimal))
       ? "these runs were not shrunk, so the acceptance may hide another bug with the same violation"
       : [],
+    violations.some(({ stalled }) => stalled) && patterns.some(({ detail, stalled }) => !detail && !stalled)
+      ? "the acceptance names no operation, so it covers every operation that keeps failing"
+      : [],
     patterns.some(({ detail = "" }) => GENERATED.test(detail))
       ? "the assertion has no message, so the acceptance may hide other assertions of the same check; give each a message"
       : [],
