@@ -34,6 +34,10 @@ export function listCheckers(registry = builtins): Item[] {
     { name: "raft-invariants", summary: "checks Raft's invariants in every simulated run" },
     { name: "assertions", summary: "checks runs whose nodes have assertions" },
     { name: "client-assertions", summary: "reports the failed assertions of clients and workloads" },
+    {
+      name: "refusals",
+      summary: "reports guarded writes that a store with etcd's API refuses without a reason",
+    },
     { name: "progress-invariants", summary: "checks every simulated run for internal stalls" },
     { name: "logs", summary: "checks the logs of real nodes" },
     { name: "final-state", summary: "compares what real nodes hold at the end, where the system shows it" },

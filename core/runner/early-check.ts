@@ -29,8 +29,8 @@ export interface PrefixResult extends CheckedSoFar {
 
 /** The checkers whose violations are certain before the end of a run. */
 export function prefixCheckers({ workload, checkers, usersCheckers = [] }: Test<unknown>): Checker[] {
-  const assertions = checkers.filter(({ name }) => name === "client-assertions");
-  return [...new Set([...workload.checkers, ...usersCheckers, ...assertions])];
+  const ofClients = checkers.filter(({ name }) => name === "client-assertions" || name === "refusals");
+  return [...new Set([...workload.checkers, ...usersCheckers, ...ofClients])];
 }
 
 /** Checks a history as the prefix of a longer one. */

@@ -85,7 +85,7 @@ const RANKS = [...GUARANTEES.keys()];
 
 /** These checkers watch over the test itself, or pass whenever nothing was reported to them. Their pass guarantees nothing. */
 export const BOOKKEEPING: ReadonlySet<string> = new Set(
-  "stats errors logs conditions client-assertions definition completion progress crash leads load machine memory network writes".split(
+  "stats errors logs conditions client-assertions refusals definition completion progress crash leads load machine memory network writes".split(
     " ",
   ),
 );

@@ -2,6 +2,7 @@
 
 import { allowingForMissingReads } from "../../checkers/collections/without-final-reads.ts";
 import { newReplica, settledKeys } from "../../checkers/end-state/checkers.ts";
+import { refusals } from "../../checkers/etcd/false-refusals.ts";
 import { availability } from "../../checkers/progress/availability.ts";
 import { conditions } from "../../checkers/progress/conditions.ts";
 import { errors } from "../../checkers/progress/errors.ts";
@@ -347,6 +348,7 @@ export function checkersFor(
   } = plan;
   const added = allowingForRestores(plan, registry, [
     clientAssertions,
+    refusals,
     ...dataCheckers(plan),
     ...registry.checkers.filter(({ workloads }) => workloads?.includes(plan.workload) ?? true),
   ]);

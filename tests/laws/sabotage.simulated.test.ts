@@ -3,6 +3,7 @@
  * and an oracle that follows the manual says what is allowed. An unknown verdict is neither a pass nor a conviction.
  * The models of `check` must convict what the same checker convicts in a run. A script's verdict lists a guarantee of
  * leases or locks only if some corruption of the script's history would have broken that guarantee.
+ * A store that fails true comparisons is convicted by every workload that sends comparisons without a login.
  *
  * With SABOTAGE_TABLE=FILE, the test writes to FILE how the corruptions have ended for each checker. SABOTAGE_SEED sets
  * the first seed, and SABOTAGE_RUNS the number of runs of each workload.
@@ -13,7 +14,9 @@ import type { PlanInput } from "../../core/plan.ts";
 import { guaranteesOf } from "../../reports/scope/guarantees.ts";
 import { builtins, clientOf } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
+import { workloads } from "../../workloads/index.ts";
 import { cases } from "./testing/cases.ts";
+import { FALSE_REFUSALS, sabotagedRun } from "./testing/sabotage/refusing-stores.ts";
 import { emptyPassesOf } from "./testing/sabotage/scripts.ts";
 import { nameOf, type Subject } from "./testing/sabotage/subject.ts";
 import { SUBJECTS } from "./testing/sabotage/subjects.ts";
@@ -46,6 +49,27 @@ for (const subject of SUBJECTS.filter(({ isRare }) => !isRare || cases({ quick: 
     const count = (outcome: string) => trials.filter((each) => each.outcome === outcome).length;
     expect(count("convicted"), "convictions").toBeGreaterThan(0);
     expect(count("unknown"), "unknown verdicts").toBeLessThan(trials.length / 2);
+  });
+
+/** These are known to compare. The law finds any other workload that does. */
+const GUARDED = "register kv bank counter g2 config append wr monotonic queue lock election".split(" ");
+const COMPARING: readonly PlanInput[] = [
+  ...workloads.map(({ name }) => ({ workload: name })),
+  { workload: "counter", workloadOptions: { retry: "named" } },
+  { workload: "lock", workloadOptions: { leased: false } },
+  { workload: "register", workloadOptions: { compare: "mod-revision" } },
+];
+
+for (const settings of COMPARING)
+  it(`convicts a store that fails true comparisons under ${JSON.stringify(settings)}`, async () => {
+    const plan = { faults: [], nodes: 1, concurrency: 3, duration: 8, rate: 40, seed: 1, ...settings };
+    const honest = await sabotagedRun(plan);
+    expect(honest.validity, honest.summary).not.toBe("invalid");
+    if (GUARDED.includes(settings.workload ?? "")) expect(honest.compared).toBeGreaterThan(3);
+    for (const [name, sabotage] of honest.compared > 0 ? Object.entries(FALSE_REFUSALS) : []) {
+      const { validity, summary } = await sabotagedRun(plan, sabotage);
+      expect.soft(validity, `${name}: ${summary}`).toBe("invalid");
+    }
   });
 
 const variants = new Map(SUBJECTS.toReversed().map((each) => [`${each.workload}/${each.client}`, each]));

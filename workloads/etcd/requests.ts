@@ -1,9 +1,10 @@
-/** What the clients of the workloads on etcd's API have in common: operations of one request, and guarded writes. */
+/** What the clients of the workloads on etcd's API have in common: operations of one request, and guards. */
 import type { Json, Outcome } from "../../core/history/op.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
 import type { Answer, KvApi, KvRequest, KvResponse } from "./client/api.ts";
 import { attemptRead, attemptWrite, ok } from "./client/outcome.ts";
 import type { Compare, RequestOp, Revision, TxnRequest } from "./client/request.ts";
+import type { Guard } from "./guarded.ts";
 
 /** A client that keeps something between its operations. */
 export abstract class KvClient<Options = null> {
@@ -50,12 +51,12 @@ export function txn(success: readonly RequestOp[], guards: readonly Compare[] = 
 }
 
 /** That a key has not changed since it was read: 0 if it had no value. */
-export function unchanged(key: string, modRevision: Revision): Compare {
+export function unchanged(key: string, modRevision: Revision): Guard {
   return { key, target: "mod", result: "equal", operand: modRevision };
 }
 
 /** That a key is still the one that was created at this revision: 0 if it must not exist. */
-export function createdAt(key: string, revision: Revision): Compare {
+export function createdAt(key: string, revision: Revision): Guard {
   return { key, target: "create", result: "equal", operand: revision };
 }
 

@@ -1,7 +1,11 @@
 /** From an api's answers and errors to outcomes: the one place where "definite" becomes `fail` or `info`. */
 
+import { DefiniteError } from "../../../core/client.ts";
 import type { Json, Outcome } from "../../../core/history/op.ts";
 import { ApiError } from "./api.ts";
+
+/** The store has refused a guarded write, and its own response shows no reason for that. */
+export class FalseRefusal extends DefiniteError {}
 
 function describe(error: ApiError): string {
   return `${error.code}: ${error.message}`;
@@ -21,6 +25,7 @@ export async function attemptWrite<Out extends Json>(
   try {
     return await body();
   } catch (error) {
+    if (error instanceof FalseRefusal) return { type: "fail", error: error.message };
     if (!(error instanceof ApiError)) throw error;
     return { type: error.definite ? "fail" : "info", error: describe(error) };
   }

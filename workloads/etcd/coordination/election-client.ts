@@ -5,7 +5,8 @@ import type { Client } from "../../../core/client.ts";
 import type { Nanos, Outcome } from "../../../core/history/op.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { KeyValue, RequestOp, WatchEvent } from "../client/request.ts";
-import { createdAt, KvClient, keysUnder, sendRead, txn } from "../requests.ts";
+import { guarded } from "../guarded.ts";
+import { createdAt, KvClient, keysUnder, sendRead } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
 import { abandon, abandoningIfUnknown, giveUp, grantKept } from "./kept-lease.ts";
 
@@ -68,7 +69,7 @@ export class ElectionClient
 
   /** One write, if the leader key is still that of the term. */
   async #guarded({ key, term }: Leadership, write: RequestOp) {
-    const { succeeded, header } = await this.api.request(txn([write], [createdAt(key, term)]));
+    const { succeeded, header } = await guarded(this.api, [write], [createdAt(key, term)]);
     return { accepted: succeeded, revision: header.revision };
   }
 
@@ -79,7 +80,7 @@ export class ElectionClient
     try {
       const key = `${PREFIX}${BigInt(lease.id).toString(16)}`;
       const put = { kind: "put", key, value: String(value), lease: lease.id } as const;
-      const { header } = await api.request(txn([put], [createdAt(key, 0)]));
+      const { header } = await guarded(api, [put], [createdAt(key, 0)]);
       const term = header.revision;
       const revision = await this.#waitForTurn(term, deadline);
       if (revision === undefined) return await giveUp(api, lease.id, GAVE_UP + BEHIND_ANOTHER);

@@ -34,8 +34,9 @@ import { ApiError, type KvApi } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { Revision } from "../client/request.ts";
 import { patience } from "../client/wait-limit.ts";
+import { guarded } from "../guarded.ts";
 import * as shared from "../options.ts";
-import { createdAt, KvClient, keysUnder, sendRead, txn } from "../requests.ts";
+import { createdAt, KvClient, keysUnder, sendRead } from "../requests.ts";
 import { lockFunctions } from "./functions.ts";
 import { abandon, abandoningIfUnknown, giveUp, grantKept } from "./kept-lease.ts";
 import { thinning } from "./thinning.ts";
@@ -275,8 +276,8 @@ class LockClient
   async #seize(ttl: number, limit: Nanos): Promise<Outcome<LockSignature["acquire"]["out"]>> {
     const { monotonic } = this.runtime.clock;
     for (const deadline = monotonic() + limit; monotonic() < deadline; await wait(this.runtime, POLL)) {
-      const request = txn([{ kind: "put", key: OWNER, value: "" }], [createdAt(OWNER, 0)]);
-      const { succeeded, header } = await this.api.request(request);
+      const put = { kind: "put", key: OWNER, value: "" } as const;
+      const { succeeded, header } = await guarded(this.api, [put], [createdAt(OWNER, 0)]);
       if (!succeeded) continue;
       this.#held = { lease: undefined, ownership: OWNER, fence: header.revision };
       return ok({ lease: "0", ownership: OWNER, fence: header.revision, ttl, renewed: 0 });
@@ -286,7 +287,7 @@ class LockClient
 
   async #release({ lease, ownership: key, fence }: Held): Promise<void> {
     if (lease === undefined) {
-      await this.api.request(txn([{ kind: "delete-range", key }], [createdAt(key, fence)]));
+      await guarded(this.api, [{ kind: "delete-range", key }], [createdAt(key, fence)]);
     } else {
       await this.api.request({ kind: "unlock", key });
       await this.api.request({ kind: "lease-revoke", id: lease });
@@ -338,8 +339,10 @@ class LockClient
     await wait(this.runtime, think);
     if (this.#closed) return { type: "fail", error: "closed before writing" };
     const guards = this.options.guard === "fence" ? [createdAt(held.ownership, held.fence)] : [];
-    const { succeeded, header } = await this.api.request(
-      txn([{ kind: "put", key: COUNTER, value: String(before + 1) }], guards),
+    const { succeeded, header } = await guarded(
+      this.api,
+      [{ kind: "put", key: COUNTER, value: String(before + 1) }],
+      guards,
     );
     return ok({ before, written: succeeded, revision: header.revision });
   }

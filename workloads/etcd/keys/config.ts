@@ -15,8 +15,9 @@ import type { KvApi } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { KeyValue } from "../client/request.ts";
 import { followForm } from "../coordination/functions.ts";
+import { guarded } from "../guarded.ts";
 import * as shared from "../options.ts";
-import { KvClient, keysUnder, txn, unchanged } from "../requests.ts";
+import { KvClient, keysUnder, unchanged } from "../requests.ts";
 import { listen } from "../watch/listening.ts";
 import { type Follows, withWatchProbe } from "../watch/probe.ts";
 
@@ -102,7 +103,7 @@ class ConfigClient
     const value = JSON.stringify({ version, token } satisfies Part);
     const puts = this.options.parts.map((part) => ({ kind: "put", key: part, value }) as const);
     const guard = unchanged(key, before?.modRevision ?? 0);
-    const { succeeded } = await this.api.request(txn(this.options.atomic ? puts : puts.slice(0, 1), [guard]));
+    const { succeeded } = await guarded(this.api, this.options.atomic ? puts : puts.slice(0, 1), [guard]);
     if (!succeeded) return { type: "fail", error: "the configuration changed meanwhile" };
     if (this.options.atomic) return ok({ version });
     const rest = await attemptWrite(async () => {

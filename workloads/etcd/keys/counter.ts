@@ -12,6 +12,7 @@ import { parseOptions } from "../../options.ts";
 import { beforeWriting, overKv } from "../client/adapter.ts";
 import { ApiError, type KvApi } from "../client/api.ts";
 import type { KeyValue, RequestOp } from "../client/request.ts";
+import { guarded } from "../guarded.ts";
 import { createdAt, unchanged } from "../requests.ts";
 
 const Options = z.strictObject({
@@ -90,13 +91,10 @@ async function add(api: KvApi, amount: number, name: string | undefined): Promis
   const before = await beforeWriting(look(api));
   const isSame = unchanged(KEY, before?.modRevision ?? 0);
   const put: RequestOp = { kind: "put", key: KEY, value: String(amountIn(before) + amount) };
-  const named = name !== undefined;
-  const { succeeded, responses } = await api.request({
-    kind: "txn",
-    compare: named ? [isSame, createdAt(name, 0)] : [isSame],
-    success: named ? [put, { kind: "put", key: name, value: "" }] : [put],
-    failure: named ? [{ kind: "range", key: name }] : [],
-  });
-  const made = responses.some((response) => response.kind === "range" && response.count > 0);
+  const { succeeded, responses } = await (name === undefined
+    ? guarded(api, [put], [isSame])
+    : guarded(api, [put, { kind: "put", key: name, value: "" }], [isSame, createdAt(name, 0)]));
+  const [, ofName] = responses;
+  const made = ofName?.kind === "range" && ofName.count > 0;
   if (!succeeded && !made) throw new DefiniteError("the counter changed meanwhile");
 }

@@ -22,7 +22,8 @@ import { beforeWriting } from "../client/adapter.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { Revision } from "../client/request.ts";
-import { txn, unchanged } from "../requests.ts";
+import { guarded } from "../guarded.ts";
+import { unchanged } from "../requests.ts";
 
 const Options = z.strictObject({
   increments: share.default(0.5).describe("share of the operations that increment"),
@@ -113,8 +114,10 @@ async function look(
 async function increment(api: KvApi): Promise<Outcome<Stamped>> {
   const { stamped, modRevision } = await beforeWriting(look(api, 0, false));
   const value = stamped[1] + 1;
-  const { succeeded, header } = await api.request(
-    txn([{ kind: "put", key: KEY, value: String(value) }], [unchanged(KEY, modRevision)]),
+  const { succeeded, header } = await guarded(
+    api,
+    [{ kind: "put", key: KEY, value: String(value) }],
+    [unchanged(KEY, modRevision)],
   );
   return succeeded
     ? ok([header.revision, value] as const)

@@ -11,7 +11,8 @@ import { parseOptions } from "../../options.ts";
 import { beforeWriting, overKv } from "../client/adapter.ts";
 import type { KvApi } from "../client/api.ts";
 import type { KeyValue } from "../client/request.ts";
-import { keysUnder, txn, unchanged } from "../requests.ts";
+import { guarded } from "../guarded.ts";
+import { keysUnder, unchanged } from "../requests.ts";
 
 const Options = z.strictObject(queueOptions);
 
@@ -48,8 +49,10 @@ async function dequeue(api: KvApi): Promise<number> {
   );
   const [kv] = kvs;
   if (kv === undefined) throw new DefiniteError("the queue is empty");
-  const { succeeded } = await api.request(
-    txn([{ kind: "delete-range", key: kv.key }], [unchanged(kv.key, kv.modRevision)]),
+  const { succeeded } = await guarded(
+    api,
+    [{ kind: "delete-range", key: kv.key }],
+    [unchanged(kv.key, kv.modRevision)],
   );
   if (!succeeded) throw new DefiniteError("another took the element first");
   return elementOf(kv);

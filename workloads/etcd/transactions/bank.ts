@@ -7,6 +7,7 @@ import { beforeWriting } from "../client/adapter.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
 import type { KeyValue, RequestOp } from "../client/request.ts";
+import { guarded } from "../guarded.ts";
 import { txn, unchanged } from "../requests.ts";
 
 const PREFIX = "bank/";
@@ -75,7 +76,7 @@ async function transfer(
   if ((balances[from] as number) < 0) return { type: "fail", error: "not enough money" };
   const puts = [from, to].map((name) => put(name, balances[name] as number));
   const guards = [source, target].map(({ key, modRevision }) => unchanged(key, modRevision));
-  const { succeeded, header } = await api.request(txn(puts, guards));
+  const { succeeded, header } = await guarded(api, puts, guards);
   if (!succeeded) return { type: "fail", error: "an account changed meanwhile" };
   return ok({ revision: header.revision, balances });
 }

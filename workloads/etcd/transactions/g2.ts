@@ -9,7 +9,8 @@ import { parseOptions } from "../../options.ts";
 import { stateful } from "../../stateful.ts";
 import type { KvApi } from "../client/api.ts";
 import { attemptWrite, ok } from "../client/outcome.ts";
-import { keysUnder, txn } from "../requests.ts";
+import { guarded } from "../guarded.ts";
+import { keysUnder } from "../requests.ts";
 import { withScan } from "../scan.ts";
 
 export const g2: WorkloadFactory<KvApi> = {
@@ -61,7 +62,7 @@ export const g2: WorkloadFactory<KvApi> = {
                 result: "equal",
                 operand: 0,
               } as const;
-              const { succeeded } = await api.request(txn([{ kind: "put", key: row, value }], [isEmpty]));
+              const { succeeded } = await guarded(api, [{ kind: "put", key: row, value }], [isEmpty]);
               return succeeded ? ok(null) : { type: "fail", error: "there was a row already" };
             }),
         },

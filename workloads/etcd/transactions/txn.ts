@@ -23,8 +23,9 @@ import {
 import { beforeWriting } from "../client/adapter.ts";
 import type { KvApi, KvResponse } from "../client/api.ts";
 import { attemptRead, attemptWrite, ok } from "../client/outcome.ts";
-import type { Compare, KeyValue, RangeRequest, RangeResponse, Revision } from "../client/request.ts";
+import type { KeyValue, RangeRequest, RangeResponse, Revision } from "../client/request.ts";
 import { appendExperiments } from "../experiments.ts";
+import { type Guard, guarded } from "../guarded.ts";
 import { txn, unchanged } from "../requests.ts";
 
 const AppendOptions = z.strictObject({
@@ -121,7 +122,7 @@ async function run(api: KvApi, kind: Kind, ops: readonly MicroOp[]): Promise<Out
       return { kind: "put", key: prefix + key, value } as const;
     });
     const guards = guardsOf(prefix, first ?? [], before);
-    const response = await api.request(txn([...rangesOf(prefix, along), ...puts], guards));
+    const response = await guarded(api, [...rangesOf(prefix, along), ...puts], guards);
     if (!response.succeeded) return { type: "fail", error: kind.conflict };
     const seen = along.length === 0 ? before : found(prefix, along, response);
     return ok(answered(kind, ops, seen, response.header.revision));
@@ -150,7 +151,7 @@ function rangesOf(prefix: string, ops: readonly MicroOp[]): RangeRequest[] {
 }
 
 /** That no key of these micro-operations has changed since it was read, and none is new in their ranges. */
-function guardsOf(prefix: string, ops: readonly MicroOp[], { values, revision }: Found): Compare[] {
+function guardsOf(prefix: string, ops: readonly MicroOp[], { values, revision }: Found): Guard[] {
   const isOlder = { target: "mod", result: "less", operand: revision + 1 } as const;
   return [
     ...keysOf(ops).map((key) => unchanged(prefix + key, values.get(key)?.modRevision ?? 0)),

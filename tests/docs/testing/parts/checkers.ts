@@ -17,6 +17,7 @@ const REVISION_ORDER = "checkers/coordination/revision-order.ts";
 
 /** The files in which each checker names its anomalies. */
 const SOURCES: { readonly [checker: string]: readonly string[] } = {
+  refusals: ["checkers/etcd/false-refusals.ts"],
   convergence: ["checkers/convergence/checker.ts"],
   linearizable: ["checkers/linearizable/explanation.ts", "checkers/models/mutex.ts"],
   revisions: ["checkers/etcd/revisions.ts"],

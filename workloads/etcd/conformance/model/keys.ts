@@ -136,7 +136,7 @@ function sorted(kvs: readonly KeyValue[], range: RangeRequest, seen: readonly Ke
 }
 
 /** For every key of its interval. A missing key has all numbers 0, and no value that could be compared. */
-function holds(comparison: Compare, kvs: readonly KeyValue[]): boolean {
+export function holds(comparison: Compare, kvs: readonly KeyValue[]): boolean {
   const found = kvs.filter(({ key }) => contains(comparison, key));
   if (found.length === 0 && comparison.target === "value") return false;
   return (found.length === 0 ? [ABSENT] : found).every((kv) => {
