@@ -371,7 +371,8 @@ export interface Members {
   list(): Promise<{ readonly voters: readonly NodeId[]; readonly learners: readonly NodeId[] }>;
   /**
    * Makes a node a voter, with an empty disk if it was not one, and as a learner first if asked; does nothing to one
-   * that is a voter. Rejects if the cluster does not agree in time, and can be tried again.
+   * that is a voter. Rejects if the cluster does not agree in time, and can be tried again. A result with `hasJoined: true`
+   * says that the node was no voter, even if `remove` has rejected.
    */
   add(node: NodeId, learner: boolean, on?: NodeId): Promise<Json>;
   /** Removes the node from the cluster and wipes its disk. */

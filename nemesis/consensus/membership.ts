@@ -69,7 +69,8 @@ class Change {
   readonly #random: Random;
   readonly #runtime: Runtime;
   readonly #hasAskedLeader: boolean;
-  #isAcknowledged = false;
+  /** Whether a member is known to have left or joined. A store also acknowledges a request that changes nothing. */
+  #hasChanged = false;
 
   constructor(cluster: Cluster<unknown>, value: Fields, random: Random, runtime: Runtime) {
     this.#cluster = cluster;
@@ -126,14 +127,15 @@ class Change {
     const isOut = (node: NodeId): boolean => rosterOf(cluster).standing(node) !== "member";
     const heal: Damage["heal"] = async () => {
       await pending.get(originOf(cluster));
-      if (this.#members.add === undefined && !this.#isAcknowledged) await attempt(this.#remove(victim));
+      if (this.#members.add === undefined && !this.#hasChanged) await attempt(this.#remove(victim));
       if (this.#members.add === undefined)
-        return { evidence: { absent: victim }, hits: Number(this.#isAcknowledged) };
+        return { evidence: { absent: victim }, hits: Number(this.#hasChanged) };
       const cut = this.#value.estranged === true ? await estrange(cluster, victim) : undefined;
       try {
         const added = isOut(victim) ? await this.add(victim) : null;
         if (second !== victim && isOut(second)) await this.add(second);
-        return { evidence: { added }, hits: Number(this.#isAcknowledged) };
+        const vain = !this.#hasChanged && { obstacle: "no member is known to have left or joined" };
+        return { evidence: { added, ...vain }, hits: Number(this.#hasChanged) };
       } finally {
         await cut?.heal();
       }
@@ -149,28 +151,32 @@ class Change {
   }
 
   async #remove(node: NodeId, on?: NodeId): Promise<Json> {
+    const roster = rosterOf(this.#cluster);
+    const wasOut = roster.standing(node) === "removed";
     this.#note(node, "leaving");
-    rosterOf(this.#cluster).mayLeave.delete(node);
+    roster.mayLeave.delete(node);
     const effect = await this.#members.remove?.(node, on);
+    this.#hasChanged ||= !wasOut;
     this.#note(node, "removed");
     return effect ?? null;
   }
 
   async add(node: NodeId, on?: NodeId): Promise<Json> {
     const roster = rosterOf(this.#cluster);
-    if (roster.standing(node) !== "member") this.#note(node, "joining");
-    const effect = await this.#members.add?.(node, this.#value.learner === true, on);
-    const mayLeave = fields(effect ?? null).mayLeave === true;
+    const standing = roster.standing(node);
+    if (standing !== "member") this.#note(node, "joining");
+    const effect = (await this.#members.add?.(node, this.#value.learner === true, on)) ?? null;
+    const { hasJoined, ...evidence } = fields(effect);
+    const mayLeave = evidence.mayLeave === true;
     if (mayLeave) roster.mayLeave.add(node);
     else roster.mayLeave.delete(node);
-    this.#isAcknowledged = true;
+    this.#hasChanged ||= standing === "removed" || hasJoined === true;
     // A leader puts a removal into its log instead of passing it on, so a script can go on counting on the node.
     if (!mayLeave || this.#hasAskedLeader) this.#note(node, "member");
-    return effect ?? null;
+    return hasJoined === undefined ? effect : evidence;
   }
 
   #note(member: NodeId, standing: Standing): void {
-    this.#isAcknowledged ||= standing === "removed";
     rosterOf(this.#cluster).set(member, standing);
     this.#runtime.trace(MEMBER_STANDING, { member, standing });
   }

@@ -38,6 +38,7 @@ it("adds a removed node anew, although a member that is behind still lists it", 
   await membership.remove("n1");
   await expect(membership.add("n1", false)).rejects.toThrow("unhealthy");
   state.isBehind = true;
-  expect(await membership.add("n1", false)).toEqual({ member: "new-n1" });
+  expect(await membership.add("n1", false)).toEqual({ member: "new-n1", hasJoined: true });
+  expect(await membership.add("n2", false)).toEqual({ member: "old-n2", hasJoined: false });
   expect(state.members.map(({ id }) => id)).toEqual(["old-n2", "old-n3", "new-n1"]);
 });

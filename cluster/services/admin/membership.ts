@@ -102,6 +102,7 @@ export class Membership implements Members {
       own.learning = learner;
       members = [...members, known];
     }
+    const hasJoined = own.vacant || known.learner;
     if (own.vacant) {
       await own.member.kill();
       await this.#nodes.wipe(node);
@@ -117,7 +118,7 @@ export class Membership implements Members {
     if (known.learner) await this.#promote(node, known.id);
     own.learning = false;
     own.addedAt = this.#nodes.now();
-    return { member: known.id };
+    return { member: known.id, hasJoined };
   }
 
   /** A learner has to catch up first. */

@@ -72,11 +72,12 @@ export function namedMembers(
     await nodes.sleep(PROBE_PAUSE);
     await send("add", node, on);
     const added = unanswered.added(node);
+    const hasJoined = own.learning === true;
     own.leaving = own.learning = false;
     own.mayLeave = added.mayLeave === true;
     if (own.mayLeave) nodes.excuse(node);
     own.addedAt = nodes.now();
-    return added;
+    return { ...added, hasJoined };
   }
 
   return {

@@ -187,6 +187,7 @@ export class Operator {
       await this.#ask({ kind: "member-add", id, node, learner }, on ? [on] : others);
       known = { id, node, learner };
     }
+    const hasJoined = known.id !== machine.member || known.learner;
     if (known.id !== machine.member) {
       this.#roster.wipe(node);
       machine.member = known.id;
@@ -197,7 +198,7 @@ export class Operator {
     this.#simulation.resume(node);
     this.#simulation.start(node);
     if (known.learner) await this.#promote(known.id);
-    return { member: known.id };
+    return { member: known.id, hasJoined };
   }
 
   /** A learner has to catch up first. */
