@@ -16,6 +16,8 @@ export interface Pod {
   readonly image: string | undefined;
   /** The Kubernetes node that runs it, once it has been scheduled. */
   readonly machine: string | undefined;
+  /** The names of the variables that its manifest sets in the store's container, without those of `envFrom`. */
+  readonly variables: readonly string[];
   /** Empty before it has a network, and once its addresses may have gone to other pods. */
   readonly addresses: readonly string[];
   /** The ID of the store's container while that runs. */
@@ -69,6 +71,12 @@ interface Condition {
   readonly lastTransitionTime?: string;
 }
 
+interface Variable {
+  readonly name: string;
+  readonly value?: string;
+  readonly valueFrom?: object;
+}
+
 export interface PodObject {
   readonly metadata: {
     readonly name: string;
@@ -81,6 +89,7 @@ export interface PodObject {
   };
   readonly spec: {
     readonly nodeName?: string;
+    readonly containers?: readonly { readonly name: string; readonly env?: readonly Variable[] }[];
     readonly initContainers?: readonly { readonly name: string; readonly restartPolicy?: string }[];
   };
   readonly status: {
@@ -208,6 +217,9 @@ export function podOf({ metadata, spec, status }: PodObject, container: string, 
     revision: metadata.labels?.["controller-revision-hash"],
     image: own?.imageID?.split("@").at(-1) || undefined,
     machine: spec.nodeName,
+    variables: (spec.containers?.find(({ name }) => name === container)?.env ?? []).flatMap(
+      ({ name, value, valueFrom }) => (value || valueFrom ? name : []),
+    ),
     addresses: isOver ? [] : (status.podIPs ?? []).map(({ ip }) => ip),
     running: own?.state.running && !isOver ? bare(own.containerID) : undefined,
     exit: own && exitOf(own),

@@ -77,6 +77,7 @@ export async function withAttachedOptions<Result>(
     const forwarded = (name: string, front: Address): ForwardedPod => ({
       front,
       machine: pods.get(name)?.machine,
+      variables: pods.get(name)?.variables ?? [],
       async whyUnreached() {
         if (pods.get(name)?.running === undefined)
           return {

@@ -29,6 +29,8 @@ export interface ForwardedPod {
   /** Where connections to the pod are opened. They pass `kubectl port-forward`. */
   readonly front: Pick<Endpoint, "host" | "port">;
   readonly machine: string | undefined;
+  /** The names of the variables that the pod sets for etcd. */
+  readonly variables: readonly string[];
   /** Why connections do not arrive, if that is known. The front only breaks them. */
   whyUnreached(): Promise<{ readonly problem: string; readonly remedy: string } | undefined>;
 }

@@ -87,7 +87,13 @@ describe.skipIf(!isInstalled())("a well-configured cluster of etcd", () => {
     const before = await revision();
     const checks = CHECK_NAMES.filter((name) => name !== "snapshot");
     const result = await examine(cluster, { readOnly: true, checks });
-    expect(objections(result)).toEqual(["workload workload not-checked", "latency puts not-checked"]);
+    expect(objections(result)).toEqual([
+      "timing election not-checked",
+      "timing heartbeat not-checked",
+      "workload workload not-checked",
+      "latency puts not-checked",
+      "latency failover not-checked",
+    ]);
     expect([result.status, await revision()]).toEqual(["not-checked", before]);
   });
 

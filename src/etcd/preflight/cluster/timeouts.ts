@@ -36,17 +36,27 @@ export async function findTimeouts(
   scratch: Scratch,
 ): Promise<Timeouts> {
   const given = { of: "given", heartbeat: options.heartbeat, election: options.election };
-  const shown = await Promise.all(cluster.nodes.map((node) => shownBy(node, options)));
+  const flags = await Promise.all(cluster.nodes.map((node) => flagsOf(node, options)));
   const [asked] = serving(cluster);
   const bounds =
     options.election === undefined
       ? await boundElection(asked, scratch)
       : { least: options.election, most: options.election };
-  // A variable can name a configuration file too, and only the lease reveals that the flags are ignored.
-  const claimed = shown[cluster.nodes.indexOf(asked)]?.election;
-  const isIgnored =
-    options.election === undefined && claimed !== undefined && !isMissing(bounds) && !admits(bounds, claimed);
-  const settings = [given, ...(isIgnored ? [] : shown)];
+  // A variable can name a configuration file too, so the flags count only if a lease or the user confirms them.
+  const claimed = flags[cluster.nodes.indexOf(asked)]?.election ?? DEFAULT_ELECTION;
+  const isConfirmed = !isMissing(bounds) && (claimed === options.election || admits(bounds, claimed));
+  const shown = cluster.nodes.map((node, i): Setting => {
+    const { heartbeat, election } = flags[i] as Setting;
+    return {
+      of: node.name,
+      heartbeat: reported(node, "heartbeat_interval") ?? (isConfirmed ? heartbeat : undefined),
+      // The user's value comes first, and a flag that differs from it is worth a warning.
+      election:
+        reported(node, "election_timeout") ??
+        (isConfirmed || options.election !== undefined ? election : undefined),
+    };
+  });
+  const settings = [given, ...shown];
   const known = (name: "heartbeat" | "election") =>
     settings.find((setting) => setting[name] !== undefined)?.[name];
   const [heartbeat, exact] = [known("heartbeat"), known("election")];
@@ -54,29 +64,37 @@ export async function findTimeouts(
   if (heartbeat !== undefined) return { heartbeat: { value: heartbeat, assumed: false }, election, settings };
   // Whoever changed the election timeout out of sight has probably changed this too.
   const isDefault =
-    exact !== undefined ||
-    (!isMissing(election) && election.least < DEFAULT_ELECTION && DEFAULT_ELECTION <= election.most);
+    flags.every((each) => each.heartbeat === undefined) &&
+    (exact !== undefined ||
+      (!isMissing(election) && election.least < DEFAULT_ELECTION && DEFAULT_ELECTION <= election.most));
   const missing = {
-    missing: "the members do not show their heartbeat interval",
+    missing: "the members do not show the heartbeat interval that is in effect",
     remedy: "give --heartbeat-interval",
   };
   return { heartbeat: isDefault ? { value: DEFAULT_HEARTBEAT, assumed: true } : missing, election, settings };
 }
 
-/** etcd shows its command line, the built-in store has metrics for it. */
-async function shownBy({ name, endpoint, metrics }: Node, { access }: PreflightOptions): Promise<Setting> {
-  const variables = (await fetchText(endpoint, access, "/debug/vars")) ?? "";
-  const read = (flag: string): number | undefined => {
-    const seconds = gauge(metrics, `faultline_${flag.replace("-", "_")}_seconds`);
-    return seconds === undefined ? numericFlag(variables, flag) : Math.round(seconds * 1000);
-  };
-  return { of: name, heartbeat: read("heartbeat-interval"), election: read("election-timeout") };
+/** What etcd's command line claims, unless its pod names a configuration file, with which etcd ignores the flags. */
+async function flagsOf({ name, endpoint }: Node, { access }: PreflightOptions): Promise<Setting> {
+  const isIgnored = endpoint.pod?.variables.includes("ETCD_CONFIG_FILE");
+  const variables = isIgnored ? "" : ((await fetchText(endpoint, access, "/debug/vars")) ?? "");
+  const [heartbeat, election] = ["heartbeat-interval", "election-timeout"].map((flag) =>
+    numericFlag(variables, flag),
+  );
+  return { of: name, heartbeat, election };
+}
+
+/** The built-in store has metrics for the settings that are in effect. */
+function reported({ metrics }: Node, setting: string): number | undefined {
+  const seconds = gauge(metrics, `faultline_${setting}_seconds`);
+  return seconds === undefined ? undefined : Math.round(seconds * 1000);
 }
 
 async function boundElection({ connection }: Node, scratch: Scratch): Promise<Bounds | Missing> {
-  const lease = await orMissing("", () => scratch.grant(connection, 1));
-  if (isMissing(lease))
-    return { missing: "the members do not show their election timeout", remedy: "give --election-timeout" };
+  const lease = await orMissing("only a lease shows the election timeout that is in effect", () =>
+    scratch.grant(connection, 1),
+  );
+  if (isMissing(lease)) return { missing: lease.missing, remedy: "give --election-timeout" };
   return boundsOfLease(lease.ttl);
 }
 
