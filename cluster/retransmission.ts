@@ -8,6 +8,7 @@
 import type { Nanos } from "../core/history/op.ts";
 import type { Random } from "../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../core/runtime/runtime.ts";
+import { altered, type Omission } from "../core/scope.ts";
 import type { ActiveFault } from "./link-faults.ts";
 
 /** The most bytes of a stream that one packet carries over Ethernet. */
@@ -23,6 +24,12 @@ const MOST_LOSSES = 15;
 
 /** A larger message counts as so many packets, which bounds the draws. */
 const MOST_PACKETS = 1_024;
+
+/** Nothing here holds a sender back, so a run names a connection that Linux would have slowed down. */
+export const NO_CONGESTION_CONTROL: Omission = altered(
+  "the congestion control of TCP",
+  "A connection that lost packets sent more data at once than Linux would allow, so real connections may be much slower.",
+);
 
 /** The way of a packet and of its acknowledgement. */
 export interface Path {
@@ -73,6 +80,12 @@ export class Retransmissions<M> {
   readonly #hasten: (message: M, by: Nanos) => void;
   /** The lost packets that a later packet may still reveal. */
   #holes: Hole<M>[] = [];
+  #hasLost = false;
+  /** When the current round trip ends, and the bytes that were sent in it. */
+  #flightEnds: Nanos = 0;
+  #flightBytes = 0;
+  /** Whether the last message went beyond the congestion window that the losses would have left. */
+  isBeyondWindow = false;
 
   /** `hasten` is called when a message turns out to arrive sooner than `send` has said. */
   constructor(random: Random, hasten: (message: M, by: Nanos) => void) {
@@ -103,8 +116,18 @@ export class Retransmissions<M> {
       this.#holes.push(hole);
       late.holes.push(hole);
     }
+    this.#hasLost ||= late.holes.length > 0;
+    this.#noteFlight(bytes, now, path);
     late.until = Math.max(now, ...late.holes.map(lastSending));
     return late.until - now;
+  }
+
+  #noteFlight(bytes: number, now: Nanos, { loss, roundTrip }: Path): void {
+    if (now >= this.#flightEnds) [this.#flightEnds, this.#flightBytes] = [now + roundTrip, 0];
+    this.#flightBytes += bytes;
+    // The mean window under random loss, by Mathis and others (1997).
+    const packets = Math.max(WINDOW, Math.sqrt(1.5 / loss));
+    this.isBeyondWindow = this.#hasLost && this.#flightBytes > packets * SEGMENT_SIZE;
   }
 
   /** Leaves the packets that are on their way as they are. */

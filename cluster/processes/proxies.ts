@@ -126,11 +126,14 @@ class Stream {
       for (const active of losing) active.count("dropped");
       return losing.length > 0;
     };
-    return this.#retransmissions.send(piece, bytes, now, loses, {
+    const wait = this.#retransmissions.send(piece, bytes, now, loses, {
       loss: lossUnder(there),
       lossBack: lossUnder(back),
       roundTrip: delayUnder(there) + delayUnder(back),
     });
+    if (this.#retransmissions.isBeyondWindow)
+      for (const { fault, effects } of there) if (fault.loss) effects.beyondWindow = 1;
+    return wait;
   }
 
   /** When what is sent now arrives unless it is lost: never before what was sent earlier. */

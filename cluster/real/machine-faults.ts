@@ -114,10 +114,13 @@ function linksOf(nodes: Nodes, links: RealLinks): LinkControl {
       linkFaults.push(handle);
       return {
         async heal() {
-          const effects = await runtime.traceEffect("tester", LINKS_HEALED, (tookEffect) =>
-            handle.heal(tookEffect),
+          const { beyondWindow, ...effects } = await runtime.traceEffect(
+            "tester",
+            LINKS_HEALED,
+            (tookEffect) => handle.heal(tookEffect),
           );
           nodes.wasRelayOverloaded ||= "relayOverloaded" in effects;
+          nodes.wasBeyondWindow ||= beyondWindow !== undefined;
           return effects;
         },
       };

@@ -13,6 +13,7 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omission, remarksIn } from "../../core/scope.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { isDiskFull, tolerateFullDisk } from "../full-disk.ts";
+import { NO_CONGESTION_CONTROL } from "../retransmission.ts";
 import { RealCluster } from "./cluster.ts";
 import { noteStarvation } from "./host/starvation.ts";
 import { usageOf } from "./host/usage.ts";
@@ -165,13 +166,14 @@ class RealStage<Api> implements Stage<Api> {
 
   /** Machines and clocks may be in other processes, from which they send sentences. */
   #alterations(): Omission[] {
-    const { machines, clocks, wasRelayOverloaded, roundedCpuLimits } = this.#nodes;
+    const { machines, clocks, wasRelayOverloaded, wasBeyondWindow, roundedCpuLimits } = this.#nodes;
     return [
       ...this.#unreachedData,
       ...(machines.omissions?.() ?? []),
       ...this.#nodes.unreadAssertions.values(),
       ...this.#nodes.unusualShutdowns.values(),
       ...(wasRelayOverloaded ? [NARROWER_LINK] : []),
+      ...(wasBeyondWindow ? [NO_CONGESTION_CONTROL] : []),
       ...[...roundedCpuLimits].map((text) => altered("the CPU limit as it was set", text)),
       ...(machines.remarks?.() ?? []).map((text) => altered("the project's files as they are", text)),
       ...refusalsInWords(this.#nodes).map((text) => altered("some operations on files", text)),

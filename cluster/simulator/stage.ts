@@ -9,6 +9,7 @@ import type { Runtime } from "../../core/runtime/runtime.ts";
 import { mergeScopes, type Omission } from "../../core/scope.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { NO_CONGESTION_CONTROL } from "../retransmission.ts";
 import { SimulatedCluster } from "./cluster.ts";
 import type { Machines } from "./machines.ts";
 import { awaitNodes } from "./models/async-nodes.ts";
@@ -133,6 +134,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
         machines.hooks.omissions?.(),
         { notTried: [...machines.brake.omissions(), ...sparedCaches(machines), ...movedDate(machines)] },
         { notTried: machines.links.traffic.omissions() },
+        { notTried: machines.links.wasBeyondWindow ? [NO_CONGESTION_CONTROL] : [] },
       ]),
       assertions: world.assertions,
       events: world.events,

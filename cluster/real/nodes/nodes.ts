@@ -99,6 +99,8 @@ export class Nodes implements ManagedNodes {
   readonly core = new Set<NodeId>();
   /** Whether the packet relay could not keep up with a limit of the bandwidth. */
   wasRelayOverloaded = false;
+  /** Whether a proxy that imitates loss has passed more than a congestion window would have allowed. */
+  wasBeyondWindow = false;
   /** The CPU limits that are in force. */
   readonly cpuLimits = new Set<{ readonly node: NodeId; readonly share: number }>();
   /** A sentence for each CPU limit that was not enforced as it was set. */

@@ -131,6 +131,8 @@ export class SimulatedNetwork {
   readonly options: NetworkOptions;
   readonly traffic: SimulatedTraffic = new SimulatedTraffic(this);
   readonly moves: Moves = new Moves();
+  /** Whether a connection under loss has sent more than its congestion window would have allowed. */
+  wasBeyondWindow = false;
   readonly #random: Random;
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #addresses = new Map<string, { readonly host: string; readonly port: string }>();

@@ -449,6 +449,7 @@ export class Pipe {
       isHandshake: message === SYN || message === OPEN,
     });
     segment.arrivesAt += wait;
+    this.#network.wasBeyondWindow ||= this.#retransmissions.isBeyondWindow;
     // A later segment may still cut the wait short, so the wait counts as unusual only once it has lasted.
     if (wait <= USUAL_RETRANSMISSION || link.faulty) return;
     const { sentAt } = segment;

@@ -127,10 +127,12 @@ export function conclude(
     return own.map((each) => withLosses(each, study, measured));
   });
   const isUnexplained = ineffective?.length && untestedAmong(ineffective, rated).length === 0;
-  const reason =
-    isUnexplained && freeSizes(rated).length === 0 ? ONLY_COMPUTING : whyBeyondSimulator(study, rated);
-  const command = reason && realCommand(rated);
   const readings = measured.flatMap((each) => each.readings);
+  const reason =
+    isUnexplained && freeSizes(rated).length === 0
+      ? ONLY_COMPUTING
+      : whyBeyondSimulator(study, rated, readings);
+  const command = reason && realCommand(rated);
   const warnings = [
     ...weakerGuaranteesIn(study, measured, rated),
     ...(ineffective || isUnrated

@@ -3,6 +3,7 @@
  * computing. `npm run bench -- studies --beside docker` measures where that misleads.
  */
 
+import { NO_CONGESTION_CONTROL } from "../../../cluster/retransmission.ts";
 import { groupBy } from "../../../core/history/group.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -18,6 +19,7 @@ import { valuesOf } from "./effect.ts";
 import { networksOf, uniformRegions } from "./networks.ts";
 import type { Overrides } from "./overrides.ts";
 import { decisive, leading, type Rated } from "./rating.ts";
+import type { Reading } from "./reading.ts";
 import { FREE_BYTES, freeSizes, HOW_TO_CHARGE_BYTES } from "./sizes.ts";
 import type { Study } from "./study.ts";
 import { figure } from "./words.ts";
@@ -30,7 +32,11 @@ const SHORTEST_SURE_RECOVERY_SECONDS = 1;
 const LEAST_QUEUEING_RATE = 300;
 
 /** Why the simulated runs may rank the configurations otherwise than real nodes; undefined if there is no such reason. */
-export function whyBeyondSimulator(study: Study, rated: readonly Rated[]): string | undefined {
+export function whyBeyondSimulator(
+  study: Study,
+  rated: readonly Rated[],
+  readings: readonly Reading[],
+): string | undefined {
   const simulated = rated.filter(({ plan }) => isDeterministic(plan));
   const inHeadlines = [...groupBy(rated, ({ network }) => network).values()].flatMap((all) =>
     headlineMetrics(study, all),
@@ -44,6 +50,8 @@ export function whyBeyondSimulator(study: Study, rated: readonly Rated[]): strin
     return `A larger ${sizes.join(" or ")} costs more on real nodes, because ${FREE_BYTES}. ${HOW_TO_CHARGE_BYTES}`;
   if (hasFault("cpu-slow", simulated))
     return "The simulator only estimates CPU time, so real nodes may need another CPU limit.";
+  if (readings.some(lacksCongestionControl))
+    return "The simulator has no congestion control, and connections sent much data under packet loss, so real nodes may be much slower.";
   if (asked.some(isThroughput))
     return `${cause}. Real nodes may run out of CPU sooner, which can change the throughputs and their order.`;
   for (const metric of asked.filter((name) => metricOf(name).unit === "ms")) {
@@ -86,6 +94,10 @@ function shortRecovery({ goal, limits }: Study, simulated: readonly Rated[]): nu
     .find(
       (value) => limit === undefined || (value <= limit && limit - value < SHORTEST_SURE_RECOVERY_SECONDS),
     );
+}
+
+function lacksCongestionControl({ scope }: Reading): boolean {
+  return scope?.notTried.some(({ what }) => what === NO_CONGESTION_CONTROL.what) === true;
 }
 
 function hasFault(name: string, rated: readonly Rated[]): boolean {
