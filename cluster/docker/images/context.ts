@@ -1,36 +1,66 @@
 /** The files that a build may use. dockerode's own packing drops an ignored Dockerfile, and sends ignored nested files. */
 import fs from "node:fs";
-import { isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { pack } from "tar-fs";
 import { UsageError } from "../../../core/usage-error.ts";
+import { digestOf } from "../../digest.ts";
 import { namesIn, slashed, statsOf, textOf } from "../../files.ts";
+import type { Sources } from "./buildkit.ts";
+import { filesIn } from "./file-sync.ts";
 import { isListed, mayHoldException, type PathPattern, patternOf } from "./patterns.ts";
 
-/** The name in the archive of a Dockerfile that is outside the directory. */
+/** The name in the archive of a Dockerfile that is ignored, or outside the directory. */
 const ADDED = ".dockerfile.faultline";
+const IGNORE_FILE = ".dockerignore";
+
+/** For BuildKit, which gets the Dockerfile in a folder of its own: the Dockerfile's name, and the files of each folder. */
+export function syncedContext(
+  directory: string,
+  dockerfile: string,
+): Pick<Sources, "key" | "filesOf"> & { readonly dockerfile: string } {
+  const isIgnored = ignoredIn(directory, dockerfile);
+  const file = resolve(directory, dockerfile);
+  const name = basename(file);
+  const own = [name, name + IGNORE_FILE].flatMap((each) => {
+    const path = join(dirname(file), each);
+    return fs.existsSync(path) ? { name: each, path: fs.realpathSync(path) } : [];
+  });
+  const filesOf: Sources["filesOf"] = (folder, wanted) => {
+    if (folder === "dockerfile") return own;
+    // Each build first asks for this one file, which should not cost a copy of the whole context.
+    const isUnwanted = (path: string): boolean => wanted === IGNORE_FILE && path !== join(directory, wanted);
+    return filesIn(directory, (path) => isUnwanted(path) || isIgnored(path));
+  };
+  return { dockerfile: name, key: digestOf(resolve(directory), 32), filesOf };
+}
 
 /**
- * A tar stream of the directory, and the Dockerfile's name in it. The daemon reads the Dockerfile and `.dockerignore`
- * even if they are ignored.
+ * For the classic builder: a tar stream of the directory, and the Dockerfile's name in it. That builder reads the
+ * Dockerfile and `.dockerignore`, and then deletes each of the two if `.dockerignore` lists it.
  */
 export function packContext(
   directory: string,
   dockerfile: string,
 ): { readonly archive: NodeJS.ReadableStream; readonly dockerfile: string } {
   const isIgnored = ignoredIn(directory, dockerfile);
-  const file = resolve(directory, dockerfile);
+  const [file, ignoreFile] = [resolve(directory, dockerfile), join(directory, IGNORE_FILE)];
   const inside = relative(directory, file);
-  const added = inside.startsWith(`..${sep}`) || isAbsolute(inside) ? fs.readFileSync(file) : undefined;
-  const isRead = (name: string): boolean => name === ".dockerignore" || (inside + sep).startsWith(name + sep);
+  const isOutside = inside.startsWith(`..${sep}`) || isAbsolute(inside);
+  const added: { [name: string]: string | Buffer } = {};
+  if (isOutside || isIgnored(file)) {
+    const kept = isIgnored(ignoreFile) ? undefined : textOf(ignoreFile);
+    added[ADDED] = fs.readFileSync(file);
+    added[IGNORE_FILE] = `${kept ?? IGNORE_FILE}\n${ADDED}\n`;
+  }
   const archive = pack(directory, {
-    ignore: (path) => !isRead(relative(directory, path)) && isIgnored(path),
+    ignore: (path) => Object.hasOwn(added, relative(directory, path)) || isIgnored(path),
     finalize: false,
     finish(packed) {
-      if (added !== undefined) packed.entry({ name: ADDED, mtime: new Date(0) }, added);
+      for (const [name, text] of Object.entries(added)) packed.entry({ name, mtime: new Date(0) }, text);
       packed.finalize();
     },
   });
-  return { archive, dockerfile: added === undefined ? slashed(inside) : ADDED };
+  return { archive, dockerfile: ADDED in added ? ADDED : slashed(inside) };
 }
 
 /** Tells the paths that the Dockerfile's own `.dockerignore` lists, or else the directory's. Throws UsageError. */

@@ -2,13 +2,14 @@
 
 import fs from "node:fs";
 import { resolve } from "node:path";
+import { Readable } from "node:stream";
 import type Docker from "dockerode";
 import { asTask } from "../../../core/runner/tasks.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { digestOf } from "../../digest.ts";
 import { progress, reasonOf, unlessMissing } from "../daemon/engine.ts";
-import { failedStep, openSession } from "./buildkit.ts";
-import { packContext } from "./context.ts";
+import { failedStep, openSession, type Session } from "./buildkit.ts";
+import { packContext, syncedContext } from "./context.ts";
 import { loginFor, registryOf } from "./credentials.ts";
 
 export type Inspected = Docker.ImageInspectInfo;
@@ -55,22 +56,32 @@ export async function built(docker: Docker, build: Build): Promise<Inspected> {
   const file = resolve(context, dockerfile);
   const t = `faultline-build:${digestOf(JSON.stringify(build), 12)}`;
   const isClassic = /^(0|false)$/i.test(process.env.DOCKER_BUILDKIT ?? "");
-  const session = isClassic ? undefined : await openSession(docker, (host) => loginFor(`${host}/`));
+  let session: Session | undefined;
   try {
     const text = fs.readFileSync(file, "utf8");
     const options = { t, buildargs: args, forcerm: true, ...(target && { target }) };
-    // For the version as a string, dockerode would open a session of its own, which knows only one registry.
-    const builder: object = session
-      ? { version: 2, session: session.id, ...(await networkOf(docker)) }
-      : { registryconfig: loginsFor(text, args) };
+    const { dockerfile: name, ...files } = syncedContext(context, dockerfile);
+    if (!isClassic)
+      session = await openSession(docker, { ...files, loginAt: (host) => loginFor(`${host}/`) });
     await asTask(`building the image of ${file}`, async () => {
-      const { archive, dockerfile: name } = packContext(context, dockerfile);
-      const output = await docker.buildImage(archive, { ...options, ...builder, dockerfile: name });
-      await progress(docker, output, session && failedStep);
+      if (session === undefined) {
+        const { archive, ...packed } = packContext(context, dockerfile);
+        const classic = { ...options, ...packed, registryconfig: loginsFor(text, args) };
+        return progress(docker, await docker.buildImage(archive, classic as Docker.ImageBuildOptions));
+      }
+      // BuildKit would copy every file of an archive, even the Dockerfile, so it gets the files through the session.
+      const synced = { remote: "client-session", session: session.id, dockerfile: name };
+      // For the version as a string, dockerode would open a session of its own, which knows only one registry.
+      const builder: object = { version: 2, ...synced, ...(await networkOf(docker)) };
+      await progress(
+        docker,
+        await docker.buildImage(Readable.from([]), { ...options, ...builder }),
+        failedStep,
+      );
     });
     return await docker.getImage(t).inspect();
   } catch (error) {
-    throw new UsageError(`${file} cannot be built: ${reasonOf(error)}`);
+    throw new UsageError(`${file} cannot be built: ${reasonOf(session?.failure ?? error)}`);
   } finally {
     session?.close();
   }
