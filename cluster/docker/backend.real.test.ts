@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import type Docker from "dockerode";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { MAIN, withoutProgress } from "../../src/cli/testing/main.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { commandLines } from "../../tests/docs/testing/pages.ts";
@@ -17,7 +17,7 @@ import { readProc, withDescendants } from "../proc.ts";
 import { lacksDocker } from "./abilities.ts";
 import { connect } from "./daemon/engine.ts";
 import { importImage, localImage, withLibraries } from "./images/local.ts";
-import { find } from "./images/obtain.ts";
+import { built, find } from "./images/obtain.ts";
 import { daemonSocket } from "./testing/outsider.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-backend-"));
@@ -142,6 +142,23 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     expect(status, output).toBe(0);
     const log = fs.readFileSync(join(home, "store/latest/members/n1.log"), "utf8");
     expect(Number(/share (\S+)/.exec(log)?.[1])).toBeLessThan(0.06);
+  });
+
+  it("a node has its CPU limit from the first instruction of a restart", () => {
+    const quota = "read quota </sys/fs/cgroup/cpu.max || read quota </sys/fs/cgroup/cpu/cpu.cfs_quota_us";
+    const start = JSON.stringify(`${quota}; echo "quota $quota"; exec node /app/server.mjs "$0" 8470`);
+    const program = `program: ({ directory }) => ({ command: ["sh", "-c", ${start}, directory] })`;
+    const plan = write(
+      "restarted.yaml",
+      `{ nodes: 1, rate: 5, duration: 12s, faultSchedule: [
+        { at: 1s, fault: cpu-slow, target: n1, duration: 10s, value: { limit: 4% } },
+        { at: 2s, fault: kill, target: n1, duration: 0.5s },
+        { at: 6s, fault: pause, target: n1, duration: 1s } ] }`,
+    );
+    const { status, output } = run(variant("restarted", program), ["--plan", plan]);
+    expect([status, output]).toEqual([0, expect.stringMatching(/pause x1/)]);
+    const log = fs.readFileSync(join(home, "store/latest/members/n1.log"), "utf8");
+    expect(log.match(/(?<=^quota )\S+/gm)).toEqual([expect.stringMatching(/max|-1/), "4000"]);
   });
 
   it("a node that waits for a slow disk is paused", () => {
@@ -273,6 +290,30 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     const fields = `image: undefined, program: undefined, compose: { file: "${file}" }`;
     expect(run(variant("build", fields), []).output).toContain("/conf/kept .");
   });
+
+  it.each([
+    ["1", "../outer.Dockerfile"],
+    ["1", "Dockerfile"],
+    ["0", "../outer.Dockerfile"],
+    ["0", "Dockerfile"],
+  ])(
+    "a build with DOCKER_BUILDKIT=%s copies no Dockerfile that is outside or ignored: %s",
+    async (kit, file) => {
+      fs.mkdirSync(join(home, "copied"), { recursive: true });
+      for (const name of ["outer.Dockerfile", "copied/Dockerfile"])
+        write(name, `FROM ${local?.name}\nCOPY . /x\n`);
+      write("copied/.dockerignore", "Dockerfile\n.dockerignore");
+      write("copied/kept", "");
+      vi.stubEnv("DOCKER_BUILDKIT", kit);
+      const docker = await connect();
+      const build = built(docker, { context: join(home, "copied"), dockerfile: file, args: {} });
+      const { Id } = await build.finally(() => vi.unstubAllEnvs());
+      const container = await docker.createContainer({ Image: Id, Cmd: ["sh"] });
+      const archive = await text(await container.getArchive({ path: "/x" }));
+      await container.remove();
+      expect(archive.match(/x\/[\w.]+/g)).toEqual(["x/kept"]);
+    },
+  );
 
   it("a build may use BuildKit's syntax, and its error has the failing step and its output", () => {
     fs.mkdirSync(join(home, "kit"));

@@ -8,7 +8,7 @@ import type { NodeId } from "../../core/history/op.ts";
 import { nodesOf } from "../../core/plan/services.ts";
 import type { Plan } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
-import type { Omission } from "../../core/scope.ts";
+import { altered, type Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import { mayRunNode } from "../real/clock/preloaded.ts";
@@ -251,6 +251,17 @@ export class DockerMachines implements Machines {
       },
       keep: (directory) => disks?.copy(node, node, directory) ?? container.keep(directory),
     };
+  }
+
+  omissions(): Omission[] {
+    return [...this.#members].flatMap(([node, { unlimitedMoments }]) =>
+      [...unlimitedMoments].map((moment) =>
+        altered(
+          `the CPU limit of ${node} during a ${moment}`,
+          `The container runtime cannot keep a CPU limit during a ${moment}, so a node ran at full speed for some tenths of a second.`,
+        ),
+      ),
+    );
   }
 
   async unreachedData(node: NodeId): Promise<Omission[]> {

@@ -6,7 +6,7 @@ import { MICROSECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { cpuQuotaOf } from "../../limits.ts";
 import { readProc } from "../../proc.ts";
-import { reasonOf } from "../daemon/engine.ts";
+import { reasonOf, unlessMissing } from "../daemon/engine.ts";
 import type { Daemon } from "../daemon/survey.ts";
 
 /** In microseconds. A quota of -1 is no limit. */
@@ -24,43 +24,49 @@ export function withCpusAsQuota({ NanoCpus, ...others }: Docker.HostConfig = {})
 }
 
 export interface Throttle {
+  /**
+   * Leaves the container this share of a core, unless its own limit is lower. Resolves to false if the daemon has refused
+   * that for a container that does not run.
+   */
+  set(share: number): Promise<boolean>;
   /** The share of a core that the kernel enforces; undefined if the container's cgroup cannot be read from here. */
-  readonly enforced: number | undefined;
-  /** Notes how often the container has been throttled so far. The count of its cgroup ends with the container. */
-  observe(): Promise<void>;
-  /** Lifts the limit, and resolves to the number of periods in which the container was throttled. */
+  enforced(): number | undefined;
+  /** Resolves to the number of periods in which the container was throttled so far. Its cgroup's count ends with it. */
+  observe(): Promise<number>;
+  /** Lifts the limit, and resolves to that number. */
   lift(): Promise<number>;
 }
 
-/** Leaves the container this share of a core, unless its own limit is lower. */
-export async function throttle(
-  container: Docker.Container,
-  daemon: Daemon,
-  share: number,
-): Promise<Throttle> {
+/** The control of a container's CPU limit for one incarnation, which need not have started yet. */
+export async function throttle(container: Docker.Container, daemon: Daemon): Promise<Throttle> {
   const { HostConfig, State } = await container.inspect();
   const own = { quota: HostConfig.CpuQuota || -1, period: HostConfig.CpuPeriod || USUAL_PERIOD };
-  const enforced = (): number | undefined => shareIn(cgroupOf(container, State.Pid));
-  if (own.quota > 0 && own.quota / own.period <= share)
-    return { enforced: enforced(), observe: async () => {}, lift: async () => 0 };
-  const { quota, period } = cpuQuotaOf(share);
-  const before = await throttledPeriods(container, State.Pid);
-  await setQuota(container, daemon, {
-    quota: Math.round(quota / MICROSECOND),
-    period: Math.round(period / MICROSECOND),
-  });
-  let throttled = 0;
-  const observe = async (): Promise<void> => {
-    throttled = Math.max(throttled, (await throttledPeriods(container, State.Pid)) - before);
+  let [pid, isLimited, throttled] = [State.Pid, false, 0];
+  let seen = await throttledPeriods(container, pid);
+  const observe = async (): Promise<number> => {
+    const now = Math.max(seen, await throttledPeriods(container, pid));
+    if (isLimited) throttled += now - seen;
+    seen = now;
+    return throttled;
+  };
+  const set = async (share: number): Promise<boolean> => {
+    pid ||= (await container.inspect()).State.Pid;
+    await observe();
+    const wasLimited = isLimited;
+    isLimited = share < (own.quota > 0 ? own.quota / own.period : Infinity);
+    if (!isLimited) return !wasLimited || setQuota(container, daemon, own);
+    const { quota, period } = cpuQuotaOf(share);
+    return setQuota(container, daemon, {
+      quota: Math.round(quota / MICROSECOND),
+      period: Math.round(period / MICROSECOND),
+    });
   };
   return {
-    enforced: enforced(),
+    set,
+    enforced: () => shareIn(cgroupOf(container, pid)),
     observe,
-    async lift() {
-      await setQuota(container, daemon, own);
-      await observe();
-      return throttled;
-    },
+    // A container that has ended may have been removed since.
+    lift: () => unlessMissing(set(Infinity)).then(() => throttled),
   };
 }
 
@@ -86,12 +92,13 @@ function cgroupOf(container: Docker.Container, pid: number): string | undefined 
   return path.includes(container.id) ? `/sys/fs/cgroup/${controllers}${path}` : undefined;
 }
 
-async function setQuota(container: Docker.Container, { engine }: Daemon, cpu: Quota): Promise<void> {
+async function setQuota(container: Docker.Container, { engine }: Daemon, cpu: Quota): Promise<boolean> {
   try {
     if (engine === "Docker") await container.update({ CpuQuota: cpu.quota, CpuPeriod: cpu.period });
     else await updateInPodman(container, cpu);
+    return true;
   } catch (error) {
-    if (!(await container.inspect()).State.Running) return;
+    if (!(await container.inspect()).State.Running) return false;
     throw new UsageError(
       `fault cpu-slow: ${engine} cannot limit the CPU of a container (${reasonOf(error)}); give the daemon the cgroup controller cpu, or use --place simulated`,
       { cause: error },

@@ -25,6 +25,11 @@ import { pauseBySignal, resumeBySignal } from "./signals.ts";
 const GRACE = 10;
 /** How often the throttling of a container is read while it shuts down. */
 const OBSERVE_MS = 100;
+/**
+ * A CPU limit also slows the daemon's own work in a container. With less than these shares of a core, a start takes many
+ * seconds and a freeze fails. So a lower limit is raised to them for that moment, which gives a node milliseconds.
+ */
+const LEAST_SHARE = { start: 0.01, freeze: 0.05 };
 const KILLED = 128 + 9;
 /** What a shell says of a command that it cannot start. */
 const NOT_STARTED = 127;
@@ -61,6 +66,8 @@ export class ContainerMember {
   #cpuLimit: Throttle | undefined;
   /** The share of a core that the kernel enforced under the latest limit, if that share could be read. */
   enforcedCpu: number | undefined;
+  /** The moments at which the daemon could not keep its CPU limit. */
+  readonly unlimitedMoments: Set<"start" | "pause"> = new Set();
   /** What is done to it is done in order. */
   readonly #next = turns();
 
@@ -106,7 +113,6 @@ export class ContainerMember {
       if (this.#life === undefined) {
         await this.#unthrottle();
         await this.#begin(program).catch((error) => this.#explain(error));
-        await this.#throttle();
       }
       return { ...this.#evidence(), incarnation: this.#incarnations };
     });
@@ -127,12 +133,12 @@ export class ContainerMember {
     this.#step = undefined;
     if (step !== undefined) this.actions.end(() => step.kill()).catch(() => undefined);
     return this.#end(async (container) => {
-      await this.#unthrottle();
+      await this.#cpuLimit?.observe();
       // The daemon answers only when it has cleaned up, some tenths of a second after the end.
       const { pid } = this;
       if (pid !== undefined)
         void until(() => liveThreads(pid).length === 0).then((isGone) => isGone && tookEffect?.());
-      return container.kill();
+      return this.#underLimit(container.kill(), 0);
     }, "SIGKILL");
   }
 
@@ -144,7 +150,7 @@ export class ContainerMember {
     }, "SIGTERM");
   }
 
-  /** A shutdown is the node's own work, so its CPU limit stays until the daemon kills it at the end of the grace period. */
+  /** The CPU limit stays until the daemon has sent SIGKILL, at the end of the grace period. Then it would only delay the end. */
   async #underLimit(stop: Promise<unknown>, graceMs: number): Promise<unknown> {
     const deadline = performance.now() + graceMs;
     const isOver = Promise.allSettled([stop]);
@@ -161,10 +167,20 @@ export class ContainerMember {
     return this.#next(async () => {
       const life = this.#life;
       if (life === undefined) return "was not running";
-      await this.#unthrottle();
-      life.paused ||= await this.#halt(life.container);
+      life.paused ||= await this.#haltUnderLimit(life.container).finally(() => this.#throttle());
       return life.paused ? { ...this.#evidence(), stopped: true } : "was not running";
     });
+  }
+
+  async #haltUnderLimit(container: Docker.Container): Promise<Life["paused"]> {
+    if (this.#cpuLimit === undefined) return this.#halt(container);
+    await this.#cpuLimit.set(Math.max(this.#cpuShare, LEAST_SHARE.freeze));
+    const paused = await this.#halt(container).catch(() => false as const);
+    if (paused) return paused;
+    await this.#unthrottle();
+    const unlimited = await this.#halt(container);
+    if (unlimited) this.unlimitedMoments.add("pause");
+    return unlimited;
   }
 
   async #halt(container: Docker.Container): Promise<Life["paused"]> {
@@ -191,28 +207,34 @@ export class ContainerMember {
       if (life.paused === "signal") resumeBySignal(life.container.id);
       else await unlessOver(life.container, life.container.unpause());
       life.paused = false;
-      await this.#throttle();
       return this.#evidence();
     });
   }
 
   limitCpu(share: number): Promise<number> {
     return this.#next(async () => {
-      await this.#unthrottle();
       this.#cpuShare = share;
       if (share < Infinity) this.enforcedCpu = undefined;
-      await this.#throttle();
-      return this.#throttled;
+      if (share === Infinity || this.#life === undefined) await this.#unthrottle();
+      else await this.#throttle();
+      return this.#throttled + ((await this.#cpuLimit?.observe()) ?? 0);
     });
   }
 
   async #throttle(): Promise<void> {
-    if (this.#cpuShare === Infinity || this.#life?.paused !== false) return;
-    this.#cpuLimit = await throttle(this.#life.container, this.#container.parts.daemon, this.#cpuShare);
-    this.enforcedCpu = this.#cpuLimit.enforced;
+    if (this.#cpuShare === Infinity || this.#life === undefined) return;
+    this.#cpuLimit ??= await throttle(this.#life.container, this.#container.parts.daemon);
+    await this.#cpuLimit.set(this.#cpuShare);
+    this.enforcedCpu = this.#cpuLimit.enforced();
   }
 
-  /** The limit would also slow down the daemon's own work of starting, freezing and killing the container. */
+  async #throttleBeforeStart(container: Docker.Container): Promise<void> {
+    if (this.#cpuShare === Infinity) return;
+    this.#cpuLimit = await throttle(container, this.#container.parts.daemon);
+    const isSet = await this.#cpuLimit.set(Math.max(this.#cpuShare, LEAST_SHARE.start));
+    if (!isSet) this.unlimitedMoments.add("start");
+  }
+
   async #unthrottle(): Promise<void> {
     this.#throttled += (await this.#cpuLimit?.lift()) ?? 0;
     this.#cpuLimit = undefined;
@@ -221,6 +243,7 @@ export class ContainerMember {
   async #begin(program: Launch): Promise<void> {
     const container = await this.#container.prepare(program, (step) => this.#runStep(step));
     if (container === undefined) return;
+    await this.#throttleBeforeStart(container);
     const started = await this.#run(container);
     if (started === undefined) return;
     this.#incarnations++;
@@ -237,6 +260,7 @@ export class ContainerMember {
     this.#life = life;
     life.exit = this.#watch(life, started);
     for (const command of program.commands.slice(1)) await this.#beside(life, command);
+    await this.#throttle();
   }
 
   async #runStep(step: Docker.Container): Promise<boolean> {
