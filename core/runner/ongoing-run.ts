@@ -242,6 +242,7 @@ export class OngoingRun {
       servesByMajority: servesByMajority === true || store?.quorum === "majority",
       mayDemote: store !== undefined,
       isLeaderInferred: store?.hasLeads === false,
+      lookups: recording.lookups,
       hitsOf: (fault, span) => recording.injectors.hitsOf(fault, span),
       unfinishedOf: (fault, span) => recording.injectors.unfinishedOf(fault, span),
       wake: () => recording.driver.wake(),

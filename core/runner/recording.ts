@@ -1,5 +1,6 @@
 /** Makes the calls of a run's clients and of its nemesis, and records their events. */
 
+import { viewOf } from "../cluster/views.ts";
 import { type Fault, type Injector, isPowerLoss } from "../fault.ts";
 import { script } from "../generator/script.ts";
 import { fields } from "../history/fault-spans.ts";
@@ -17,6 +18,7 @@ import type { Stage } from "../place.ts";
 import { isFaultlessRace } from "../plan/case.ts";
 import type { FaultSummary } from "../result.ts";
 import { SECOND } from "../runtime/runtime.ts";
+import { Lookups } from "../script/lookups.ts";
 import { playOf } from "../script/play.ts";
 import { isOpenLoop } from "./arrivals.ts";
 import { markingContention } from "./contention.ts";
@@ -48,6 +50,7 @@ export class Recording<Api> {
   readonly injectors: Injectors;
   readonly ownership: Ownership;
   readonly calls: CallEvents;
+  readonly lookups: Lookups;
   /** The nodes that clients connect to. */
   readonly nodes: readonly NodeId[];
   readonly events: Op[] = [];
@@ -74,7 +77,10 @@ export class Recording<Api> {
     const marked = traffic && plan.failOn?.length ? markingContention(traffic, isRace) : (event: Op) => event;
     this.ownership = new Ownership(stage.cluster, stage.runtime);
     this.#exited = new ExitedNodes(stage.cluster.can.processes, this.ownership);
-    const open = (fault: Fault): Injector => fault.open(this.ownership.view(), stage.runtime, calls);
+    this.lookups = new Lookups(stage.cluster, () => this.now());
+    const leaders = (): Promise<readonly NodeId[]> => this.lookups.leadersForFault();
+    const open = (fault: Fault): Injector =>
+      fault.open(viewOf(this.ownership.view(), { leaders }), stage.runtime, calls);
     this.injectors = new Injectors(test.faults, open, playOf(plan).kind === "calls");
     this.#mover = test.mover?.(nodes, (node) => stage.cluster.api(node), stage.runtime);
     this.driver = new Driver({
@@ -94,6 +100,7 @@ export class Recording<Api> {
         record(event);
         this.events.push(event);
         calls.record(event);
+        this.lookups.record(event);
         stage.noteEvent?.(event);
         this.#replaceDeadClients(event);
         react(event);

@@ -15,6 +15,7 @@ function invented(size = 3, leaders = ["n2"]) {
   const scene = {
     nodes,
     cluster,
+    lookups: cluster,
     plan,
     faults: [
       { name: "partition", effect: "cut", needs: ["links"] },
@@ -41,7 +42,6 @@ function invented(size = 3, leaders = ["n2"]) {
     scene as never,
     damage,
     { patience: SECOND, outages: { excuse: () => false } } as never,
-    cluster as never,
     sleep,
   );
   const cut = (node: string, others = nodes.filter((each) => each !== node)) =>

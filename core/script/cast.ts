@@ -8,7 +8,6 @@ import { SECOND } from "../runtime/runtime.ts";
 import type { Probe } from "../workload.ts";
 import type { Clients } from "./clients.ts";
 import type { Damage } from "./damage.ts";
-import type { Lookups } from "./lookups.ts";
 import type { Scene } from "./scene.ts";
 import { isCondition, wordsOf } from "./steps.ts";
 
@@ -33,7 +32,6 @@ export class Cast {
   readonly #scene: Scene;
   readonly #damage: Damage;
   readonly #clients: Clients;
-  readonly #lookups: Lookups;
   readonly #sleep: (time: Nanos) => Promise<void>;
   readonly #names = new Map<string, readonly NodeId[]>();
   /** The nodes that faults have hit, the latest last. */
@@ -41,17 +39,10 @@ export class Cast {
   /** The leader as it was last seen. */
   #leader: NodeId | undefined;
 
-  constructor(
-    scene: Scene,
-    damage: Damage,
-    clients: Clients,
-    lookups: Lookups,
-    sleep: (time: Nanos) => Promise<void>,
-  ) {
+  constructor(scene: Scene, damage: Damage, clients: Clients, sleep: (time: Nanos) => Promise<void>) {
     this.#scene = scene;
     this.#damage = damage;
     this.#clients = clients;
-    this.#lookups = lookups;
     this.#sleep = sleep;
   }
 
@@ -118,7 +109,7 @@ export class Cast {
   }
 
   async #told(except?: NodeId): Promise<NodeId | undefined> {
-    const leaders = await this.#lookups.leaders();
+    const leaders = await this.#scene.lookups.leaders();
     const { rest } = this.#damage;
     return leaders.find((node) => rest.includes(node) && node !== except);
   }

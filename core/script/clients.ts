@@ -8,7 +8,6 @@ import type { Calls } from "./calls.ts";
 import type { Damage } from "./damage.ts";
 import type { Feed } from "./feed.ts";
 import { formOf } from "./functions.ts";
-import { Lookups } from "./lookups.ts";
 import { Outages } from "./outages.ts";
 import type { Scene } from "./scene.ts";
 import type { Step } from "./steps.ts";
@@ -30,7 +29,6 @@ export class Clients {
   readonly read: Probe | undefined;
   readonly write: Probe | undefined;
   readonly calls: Calls;
-  readonly lookups: Lookups;
   readonly outages: Outages;
   readonly stranded: StrandedCalls;
   readonly #scene: Scene;
@@ -67,7 +65,6 @@ export class Clients {
     this.read = scene.probes.find(({ isRead }) => isRead);
     this.write = scene.probes.find(({ isRead, draw }) => !isRead && draw);
     this.calls = calls;
-    this.lookups = new Lookups(scene);
     this.outages = new Outages(scene, damage, feed);
     this.stranded = new StrandedCalls(scene, damage, sleep);
   }
@@ -247,7 +244,7 @@ export class Clients {
     const { rest } = this.#damage;
     const mayElect = cluster.services === undefined && nodes.length > 2 && 2 * rest.length > nodes.length;
     if (!mayElect || this.#lastServed > this.#feed.lastFault) return false;
-    return !(await this.lookups.leaders()).some((node) => rest.includes(node));
+    return !(await this.#scene.lookups.leaders()).some((node) => rest.includes(node));
   }
 
   async #invoke(node: NodeId, call: Call, mostPending = MOST_PENDING): Promise<Op> {

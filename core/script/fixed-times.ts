@@ -2,7 +2,7 @@
  * What became of each call of a script with fixed times. Nothing waits for these calls, so their history has to tell.
  *
  * Such a script often sends calls that are meant to hang, and a corrected store may let a call hang that a faulty store
- * has served. So once a fault has begun, it excuses silence, and it excuses the delay of the thread's next calls.
+ * has served. So a fault may excuse silence (excused-silence.ts), and with it the delay of the thread's next calls.
  */
 import { faultCall } from "../history/fault-call.ts";
 import { type FaultSpan, faultSpans, fields, tookEffect } from "../history/fault-spans.ts";
@@ -13,10 +13,12 @@ import { CONCLUDE, type Plan, type ScriptedCall } from "../plan.ts";
 import type { MissedStep } from "../result.ts";
 import { SECOND, seconds } from "../runtime/runtime.ts";
 import { errorOf } from "./damage.ts";
-import { type Functions, formOf, whyOverlong } from "./functions.ts";
+import { excusedSilenceIn, type MayStaySilent } from "./excused-silence.ts";
+import { formOf, whyOverlong } from "./functions.ts";
 import { playOf } from "./play.ts";
 import { hadNoEffect, healFailed, startFailed } from "./reasons.ts";
 import { operationsOf } from "./recorded.ts";
+import type { Scene } from "./scene.ts";
 import { type Attempt, whyUnheard } from "./unheard.ts";
 
 /** Latencies differ between seeds and machines, so only a longer delay counts as a change of the script's order. */
@@ -32,8 +34,8 @@ interface Made {
 }
 
 /** The calls that did not happen. Only a failure or a cut ends such a script before its last call. */
-export function missedCalls(plan: Plan, history: History, functions: Functions | undefined): MissedStep[] {
-  const account = new Account(plan, history, functions);
+export function missedCalls(scene: Scene, history: History): MissedStep[] {
+  const account = new Account(scene, history);
   return account.made.flatMap((made) => {
     const why = account.whyMissed(made);
     return why === undefined ? [] : { step: made.position, why };
@@ -43,23 +45,21 @@ export function missedCalls(plan: Plan, history: History, functions: Functions |
 class Account {
   /** In the order of their invocations. */
   readonly made: readonly Made[];
-  readonly #plan: Plan;
-  readonly #functions: Functions | undefined;
+  readonly #scene: Scene;
   readonly #spans: readonly FaultSpan[];
   readonly #threads: ReadonlyMap<number | undefined, readonly Made[]>;
   /** For each call, the call with the latest time among those that began before it. */
   readonly #latestBefore = new Map<Made, Made | undefined>();
   /** By thread and function, the index of the last completion that was a success. */
   readonly #lastServed = new Map<string, number>();
-  readonly #firstFault: Nanos;
+  readonly #mayStaySilent: MayStaySilent;
 
-  constructor(plan: Plan, history: History, functions: Functions | undefined) {
-    this.#plan = plan;
-    this.#functions = functions;
-    this.made = madeIn(plan, history);
+  constructor(scene: Scene, history: History) {
+    this.#scene = scene;
+    this.made = madeIn(scene.plan, history);
     this.#spans = faultSpans(history);
     this.#threads = groupBy(this.made, ({ call }) => call.thread);
-    this.#firstFault = history.nemesis.find(({ f }) => /^(start-|heal-core$)/.test(f))?.time ?? Infinity;
+    this.#mayStaySilent = excusedSilenceIn(history, this.#spans, scene);
     let latest: Made | undefined;
     for (const each of this.made) {
       this.#latestBefore.set(each, latest);
@@ -81,8 +81,8 @@ class Account {
   #whyUnheard({ call, invocation, completion }: Made): string | undefined {
     const { node = "" } = completion;
     if (completion.type === "ok") return undefined;
-    const form = formOf(this.#functions, call.f);
-    const overlong = whyOverlong(form, call.value, this.#plan.timeout);
+    const form = formOf(this.#scene.functions, call.f);
+    const overlong = whyOverlong(form, call.value, this.#scene.plan.timeout);
     // As in a script by roles, a call may need several attempts.
     const isServedLater = (this.#lastServed.get(`${call.thread} ${call.f}`) ?? -1) > invocation.index;
     if (overlong === undefined && isServedLater) return undefined;
@@ -91,7 +91,7 @@ class Account {
       on: node,
       other: undefined,
       held: this.#held(node, invocation.time, completion.time),
-      mayStaySilent: this.#firstFault <= completion.time,
+      mayStaySilent: this.#mayStaySilent(node, invocation.time, completion.time),
       isRead: form?.isRead === true,
       isPlain: false,
       // A corrected store may cancel a watch, and the calls that were to continue that watch then fail.
@@ -101,13 +101,13 @@ class Account {
     });
   }
 
-  /** Any fault may keep a node from responding, as a cut does. */
+  /** Any fault that excuses silence counts as a cut. */
   #held(node: string, began: Nanos, ended: Nanos): Attempt["held"] {
     const during = this.#spans.filter(({ from, until }) => from <= ended && until > began);
     const own = during.filter(({ nodes, doneBy }) => nodes.includes(node) && doneBy <= began);
     if (own.some(({ effect }) => effect === "down")) return "down";
     if (own.some(({ effect, until }) => effect === "paused" && until >= ended)) return "paused";
-    return during.length > 0 ? "cut off" : undefined;
+    return during.length > 0 && this.#mayStaySilent(node, began, ended) ? "cut off" : undefined;
   }
 
   #whyOvertaken(made: Made): string | undefined {
@@ -118,13 +118,16 @@ class Account {
       completion.time > due && completion.index < invocation.index;
     const earlier = this.#threads.get(call.thread)?.filter(isInTheWay) ?? [];
     const long = earlier.find((each) => this.#lastsByItsValue(each));
-    const cause = long ?? (this.#firstFault > due + SLACK ? earlier[0] : undefined);
+    const isExcused = earlier.some((each) =>
+      this.#mayStaySilent(each.invocation.node ?? "", each.due, due + SLACK),
+    );
+    const cause = long ?? (isExcused ? undefined : earlier[0]);
     if (cause === undefined) return undefined;
     return `step ${rival.position + 1} overtook it (it began ${seconds(invocation.time - due, 2)} late, behind step ${cause.position + 1} on its thread)`;
   }
 
   #lastsByItsValue({ call: { f, value }, invocation, completion }: Made): boolean {
-    const least = value === null ? 0 : (formOf(this.#functions, f)?.leastTimeout?.(value) ?? 0);
+    const least = value === null ? 0 : (formOf(this.#scene.functions, f)?.leastTimeout?.(value) ?? 0);
     return least > SLACK && completion.type === "ok" && completion.time - invocation.time >= least;
   }
 
@@ -139,18 +142,20 @@ class Account {
     return isUnderWay ? undefined : hadNoEffect(fault);
   }
 
-  /** A start waits for the earlier calls of the nemesis. It is too late if all calls that were to meet the fault are over. */
-  #whyTooLate({ due, invocation }: Made, fault: string): string | undefined {
-    if (invocation.time - due <= SLACK) return undefined;
+  /** A start waits for earlier starts and heals, and for its lookup. It is too late if all calls that were to meet it are over. */
+  #whyTooLate({ due, invocation, completion }: Made, fault: string): string | undefined {
+    const began = this.#scene.lookups.aimedAt(invocation.time, completion.time);
+    if (began - due <= SLACK) return undefined;
     const isHeal = ({ call, invocation: { index } }: Made): boolean =>
       index > invocation.index && [`heal-${fault}`, "heal-all", CONCLUDE].includes(call.f);
     const end = this.#threads.get(undefined)?.find(isHeal)?.due ?? Infinity;
     const meant = this.made.filter(
       (each) => each.call.thread !== undefined && each.due > due && each.due < end,
     );
-    if (meant.length === 0 || meant.some(({ completion }) => completion.index > invocation.index))
-      return undefined;
-    return `its ${fault} began ${seconds(invocation.time - due, 2)} late, after the calls that were to meet it`;
+    const meets = ({ completion: { index, time } }: Made): boolean =>
+      index > invocation.index && time >= began;
+    if (meant.length === 0 || meant.some(meets)) return undefined;
+    return `its ${fault} began ${seconds(began - due, 2)} late, after the calls that were to meet it`;
   }
 }
 

@@ -4,8 +4,9 @@
  * A fault has happened if its own span had a visible effect, whatever the other spans of that fault did. A heal has
  * happened if its fault is over afterwards, and a heal that is no step is a part of its fault's step.
  * unheard.ts has the rule for calls. A node that is cut off passes by refusing, so a request to such a node has happened
- * once it is sent. A load has happened if the store heard one of its requests. A condition that never holds ends the script,
- * unless the plan lets the script go on without service. fixed-times.ts applies these rules to calls at fixed times.
+ * once it is sent. A load has happened if the store heard one of its requests. A condition that never holds ends the script.
+ * If the plan lets the script go on without service, a step that has lacked its condition or its role has not happened.
+ * fixed-times.ts applies these rules to calls at fixed times.
  */
 import { fields, strings } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
@@ -16,6 +17,7 @@ import { STALL } from "../runtime/stalls.ts";
 import type { Omission } from "../scope.ts";
 import type { Span } from "./damage.ts";
 import { missedCalls } from "./fixed-times.ts";
+import type { Delay } from "./lookups.ts";
 import { playOf } from "./play.ts";
 import { hadNoEffect, healFailed, startFailed } from "./reasons.ts";
 import type { Scene } from "./scene.ts";
@@ -23,6 +25,8 @@ import { whyUnplayable } from "./schedule.ts";
 import { nameOfStep } from "./step-scope.ts";
 import type { Step } from "./steps.ts";
 import { isUnserved } from "./unheard.ts";
+
+const UNSERVED = "no node served or led while it waited, and the script went on";
 
 interface Injection {
   readonly span: Span;
@@ -37,8 +41,8 @@ export class Outcomes {
   readonly #scene: Scene;
   readonly #injections = new Map<number, Injection>();
   readonly #failedHeals = new Map<number, string>();
-  /** For each step that Faultline itself has delayed by much, the reason. */
-  readonly #delays = new Map<number, string>();
+  /** For each step that a lookup has delayed by much, the reason. */
+  readonly #delays = new Map<number, Delay>();
   /** For each step, how many of its calls may have been heard, and why another was not. */
   readonly #calls = new Map<number, { heard: number; why?: string }>();
   /** For each step with `on`, the other node at which its calls have ended. Undefined once a named node has had one. */
@@ -47,7 +51,7 @@ export class Outcomes {
   readonly #loads = new Map<number, { from: Nanos; until?: Nanos }>();
   /** The indexes of the completions of the script's own calls, which are no part of a load. */
   readonly #own = new Set<number>();
-  /** The conditions and faults that have waited for service in vain. */
+  /** The steps that have waited in vain for their condition or their role. */
   readonly #unserved = new Set<number>();
 
   constructor(scene: Scene) {
@@ -64,8 +68,8 @@ export class Outcomes {
     if (step !== undefined) this.#failedHeals.set(step, healFailed(span.fault, span.error));
   }
 
-  noteDelay(position: number, why: string | undefined): void {
-    if (why !== undefined) this.#delays.set(position, why);
+  noteDelay(position: number, delay: Delay): void {
+    this.#delays.set(position, delay);
   }
 
   noteLoad(position: number): void {
@@ -84,14 +88,11 @@ export class Outcomes {
     this.#unserved.add(position);
   }
 
-  /** The steps that the plan's `outageWait` or `essentialNodes` has let go on without their condition or their role. */
-  unserved(steps: readonly Step[]): Omission[] {
-    return steps.flatMap((step, position) => {
-      if (!this.#unserved.has(position)) return [];
-      const name = nameOfStep({ path: `script.${position}`, step });
-      const what = step.until === undefined ? `${name} as aimed` : `${name} (until ${step.until})`;
-      return { what, why: "the script went on after it had waited in vain for a node to serve or to lead" };
-    });
+  /** The entries of a schedule that have happened, but only after a long election. */
+  postponed(): Omission[] {
+    return [...this.#delays].flatMap(([position, { why, isMissed }]) =>
+      isMissed ? [] : { what: `faultSchedule.${position} at its time`, why },
+    );
   }
 
   noteServer(position: number, other: NodeId | undefined): void {
@@ -125,15 +126,16 @@ export class Outcomes {
    * the run has healed those that the script left. `unseen` has the indexes of the injections that no request overlapped.
    */
   missed(history: History, isHealed: boolean, unseen: ReadonlySet<number>): MissedStep[] {
-    const { plan, functions } = this.#scene;
-    if (playOf(plan).kind === "calls") return missedCalls(plan, history, functions);
+    const { plan } = this.#scene;
+    if (playOf(plan).kind === "calls") return missedCalls(this.#scene, history);
     return statedSteps(plan).flatMap(({ step: { fault, load } }, step) => {
-      const calls = this.#calls.get(step);
+      const [calls, delay] = [this.#calls.get(step), this.#delays.get(step)];
       const why =
         (fault !== undefined ? this.#whyNotInjected(step, fault, isHealed, unseen) : undefined) ??
         (load ? this.#whyNotLoaded(step, history) : undefined) ??
         (calls?.heard === 0 ? calls.why : undefined) ??
-        this.#delays.get(step) ??
+        (this.#unserved.has(step) ? UNSERVED : undefined) ??
+        (delay?.isMissed ? delay.why : undefined) ??
         this.#failedHeals.get(step);
       return why === undefined ? [] : { step, why };
     });

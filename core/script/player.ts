@@ -22,6 +22,7 @@ import { Clients } from "./clients.ts";
 import { Damage, type Span } from "./damage.ts";
 import { Feed } from "./feed.ts";
 import { formOf } from "./functions.ts";
+import type { Expiry } from "./lookups.ts";
 import { Outcomes } from "./outcomes.ts";
 import { STEP_BEGINS } from "./position.ts";
 import type { OptionsOf, Scene } from "./scene.ts";
@@ -62,6 +63,8 @@ export class Player {
   readonly #due = new Map<Span, Nanos>();
   /** When the spans of steps with `at` would end if they had taken effect at once. */
   readonly #plannedEnds = new Map<Span, Nanos>();
+  /** The spans that have ended by their duration. */
+  readonly #expired: (Expiry & { readonly planned: Nanos })[] = [];
   #isStopped = false;
 
   constructor(scene: Scene, optionsOf: OptionsOf) {
@@ -74,7 +77,7 @@ export class Player {
     this.#pauses = pausesOf(scene.plan);
     const calls = new Calls(scene, this.#damage, this.#outcomes);
     this.#clients = new Clients(scene, this.feed, this.#damage, calls, sleep, this.#pauses.settling);
-    this.#cast = new Cast(scene, this.#damage, this.#clients, this.#clients.lookups, sleep);
+    this.#cast = new Cast(scene, this.#damage, this.#clients, sleep);
   }
 
   /** Plays the plan's steps, heals their faults, and then makes its calls. */
@@ -121,7 +124,7 @@ export class Player {
     return [
       ...this.#clients.stranded.omissions,
       ...this.#outcomes.passedOn(this.#scene.plan.scriptSteps ?? []),
-      ...this.#outcomes.unserved(this.#scene.plan.scriptSteps ?? []),
+      ...this.#outcomes.postponed(),
     ];
   }
 
@@ -178,17 +181,16 @@ export class Player {
     const step = steps[position] as Step;
     const { now } = this.#scene;
     const [owedBefore, began] = [this.#damage.tolerableSince, now()];
-    const { lookups } = this.#clients;
-    lookups.beginStep();
     try {
       if (this.#needsLeaderFirst(steps, position)) await this.#cast.groupsOf("leader");
       const { excuses } = this.#clients.outages;
       await this.#playStep(step, position, due);
-      // A condition has no time at which it is due, and an entry of a schedule is one of many in a random load.
-      if ((step.f ?? step.fault) !== undefined && this.#scene.plan.scriptSteps !== undefined)
-        this.#outcomes.noteDelay(position, lookups.whyLate);
-      if (step.f === undefined && this.#clients.outages.excuses > excuses)
+      if (step.until !== undefined && this.#clients.outages.excuses > excuses)
         this.#outcomes.noteUnserved(position);
+      // The delay of a last condition is that of nothing else.
+      const mayBeLate =
+        step.until === undefined ? (step.f ?? step.fault) !== undefined : position < steps.length - 1;
+      if (mayBeLate) this.#noteDelay(position, due, began);
       return true;
     } catch (error) {
       if (!(error instanceof NeverHeld)) throw error;
@@ -199,6 +201,31 @@ export class Player {
       await this.#giveUp(error, position, now() - began, wasTolerable);
       return false;
     }
+  }
+
+  /** An entry of a schedule is also late if a lookup for an earlier step has held it up. */
+  #noteDelay(position: number, due: Nanos | undefined, began: Nanos): void {
+    const { lookups, plan } = this.#scene;
+    // In a script by roles, `at` is only the earliest time of a step.
+    const time = plan.scriptSteps === undefined ? due : undefined;
+    const expired = this.#expired.filter(({ planned }) => planned > (due ?? -1));
+    const delay = lookups.delayOf(time ?? began, time !== undefined, expired);
+    if (delay !== undefined) this.#outcomes.noteDelay(this.#positionOf(position), delay);
+  }
+
+  #positionOf(played: number): number {
+    return this.#positions?.[played] ?? played;
+  }
+
+  /** The nodes of a step's roles. If no node has a role, and the script goes on, the step does not count. */
+  async #groupsOf(target: string, position: number): Promise<NodeId[][]> {
+    const { now, lookups } = this.#scene;
+    const { outages } = this.#clients;
+    const [began, excuses] = [now(), outages.excuses];
+    const groups = await this.#cast.groupsOf(target);
+    lookups.noteSearch(began);
+    if (outages.excuses > excuses) this.#outcomes.noteUnserved(this.#positionOf(position));
+    return groups;
   }
 
   /**
@@ -253,7 +280,7 @@ export class Player {
   async #call(step: Step, position: number): Promise<void> {
     const { on = "any", times = 1 } = step;
     const { outages, stranded } = this.#clients;
-    const nodes = on === "any" ? undefined : (await this.#cast.groupsOf(on)).flat();
+    const nodes = on === "any" ? undefined : (await this.#groupsOf(on, position)).flat();
     const earlier = stranded.before(position, step, nodes);
     if (earlier !== undefined) await earlier;
     stranded.noteStep(position, step, nodes);
@@ -276,9 +303,11 @@ export class Player {
     const { faults, now, cluster, plan } = this.#scene;
     const fault = faults.find(({ name }) => name === step.fault);
     if (fault === undefined) return;
-    const groups = this.#hasRoles(fault, step) ? await this.#cast.groupsOf(step.target as string) : undefined;
+    const groups = this.#hasRoles(fault, step)
+      ? await this.#groupsOf(step.target as string, round)
+      : undefined;
     const [on] =
-      step.on === undefined || step.on === "any" ? [] : (await this.#cast.groupsOf(step.on)).flat();
+      step.on === undefined || step.on === "any" ? [] : (await this.#groupsOf(step.on, round)).flat();
     const began = now();
     const value = this.#valueOf(fault, step, groups, round);
     const isToCutOffNode = on !== undefined && this.#damage.isCutOff(on);
@@ -289,7 +318,7 @@ export class Player {
       ? []
       : (groups?.flat() ?? words.filter((word) => cluster.nodes.includes(word)));
     const lacksLeader = missedLeaders(cluster) > misses && isScheduledAtLeader(step, plan);
-    this.#outcomes.noteInjection(this.#positions?.[round] ?? round, {
+    this.#outcomes.noteInjection(this.#positionOf(round), {
       span,
       named,
       isToCutOffNode,
@@ -377,9 +406,13 @@ export class Player {
   async #sleepUntil(time: Nanos): Promise<void> {
     const { now } = this.#scene;
     while (time > now()) await this.#sleep(time - now());
-    for (const [span, end] of this.#due)
-      if (end <= now() && this.#due.delete(span) && !(await this.#damage.heal(span)))
-        this.#outcomes.noteFailedHeal(span);
+    for (const [span, end] of this.#due) {
+      if (end > now()) continue;
+      this.#due.delete(span);
+      if (this.#damage.spans.includes(span) && span.did.instant !== true)
+        this.#expired.push({ fault: span.fault, time: end, planned: this.#plannedEnds.get(span) ?? end });
+      if (!(await this.#damage.heal(span))) this.#outcomes.noteFailedHeal(span);
+    }
   }
 
   #sleep(time: Nanos): Promise<void> {

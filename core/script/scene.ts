@@ -6,6 +6,7 @@ import type { Plan } from "../plan.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import type { Probe } from "../workload.ts";
 import type { Functions } from "./functions.ts";
+import type { Lookups } from "./lookups.ts";
 
 export interface Scene {
   readonly plan: Plan;
@@ -25,6 +26,7 @@ export interface Scene {
   readonly mayDemote?: boolean;
   /** Whether its leader is known only from what it does. */
   readonly isLeaderInferred: boolean;
+  readonly lookups: Lookups;
   /** The time of the history. */
   now(): Nanos;
   /** Makes a call by a new client, which needs no free thread. Resolves to the completion. */

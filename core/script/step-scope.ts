@@ -83,7 +83,9 @@ export function isOfScriptStep({ what }: Omission): boolean {
 /** For a run whose script or schedule a search has drawn. The search says by itself which faults never took effect. */
 export function withoutDrawnSteps(scope: Partial<Scope> = {}): Partial<Scope> {
   const notTried =
-    scope.notTried?.filter((each) => !isOfScriptStep(each) && !/^faultSchedule\.\d+$/.test(each.what)) ?? [];
+    scope.notTried?.filter(
+      (each) => !isOfScriptStep(each) && !/^faultSchedule\.\d+( at its time)?$/.test(each.what),
+    ) ?? [];
   return { ...scope, notTried };
 }
 

@@ -47,7 +47,7 @@ export const Step = z
     optional: z
       .boolean()
       .optional()
-      .describe("lets the run pass even if this call, fault, heal or load does not happen"),
+      .describe("lets the run pass even if this call, fault, heal, load or condition does not happen"),
     at: seconds
       .optional()
       .describe("the earliest time at which the step may begin, in seconds since the script began"),
@@ -64,7 +64,7 @@ const KINDS: { readonly [kind: string]: readonly string[] } = {
   f: ["key", "value", "expect", "on", "times", "optional"],
   fault: ["target", "on", "value", "duration", "as", "optional"],
   heal: ["optional"],
-  until: ["as"],
+  until: ["as", "optional"],
   wait: [],
   load: ["optional"],
 };

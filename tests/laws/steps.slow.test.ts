@@ -17,9 +17,11 @@ interface Variant extends PlanInput {
   readonly fails?: (f: string, earlier: number) => boolean;
   /** For how many seconds a node leaves the question open whether it leads. */
   readonly hangs?: number;
+  /** Whether the reads of the key "unheard" get no response. */
+  readonly isDeaf?: boolean;
 }
 
-async function resultOf({ fails, hangs, ...plan }: Variant) {
+async function resultOf({ fails, hangs, isDeaf, ...plan }: Variant) {
   const test = assemble(resolve({ nodes: 3, concurrency: 3, seed: 1, ...plan }));
   const made: string[] = [];
   const faults = test.faults.map((fault): typeof fault => ({
@@ -36,7 +38,16 @@ async function resultOf({ fails, hangs, ...plan }: Variant) {
     },
   }));
   const place = hangs === undefined ? test.place : withSlowLookups(test.place, hangs);
-  return (await run({ ...test, faults, place }, { record() {}, messages: false })).result;
+  const open: typeof test.workload.open = (...given) => {
+    const client = test.workload.open(...given);
+    const read: (typeof client.invoke)[string] = (value, context) =>
+      context.key === "unheard"
+        ? Promise.resolve({ type: "fail", error: "timed out" })
+        : client.invoke.read(value, context);
+    return viewOf(client, { invoke: { ...client.invoke, read } });
+  };
+  const workload = isDeaf ? viewOf(test.workload, { open }) : test.workload;
+  return (await run({ ...test, faults, place, workload }, { record() {}, messages: false })).result;
 }
 
 function withSlowLookups<Api>(place: Place<Api>, seconds: number): Place<Api> {
@@ -62,6 +73,10 @@ const write = { f: "write" };
 const kill = { fault: "kill", target: "n1" };
 const removal = { fault: "membership", target: "follower" };
 const byRoles = (...steps: Script) => ({ script: [write, ...steps] });
+const unserved = (target: string, step: Script[number]) => ({
+  ...byRoles({ ...kill, target }, step),
+  outageWait: 1,
+});
 const watches = [
   { key: "watch/a", end: "", start: 1, previous: false, progress: false, fragment: false, filters: [] },
 ];
@@ -78,6 +93,13 @@ const BY_ROLES: Row[] = [
   ["a call that is cut short", { workload: "watch", timeout: 9, script: [put("1"), watch(7)] }, { timeout: 5 }, 1, "cut short"],
   ["a call that a lookup delays", { ...byRoles({ f: "read", on: "leader" }), hangs: 2.1 }, { hangs: 5 }, 1, "5.0 s late"],
   ["a fault that a lookup delays", { ...byRoles({ ...kill, target: "follower" }), hangs: 2.1 }, { hangs: 5 }, 1, "5.0 s late"],
+  ["a fault that its own lookup delays", { ...byRoles({ fault: "transfer" }), hangs: 2.1 }, { hangs: 5 }, 1, "5.0 s late"],
+  ["a condition that a lookup delays", { ...byRoles({ until: "leader" }, write), hangs: 2.1 }, { hangs: 5 }, 1, "5.0 s late"],
+  ["a call whose lookup outlasts a fault", { ...byRoles({ ...kill, duration: 1.5 }, { f: "read", on: "follower" }), hangs: 0.1 }, { hangs: 2.1 }, 2, "after the end of the kill"],
+  ["a condition that is never met", unserved("n1", { until: "writable" }), unserved("leader,follower", { until: "writable" }), 2, "no node served"],
+  ["a condition without an essential node", byRoles({ ...kill, target: "n1,n2", duration: 2 }, { until: "writable" }), { essentialNodes: ["n1"] }, 2, "no node served"],
+  ["a fault whose role no node has", unserved("n1", { fault: "pause", target: "leader" }), unserved("leader,follower", { fault: "pause", target: "leader" }), 2, "no node served"],
+  ["a call whose role no node has", unserved("n1", { ...write, on: "leader" }), unserved("leader,follower", { ...write, on: "leader" }), 2, "no node served"],
   ["a fault that fails", byRoles({ ...kill, duration: 0 }, kill), refusing("start-kill", 1), 2, "its kill failed"],
   ["a fault without an effect", byRoles(kill, { ...kill, target: "n2" }), byRoles(kill, kill), 2, "no effect"],
   ["a heal that fails", byRoles(kill, { heal: "kill" }), refusing("heal-kill", 0), 2, "heal of kill failed"],
@@ -123,6 +145,13 @@ const lateKill = (at: number) =>
     key: "x",
     value: 7,
   });
+const lateRead = (...faults: Script) => ({
+  script: [
+    { ...read(20, 0), key: "unheard" },
+    ...faults,
+    ...timed().script.with(-1, { at: 31, f: "conclude" }),
+  ],
+});
 
 // biome-ignore format: one row for each way to miss a step
 const AT_FIXED_TIMES: Row[] = [
@@ -134,6 +163,9 @@ const AT_FIXED_TIMES: Row[] = [
   ["a fault that fails", timed(start(3, "n1"), heal(4), start(5, "n2")), refusing("start-kill", 1), 2, "its kill failed"],
   ["a fault without an effect", timed(start(3, "n1", "pause"), start(4, "n2"), start(5, "n2")), timed(start(3, "n1", "pause"), start(4, "n2"), start(5, "n1")), 2, "no effect"],
   ["a fault that is late", lateKill(3.5), { script: lateKill(7).script.with(3, heal(6)) }, 1, "late"],
+  ["a fault that its lookup delays", { ...timed(start(3, "leaders", "pause"), read(4, 0), { at: 9, f: "heal-pause" }), hangs: 0.1 }, { hangs: 5 }, 0, "5.00 s late"],
+  ["silence long after a heal", { ...lateRead(start(19, "n2,n3"), heal(30)), isDeaf: true }, lateRead(start(3, "n2,n3"), heal(4)), 0, "did not respond"],
+  ["silence beside a fault of another node", { ...lateRead(start(3, "n2,n3"), heal(30)), isDeaf: true }, lateRead(start(3, "n2"), heal(30)), 0, "did not respond"],
   ["a heal that fails", timed(start(3, "n1"), heal(4)), refusing("heal-kill", 0), 1, "heal of kill failed"],
 ];
 
@@ -165,16 +197,60 @@ it("passes with fixed times if a fault lets a call hang, and so delays the next"
   expect(exitCode(result), result.summary).toBe(0);
 });
 
-describe("a condition that never holds", () => {
-  const plan = byRoles({ ...kill, target: "n1,n2" }, { until: "writable" });
+it("has no verdict if a condition never holds, and the plan does not let the script go on", async () => {
+  expect((await resultOf(byRoles({ ...kill, target: "n1,n2" }, { until: "writable" }))).validity).toBe(
+    "unknown",
+  );
+});
 
-  it("does not pass", async () => {
-    expect((await resultOf(plan)).validity).toBe("unknown");
+describe("an entry of a schedule", () => {
+  const pause = (target: string) => ({ at: 3, fault: "pause", target, duration: 1 });
+  const scheduled = (faultSchedule: PlanInput["faultSchedule"], hangs?: number) =>
+    resultOf({ faultSchedule, duration: 15, rate: 10, ...(hangs && { hangs }) });
+  const cut = (duration: number) => ({ at: 1, fault: "partition", target: "all", duration });
+
+  it.each(["leader", "follower", "leaders", "followers"])(
+    "does not happen if the lookup of %s delays it",
+    async (target) => {
+      const [timely, late] = [await scheduled([pause(target)], 2.1), await scheduled([pause(target)], 5)];
+      expect([exitCode(timely), exitCode(late)]).toEqual([0, 2]);
+      expect(late.missedSteps).toEqual([{ step: 0, why: expect.stringContaining("5.0 s late") }]);
+    },
+  );
+
+  it("does not happen if the lookup of an optional entry delays it", async () => {
+    const result = await scheduled(
+      [
+        { ...pause("leader"), optional: true },
+        { ...kill, at: 4 },
+      ],
+      5,
+    );
+    expect([exitCode(result), result.summary]).toEqual([2, expect.stringContaining("faultSchedule.1")]);
   });
 
-  it("is named as not tested if the plan lets the script go on", async () => {
-    const { scope } = await resultOf({ ...plan, outageWait: 1 });
-    expect(scope?.notTried.map(({ what }) => what)).toContain("step 3 of the script (until writable)");
+  it("does not happen if an election outlasts the fault that it was to overlap", async () => {
+    const { missedSteps } = await scheduled([cut(4), pause("leader")]);
+    expect(missedSteps).toEqual([
+      { step: 1, why: expect.stringContaining("after the end of the partition") },
+    ]);
+  });
+
+  it("is named if it has only waited long for an election", async () => {
+    const result = await resultOf({
+      faultSchedule: [
+        { ...pause("leader"), at: 2 },
+        { ...kill, at: 1, target: "leader", duration: 13 },
+      ],
+      duration: 20,
+      rate: 10,
+      nodes: 5,
+      raftkv: { electionTicks: 50 },
+    });
+    expect([exitCode(result), result.scope?.notTried.map(({ what }) => what)]).toEqual([
+      0,
+      expect.arrayContaining(["faultSchedule.0 at its time"]),
+    ]);
   });
 });
 

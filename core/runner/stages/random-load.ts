@@ -2,6 +2,7 @@
 import { NEMESIS, type Op } from "../../history/op.ts";
 import { OFTEN } from "../../result/unsuccessful.ts";
 import { SECOND } from "../../runtime/runtime.ts";
+import type { Omission } from "../../scope.ts";
 import { uncountedFaults } from "../faults/counted.ts";
 import { Load } from "../load.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
@@ -21,6 +22,8 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
   };
   // A client with a session moves as a whole, since no other client can repeat its request.
   const paced = test.mover ? { ...plan, clientFailover: false } : plan;
+  /** What a schedule has left out in any round. */
+  const postponed = new Map<string, Omission>();
   let load: Load | undefined;
   return {
     limit:
@@ -28,6 +31,7 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
       overtimeForFaults(plan) +
       overtimeForOutages(plan) +
       (recording.preparesClients ? recording.timeout("") : 0),
+    omissions: () => ({ notTried: [...postponed.values()] }),
     async play() {
       load ??= new Load(paced, workload.generator, faults, run.booted, run.playerFactory(), isStalled);
       // The setup has prepared the clients of the first load.
@@ -42,6 +46,7 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
       run.loads.push({ from, until: recording.events.length });
       run.arrivals = load.arrivals;
       run.player?.stop();
+      for (const each of run.player?.omissions ?? []) postponed.set(each.what, each);
       // After a violation the verdict is known, so recovery and final reads are skipped.
       return run.hasFailed ? "stop" : "continue";
     },
