@@ -130,10 +130,21 @@ describe("one bug is one finding", () => {
 
 it("without shrinking, one name in several workloads is one finding", async () => {
   const rows: Row[] = [
-    ["set: stale read", "kill", "", [1]],
-    ["bank: stale read", "clock", "", [2]],
+    ["set: stale read", "kill pause", "", [1]],
+    ["bank: stale read", "clock pause", "", [2]],
   ];
   expect(await grouped(rows, [], false)).toEqual(["new 1,2"]);
+});
+
+it.each([
+  ["no common fault", ["kill", "partition"], ["1", "2"]],
+  ["no common fault, and a run with both", ["kill partition", "kill", "partition"], ["1,2", "3"]],
+  ["a common fault", ["kill pause", "kill partition"], ["1,2"]],
+  ["no fault that all share", ["kill pause", "disk pause", "clock kill"], ["1,2", "3"]],
+  ["a run without faults", ["kill", "partition", ""], ["1,2,3"]],
+])("without shrinking or a message, groups the runs of one name with %s", async (_, faults, findings) => {
+  const rows = faults.map((each, i): Row => ["set: lost", each, "", [i + 1]]);
+  expect(await grouped(rows, [], false)).toEqual(findings.map((each) => `new ${each}`));
 });
 
 describe("outages that were not shrunk", () => {

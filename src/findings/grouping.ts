@@ -247,16 +247,19 @@ class Grouping {
 
   /** Without a minimal run, the pattern is what all unexplained cases that may be the same bug have in common. */
   #commonPattern(failing: Sighting): Pattern {
-    const own = this.#patternOf(failing, failing);
-    const others = this.#cases.filter(
-      (other) =>
+    const hasOwnFunctions = this.#lab.hasOwnFunctions(failing.plans[0]);
+    const all: [Sighting, ...Sighting[]] = [failing];
+    // Each case narrows the pattern, so that cases with nothing in common do not meet through a third.
+    for (const other of this.#cases)
+      if (
         kindOf(other.violation) === kindOf(failing.violation) &&
         isEqual(other.settings, failing.settings) &&
         isSubset(exploredIn(failing), other.traits.functions) &&
-        !seemsApart(own, other) &&
-        !this.#explaining(other),
-    );
-    return patternOf([failing, ...others], this.#lab.hasOwnFunctions(failing.plans[0]));
+        !seemsApart(patternOf(all, hasOwnFunctions), other) &&
+        !this.#explaining(other)
+      )
+        all.push(other);
+    return patternOf(all, hasOwnFunctions);
   }
 
   /**

@@ -176,11 +176,15 @@ export function areApart(a: Sighting, b: Sighting): boolean {
 }
 
 /**
- * Whether a run that was not shrunk shows another bug than the pattern. Other faults alone do not say so, since the bug may
- * need none of them, and neither does another error alone. So one bug has at most as many findings as it has errors.
+ * Whether a run that was not shrunk shows another bug than the pattern. With other faults, it is the same bug only if
+ * something ties the two together: the same message, or without any message a common fault. So one bug has at most as many
+ * findings as it has errors, or as there are kinds of fault. A rule of the protocol identifies its bug by itself.
  */
 export function seemsApart(pattern: Pattern, { violation, traits }: Sighting): boolean {
-  if (isSubset(pattern.faults, faultsIn(traits)) || isSubset(traits.faults, pattern.faults)) return false;
+  const faults = faultsIn(traits);
+  if (isSubset(pattern.faults, faults) || isSubset(traits.faults, pattern.faults)) return false;
+  if ((violation.detail ?? violation.error) === undefined && !isInvariant(violation.failure))
+    if (pattern.faults.every((fault) => !faults.includes(fault))) return true;
   if (pattern.signature !== violation.signature || violation.formerKinds?.includes(kindOf(pattern)))
     return false;
   const errors = new Set([pattern.error ?? [], violation.error ?? []].flat());
