@@ -74,7 +74,9 @@ export function summaryOfSuite(
     headline: headlineOf(suite),
     exitCode: exitCodeOf(state, broken),
     facts: [
-      countsInWords(countsOf(cells)) + (state === "valid" ? "" : ` in ${counted(cells.length, "test")}`),
+      countsInWords(countsOf(cells)) +
+        (state === "valid" ? "" : ` in ${counted(cells.length, "test")}`) +
+        (trend?.furtherRuns ? `; ${counted(trend.furtherRuns, "further run")} measured the speed` : ""),
       ...(commit ? [["commit ", commitInWords(commit)]] : []),
       ...(isSpeedShown ? trendFacts(trend) : []),
       ...scriptFacts(suite),

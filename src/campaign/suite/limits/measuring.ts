@@ -62,6 +62,8 @@ const SIDES = { a: "the reference", b: "tonight's code" };
 export class Measuring {
   /** The further runs of tonight's code that have shown a violation which their test had not shown. */
   readonly failures: Trial[] = [];
+  /** How many further runs have ended, on either side. */
+  runs = 0;
   readonly #own: ReadonlyMap<string, readonly Trial[]>;
   readonly #tonight = new Map<string, Table>();
   readonly #ofCommits = new Map<string, Table>();
@@ -360,6 +362,7 @@ export class Measuring {
   }
 
   #absorb(trials: readonly Trial[], table: Table, isTonight: boolean): void {
+    this.runs += trials.length;
     for (const trial of trials.toSorted((x, y) => x.seed - y.seed)) {
       // A run that the time has cut short, or that could not be made, may pass on another night.
       if (isTonight || trial.status === "valid" || (trial.status !== "broken" && this.#secondsLeft > 0))

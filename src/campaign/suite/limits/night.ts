@@ -153,6 +153,8 @@ export async function checkLimits(
   const seeds = results.flatMap(({ decision, source }) =>
     decision.result === "held" && (source?.checkout || source?.runs) ? decision.seeds : [],
   );
+  // A further run that has failed counts among the night's own.
+  const furtherRuns = measuring.runs - measuring.failures.length;
   return {
     declarations,
     omissions: [
@@ -168,6 +170,7 @@ export async function checkLimits(
       ...(first && { since: { started: first.started, commit: first.commit } }),
       ...figuresIn(reported, references),
       ...(seeds.length > 0 && { fewestSeeds: Math.min(...seeds) }),
+      ...(furtherRuns > 0 && { furtherRuns }),
       unchecked: WATCHED.filter((figure) =>
         declarations.some(({ name, result }) => name === figure && result === "not checked"),
       ),

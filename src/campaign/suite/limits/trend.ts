@@ -93,6 +93,8 @@ const TrendFields = z.object({
   uncompared: z.array(Uncompared).readonly(),
   /** The fewest seeds with which a limit has held against a reference. Missing before release 0.9. */
   fewestSeeds: z.number().exactOptional(),
+  /** The runs that the night has made for its limits or a stored reference, besides its own. Missing before release 0.9. */
+  furtherRuns: z.number().exactOptional(),
   /** The figures whose `maxSlowdown` was not checked in some cell, or in any cell. */
   unchecked: z.array(z.enum(WATCHED)).readonly(),
   slowdowns: z.array(Slowdown).readonly(),

@@ -147,6 +147,7 @@ describe("a suite", () => {
       1,
       expect.stringContaining("median latency became worse"),
     ]);
+    expect(second.stdout).toMatch(/ 8 runs, .*; \d+ further runs\s+measured\s+the\s+speed/);
     writeFileSync(join(home, "mine.yaml"), `${text}compareSince: ${new Date().toISOString()}\n`);
     expect(suite(["mine.yaml", "--jobs", "1", "--seed", "200"]).status).toBe(0);
   });
