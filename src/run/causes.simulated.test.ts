@@ -10,7 +10,9 @@ it("says which fault a failure needs, when it became inevitable, and which line 
   const { faults, removed, futures, suspects } = shrunk.cause;
   expect(faults).toMatchObject([{ fault: "kill", isNeeded: true, without: { failed: 0 } }]);
   expect(removed).toEqual(["pause"]);
-  const kill = shrunk.plan.script.find(({ f }) => f === "start-kill").at;
+  const { at, value } = shrunk.plan.script.find(({ f }) => f === "start-kill");
+  // A kill that waits for a message strikes after `aimMs` if none comes.
+  const kill = at + (value.aimMs ?? 0) / 1000;
   for (const moment of futures.moments) expect(moment.failed).toBe(moment.at > kill ? moment.futures : 0);
   expect(suspects.blocks.flatMap(({ source }) => source).join()).toContain("elements.shift()");
   expect(suspects.blocks.length).toBeLessThan(3);

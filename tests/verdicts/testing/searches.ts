@@ -52,7 +52,8 @@ export function testReplays(open: Open, mistakes: Mistakes): void {
 export function testSearches(open: Open, mistakes: Mistakes): void {
   for (const [name, mistake] of Object.entries(mistakes))
     it(`finds ${name}`, async () => {
-      const { search, cwd = "", broken, anomaly, prints = [], searchPrints = [], maxOperations } = mistake;
+      const { search, cwd = "", broken, prints = [], searchPrints = [], maxOperations } = mistake;
+      const anomaly = mistake.searchAnomaly ?? mistake.anomaly;
       const shrinking = search.startsWith("hunt") && !IS_STORING ? "--shrink-budget 0" : "";
       const command = commandOf(`${search} ${UNHURRIED} ${shrinking}`, mistake, broken);
       const project = open();

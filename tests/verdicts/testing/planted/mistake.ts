@@ -28,6 +28,8 @@ export interface Mistake {
   readonly search: string;
   /** As "checker: anomaly". */
   readonly anomaly: string;
+  /** The anomaly that the search finds, if it is another one than that of the stored plan. */
+  readonly searchAnomaly?: string;
   /** What the search and the replay print. */
   readonly prints?: readonly (string | RegExp)[];
   readonly searchPrints?: readonly (string | RegExp)[];

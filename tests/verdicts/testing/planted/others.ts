@@ -48,6 +48,8 @@ export const CLUSTERS: Mistakes = {
     search: "hunt --faults partition --seed 1 --trials 4",
     // The replica takes over without the writes that the primary has taken since the cut.
     anomaly: "set: stale read",
+    // The run of the hunt ends at that read, so no later read shows that the element returns.
+    searchAnomaly: "set: lost element",
   },
 };
 
