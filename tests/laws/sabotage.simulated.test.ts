@@ -3,7 +3,8 @@
  * and an oracle that follows the manual says what is allowed. An unknown verdict is neither a pass nor a conviction.
  * The models of `check` must convict what the same checker convicts in a run. A script's verdict lists a guarantee of
  * leases or locks only if some corruption of the script's history would have broken that guarantee.
- * A store that fails true comparisons is convicted by every workload that sends comparisons without a login.
+ * A store that fails true comparisons is convicted by every workload that sends comparisons without a login,
+ * and a store that stops serving guarded writes does not pass.
  *
  * With SABOTAGE_TABLE=FILE, the test writes to FILE how the corruptions have ended for each checker. SABOTAGE_SEED sets
  * the first seed, and SABOTAGE_RUNS the number of runs of each workload.
@@ -16,7 +17,12 @@ import { builtins, clientOf } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
 import { workloads } from "../../workloads/index.ts";
 import { cases } from "./testing/cases.ts";
-import { FALSE_REFUSALS, sabotagedRun } from "./testing/sabotage/refusing-stores.ts";
+import {
+  FALSE_REFUSALS,
+  LASTING_ERRORS,
+  type Sabotage,
+  sabotagedRun,
+} from "./testing/sabotage/refusing-stores.ts";
 import { emptyPassesOf } from "./testing/sabotage/scripts.ts";
 import { nameOf, type Subject } from "./testing/sabotage/subject.ts";
 import { SUBJECTS } from "./testing/sabotage/subjects.ts";
@@ -71,6 +77,27 @@ for (const settings of COMPARING)
       expect.soft(validity, `${name}: ${summary}`).toBe("invalid");
     }
   });
+
+for (const workload of GUARDED)
+  it(`does not pass ${workload} if guarded writes never work again`, async () => {
+    // After each failure, a lock stays taken until its lease expires, so several failures take longer.
+    const duration = workload === "lock" ? 20 : 8;
+    const plan = { workload, faults: [], nodes: 1, concurrency: 3, duration, rate: 40, seed: 1 };
+    for (const [name, sabotage] of Object.entries(LASTING_ERRORS)) {
+      const { validity, summary } = await sabotagedRun(plan, sabotage);
+      expect.soft(validity, `${name}: ${summary}`).not.toBe("valid");
+    }
+  });
+
+it.each(["bank", "g2", "append"])(
+  "passes %s if guarded writes work again after the load",
+  async (workload) => {
+    const plan = { workload, faults: [], nodes: 1, concurrency: 3, duration: 8, rate: 40, seed: 1 };
+    const sabotage = LASTING_ERRORS["is unavailable"] as Sabotage;
+    const { validity, summary } = await sabotagedRun(plan, sabotage, 20);
+    expect(validity, summary).toBe("valid");
+  },
+);
 
 const variants = new Map(SUBJECTS.toReversed().map((each) => [`${each.workload}/${each.client}`, each]));
 
