@@ -9,23 +9,12 @@ import { lengthOf, type Period, union } from "../../core/timeline/periods.ts";
 import { hasResult, isRequest } from "../../core/timeline/requests.ts";
 import { gapsOf } from "../../core/timeline/tracks.ts";
 import type { Measured } from "./measured.ts";
-import { isMostlyBounds, type Sample } from "./metric.ts";
+import type { Sample } from "./metric.ts";
 
 export function limitedBy(blindSpot: string | undefined, sample: Sample | undefined): Sample | undefined {
   if (!sample || !blindSpot) return sample;
   const { most: _, ...seen } = sample;
   return { ...seen, isLowerBound: true, blindSpot };
-}
-
-/** Such a run has tested fewer leases than it should, but has seen what became of each. */
-export const RENEWED_LATE =
-  "the load gave many owners no turn to renew within the TTL; raise the rate, or lower the concurrency";
-
-/** Whether the mean of these samples is only a lower bound. What one run has not seen could raise it by any amount. */
-export function isBoundOfMean(samples: readonly Sample[]): boolean {
-  const bounds = samples.filter(({ isLowerBound }) => isLowerBound);
-  const isBlind = bounds.some(({ blindSpot }) => blindSpot !== undefined && blindSpot !== RENEWED_LATE);
-  return isBlind || isMostlyBounds(bounds.length, samples.length);
 }
 
 /** Probes and the inference from traffic find some leaders, and miss the elections between them. */

@@ -19,6 +19,7 @@ import { hiddenOutages, limitedBy, unclearOutages } from "./blind-spots.ts";
 import { AFTERMATH } from "./measurements.ts";
 import { isOfClients, type Sample } from "./metric.ts";
 import { type Request, requestsOf } from "./requests.ts";
+import { withoutGuess } from "./rough-outages.ts";
 import { findMetric, kindOf } from "./table.ts";
 
 /** By this share, failovers of unknown length may raise a median that is not called a lower bound. */
@@ -47,8 +48,6 @@ export interface Options {
   readonly skipsHarmlessFaults?: boolean;
   /** The planned length of the load. Rates then leave out the time in which the run only waits for its last responses. */
   readonly duration?: Nanos;
-  /** Set if the faults are those of a schedule, so that every run is meant to show the same incident. */
-  readonly hasSchedule?: boolean;
   /** Set in a search for the capacity. An overloaded system also serves the repeated attempts of a request, which count. */
   readonly countsEveryAttempt?: boolean;
 }
@@ -268,8 +267,9 @@ export class Measured {
           ? undefined
           : metric?.measure(this, requests, periods);
       const known = limitedBy(metric?.awaits && this.blindSpotOfOutages, sample);
-      if (known !== undefined)
-        samples[name] = metric?.isMeanOfOutages || name === "longest-outage" ? this.#bounded(known) : known;
+      if (known === undefined) continue;
+      const bounded = metric?.isMeanOfOutages || name === "longest-outage" ? this.#bounded(known) : known;
+      samples[name] = this.options.duration === undefined ? bounded : withoutGuess(bounded);
     }
     return samples;
   }

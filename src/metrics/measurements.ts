@@ -21,7 +21,7 @@ import { type Duration, isPrecise, type Outage } from "../../core/timeline/outag
 import { lengthOf, type Period, periodAt } from "../../core/timeline/periods.ts";
 import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
 import { hasResult, isRequest } from "../../core/timeline/requests.ts";
-import { limitedBy, RENEWED_LATE } from "./blind-spots.ts";
+import { limitedBy } from "./blind-spots.ts";
 import { compactedAmong } from "./compacted.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
@@ -111,7 +111,7 @@ export function unfinishedOutage(measured: Measured, outages: readonly Duration[
 
 /** The median, in which a failover that never ended or never began counts with the time that its outage had lasted. */
 export function medianFailover(measured: Measured): Sample | undefined {
-  const { failovers, finishedFailovers, unfinishedFailovers, missedFailovers, options } = measured;
+  const { failovers, finishedFailovers, unfinishedFailovers, missedFailovers } = measured;
   const waits = [...unfinishedFailovers, ...missedFailovers].map(({ length }) => length);
   if (failovers.length + waits.length === 0) return undefined;
   const [least, most] = [waits, waits.map(() => Number.MAX_SAFE_INTEGER)].map((own) =>
@@ -123,9 +123,7 @@ export function medianFailover(measured: Measured): Sample | undefined {
     ...(!finishedFailovers.every(isPrecise) && { isRough: true }),
   };
   if (most === least) return limitedBy(measured.mayHideSlowFailovers ? UNTIMED : undefined, sample);
-  if (unfinishedFailovers.length > 0) return limitedBy(UNENDED, sample);
-  // Some random faults end just before an election by chance, so one such run does not leave the mean of all runs open.
-  return options.hasSchedule ? limitedBy(UNELECTED, sample) : { ...sample, isLowerBound: true };
+  return limitedBy(unfinishedFailovers.length > 0 ? UNENDED : UNELECTED, sample);
 }
 
 /** The mean of some outages. It is rough if no client was free when one of them may have ended. */
@@ -419,6 +417,9 @@ const HOLDING = ["increment", "proclaim"];
 
 const UNCONFIRMED =
   "an owner's requests failed or hung for longer than the TTL, and no later renewal showed whether the lease had survived; end the faults earlier, raise the duration, or use the workload lease";
+
+const RENEWED_LATE =
+  "the load gave many owners no turn to renew within the TTL; raise the rate, or lower the concurrency";
 
 /** So many of a registry's leases may lapse for lack of a turn, and leave the count about right. */
 const MOST_LAPSED = 0.1;

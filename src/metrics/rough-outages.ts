@@ -6,7 +6,7 @@ import type { Sample } from "./metric.ts";
 
 const WIDE_SECONDS = 1;
 
-function isGuessed(outage: Duration): boolean {
+export function isGuessed(outage: Duration): boolean {
   return outage.length > 0 && (outage.least === 0 || !isPrecise(outage));
 }
 
@@ -22,9 +22,12 @@ export function boundsOf(
   return { bounds: { least: at("least"), ...(Number.isFinite(most) && { most }) } };
 }
 
-/** The sample at one of its bounds. Without an upper bound, it stays as it is. */
-export function atBound(sample: Sample, end: "least" | "most"): Sample {
-  return { ...sample, value: sample.bounds?.[end] ?? sample.value };
+/** A rough sample as what its requests prove and allow, so that nothing can take the guess for a measurement. */
+export function withoutGuess(sample: Sample): Sample {
+  const { bounds, most: own, ...rest } = sample;
+  if (bounds === undefined) return sample;
+  const most = Math.max(bounds.most ?? Infinity, sample.isLowerBound ? (own ?? Infinity) : 0);
+  return { ...rest, value: bounds.least, isLowerBound: true, ...(Number.isFinite(most) && { most }) };
 }
 
 /** A night's figures have the lower bound of a metric under this name, if the requests prove less than half of its value. */

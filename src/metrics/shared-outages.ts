@@ -3,11 +3,14 @@ import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Duration, Outage } from "../../core/timeline/outages.ts";
 import type { Measured } from "./measured.ts";
+import { isGuessed } from "./rough-outages.ts";
 
 /** Faults that begin within this time of each other cannot be told apart by their effect. */
 const SIMULTANEOUS = 100 * MILLISECOND;
 
-interface OwnOutage extends Pick<Duration, "length" | "isOpen"> {
+interface OwnOutage extends Pick<Duration, "length"> {
+  /** Set if it may have lasted far longer. */
+  readonly isLowerBound: boolean;
   /** Set if the service was down under the fault, in an outage whose whole length belongs to another fault. */
   readonly isShared?: boolean;
 }
@@ -19,7 +22,7 @@ export function ownOutageOf(measured: Measured, fault: FaultSpan): OwnOutage {
   const outage = outages.find((each) => each === whole);
   if (outage === undefined) {
     const isShared = outages.some(({ inner }) => inner.from < fault.until && inner.until > fault.from);
-    return isShared ? { length: 0, isOpen: false, isShared } : whole;
+    return isShared ? { length: 0, isLowerBound: false, isShared } : provenOf(whole);
   }
   // The fault's part of a long outage may be shorter than another outage that it has caused alone.
   return [outage, ...measured.outagesAfter(fault)]
@@ -36,8 +39,13 @@ function partOf(measured: Measured, fault: FaultSpan, outage: Outage): OwnOutage
   const sharers = measured.faults.filter((each) => each === fault || measured.outageOf(each) === outage);
   const [withoutMajority] = measured.timeline.unavoidableParts(outage);
   const owner = sharers.findLast(({ from }) => withoutMajority && from <= withoutMajority.from) ?? sharers[0];
-  if (owner === undefined || Math.abs(owner.from - fault.from) <= SIMULTANEOUS) return outage;
+  if (owner === undefined || Math.abs(owner.from - fault.from) <= SIMULTANEOUS) return provenOf(outage);
   const isEarlier = fault.from < owner.from;
-  const length = Math.max(0, (isEarlier ? owner.from : outage.until) - Math.max(outage.from, fault.from));
-  return { length, isOpen: isEarlier ? length > 0 : outage.isOpen, isShared: true };
+  const until = isEarlier ? owner.from : isGuessed(outage) ? outage.inner.until : outage.until;
+  const length = Math.max(0, until - Math.max(outage.from, fault.from));
+  return { length, isLowerBound: length > 0 && (isEarlier || isGuessed(outage)), isShared: true };
+}
+
+function provenOf(outage: Duration): OwnOutage {
+  return { length: isGuessed(outage) ? outage.least : outage.length, isLowerBound: isGuessed(outage) };
 }

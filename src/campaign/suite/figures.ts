@@ -10,7 +10,7 @@ import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
 import { Measured } from "../../metrics/measured.ts";
 import { isMostlyBounds } from "../../metrics/metric.ts";
-import { atBound, isMostlyUnproven, leastOf } from "../../metrics/rough-outages.ts";
+import { isMostlyUnproven, leastOf, withoutGuess } from "../../metrics/rough-outages.ts";
 import { COMPARED, isWatched, WATCHED } from "../../metrics/table.ts";
 import { accountsOf } from "./accounts.ts";
 import type { CellSummary } from "./summary.ts";
@@ -57,7 +57,7 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
     ...Object.fromEntries(samples.map(([metric, { value }]) => [metric, value])),
     ...Object.fromEntries(
       samples.flatMap(([metric, own]) =>
-        isWatched(metric) && isMostlyUnproven(own) ? [[leastOf(metric), atBound(own, "least").value]] : [],
+        isWatched(metric) && isMostlyUnproven(own) ? [[leastOf(metric), withoutGuess(own).value]] : [],
       ),
     ),
     ...(hasOutage && {

@@ -150,11 +150,12 @@ function bestTwo({ study, rated }: Conclusion, network: string, place: string): 
     }));
 }
 
-/** `real` is in the order of the study's own ranking. Figures within the margin of each other have no order. */
+/** `real` is in the order of the study's own ranking. Bounds, and figures within the margin of each other, have no order. */
 export function orderOf(
   { goal = "", margin }: Study,
   real: readonly Rated[],
 ): "same" | "opposite" | undefined {
+  if (real.some(({ lowerBounds }) => lowerBounds?.includes(goal))) return undefined;
   const values = real.flatMap(({ figures }) => figures[goal]?.value ?? []);
   if (Math.max(...values) <= Math.min(...values) * (1 + margin / 100)) return undefined;
   return ranked(goal, real)[0] === real[0] ? "same" : "opposite";

@@ -2,10 +2,8 @@
 
 import type { Interval } from "../../../core/statistics.ts";
 import { sumOf } from "../../../core/statistics.ts";
-import { isBoundOfMean } from "../../metrics/blind-spots.ts";
 import { isLagOpen } from "../../metrics/measurements.ts";
 import { atWorst, type Sample } from "../../metrics/metric.ts";
-import { atBound } from "../../metrics/rough-outages.ts";
 import { fewestPairs, interval, rateOfNothing } from "../../metrics/statistics/paired.ts";
 import { roomForRareRuns, SEEDS_FOR_RARE_EVENTS } from "../../metrics/statistics/rare.ts";
 import { kindOf, metricOf, possible } from "../../metrics/table.ts";
@@ -58,11 +56,7 @@ export function figuresOf(
 /** The runs with the greatest values that they may stand for. Undefined unless each lower bound has such a value. */
 function worstReadings(metric: string, readings: readonly Reading[]): Reading[] | undefined {
   const samples = readings.map(({ samples }) => samples[metric] as Sample);
-  if (
-    samples.every(({ most }) => most === undefined) ||
-    samples.map(atWorst).some((each) => each.isLowerBound)
-  )
-    return undefined;
+  if (samples.every(({ most }) => most === undefined) || hasBound(samples.map(atWorst))) return undefined;
   return readings.map((each, i) => ({ ...each, samples: { [metric]: atWorst(samples[i] as Sample) } }));
 }
 
@@ -95,35 +89,19 @@ export function forLimits({ addsSeeds, limits }: Study, own: Figures, seeds: num
   return { ...own, figures };
 }
 
-/** The figures for limits, whose intervals reach from what rough outages prove to what they allow. */
+/** The figures with the intervals that decide limits. */
 export function limitedFigures(
   study: Study,
   readings: readonly Reading[],
   needsInterval: (metric: string) => boolean,
 ): Figures {
-  const of = (metrics: readonly string[], some: readonly Reading[]): Figures =>
-    forLimits(study, figuresOf(metrics, some, needsInterval), some.length);
-  const own = of(study.metrics, readings);
+  const own = forLimits(study, figuresOf(study.metrics, readings, needsInterval), readings.length);
   const figures = { ...own.figures };
   for (const metric of Object.keys(study.limits)) {
     const seen = figures[metric];
     if (seen?.high === 0) figures[metric] = { ...seen, high: boundOfUncounted(metric, readings) };
-    if (seen === undefined || !isRough(metric, readings)) continue;
-    const at = (end: "least" | "most"): Interval => {
-      const moved = readings.map((each) => {
-        const sample = each.samples[metric];
-        return { ...each, samples: sample ? { [metric]: atBound(sample, end) } : {} };
-      });
-      return of([metric], moved).figures[metric] ?? seen;
-    };
-    const [low, high] = [Math.min(seen.low, at("least").low), Math.max(seen.high, at("most").high)];
-    figures[metric] = { ...seen, low, high };
   }
   return { ...own, figures };
-}
-
-export function isRough(metric: string, readings: readonly Reading[]): boolean {
-  return readings.some(({ samples }) => samples[metric]?.bounds);
 }
 
 export function curvesOfAll(readings: readonly Reading[]): Curves {
@@ -136,6 +114,11 @@ export function curvesOfAll(readings: readonly Reading[]): Curves {
 
 type Estimate = readonly [Interval, isLowerBound: boolean];
 
+/** What one run has not seen could raise a mean or a maximum by any amount. */
+function hasBound(samples: readonly Sample[]): boolean {
+  return samples.some(({ isLowerBound }) => isLowerBound);
+}
+
 function unbounded(value: number): Interval {
   return { value, low: 0, high: Infinity };
 }
@@ -147,7 +130,7 @@ function estimatedMean(metric: string, readings: readonly Reading[], hasBounds: 
   const exposure = sumOf(samples.map(({ exposure = 0 }) => exposure));
   const ofNothing = exposure > 0 ? rateOfNothing(exposure) : boundOfNothing(values.length);
   const isUnseen = mean.value === 0 && metricOf(metric).better === "less";
-  return [isUnseen ? possible(metric, { ...mean, high: ofNothing }) : mean, isBoundOfMean(samples)];
+  return [isUnseen ? possible(metric, { ...mean, high: ofNothing }) : mean, hasBound(samples)];
 }
 
 /** Runs without an event say nothing about its size. They bound a figure only if they would have shown a rare event. */
@@ -180,7 +163,7 @@ function maximumOf(metric: string, readings: readonly Reading[]): Estimate | und
   const values = samples.map(({ value }) => value);
   const [most, events] = [Math.max(...values), values.filter((value) => value > 0)];
   const high = most === 0 ? boundOfNothing(values.length) : Math.max(...[values, events].map(endOfUniform));
-  return [{ value: most, low: most, high }, samples.some(({ isLowerBound }) => isLowerBound)];
+  return [{ value: most, low: most, high }, hasBound(samples)];
 }
 
 function percentileOf(metric: string, readings: readonly Reading[]): Estimate | undefined {

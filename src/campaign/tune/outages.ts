@@ -52,8 +52,9 @@ export function outagesOfRun(measured: Measured, plan: Plan): InjectionOutage[] 
   return measured.attemptedFaults.flatMap((span) => {
     const [entry] = entries.get(span.fault)?.shift() ?? [];
     if (!measured.faults.includes(span)) return [];
-    const { length, isOpen, isShared } = ownOutageOf(measured, span);
-    const isLowerBound = length > 0 ? isOpen : !isShared && isOutageUnknown(measured, span);
+    const own = ownOutageOf(measured, span);
+    const { length, isShared } = own;
+    const isLowerBound = own.isLowerBound || (length === 0 && !isShared && isOutageUnknown(measured, span));
     return {
       fault: span.fault,
       ...(entry !== undefined && { entry }),

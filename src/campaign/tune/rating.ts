@@ -23,7 +23,7 @@ import { isDeterministic } from "../../registry.ts";
 import { whyIncomplete } from "../scope.ts";
 import type { ServerLimit } from "./causes/server-limits.ts";
 import { differingPaths, exercisesOf, isExercised, type Runs, seedsAlike } from "./effect.ts";
-import { curvesOfAll, isRough, limitedFigures, withLeaderChanges } from "./figures.ts";
+import { curvesOfAll, limitedFigures, withLeaderChanges } from "./figures.ts";
 import { readingsBehind, withIncident } from "./incident.ts";
 import { commonest, ErrorCount } from "./load/errors.ts";
 import { PooledLatencies } from "./load/latencies.ts";
@@ -130,7 +130,7 @@ export function rate(
     const { keepsLimits } = byLimits;
     const rating = standings?.[i] ?? byLimits;
     const violation = violationIn(each);
-    const groups = groupsIn(study, readings);
+    const groups = groupsIn(study, readings).filter(([metric]) => !isBound(metric, each));
     const incomplete = violation ? undefined : whyUntested(each);
     const load = meanLoad(readings.flatMap((reading) => reading.load ?? []));
     const [commonestError] = commonest(readings.flatMap(({ errors = [] }) => errors));
@@ -236,11 +236,30 @@ function differencesOf(
   );
 }
 
-/** Whether a figure is missing, or the smaller figure is only a lower bound, and so may really be the greater one. */
+/** Whether a figure is missing, or the smaller figure is only a lower bound that may really be the greater one. */
 export function isOrderUnknown(metric: string, own: Figures, other: Figures): boolean {
   const [mine, theirs] = [own, other].map(({ figures }) => figures[metric]?.value);
   if (mine === undefined || theirs === undefined) return true;
-  return (mine > theirs ? other : own).lowerBounds?.includes(metric) === true;
+  const smaller = mine > theirs ? other : own;
+  return isBound(metric, smaller) && mostOf(metric, smaller) >= Math.max(mine, theirs);
+}
+
+function isBound(metric: string, { lowerBounds }: Figures): boolean {
+  return lowerBounds?.includes(metric) === true;
+}
+
+/** The most that a figure can truly be. */
+function mostOf(metric: string, own: Figures): number {
+  return (isBound(metric, own) ? own.upperBounds?.[metric] : own.figures[metric]?.value) ?? Infinity;
+}
+
+/** Whether it depends on where two figures lie between their bounds that one exceeds the other by the margin. */
+function isBlurred(metric: string, { margin }: Study, own: Figures, other: Figures): boolean {
+  const leastOf = ({ figures }: Figures): number => figures[metric]?.value ?? 0;
+  const factor = 1 + margin / 100;
+  const mayExceed = (a: Figures, b: Figures): boolean =>
+    mostOf(metric, a) > factor * leastOf(b) && leastOf(a) <= factor * mostOf(metric, b);
+  return mayExceed(own, other) || mayExceed(other, own);
 }
 
 /** `count` is the number of configurations that compete. */
@@ -265,9 +284,9 @@ export function compareBy(
     : comparison;
 }
 
-/** The mean as something that should be small; Infinity without data. */
-function cost(metric: string, { figures }: Figures): number {
-  const mean = figures[metric]?.value;
+/** The figure as something that should be small; Infinity without data. No configuration gains by what it has not seen. */
+function cost(metric: string, { figures, upperBounds }: Figures): number {
+  const mean = upperBounds?.[metric] ?? figures[metric]?.value;
   if (mean === undefined) return Number.POSITIVE_INFINITY;
   return metricOf(metric).better === "less" ? mean : -mean;
 }
@@ -384,13 +403,16 @@ function obstacleTo(
     return own.readings.some(({ capacity }) => capacity)
       ? "the load could not be raised until they fell behind"
       : "both kept up with the fixed rate, so the study measured only the offered load";
-  if (!isThroughput(goal) && (isBestBound || (isOwnBound && verdict === "equivalent"))) {
-    const bounded = isBestBound ? best : own;
+  const isBestOpen = mostOf(goal, best) === Infinity;
+  const isOwnOpen = mostOf(goal, own) === Infinity;
+  const isHidden = isBestOpen || (isOwnOpen ? verdict === "equivalent" : isBlurred(goal, study, own, best));
+  if (!isThroughput(goal) && isHidden) {
+    const bounded = isBestOpen || !isOwnBound ? best : own;
     const blindSpot = blindSpotOf(goal, bounded);
     if (blindSpot) return `with ${bounded.setting}, ${blindSpot}`;
     return isTimedOut(goal, bounded)
       ? `so many requests failed or timed out that the ${goal} could not be measured`
-      : `with ${bounded.setting}, the requests give only a lower bound of the ${subjectOf(goal)}`;
+      : `with ${bounded.setting}, the requests give only ${bounded.upperBounds?.[goal] === undefined ? "a lower bound" : "bounds"} of the ${subjectOf(goal)}`;
   }
   if (verdict !== "equivalent" || isDeterministic(own.plan)) return undefined;
   const unproven = differingPaths(study, [own.setting, best.setting]).filter(
@@ -487,9 +509,6 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
     const [least, most] = better === "less" ? [known.low, known.value] : [-known.high, -known.value];
     const bound = better === "less" ? limit : -limit;
     const against = `${named(metric, candidate)}, ${better === "less" ? "above" : "below"} the limit of ${limitText(metric, limit)}`;
-    const isSeen =
-      !isRough(metric, candidate.readings) ||
-      candidate.readings.some(({ samples: { [metric]: own } }) => own?.bounds?.least ?? own?.value);
     // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
     const isBounded = (candidate.upperBounds?.[metric] ?? Infinity) <= limit;
     if (candidate.lowerBounds?.includes(metric) && !isBounded && most > bound === (better === "more"))
@@ -503,10 +522,9 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
           .join(", since "),
       };
     // No further run brings a mean back to 0.
-    else if (least > bound || (bound === 0 && most > 0 && isSeen))
+    else if (least > bound || (bound === 0 && most > 0))
       return { standing: "bad", reason: against, keepsLimits: false };
-    else if (most > bound)
-      doubt ??= { standing: "doubtful", reason: `${against}, but ${whyUnproven(metric, candidate)}` };
+    else if (most > bound) doubt ??= { standing: "doubtful", reason: `${against}, but not significantly` };
     else if (better === "less" && metricOf(metric).ofRequests && isBehind(candidate))
       doubt ??= {
         standing: "doubtful",
@@ -514,12 +532,6 @@ function flaw({ limits, goal }: Study, candidate: Figured): Rating | undefined {
       };
   }
   return doubt;
-}
-
-function whyUnproven(metric: string, { readings }: Measurement): string {
-  return isRough(metric, readings)
-    ? "not significantly, and the requests give only rough bounds for some outages"
-    : "not significantly";
 }
 
 function isBehind({ readings }: Measurement): boolean {
@@ -547,7 +559,7 @@ function withinLimits(study: Study, own: Figured, all: readonly Figured[]): Rati
       ? "the runs cannot rule out rare events"
       : (own.upperBounds?.[open] ?? own.figures[open]?.value) === 0
         ? `${own.readings.length} runs are too few to show that; it takes ${SEEDS_FOR_RARE_EVENTS} (--trials)`
-        : whyUnproven(open, own);
+        : "not significantly";
   return { standing: "undecided", reason: `${within(open)}, but ${doubt}` };
 }
 
@@ -592,8 +604,7 @@ function restsOnAbsence(
   { figures, readings, lowerBounds }: Figured,
 ): boolean {
   const { better, unit } = metricOf(metric);
-  const isOfManyRuns =
-    readings.length >= SEEDS_FOR_RARE_EVENTS && !lowerBounds?.includes(metric) && !isRough(metric, readings);
+  const isOfManyRuns = readings.length >= SEEDS_FOR_RARE_EVENTS && !lowerBounds?.includes(metric);
   return (
     figures[metric]?.value === 0 &&
     better === "less" &&

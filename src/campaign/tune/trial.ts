@@ -178,7 +178,6 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     excusesMisdirected: plan.clientFailover !== false,
     skipsHarmlessFaults: true,
     duration: plan.duration * SECOND,
-    hasSchedule: hasSchedule(plan),
     // Under faults, attempts are repeated because of the faults, and not because of an overload.
     countsEveryAttempt: capacity !== undefined && !hasFaults,
   });
@@ -235,8 +234,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
         (sample) =>
           sample === undefined ||
           metricOf(metric).better === "more" ||
-          (Math.max(atWorst(sample).value, sample.bounds?.most ?? 0) <= limit &&
-            atWorst(sample).isLowerBound !== true),
+          (atWorst(sample).value <= limit && atWorst(sample).isLowerBound !== true),
       ),
     ),
     ceiling: (["violation", "size", "tester"] as const).find((name) => ceilings[name]),

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { Json } from "../../../core/history/op.ts";
 import { Interval, sumOf } from "../../../core/statistics.ts";
 import { amount, counted } from "../../../reports/html/format.ts";
+import type { Sample } from "../../metrics/metric.ts";
 import { provisoFor } from "../../metrics/statistics/rare.ts";
 import type { Comparison } from "../../metrics/statistics/ratio.ts";
 import { findMetric, metricOf } from "../../metrics/table.ts";
@@ -88,7 +89,14 @@ export function isTimedOut(metric: string, { lowerBounds }: Pick<Figures, "lower
   return lowerBounds?.includes(metric) === true && findMetric(metric)?.percentile !== undefined;
 }
 
-export function lowerBound(metric: string, value: number | undefined): string {
+/** What one run has measured: "1.3 s", "0 to 3.1 s" or "at least 8 s". */
+export function sampleText(metric: string, sample: Sample | undefined): string {
+  if (!sample?.isLowerBound) return inUnit(metric, sample?.value);
+  const { value, most } = sample;
+  return most === undefined ? lowerBound(metric, value) : `${figure(value)} to ${inUnit(metric, most)}`;
+}
+
+function lowerBound(metric: string, value: number | undefined): string {
   return metricOf(metric).percentile ? "over the timeout" : `at least ${inUnit(metric, value)}`;
 }
 
@@ -169,7 +177,8 @@ export function compared(study: Study, comparison: Comparison, own: Sampled, bes
       : `no seed measured ${goal} above 0, so there is no ratio; use longer runs`;
   const [shown, more] = [shownRatio(goal, own, best), moreRuns(seedsNeeded)];
   if (ratio.low === 1 && ratio.high === 1) return `the same ${nounOf(goal)} with every seed${more}`;
-  if (!Number.isFinite(shown * ratio.value) || isTimedOut(goal, own)) return `${named(goal, own)}${more}`;
+  const isBound = [own, best].some(({ lowerBounds }) => lowerBounds?.includes(goal));
+  if (!Number.isFinite(shown * ratio.value) || isBound) return `${named(goal, own)}${more}`;
   if (confidence < LEAST_CONFIDENCE)
     return `${named(goal, own)} (too little data for a confidence interval)${more}`;
   const times = factor(shown) === "1" ? "about the same" : `${factor(shown)}× the`;

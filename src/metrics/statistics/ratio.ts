@@ -7,7 +7,7 @@
 import { z } from "zod";
 import { numberOr } from "../../../core/result/schemas.ts";
 import { Interval, meanOf, sumOf } from "../../../core/statistics.ts";
-import type { Metric, Sample } from "../metric.ts";
+import { atWorst, type Metric, type Sample } from "../metric.ts";
 import { ratioOfMaxima } from "./maxima.ts";
 import { criticalValue, fewestPairs, LEVEL } from "./paired.ts";
 
@@ -71,6 +71,7 @@ export type Pair = readonly [own: number, other: number];
 
 /** The runs of one configuration. */
 interface Runs {
+  readonly upperBounds?: { readonly [metric: string]: number };
   readonly figures: { readonly [metric: string]: Interval };
   readonly readings: readonly {
     readonly seed: number;
@@ -114,8 +115,37 @@ export function criteriaFor(
   };
 }
 
-/** Compares two configurations of a study by the figures that the study shows, which come from all their runs. */
+/**
+ * Compares two configurations of a study by the figures that the study shows, which come from all their runs. If a figure
+ * is only known to lie between two bounds, a verdict has to hold at both.
+ */
 export function compareFigures(metric: Metric, own: Runs, other: Runs, given: Criteria): Comparison {
+  const [mine, theirs] = [own, other].map((each) => atUpperBound(metric.name, each)) as [Runs, Runs];
+  const least = compareValues(metric, own, theirs, given);
+  if (mine === own && theirs === other) return least;
+  const most = compareValues(metric, mine, other, given);
+  const seedsNeeded = Math.max(least.seedsNeeded ?? 0, most.seedsNeeded ?? 0);
+  const { value } = shownRatio(metric, mine.figures[metric.name], theirs.figures[metric.name]) ?? most.ratio;
+  return {
+    verdict: least.verdict === most.verdict ? least.verdict : "undecided",
+    ratio: { value, low: least.ratio.low, high: most.ratio.high },
+    confidence: Math.min(least.confidence, most.confidence),
+    ...(seedsNeeded > 0 && { seedsNeeded }),
+  };
+}
+
+/** The runs with the greatest values that they may stand for, if their figure has an upper bound. */
+function atUpperBound(metric: string, runs: Runs): Runs {
+  const [value, figure] = [runs.upperBounds?.[metric], runs.figures[metric]];
+  if (value === undefined || figure === undefined) return runs;
+  const readings = runs.readings.map((each) => {
+    const sample = each.samples[metric];
+    return sample ? { ...each, samples: { [metric]: atWorst(sample) } } : each;
+  });
+  return { figures: { [metric]: { ...figure, value } }, readings };
+}
+
+function compareValues(metric: Metric, own: Runs, other: Runs, given: Criteria): Comparison {
   const criteria = { ...given, ...criteriaFor(metric, own, other) };
   const [mine, theirs] = [own, other].map(({ readings }) =>
     readings.flatMap(({ samples }) => samples[metric.name]?.value ?? []),

@@ -1,6 +1,7 @@
 /** A study claims no more than its runs prove. */
 import { expect, it } from "vitest";
 import type { Sample } from "../../../metrics/metric.ts";
+import { withoutGuess } from "../../../metrics/rough-outages.ts";
 import type { LoadFigures } from "../load/profile.ts";
 import { type Measurement, rate } from "../rating.ts";
 import { remarksOn } from "../remarks.ts";
@@ -20,6 +21,10 @@ function runsOf(setting: string, metric: string, sample: Sample, load: LoadFigur
   return { network: "lan", setting, plan: {}, readings };
 }
 
+function roughly(value: number, least: number, most: number): Sample {
+  return withoutGuess({ value, bounds: { least, most } });
+}
+
 it.each<[number, Sample["bounds"], boolean | undefined]>([
   [0, { least: 0, most: 3.1 }, undefined],
   [0.5, { least: 0, most: 3.1 }, undefined],
@@ -32,9 +37,34 @@ it.each<[number, Sample["bounds"], boolean | undefined]>([
   for (const metric of ["longest-outage", "mean-outage", "failover"]) {
     const fields = { settings: { a: {} }, metrics: [metric], limits: { [metric]: limit } };
     const study = parseStudy({ name: "s", question: "?", ...fields }, "s");
-    const [own] = rate(study, [runsOf("a", metric, { value: 1.1, ...(bounds && { bounds }) })], false);
+    const [own] = rate(study, [runsOf("a", metric, withoutGuess({ value: 1.1, bounds }))], false);
     expect(own?.keepsLimits, metric).toBe(isKept);
   }
+});
+
+it.each<[string, Sample, Sample, string]>([
+  ["two guesses", roughly(1, 0, 3.1), roughly(2, 0, 3.1), "undecided"],
+  ["two equal guesses", roughly(1, 0, 3.1), roughly(1, 0, 3.1), "undecided"],
+  ["a guess that may be longer", roughly(1, 0.5, 3.1), { value: 2 }, "undecided"],
+  ["a guess that may be shorter", { value: 1 }, roughly(2, 0.5, 3.1), "undecided"],
+  ["a guess that must be shorter", roughly(1, 0, 3.1), { value: 5 }, "worse"],
+  ["a guess that must be longer", { value: 1 }, roughly(3, 2, 5), "worse"],
+])("a goal ranks %s only by the bounds", (_, a, b, standing) => {
+  for (const goal of ["outage", "longest-outage", "failover"]) {
+    const study = parseStudy({ name: "s", question: "?", settings: { a: {}, b: {} }, metrics: [goal], goal }, "s");
+    const rated = rate(study, [runsOf("a", goal, a), runsOf("b", goal, b)], false);
+    const rival = rated.find((each) => each.standing !== "best");
+    expect([rival.standing, rival.obstacle !== undefined], goal).toEqual([standing, standing === "undecided"]);
+  }
+});
+
+it("one run without a value keeps a mean from winning, and from keeping a limit", () => {
+  const fields = { name: "s", question: "?", settings: { a: {}, b: {} }, metrics: ["failover"] };
+  const [a, b] = [runsOf("a", "failover", { value: 1 }), runsOf("b", "failover", { value: 2 })];
+  Object.assign(a.readings[0].samples.failover, { isLowerBound: true });
+  const rated = (more: object) => rate(parseStudy({ ...fields, ...more }, "s"), [a, b], false);
+  expect(rated({ goal: "failover" })[1].standing).toBe("undecided");
+  expect(rated({ limits: { failover: 5 } }).map(({ keepsLimits }) => keepsLimits)).toEqual([undefined, true]);
 });
 
 it.each([

@@ -16,7 +16,7 @@ import { axesOf, coordinatesOf, nameOf, shortPath } from "../labels.ts";
 import type { Curve, Curves } from "../load/profile.ts";
 import type { Rated } from "../rating.ts";
 import type { Study } from "../study.ts";
-import { inUnit, isBeyondLimit, lowerBound, measure } from "../words.ts";
+import { isBeyondLimit, measure, sampleText } from "../words.ts";
 import { coloursOf, type Group, mainMetric } from "./tables.ts";
 
 type Plotted = Rated & Series;
@@ -111,7 +111,7 @@ function thinned<Tick extends { readonly at: number }>(ticks: readonly Tick[]): 
 function singleRuns(study: Study, metric: string, all: readonly Plotted[]): Plot {
   const rows = all.flatMap((each) => {
     const runs = each.readings.flatMap(({ seed, samples: { [metric]: sample } }) => {
-      const text = (sample?.isLowerBound ? lowerBound : inUnit)(metric, sample?.value);
+      const text = sampleText(metric, sample);
       return sample ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
     });
     const known = each.figures[metric];

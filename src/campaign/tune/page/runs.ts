@@ -5,7 +5,7 @@ import type { Conclusion } from "../conclusion.ts";
 import { fullNameOf } from "../labels.ts";
 import { leading, type Rated } from "../rating.ts";
 import type { Reading } from "../reading.ts";
-import { inUnit, lowerBound } from "../words.ts";
+import { sampleText } from "../words.ts";
 
 /** Of a study with more runs, the table has the first seeds and every run that is not valid. */
 const MOST_ROWS = 2_000;
@@ -22,9 +22,7 @@ export function runsSection(
     return [
       fullNameOf(study, each),
       seed,
-      sample
-        ? { text: (sample.isLowerBound ? lowerBound : inUnit)(metric, sample.value), value: sample.value }
-        : "no data",
+      sample ? { text: sampleText(metric, sample), value: sample.value } : "no data",
       { ...span(toneOf(validity), validity), detail: validity === "valid" ? undefined : summary },
       report
         ? { text: capacity && validity !== "invalid" ? "report of the first step" : "report", path: report }
