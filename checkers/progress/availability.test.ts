@@ -168,12 +168,17 @@ it.each([
 });
 
 it.each([
-  ["most", 4.5],
-  ["a third", 9],
-])("finds stalls that keep coming and hold %s of the unconditional writes", (_, period) => {
+  ["most", "write", 4.5],
+  ["a third", "write", 9],
+  ["most", "read", 4.5],
+  ["a third", "read", 9],
+  ["most", "cas", 4.5],
+  ["a third", "cas", 9],
+])("finds stalls that keep coming and hold %s of the requests to %s", (_, kind, period) => {
+  const requests = steady(70, 0.25, ["n1"], ["read", "write", "cas"]);
   const checked = (took, limit = 2) =>
     availability({ outage: limit * SECOND }).check(
-      historyOf(steady(70, 0.5), ({ at, f }) => (f === "write" ? { took: took(at) } : {}), [
+      historyOf(requests, ({ at, f }) => (f === kind ? { took: took(at) } : {}), [
         [75, "heal-all", { unconditional: ["write"] }],
       ]),
       new Budget(1),
@@ -181,7 +186,7 @@ it.each([
   const stalls = (at) => (at > 5 && at < 59 ? Math.max(0, 4.5 - ((at - 5) % period)) : 0) + 0.002;
   expect(checked(stalls).anomalies).toMatchObject([{ name: "long outage" }]);
   expect(checked(stalls, 6).validity).toBe("valid");
-  // Slow writes that are served all the time are no outage.
+  // Slow requests that are served all the time are no outage.
   expect(checked(() => 3).validity).toBe("valid");
 });
 

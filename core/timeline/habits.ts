@@ -4,7 +4,7 @@
  */
 import { groupBy } from "../history/group.ts";
 import { SECOND } from "../runtime/runtime.ts";
-import { patienceFor, STALL } from "./hang.ts";
+import { patienceFor, promptKinds, STALL } from "./hang.ts";
 import { type Period, periodAt } from "./periods.ts";
 import { isPlain } from "./symptoms.ts";
 import {
@@ -36,11 +36,10 @@ export function withoutHabits(
   return tracks.map((track) => {
     const everyday = everydayErrors(track, isCalm);
     const stopped = new Set(unconditional.includes(track.f) ? lastingMisses(track) : []);
-    // A stall of such writes is an outage, however often it comes.
+    const isPrompt = promptKinds(unconditional).includes(track.f);
+    // A stall of a prompt kind is an outage, however often it comes.
     const isStalled = ({ symptom, sent, seen, ended }: Miss): boolean =>
-      symptom === "held" &&
-      unconditional.includes(track.f) &&
-      Math.min(track.served.gapAt(seen).until, ended) - sent > STALL;
+      symptom === "held" && isPrompt && Math.min(track.served.gapAt(seen).until, ended) - sent > STALL;
     const isWaiting = ({ symptom, sent, seen, ended }: Miss): boolean =>
       symptom !== "refused" &&
       ended - sent > patienceFor(track.latency) &&
@@ -48,8 +47,8 @@ export function withoutHabits(
     const isBlocking = isHabit(track, calm, (miss) => isCalm(miss) && isWaiting(miss));
     const habits = isBlocking ? track.misses.filter((miss) => isCalm(miss) && isWaiting(miss)) : [];
     const longest = habits.reduce((most, { sent, ended }) => Math.max(most, ended - sent), 0);
-    // Such a write has nothing to wait for on purpose, so a habit excuses only waits like its own.
-    const excused = unconditional.includes(track.f) ? JITTER * longest : Infinity;
+    // A prompt kind has nothing to wait for on purpose, so a habit excuses only waits like its own.
+    const excused = isPrompt ? JITTER * longest : Infinity;
     const [misses, waits]: [Miss[], Miss[]] = [[], []];
     for (const miss of track.misses) {
       if (isBlocking && isWaiting(miss) && miss.ended - miss.sent <= excused && !isStalled(miss))

@@ -12,6 +12,7 @@ import { mayHideOutage } from "./brief-outages.ts";
 import { caughtUpAt } from "./catch-up.ts";
 import { findsDeadConnection, withoutDeadConnections } from "./dead-connections.ts";
 import { withoutHabits } from "./habits.ts";
+import { promptKinds } from "./hang.ts";
 import { withoutLockWaits } from "./lock-waits.ts";
 import { askedWithPeers, periodsWithoutMajority, victimsOf } from "./majority.ts";
 import { type Duration, isPrecise, type Outage, outagesIn, REACH } from "./outages.ts";
@@ -52,7 +53,11 @@ export class Timeline {
     const unconditional = history.nemesis.flatMap(({ f, value }) =>
       f === "heal-all" ? strings(fields(value).unconditional) : [],
     );
-    const tracks = withAbsences(tracksOf(history, this.load, this.calm, unconditional), history, this.faults);
+    const tracks = withAbsences(
+      tracksOf(history, this.load, this.calm, promptKinds(unconditional)),
+      history,
+      this.faults,
+    );
     this.tracks = withoutHabits(tracks, this.calm, unconditional).map((track) =>
       withoutLockWaits(track, history),
     );

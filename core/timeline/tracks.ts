@@ -68,12 +68,12 @@ const LATENCY_SAMPLES = { least: 10, most: 1_000 };
 /** So many successes in a row do not happen by chance in a store whose nodes refuse what they do not own. */
 const SIDE_BY_SIDE = 12;
 
-/** The `unconditional` kinds are writes that never wait on purpose. */
+/** The `prompt` kinds never wait on purpose. */
 export function tracksOf(
   history: History,
   load: readonly Period[],
   calm: readonly Period[],
-  unconditional: readonly string[] = [],
+  prompt: readonly string[] = [],
 ): Track[] {
   const { columns } = history;
   const rowsByKind = columns.functions.map((): number[] => []);
@@ -82,7 +82,7 @@ export function tracksOf(
   const latencies = kinds.map((rows) => {
     const usual = usualLatency(columns, rows, load, calm);
     const f = columns.functions[columns.f[rows[0] as number] as number] as string;
-    if (usual === undefined || usual.latency <= HANG.least || !unconditional.includes(f)) return usual;
+    if (usual === undefined || usual.latency <= HANG.least || !prompt.includes(f)) return usual;
     // If most requests fall into stalls, their median is the length of a stall, and would hide them all.
     const others = outsideStalls(columns, rows);
     const well = others.length >= LATENCY_SAMPLES.least ? usualLatency(columns, others, load, calm) : usual;
