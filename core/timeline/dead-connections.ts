@@ -41,12 +41,8 @@ export function findsDeadConnection(history: History, window: Period): (miss: Mi
   };
 }
 
-/** The tracks without the requests that have only found, after a power loss was over, that their connection is gone. */
-export function withoutDeadConnections(
-  tracks: readonly Track[],
-  history: History,
-  faults: readonly FaultSpan[],
-): readonly Track[] {
+/** Returns whether a request has only found, after a power loss was over, that its connection is gone. */
+function findsAfterPowerLoss(history: History, faults: readonly FaultSpan[]): (miss: Miss) => boolean {
   const finders = faults
     .filter(({ effect, needs = [], isOpen }) => !isOpen && isPowerLoss({ effect, needs }))
     .map(({ until: from }) => {
@@ -54,11 +50,36 @@ export function withoutDeadConnections(
       const finds = findsDeadConnection(history, { from, until });
       return (miss: Miss): boolean => miss.sent >= from && miss.sent < until && finds(miss);
     });
-  if (finders.length === 0) return tracks;
-  return tracks.map((track) => ({
-    ...track,
-    misses: track.misses.filter((miss) => !finders.some((finds) => finds(miss))),
-  }));
+  return (miss) => finders.some((finds) => finds(miss));
+}
+
+/** The tracks without such requests. */
+export function withoutDeadConnections(
+  tracks: readonly Track[],
+  history: History,
+  faults: readonly FaultSpan[],
+): readonly Track[] {
+  const finds = findsAfterPowerLoss(history, faults);
+  return tracks.map((track) =>
+    track.misses.some(finds) ? { ...track, misses: track.misses.filter((miss) => !finds(miss)) } : track,
+  );
+}
+
+/** For the invocation of each such request, whether its node was serving its kind again. If not, it might have failed in any case. */
+export function deadConnectionsIn(
+  tracks: readonly Track[],
+  history: History,
+  faults: readonly FaultSpan[],
+): ReadonlyMap<number, { readonly isNodeBack: boolean }> {
+  const finds = findsAfterPowerLoss(history, faults);
+  const calls = tracks.flatMap(({ misses, servedBy }) =>
+    misses.filter(finds).map(({ row, node, sent }) => {
+      const healed = faults.findLast(({ from }) => from <= sent)?.until ?? sent;
+      const isNodeBack = Boolean(servedBy.get(node)?.between(healed, sent));
+      return [history.columns.invokeIndex[row] as number, { isNodeBack }] as const;
+    }),
+  );
+  return new Map(calls);
 }
 
 function clientsOf({ columns, rows }: History, window: Period): Map<number, Client> {

@@ -23,9 +23,9 @@ export const WAITING_WORKLOADS: { readonly [client: string]: readonly string[] }
 const UNASKED =
   /^(?:not (?:holding (?:the lock|an element)|leading|registered)$|already holding the lock$|no (?:(?:watch|transaction) is open|key to watch)$|there is no (?:such write to repeat|backup \d+)$|backup \d+ was not restored$|not sent: .* has made nothing|cancelled by the client$|UNIMPLEMENTED: only gRPC )/;
 
-/** With these errors, the store says what its data are: a lease is gone, a revision is compacted, or a lock is taken. */
+/** With these errors, the store says what its data are: a lease is gone, a revision is compacted, a lock is taken, or another client has won a race. */
 const ABOUT_DATA =
-  /^(?:NOT_FOUND|ALREADY_EXISTS|OUT_OF_RANGE|FAILED_PRECONDITION: etcdserver: \w+ (?:is not granted|already exists)|the lock is taken|there was a row already|not enough money|the queue is empty)\b/;
+  /^(?:NOT_FOUND|ALREADY_EXISTS|OUT_OF_RANGE|FAILED_PRECONDITION: etcdserver: \w+ (?:is not granted|already exists)|the lock is taken|there was a row already|not enough money|the queue is empty|(?:the|an?) \w+ changed meanwhile|another took the element first)\b/;
 
 /** A wait that the store has failed is a request after all, since the store should have accepted it at once. */
 export function isRequest(operation: Operation): boolean {

@@ -8,6 +8,7 @@ import { endOfLoad } from "../../core/result/finished-run.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { median } from "../../core/statistics.ts";
+import { deadConnectionsIn } from "../../core/timeline/dead-connections.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
@@ -105,14 +106,16 @@ export class Measured {
 
   /** The requests, and the waits that the store has accepted. A share of failures is a share of these. */
   get asked(): readonly Request[] {
-    const { arrivals = [], result } = this.run;
+    if (this.#asked) return this.#asked;
+    const { arrivals = [], result, history } = this.run;
     const circumstances = {
       arrivals,
       timeout: this.options.failuresAsTimeout ?? 0,
       isReal: result.traceHash === "",
       firstFault: this.faults[0]?.from ?? Infinity,
+      deadConnections: deadConnectionsIn(this.timeline.tracks, history, this.timeline.faults),
     };
-    this.#asked ??= requestsOf(this.operations, circumstances).filter(({ due }) => due < this.until);
+    this.#asked = requestsOf(this.operations, circumstances).filter(({ due }) => due < this.until);
     return this.#asked;
   }
 

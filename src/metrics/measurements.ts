@@ -216,6 +216,15 @@ function perHour(count: number, watched: Nanos): Sample | undefined {
   return exposure > 0 ? { value: count / exposure, exposure } : undefined;
 }
 
+/** In percent. A request on a dead connection does not show whether the system would have served it. */
+export function unservedShare(measured: Measured, requests: readonly Request[]): Sample | undefined {
+  if (requests.length === 0) return undefined;
+  const unserved = measured.unserved(requests);
+  const certain = unserved.filter(({ hadDeadConnection }) => !hadDeadConnection);
+  const [least, most] = [100 * (certain.length / requests.length), 100 * (unserved.length / requests.length)];
+  return { value: most, ...(least < most && { bounds: { least, most } }) };
+}
+
 /** A percentile of the latency, in milliseconds. */
 export function latency(
   { options }: Measured,

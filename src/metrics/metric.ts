@@ -13,7 +13,7 @@ export const Sample = z
     exposure: z.number().exactOptional(),
     /** Set if no client was asking when an outage ended, so that the value may be far off. */
     isRough: z.boolean().exactOptional(),
-    /** If the value rests on rough outages: what the requests prove, and the most that they allow, if there is an end. */
+    /** If the value is rough: what the requests prove, and the most that they allow, if there is an end. */
     bounds: z.object({ least: z.number(), most: z.number().exactOptional() }).readonly().exactOptional(),
     /** Set if the true value may be far higher: a latency at a timeout, an outage that did not end, or a throughput that is no capacity. */
     isLowerBound: z.boolean().exactOptional(),

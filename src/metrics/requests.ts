@@ -37,11 +37,13 @@ export interface Request {
   readonly isLate?: boolean;
   /** From `due` until its response. It is at least the timeout if the request was lost. */
   readonly latency: Nanos;
-  /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. An "accepted" one was a wait, which only shares count. */
+  /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. An "accepted" one was a wait, or had a dead connection to a node that served. Only shares count those. */
   readonly outcome: "served" | "rejected" | "lost" | "unsent" | "misdirected" | "accepted";
   readonly error?: string | undefined;
   /** Set if its latency does not count, since it includes a handshake, or is one of the `surplusFailures`. */
   readonly isUntimed?: boolean;
+  /** Set if it failed on a connection from before a power loss, so that a new connection might have served it. */
+  readonly hadDeadConnection?: boolean;
   /** Set if it was attempted again at another node. */
   readonly isRetried?: boolean;
   /** Set if it waited for a free client mostly because the workload kept the clients busy with waits of its own. */
@@ -60,6 +62,8 @@ export interface Circumstances {
   readonly isReal: boolean;
   /** Infinity if the run has none. */
   readonly firstFault: Nanos;
+  /** The invocations that found an idle client's connection dead. More clients make more of them. */
+  readonly deadConnections?: ReadonlyMap<number, { readonly isNodeBack: boolean }>;
 }
 
 /** Real timers are late by up to this much, which is no fault of the system. */
@@ -84,7 +88,7 @@ export function requestsOf(
 
 function outcomesOf(
   operations: readonly Operation[],
-  { arrivals, timeout, isReal, firstFault }: Circumstances,
+  { arrivals, timeout, isReal, firstFault, deadConnections }: Circumstances,
 ): readonly Request[] {
   const isOrdinary = ordinaryErrors(operations, timeout, firstFault);
   const refused = refusedAmong(operations, timeout, isOrdinary);
@@ -102,7 +106,7 @@ function outcomesOf(
     deadline: Nanos,
     retries: readonly Operation[] = [],
   ): Request | undefined => {
-    const { f, invokeTime } = operation;
+    const { f, invokeTime, invokeIndex } = operation;
     const attempts = [operation, ...retries].sort((a, b) => a.completeTime - b.completeTime);
     const response =
       attempts.find(hasResult) ??
@@ -113,7 +117,9 @@ function outcomesOf(
     const { completeTime, error } = last;
     const due = isReal && invokeTime - planned < TIMER_SLACK ? invokeTime : planned;
     const elapsed = Number.isFinite(completeTime) ? completeTime - due : 0;
-    const outcome = response || retries.length === 0 ? outcomeOf(response ?? operation) : "lost";
+    const dead = retries.length === 0 ? deadConnections?.get(invokeIndex) : undefined;
+    const seen = response || retries.length === 0 ? outcomeOf(response ?? operation) : "lost";
+    const outcome = dead?.isNodeBack ? "accepted" : seen;
     const latency = outcome === "lost" ? Math.max(timeout, elapsed - (invokeTime - due)) : elapsed;
     const behindWaits = ownPartOf({ from: due, until: invokeTime });
     // The latency of a lost request has no time in the queue.
@@ -122,6 +128,7 @@ function outcomesOf(
       ...{ f, due, waited: invokeTime - due, latency, outcome, error, deadline },
       ...(2 * behindWaits > invokeTime - due && { isBehindWaits: true }),
       ...(pause > 0 && { pause }),
+      ...(dead && { hadDeadConnection: true }),
       ...(retries.length > 0 && { isRetried: true }),
     };
   };

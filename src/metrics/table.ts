@@ -24,6 +24,7 @@ import {
   throughput,
   unaskedElections,
   unfinishedOutage,
+  unservedShare,
   watchesCompacted,
   watchLag,
 } from "./measurements.ts";
@@ -212,10 +213,7 @@ const TABLE = {
       notable: 5,
       isOfFaults: true,
     },
-    measure: (measured, requests) =>
-      requests.length === 0
-        ? undefined
-        : { value: 100 * (measured.unserved(requests).length / requests.length) },
+    measure: unservedShare,
   },
   throughput: {
     unit: "/s",

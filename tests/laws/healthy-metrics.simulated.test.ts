@@ -70,8 +70,8 @@ const WAITS: { readonly [subject: string]: readonly string[] } = {
   "raftkv config": ["follow"],
   "raftkv quiet": ["replay", "notify", "handover"],
 };
-/** A request that loses a race with another is unserved, also on a healthy store. */
-const CONFLICT = /changed meanwhile|took the element first|revision of auth store is old/;
+/** Even a healthy store refuses a request whose permissions have just changed. A lost race is no refusal. */
+const CONFLICT = /revision of auth store is old/;
 /** A request of the Raft KV takes three round trips, and some operations make several requests in a row. */
 const MOST_ROUND_TRIPS = { latency: 12, "latency-p99": 25 };
 

@@ -110,16 +110,22 @@ export function withIncident(
       parts.length,
     );
     const [ofLoad, during] = [whole.figures[metric], own.figures[metric]];
-    const severity = ({ low, value, high }: Interval, { lowerBounds }: Figures): number => {
+    const severity = ({ low, value, high }: Interval, { lowerBounds, upperBounds }: Figures): number => {
       // A lower bound shows neither that a maximum is kept, nor that a minimum is missed.
-      return [low, value, lowerBounds?.includes(metric) ? Infinity : high].filter((each) =>
+      const isOpen = lowerBounds?.includes(metric) && upperBounds?.[metric] === undefined;
+      return [low, value, isOpen ? Infinity : high].filter((each) =>
         metricOf(metric).better === "less" ? each > limit : each < limit,
       ).length;
     };
     if (!ofLoad || !during || severity(during, own) <= severity(ofLoad, whole)) continue;
     const others = (known.lowerBounds ?? []).filter((each) => each !== metric);
+    const { [metric]: _, ...upperBounds } = known.upperBounds ?? {};
+    const most = own.upperBounds?.[metric];
     known = {
       ...known,
+      ...((known.upperBounds || most !== undefined) && {
+        upperBounds: most === undefined ? upperBounds : { ...upperBounds, [metric]: most },
+      }),
       figures: { ...known.figures, [metric]: during },
       lowerBounds: own.lowerBounds?.includes(metric) ? [...others, metric] : others,
       duringFaults: [...(known.duringFaults ?? []), metric],
