@@ -2,7 +2,7 @@
 
 import type { OutageSummary } from "../core/result/outage.ts";
 import { seconds } from "../core/runtime/runtime.ts";
-import { isPrecise } from "../core/timeline/outages.ts";
+import { isPrecise, shownAtLeast } from "../core/timeline/outages.ts";
 import { lasting } from "./html/format.ts";
 
 /** "3.3 s, beginning at 5.4 s (1.5 s of it without a majority)" */
@@ -26,7 +26,9 @@ export function lengthOfOutage(outage: OutageSummary): string {
   const isLowerBound = outage.most === undefined || outage.rival !== undefined;
   if (isLowerBound && outage.length === 0) return "length unknown";
   // "At least" is a claim about the lower bound, so a rough figure never gets it.
-  const isGuess = isRough({ ...outage, most: outage.most ?? outage.length });
+  const isGuess =
+    isRough({ ...outage, most: outage.most ?? outage.length }) ||
+    (isLowerBound && shownAtLeast(outage) < outage.length);
   return `${isGuess ? "roughly " : isLowerBound ? "at least " : ""}${lasting(outage.length)}`;
 }
 

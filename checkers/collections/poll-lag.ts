@@ -2,11 +2,13 @@
  * A poll returns nothing only at the end of a log, which may lag behind the sends for a declared time. Only a message
  * that some poll has returned counts here, since any other message may be lost.
  */
+
 import type { Checker } from "../../core/checker.ts";
 import { causesIn } from "../../core/history/causes.ts";
 import { listIn } from "../../core/history/group.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
+import { distinctly } from "../../core/runtime/distinct-times.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";
@@ -38,15 +40,17 @@ export function withPollLag(checker: Checker<ConsumerSignature>, settle: Nanos):
         if (!isEmpty) checked++;
         else if (causes({ from: poll.invokeTime - settle - RECOVERY, until: poll.completeTime }).length > 0)
           excused++;
-        else
+        else {
+          const timeOf = distinctly([elapsedNs, settle], seconds);
           findings.add(
             "lagging poll",
             GUARANTEE,
             [next.send.completeIndex, poll.invokeIndex, poll.completeIndex],
             () =>
-              `${who(next.send)} had ${next.message} acknowledged in ${key} at offset ${next.offset}. ${seconds(elapsedNs)} later, ${who(poll)} polled for it and got nothing, although settleMs allows a lag of only ${seconds(settle)}.`,
+              `${who(next.send)} had ${next.message} acknowledged in ${key} at offset ${next.offset}. ${timeOf(elapsedNs)} later, ${who(poll)} polled for it and got nothing, although settleMs allows a lag of only ${timeOf(settle)}.`,
             { key, element: next.message, elapsedNs, settleNs: settle },
           );
+        }
       }
       if (!findings.none) return findings.verdict(verdict.checker, verdict.checked, "acknowledged messages");
       const counts = {

@@ -4,6 +4,7 @@ import type { Checker, Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { operationAt } from "../../core/history/operation.ts";
+import { distinctly } from "../../core/runtime/distinct-times.ts";
 import { SECOND, seconds } from "../../core/runtime/runtime.ts";
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { periodAt } from "../../core/timeline/periods.ts";
@@ -121,6 +122,10 @@ function unusualWait({ tracks }: Timeline, limit: Nanos): string | undefined {
   return undefined;
 }
 
+function tenthsFor(length: Nanos, limit: Nanos): (time: Nanos) => string {
+  return distinctly([length, limit], (time) => seconds(time, 1));
+}
+
 function addLongOutage(history: History, limit: Nanos, findings: Findings): void {
   const timeline = timelineOf(history);
   const tooLong = timeline.outages.filter(({ least }) => least > limit);
@@ -134,8 +139,9 @@ function addLongOutage(history: History, limit: Nanos, findings: Findings): void
   const reported = { ...outage, until: Math.min(outage.until, from + length) };
   const [unavoidable, isOfLoneNode] = [timeline.unavoidable(reported), timeline.isOfLoneNode(reported)];
   const cause = isOfLoneNode ? "A node was down or cut off" : "The faults left no majority";
+  const timeOf = tenthsFor(length, limit);
   const sentences = [
-    `From ${seconds(from, 1)} on, no ${f ?? "request"} was served for ${mayBeLonger ? "at least " : ""}${seconds(length, 1)}${error ? ` (${error})` : ""}; ${seconds(limit, 1)} are allowed.`,
+    `From ${seconds(from, 1)} on, no ${f ?? "request"} was served for ${mayBeLonger ? "at least " : ""}${timeOf(length)}${error ? ` (${error})` : ""}; ${timeOf(limit)} are allowed.`,
     unavoidable > 0 ? `${cause} for ${seconds(unavoidable, 1)} of that time.` : [],
     tooLong.length > 1 ? `In all, ${tooLong.length} outages were too long.` : [],
   ];
@@ -166,12 +172,13 @@ function addSlowRecovery(
   if (slowest?.last === undefined) return;
   const { fault, from, length } = slowest;
   const last = operationAt(history.columns, slowest.last.row);
+  const timeOf = tenthsFor(length, limit);
   findings.add(
     "slow recovery",
     "availability",
     [last.invokeIndex, last.completeIndex],
     () =>
-      `The recovery from ${fault} took ${slowest.isOpen ? "at least " : ""}${seconds(length, 1)}; ${seconds(limit, 1)} are allowed. The last request that was not served is ${last.f} by ${who(last)} (${last.error ?? "it hung"}).`,
+      `The recovery from ${fault} took ${slowest.isOpen ? "at least " : ""}${timeOf(length)}; ${timeOf(limit)} are allowed. The last request that was not served is ${last.f} by ${who(last)} (${last.error ?? "it hung"}).`,
     { fromNs: from, elapsedNs: length, limitNs: limit },
   );
 }
@@ -189,13 +196,14 @@ function checkWaits(
       const { from, event, [kind]: length } = wait;
       const limit = limits[kind];
       if (length <= limit || (kind === "recovery" && !timelineOf(history).unrecoveredAt(from))) continue;
-      const what = `Faultline waited for ${seconds(length, 1)} after the load until ${kind === "outage" ? "any" : "every"} node served`;
+      const timeOf = tenthsFor(length, limit);
+      const what = `Faultline waited for ${timeOf(length)} after the load until ${kind === "outage" ? "any" : "every"} node served`;
       if ((kind === "outage" ? wait.provenOutage : length) - slack > limit) {
         findings.add(
           kind === "outage" ? "long outage" : "slow recovery",
           "availability",
           [event.index],
-          () => `${what}; ${seconds(limit, 1)} are allowed.`,
+          () => `${what}; ${timeOf(limit)} are allowed.`,
           { fromNs: from, waitedNs: length, limitNs: limit },
         );
         return undefined;

@@ -82,6 +82,11 @@ export function isPrecise({ length, least, most, isOpen, isUnresolved, slack = 0
   return !isOpen && !isUnresolved && doubt <= Math.max(SECOND, length / 4);
 }
 
+/** The length that may follow "at least": the one that was seen if the requests prove most of it, or else the lower bound. */
+export function shownAtLeast({ length, least }: Pick<Duration, "length" | "least">): Nanos {
+  return length - least <= length / 4 ? length : least;
+}
+
 /** By beginning. Outages of different kinds may overlap. */
 export function outagesIn(setting: Setting): readonly Outage[] {
   const episodes = episodesOf(signsOf(setting.tracks, setting.faultStarts), setting);

@@ -1,6 +1,7 @@
 /** Values in a few characters, and clauses that are filled with them. */
 import type { Facts } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
+import { distinctly } from "../../core/runtime/distinct-times.ts";
 import { counted, lasting, listed } from "../html/format.ts";
 
 /** How many items of a list are shown. They are its last ones. */
@@ -34,9 +35,13 @@ export function literal(value: Json): string {
 
 /** The clause with the values of its `{fields}`; undefined if one is missing outside `[brackets]`. */
 export function filled(clause: string, facts: Facts): string | undefined {
+  const times = alternating(clause, "{", "}").flatMap((field, j) =>
+    j % 2 === 1 && field.endsWith("Ns") && facts[field] !== undefined ? Number(facts[field]) : [],
+  );
+  const timeOf = distinctly(times, lasting);
   const parts = alternating(clause, "[", "]").map((part, i) => {
     const pieces = alternating(part, "{", "}").map((piece, j) =>
-      j % 2 === 0 ? piece : fieldOf(facts, piece),
+      j % 2 === 0 ? piece : fieldOf(facts, piece, timeOf),
     );
     if (!pieces.includes(undefined)) return (pieces as string[]).map(withArticle).join("");
     return i % 2 === 0 ? undefined : "";
@@ -64,10 +69,10 @@ function alternating(text: string, open: string, close: string): string[] {
 }
 
 /** A field with a plural name is a list of things, and not one value that is a list. */
-function fieldOf(facts: Facts, field: string): string | undefined {
+function fieldOf(facts: Facts, field: string, timeOf: typeof lasting): string | undefined {
   const value = facts[field];
   if (value === undefined) return undefined;
-  if (field.endsWith("Ns")) return lasting(Number(value));
+  if (field.endsWith("Ns")) return timeOf(Number(value));
   if (QUOTES.includes(field)) return clipped(String(value), QUOTE_LENGTH);
   if (!Array.isArray(value) || !field.endsWith("s")) return literal(value);
   const more = value.length > ITEMS + 1 ? [`${value.length - ITEMS} more`] : [];

@@ -4,7 +4,7 @@ import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd } from "../../core/result.ts";
 import { unconfirmedIn } from "../../core/timeline/confirmation.ts";
-import { type Duration, isPrecise } from "../../core/timeline/outages.ts";
+import { type Duration, isPrecise, shownAtLeast } from "../../core/timeline/outages.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
 import { describeSpan, faultName } from "../explain/fault-effects.ts";
 import type { Scene } from "../explain/scene.ts";
@@ -90,7 +90,7 @@ function spanTable({ history }: FinishedRun, { spans, nodes }: Scene): Html | un
 function describeDuration(duration: Duration): string {
   const { length, least, most, isOpen } = duration;
   if (length === 0) return isPrecise(duration) ? "none" : "none seen";
-  if (isOpen) return `at least ${lasting(length)}`;
+  if (isOpen) return least > 0 ? `at least ${lasting(shownAtLeast(duration))}` : "length unknown";
   return isPrecise(duration)
     ? lasting(length)
     : `${lasting(length)} (${least > 0 ? lasting(least) : 0} to ${lasting(most)})`;

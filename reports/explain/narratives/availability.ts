@@ -3,6 +3,7 @@
 import { faultSpans, tookEffect } from "../../../core/history/fault-spans.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { CLIENTS } from "../../../core/plan/regions.ts";
+import { distinctly } from "../../../core/runtime/distinct-times.ts";
 import { at, lasting, listed } from "../../html/format.ts";
 import { whyUnavoidable } from "../../longest-outage.ts";
 import { elected } from "../circumstances.ts";
@@ -41,14 +42,15 @@ export const outage: Narrator = ({ scene, anomaly }, { invokeTime }) => {
     : hasElection
       ? " until a leader was elected"
       : "";
+  const timeOf = distinctly([elapsedNs, Number(limitNs)], lasting);
   return {
-    clause: `no ${unserved} was served for ${mayBeLonger ? "at least " : ""}${lasting(elapsedNs)}${during}${part}; the limit is ${lasting(Number(limitNs))}`,
+    clause: `no ${unserved} was served for ${mayBeLonger ? "at least " : ""}${timeOf(elapsedNs)}${during}${part}; the limit is ${timeOf(Number(limitNs))}`,
     steps: [
       ...(deaf ? [deaf] : []),
       eventStep(
         { node: CLIENTS },
         { time: from, until, kind: "violation", label: `no ${unserved} served` },
-        `No ${unserved} is served from ${at(from)} to ${at(until)}`,
+        `No ${unserved} is served from ${at(from)} to ${mayBeLonger ? "at least " : ""}${at(until)}`,
       ),
     ],
     period: [from, until],
@@ -144,9 +146,10 @@ export const slowRecovery: Narrator = ({ run, scene, anomaly }, last) => {
   const ended = faultSpans(run.history).filter((span) => span.until === healed);
   const faults = scene.spans.filter((span) => ended.some(({ index }) => index === span.index));
   const storm = `Retries raise the load from ${Math.round(before.rate)} to ${Math.round(after.rate)} messages a second: ${Math.round(after.each)} per operation.`;
+  const timeOf = distinctly([elapsedNs, Number(limitNs)], lasting);
   return {
     title: isStorm ? "Retry storm" : undefined,
-    clause: `requests still ${hasHung ? "hung" : "failed"} ${lasting(elapsedNs)} after the fault had ended; the limit is ${lasting(Number(limitNs))}`,
+    clause: `requests still ${hasHung ? "hung" : "failed"} ${timeOf(elapsedNs)} after the fault had ended; the limit is ${timeOf(Number(limitNs))}`,
     steps: [
       eventStep(
         { node: CLIENTS },

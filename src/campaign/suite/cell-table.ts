@@ -67,7 +67,9 @@ export function isInconclusive({ state }: CellSummary): boolean {
 
 /** An inconclusive test may have had too few requests or faults to see an outage, so its zero means nothing. */
 export function hasOutageFigure(cell: CellSummary): boolean {
-  const outage = cell.figures?.longestOutage;
+  const { longestOutage: outage, isOutageLowerBound } = cell.figures ?? {};
+  // The figure ends with the load. Beside a failure to serve for a minute, a bound of a second would only mislead.
+  if (isOutageLowerBound && (outage === 0 || cell.invalid > 0)) return false;
   return outage !== undefined && (outage > 0 || !isInconclusive(cell));
 }
 

@@ -6,6 +6,7 @@ import { cameToItsEnd } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { meanOf, median, sumOf } from "../../../core/statistics.ts";
+import { isPrecise, shownAtLeast } from "../../../core/timeline/outages.ts";
 import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
 import { Measured } from "../../metrics/measured.ts";
@@ -30,7 +31,7 @@ export const CellFigures = z
     unavoidableOutage: z.number().exactOptional(),
     /** Set if a node without peers was down or cut off in that time. */
     isOfLoneNode: z.boolean().exactOptional(),
-    /** True if the load ended before the longest outage did. */
+    /** True if some run has not shown how long its longest outage was. */
     isOutageLowerBound: z.boolean().exactOptional(),
     /** How many failovers the valid trials have measured. */
     failovers: z.number().exactOptional(),
@@ -53,6 +54,7 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
     measured.samples([...COMPARED.map(({ name }) => name), ...(hasOutage ? ["longest-outage"] : [])]),
   );
   const lowerBounds = samples.flatMap(([metric, { isLowerBound }]) => (isLowerBound ? metric : []));
+  const isRough = longest !== undefined && (!isPrecise(longest) || timeline.rivalOutage !== undefined);
   const figures = {
     ...Object.fromEntries(samples.map(([metric, { value }]) => [metric, value])),
     ...Object.fromEntries(
@@ -63,7 +65,8 @@ export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" 
     ...(hasOutage && {
       "unavoidable-outage": longest ? timeline.unavoidable(longest) / SECOND : 0,
       ...(longest && timeline.isOfLoneNode(longest) && { "lone-node-outages": 1 }),
-      "rough-outages": Number(longest?.isOpen === true || timeline.rivalOutage !== undefined),
+      ...(isRough && { "longest-outage": shownAtLeast(longest) / SECOND }),
+      "rough-outages": Number(isRough),
     }),
     ...(failovers.length > 0 && { failovers: failovers.length }),
   };
@@ -81,7 +84,7 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     among.flatMap(({ figures }) => figures?.[metric] ?? []);
   const longestOutage = valuesOf("longest-outage", made).reduce((most, each) => Math.max(most, each), -1);
   const worst = made.find(({ figures }) => figures?.["longest-outage"] === longestOutage)?.figures;
-  const { "unavoidable-outage": unavoidableOutage = 0, "rough-outages": open = 0 } = worst ?? {};
+  const { "unavoidable-outage": unavoidableOutage = 0 } = worst ?? {};
   const failovers = sumOf(valuesOf("failovers", valid));
   const unserved = meanOf(valuesOf("unserved", made));
   const medians = WATCHED.map((figure) => [figure, median(valuesOf(figure, valid))] as const);
@@ -102,7 +105,7 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
     ...(worst && { longestOutage }),
     ...(unavoidableOutage > 0 && { unavoidableOutage }),
     ...(worst?.["lone-node-outages"] === 1 && { isOfLoneNode: true }),
-    ...(open > 0 && { isOutageLowerBound: true }),
+    ...(valuesOf("rough-outages", made).includes(1) && { isOutageLowerBound: true }),
     ...(failovers > 0 && { failovers }),
     ...(unserved !== undefined && { unserved }),
     medians: Object.fromEntries(medians.filter(([, value]) => !Number.isNaN(value))),

@@ -251,7 +251,10 @@ function detailsOf(
     // A failover is measured only if clients saw its end, so the figure may rest on few of the faults.
     Failovers:
       figures?.failovers && `${figures.failovers < valid ? "only " : ""}${figures.failovers} measured`,
-    Outage: figures?.longestOutage && `the longest took ${outageInWords(figures)}`,
+    Outage:
+      figures?.longestOutage && hasOutageFigure(cell)
+        ? `the longest took ${outageInWords(figures)}`
+        : undefined,
     "Failed before": failed && { text: `on ${minute(failed.summary.started)}`, path: failed.page },
   };
   return Object.entries(details).filter(([, text]) => text);

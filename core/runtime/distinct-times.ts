@@ -1,0 +1,18 @@
+/** Times that a sentence compares, such as a wait and its limit. */
+import type { Nanos } from "../history/op.ts";
+import { seconds } from "./runtime.ts";
+
+type Format = (time: Nanos) => string;
+
+/** The `usual` format, or one with more digits if rounding would make two different times look equal. */
+export function distinctly(times: readonly Nanos[], usual: Format): Format {
+  const finer = [3, 6, 9].map(
+    (digits): Format =>
+      (time) =>
+        seconds(time, digits),
+  );
+  const { size } = new Set(times);
+  return (
+    [usual, ...finer].find((format) => new Set(times.map((time) => format(time))).size === size) ?? usual
+  );
+}
