@@ -11,7 +11,7 @@ import { operationsPanel } from "../../reports/pages/figures.ts";
 import { tune } from "../../src/campaign/from-code.ts";
 import { changesOf } from "../../src/campaign/tune/baseline.ts";
 import { summaryOfTuning } from "../../src/campaign/tune/output.ts";
-import type { Rated } from "../../src/campaign/tune/rating.ts";
+import type { Rated } from "../../src/campaign/tune/rating/rated.ts";
 import { remarksOn } from "../../src/campaign/tune/remarks.ts";
 import type { StudyInput } from "../../src/campaign/tune/study.ts";
 import { Measured } from "../../src/metrics/measured.ts";

@@ -4,7 +4,7 @@
  */
 import { expect, it } from "vitest";
 import { PooledLatencies } from "../../src/campaign/tune/load/latencies.ts";
-import { rate } from "../../src/campaign/tune/rating.ts";
+import { rate } from "../../src/campaign/tune/rating/rate.ts";
 import { parseStudy } from "../../src/campaign/tune/study.ts";
 import { kindOf, metricOf } from "../../src/metrics/table.ts";
 import { cases } from "./testing/cases.ts";

@@ -8,7 +8,7 @@ import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { latenciesByKind, watchLagsOf } from "../../src/campaign/tune/load/latencies.ts";
-import { rate } from "../../src/campaign/tune/rating.ts";
+import { rate } from "../../src/campaign/tune/rating/rate.ts";
 import { parseStudy } from "../../src/campaign/tune/study.ts";
 import { Measured } from "../../src/metrics/measured.ts";
 import { metricOf, metrics } from "../../src/metrics/table.ts";

@@ -3,7 +3,10 @@
 import { LEVEL } from "../../metrics/statistics/paired.ts";
 import type { Comparison } from "../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../metrics/table.ts";
-import { compareBy, decisive, isOrderUnknown, isUnchecked, type Rated, violationIn } from "./rating.ts";
+import { compareBy } from "./rating/comparison.ts";
+import { isUnchecked, violationIn } from "./rating/flaws.ts";
+import { decisive, isOrderUnknown } from "./rating/order.ts";
+import type { Rated } from "./rating/rated.ts";
 import { freeSizes } from "./sizes.ts";
 import type { Study } from "./study.ts";
 import { shownRatio } from "./words.ts";

@@ -1,7 +1,7 @@
 /** A watcher whose watch a compaction has ended must list all keys again, which no metric of events or latency shows. */
 import { sumOf } from "../../../core/statistics.ts";
 import { counted } from "../../../reports/html/format.ts";
-import type { Rated } from "./rating.ts";
+import type { Rated } from "./rating/rated.ts";
 
 /** The sentence on the configuration in which compactions ended the most watches per run, if they ended any. */
 export function compactedWatchesIn(rated: readonly Rated[]): string[] {

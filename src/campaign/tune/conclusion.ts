@@ -18,7 +18,10 @@ import { weakerGuaranteesIn, withCommonGuarantees, withLosses } from "./guarante
 import { overriddenNetworks } from "./idle.ts";
 import { isAlone, Skipped } from "./impossible.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
-import { type Measurement, Rated, rate, violationIn, withLimitsChecked } from "./rating.ts";
+import { violationIn } from "./rating/flaws.ts";
+import { withLimitsChecked } from "./rating/limits.ts";
+import { rate } from "./rating/rate.ts";
+import { type Measurement, Rated } from "./rating/rated.ts";
 import { conditionsOf, remarksOn } from "./remarks.ts";
 import { whyBeyondSimulator } from "./simulator-limits.ts";
 import { freeSizes } from "./sizes.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { figuresOf } from "./figures.ts";
 import { outagesByFault, withLimitOnLongestOutage } from "./outages.ts";
-import { rate } from "./rating.ts";
+import { rate } from "./rating/rate.ts";
 import { parseStudy } from "./study.ts";
 
 const studyOf = (fields) =>

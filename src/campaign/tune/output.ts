@@ -10,7 +10,9 @@ import { Conclusion, upgraded } from "./conclusion.ts";
 import { isAlone } from "./impossible.ts";
 import { detailsOf } from "./page/details.ts";
 import { overviewOf, repeatWord, wasInterrupted } from "./page/overview.ts";
-import { isOpen, isUnchecked, type Rated, serverLimitIn, violationIn } from "./rating.ts";
+import { isUnchecked, serverLimitIn, violationIn } from "./rating/flaws.ts";
+import type { Rated } from "./rating/rated.ts";
+import { isOpen } from "./rating/standing.ts";
 import type { Study } from "./study.ts";
 import { isLateViolation } from "./unfinished.ts";
 

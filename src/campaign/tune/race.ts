@@ -11,17 +11,12 @@ import { isDeterministic } from "../../registry.ts";
 import { asksForLimits } from "./answer/conditions.ts";
 import { baselineOf, changesOf } from "./baseline.ts";
 import { ineffectiveSettings } from "./effect.ts";
-import {
-  decisive,
-  isClose,
-  isOpen,
-  isUnchecked,
-  isUnseen,
-  type Measurement,
-  type Rated,
-  rate,
-  unprovenLimits,
-} from "./rating.ts";
+import { isUnchecked } from "./rating/flaws.ts";
+import { isUnseen, unprovenLimits } from "./rating/limits.ts";
+import { decisive } from "./rating/order.ts";
+import { rate } from "./rating/rate.ts";
+import type { Measurement, Rated } from "./rating/rated.ts";
+import { isClose, isOpen } from "./rating/standing.ts";
 import type { Study } from "./study.ts";
 
 const GROWTH = 1.3;

@@ -7,7 +7,7 @@ import { isThroughput, metricOf } from "../../metrics/table.ts";
 import type { Skipped } from "./impossible.ts";
 import type { Ceiling } from "./load/capacity.ts";
 import { onMovingOn } from "./load/moving-on.ts";
-import type { Rated } from "./rating.ts";
+import type { Rated } from "./rating/rated.ts";
 import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 import { few, figure } from "./words.ts";

@@ -4,7 +4,8 @@ import { combinations } from "../../../../core/plan.ts";
 import { listed } from "../../../../reports/html/format.ts";
 import { changeIn, isSound } from "../baseline.ts";
 import { axesOf } from "../labels.ts";
-import { type Rated, ranked } from "../rating.ts";
+import { ranked } from "../rating/order.ts";
+import type { Rated } from "../rating/rated.ts";
 import type { Study } from "../study.ts";
 import { measure, subjectOf, valueText } from "../words.ts";
 

@@ -2,7 +2,8 @@
 import { capital, listed } from "../../../../reports/html/format.ts";
 import { baselineOf, type Change, changesOf, isSound, isUndecided, suspectsAmong } from "../baseline.ts";
 import { axesOf, mentionOf, namesOf } from "../labels.ts";
-import { leading, type Rated } from "../rating.ts";
+import { leading } from "../rating/order.ts";
+import type { Rated } from "../rating/rated.ts";
 import { few, measure, subjectOf } from "../words.ts";
 import { type Answer, type Context, contrast, effortToDecide, isOutOfReach, knownRatio } from "./phrases.ts";
 

@@ -1,6 +1,9 @@
 /** Decides what a study answers in one network. `answer.ts` puts that decision into words. */
 import { baselineOf, changesOf, isSound, suspectsAmong } from "../baseline.ts";
-import { hasLost, isClose, isOpen, isTwin, isUnseen, type Rated, ranked, unprovenLimits } from "../rating.ts";
+import { isUnseen, unprovenLimits } from "../rating/limits.ts";
+import { ranked } from "../rating/order.ts";
+import type { Rated } from "../rating/rated.ts";
+import { hasLost, isClose, isOpen, isTwin } from "../rating/standing.ts";
 import type { Study } from "../study.ts";
 import { isAboutLimits } from "./conditions.ts";
 import { type Threshold, thresholdsOf } from "./thresholds.ts";

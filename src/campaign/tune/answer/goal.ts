@@ -10,15 +10,11 @@ import { isDeterministic } from "../../../registry.ts";
 import { isSound } from "../baseline.ts";
 import { SERVER_LIMITS } from "../causes/server-limits.ts";
 import { mentionOf, namesOf } from "../labels.ts";
-import {
-  isOpen,
-  type Rated,
-  ranked,
-  type Standing,
-  serverLimitIn,
-  unprovenLimits,
-  violationIn,
-} from "../rating.ts";
+import { serverLimitIn, violationIn } from "../rating/flaws.ts";
+import { unprovenLimits } from "../rating/limits.ts";
+import { ranked } from "../rating/order.ts";
+import type { Rated, Standing } from "../rating/rated.ts";
+import { isOpen } from "../rating/standing.ts";
 import type { Study } from "../study.ts";
 import { compared, few, figure, limitText, measure, subjectOf } from "../words.ts";
 import { variesConditions } from "./conditions.ts";

@@ -3,7 +3,9 @@ import { capital, counted, listed } from "../../../../reports/html/format.ts";
 import { missedInWords } from "../../../metrics/statistics/rare.ts";
 import { isSound } from "../baseline.ts";
 import { mentionOf } from "../labels.ts";
-import { decisive, hasLost, type Rated } from "../rating.ts";
+import { decisive } from "../rating/order.ts";
+import type { Rated } from "../rating/rated.ts";
+import { hasLost } from "../rating/standing.ts";
 import type { Study } from "../study.ts";
 import { few, inUnit, subjectOf } from "../words.ts";
 

@@ -2,7 +2,7 @@
 import { LEVEL } from "../../../metrics/statistics/paired.ts";
 import type { Comparison } from "../../../metrics/statistics/ratio.ts";
 import { mentionOf } from "../labels.ts";
-import type { Rated } from "../rating.ts";
+import type { Rated } from "../rating/rated.ts";
 import type { Study } from "../study.ts";
 import { budgetText, figure, MOST_ADVISED_SEEDS, measure, RESERVE, subjectOf } from "../words.ts";
 

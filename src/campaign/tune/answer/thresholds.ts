@@ -3,7 +3,7 @@ import type { Json } from "../../../../core/history/op.ts";
 import { settingAt } from "../../../../core/plan/layers.ts";
 import { BANDWIDTH, CPU_SHARE, DATA_SIZE } from "../../../../core/plan/quantities.ts";
 import { axesOf } from "../labels.ts";
-import type { Rated } from "../rating.ts";
+import type { Rated } from "../rating/rated.ts";
 import type { Study } from "../study.ts";
 import { linesAlong } from "./axes.ts";
 import { fieldsOf, isCondition, variedFields } from "./conditions.ts";

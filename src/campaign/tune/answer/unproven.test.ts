@@ -3,7 +3,8 @@ import { expect, it } from "vitest";
 import type { Sample } from "../../../metrics/metric.ts";
 import { withoutGuess } from "../../../metrics/rough-outages.ts";
 import type { LoadFigures } from "../load/profile.ts";
-import { type Measurement, rate } from "../rating.ts";
+import { rate } from "../rating/rate.ts";
+import type { Measurement } from "../rating/rated.ts";
 import { remarksOn } from "../remarks.ts";
 import { parseStudy } from "../study.ts";
 import { shortageOf } from "./out-of-time.ts";
@@ -51,10 +52,16 @@ it.each<[string, Sample, Sample, string]>([
   ["a guess that must be longer", { value: 1 }, roughly(3, 2, 5), "worse"],
 ])("a goal ranks %s only by the bounds", (_, a, b, standing) => {
   for (const goal of ["outage", "longest-outage", "failover"]) {
-    const study = parseStudy({ name: "s", question: "?", settings: { a: {}, b: {} }, metrics: [goal], goal }, "s");
+    const study = parseStudy(
+      { name: "s", question: "?", settings: { a: {}, b: {} }, metrics: [goal], goal },
+      "s",
+    );
     const rated = rate(study, [runsOf("a", goal, a), runsOf("b", goal, b)], false);
     const rival = rated.find((each) => each.standing !== "best");
-    expect([rival.standing, rival.obstacle !== undefined], goal).toEqual([standing, standing === "undecided"]);
+    expect([rival.standing, rival.obstacle !== undefined], goal).toEqual([
+      standing,
+      standing === "undecided",
+    ]);
   }
 });
 

@@ -4,7 +4,8 @@ import { amount, counted, listed } from "../../../../reports/html/format.ts";
 import { rateOfNothing } from "../../../metrics/statistics/paired.ts";
 import { missedShare } from "../../../metrics/statistics/rare.ts";
 import { metricOf } from "../../../metrics/table.ts";
-import { type Rated, unprovenLimits } from "../rating.ts";
+import { unprovenLimits } from "../rating/limits.ts";
+import type { Rated } from "../rating/rated.ts";
 import type { Study } from "../study.ts";
 import { eventsOf, figure } from "../words.ts";
 

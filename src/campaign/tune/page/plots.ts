@@ -14,7 +14,7 @@ import { isThroughput, metricOf } from "../../../metrics/table.ts";
 import { headingOf, nounOf } from "../../../metrics/words.ts";
 import { axesOf, coordinatesOf, nameOf, shortPath } from "../labels.ts";
 import type { Curve, Curves } from "../load/profile.ts";
-import type { Rated } from "../rating.ts";
+import type { Rated } from "../rating/rated.ts";
 import type { Study } from "../study.ts";
 import { isBeyondLimit, measure, sampleText } from "../words.ts";
 import { coloursOf, type Group, mainMetric } from "./tables.ts";

@@ -3,7 +3,8 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { numeric, type Section, span, type Text, toneOf } from "../../output/summary.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { fullNameOf } from "../labels.ts";
-import { leading, type Rated } from "../rating.ts";
+import { leading } from "../rating/order.ts";
+import type { Rated } from "../rating/rated.ts";
 import type { Reading } from "../reading.ts";
 import { sampleText } from "../words.ts";
 

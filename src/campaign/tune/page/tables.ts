@@ -16,16 +16,11 @@ import { differingPaths, valuesOf } from "../effect.ts";
 import { withLeaderChanges } from "../figures.ts";
 import { coordinatesOf, fullNameOf, nameOf, withShortNames } from "../labels.ts";
 import { flagsOf } from "../overrides.ts";
-import {
-  isUnchecked,
-  isUnseen,
-  label,
-  leading,
-  type Rated,
-  ranked,
-  serverLimitIn,
-  violationIn,
-} from "../rating.ts";
+import { isUnchecked, serverLimitIn, violationIn } from "../rating/flaws.ts";
+import { isUnseen } from "../rating/limits.ts";
+import { leading, ranked } from "../rating/order.ts";
+import type { Rated } from "../rating/rated.ts";
+import { label } from "../rating/standing.ts";
 import type { Study } from "../study.ts";
 import {
   compared,

@@ -2,7 +2,7 @@
 import { type Random, seededRandom } from "../../../../core/runtime/random.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { firstRound, nextRound } from "../race.ts";
-import type { Measurement } from "../rating.ts";
+import type { Measurement } from "../rating/rated.ts";
 import type { Reading } from "../reading.ts";
 import { parseStudy, type Study, type StudyInput } from "../study.ts";
 

@@ -1,0 +1,87 @@
+/** What a study knows and says of one configuration in one network. */
+
+import { z } from "zod";
+import type { PlanInput } from "../../../../core/plan.ts";
+import { UncheckedPlan } from "../../../../core/result/schemas.ts";
+import { StoredFinding } from "../../../findings/sightings.ts";
+import { Groups } from "../../../metrics/statistics/groups.ts";
+import { Comparison } from "../../../metrics/statistics/ratio.ts";
+import type { Runs } from "../effect.ts";
+import { ErrorCount } from "../load/errors.ts";
+import { Curves, LoadFigures } from "../load/profile.ts";
+import { Exercise } from "../mechanisms.ts";
+import { FaultOutages } from "../outages.ts";
+import { Reading } from "../reading.ts";
+import { Server } from "../server.ts";
+import { Figures } from "../words.ts";
+
+/**
+ * `best` has the best mean of the goal among those within the limits. Compared with it, `as good` is equivalent within the
+ * study's margin, `worse` is significantly worse, and `undecided` is not shown to be either. `bad` exceeds a limit or had
+ * an invalid run, `doubtful` may exceed a limit, had no valid run or is incomplete. `measured` is for a study that is vacuous or has no goal.
+ */
+export const Standing = z.enum(["best", "as good", "undecided", "worse", "doubtful", "bad", "measured"]);
+export type Standing = z.infer<typeof Standing>;
+
+const RatedFields = z.object({
+  ...Figures.unwrap().shape,
+  network: z.string(),
+  setting: z.string(),
+  plan: UncheckedPlan,
+  /** The system with its version, and its settings in the server's own terms. Missing before release 0.9. */
+  server: Server.exactOptional(),
+  standing: Standing,
+  /** The reason for its standing. */
+  reason: z.string(),
+  /** Its goal, compared with that of the `best` in its network. */
+  comparison: Comparison.exactOptional(),
+  /** The metrics other than the goal in which it differs significantly from the `best`. */
+  differences: z
+    .record(z.string(), z.enum(["better", "worse"]))
+    .readonly()
+    .exactOptional(),
+  /** By metric, the two groups into which its runs fall. Missing if no metric of the study has such groups. */
+  groups: z.record(z.string(), Groups).readonly().exactOptional(),
+  /** An event that none of its runs has shown may still hit up to this share of all runs. Missing before release 0.9. */
+  missedShare: z.number().exactOptional(),
+  /** The guarantees that its own settings give up. Missing if there are none, and before release 0.9. */
+  givesUp: z.array(z.string()).readonly().exactOptional(),
+  /** The kinds of fault that took effect in its runs. */
+  faults: z.array(z.string()).readonly().exactOptional(),
+  /** The typical and the longest outage of each scheduled fault, and of each kind of random fault. */
+  outages: z.array(FaultOutages).readonly().exactOptional(),
+  /** The faults whose limit on CPU time or bandwidth was in force, and throttled no node in any run. */
+  unreachedLimits: z.array(z.string()).readonly().exactOptional(),
+  /** The TTL in seconds that the server granted instead of a shorter one. */
+  raisedTtl: z.number().exactOptional(),
+  /** Whether it keeps all of the study's limits; missing if there are none, or if the runs do not decide that. */
+  keepsLimits: z.boolean().exactOptional(),
+  /** The error that most of its unserved requests got, and their number in all runs. */
+  commonestError: ErrorCount.exactOptional(),
+  /** If more seeds would not decide that comparison, this says why. */
+  obstacle: z.string().exactOptional(),
+  /** Set if its runs have left out something that a pass requires, such as a fault. The study then does not pass. */
+  incomplete: z.string().exactOptional(),
+  /** Its first run that broke a guarantee: the directory, the report, and the command that repeats it. */
+  stored: StoredFinding.exactOptional(),
+  /** No other setting in this network is better by the goal or a limit without being worse by another. */
+  pareto: z.boolean(),
+  /** Whether the mechanisms of the varied settings ran in any of its runs. Missing before release 0.9. */
+  mechanisms: z.array(Exercise).readonly().exactOptional(),
+  /** How the load went, and what the page draws. Both are means over the runs. */
+  load: LoadFigures.exactOptional(),
+  curves: Curves.exactOptional(),
+  readings: z.array(Reading).readonly(),
+});
+export interface Rated extends Readonly<z.infer<typeof RatedFields>> {}
+export const Rated: z.ZodType<Rated> = RatedFields;
+
+export type Measurement = Runs & {
+  readonly plan: PlanInput;
+  /** How many seeds it was to run; by default the study's. */
+  readonly planned?: number;
+  /** How many more of its runs have finished, whose seeds the other configurations had no time for. */
+  readonly spare?: number;
+};
+export type Figured = Measurement & Figures;
+export type Rating = Pick<Rated, "standing" | "reason" | "comparison" | "obstacle" | "keepsLimits">;
