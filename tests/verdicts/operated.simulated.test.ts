@@ -24,7 +24,6 @@ it.each<[string, string, Edit[]]>([
   ["only transfers", "transfer", [without("add"), without("remove")]],
   ["removals, which leave two members", "membership", [without("add")]],
   ["removals, which leave three members", "membership --nodes 4 --fault-interval 20s", [without("add")]],
-  ["only additions", "membership", [without("remove")]],
   [
     "members that join empty",
     "membership",
@@ -42,8 +41,15 @@ it.each<[string, string, Edit[]]>([
   });
 });
 
+const UNCHANGED = { code: 2, reason: /membership \(never took effect/ };
+
+it("does not count the addition of a node that was never removed", async () => {
+  const args = `run --system operated --faults membership --duration 15s --rate 5 ${QUICK}`;
+  await planted(without("remove")).check({ args, ...UNCHANGED });
+});
+
 it.each([
-  ["at the end", [], { code: 0 }],
+  ["at the end", [], UNCHANGED],
   [
     "before the script needs that member",
     [{ fault: "kill", target: "leader" }, { f: "write" }],
