@@ -21,7 +21,8 @@ describe("replica checker", () => {
   it("accepts equal hashes of one state, and any of different states", () => {
     expect(check([1, 7, 11], [2, 7, 11], [3, 8, 12], [3, 7, 13, 5])).toMatchObject({
       validity: "valid",
-      checked: 4,
+      checked: 2,
+      notCompared: [{ what: "the replica of n3" }],
       evidence: { comparedStates: 1 },
     });
   });

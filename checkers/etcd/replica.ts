@@ -34,11 +34,9 @@ export const replicaChecker: Checker<ReplicaSignature> = {
     const findings = new Findings();
     const first = new Map<string, Hash>();
     const compared = new Set<string>();
-    let hashes = 0;
-    for (const hash of history.byFunction("hash")) {
-      if (hash.type !== "ok") continue;
-      hashes++;
-      const state = `${hash.input.revision} ${hash.output.compactRevision}`;
+    const hashes = history.byFunction("hash").filter((hash) => hash.type === "ok");
+    for (const hash of hashes) {
+      const state = stateOf(hash);
       const other = first.get(state);
       if (other === undefined) {
         first.set(state, hash);
@@ -47,13 +45,26 @@ export const replicaChecker: Checker<ReplicaSignature> = {
       if (other.node !== hash.node) compared.add(state);
       if (other.output.hash !== hash.output.hash) reportConflict(other, hash, findings);
     }
-    const alone = compared.size === 0 ? "no two nodes returned the hash of the same state" : undefined;
-    return findings.verdict("replica", hashes, "hashes", {
-      doubt: alone,
-      evidence: { hashes, comparedStates: compared.size },
+    const checked = hashes.filter((hash) => compared.has(stateOf(hash)));
+    const verdict = findings.verdict("replica", checked.length, "hashes", {
+      evidence: { hashes: hashes.length, comparedStates: compared.size },
     });
+    if (verdict.validity === "unknown" && hashes.length > 0)
+      return { ...verdict, reason: "no two nodes returned the hash of the same state" };
+    const others = new Set(history.byFunction("hash").map(({ node }) => node));
+    for (const { node } of checked) others.delete(node);
+    if (verdict.validity !== "valid" || others.size === 0) return verdict;
+    const notCompared = [...others].sort().map((node) => ({
+      what: `the replica of ${node}`,
+      why: "it returned no hash of the same revision and compaction as another node",
+    }));
+    return { ...verdict, notCompared };
   },
 };
+
+function stateOf({ input, output }: Hash): string {
+  return `${input.revision} ${output.compactRevision}`;
+}
 
 function reportConflict(one: Hash, other: Hash, findings: Findings): void {
   const same = one.node === other.node;
