@@ -183,7 +183,7 @@ function requireWorkloadOptions(
 
 function warnOfModelFlags(flags: CheckRequest): void {
   if (flags.init !== undefined) throw new UsageError("--init: say of which model, with --model");
-  warnOfUnused(flags, ["consistency", "nil"], "a workload's checkers are fixed; name a --model instead");
+  warnOfUnused(flags, ["nil"], "a workload's checkers are fixed; name a --model instead");
 }
 
 function workloadCase(
@@ -261,12 +261,6 @@ function modelCase(
   if (init !== null && !shapeOf(specification.init ?? "any")(init))
     throw new UsageError(`--init: model ${name} begins with ${specification.init}, not ${flags.init}`);
   if (!heeds.includes("nilIsUnknown")) warnOfUnused(flags, ["nil"], `in model ${name}, nil has one meaning`);
-  if (!heeds.includes("consistency"))
-    warnOfUnused(
-      flags,
-      ["consistency"],
-      `it is for the transactions of list-append and rw-register, and the model is ${name}`,
-    );
   const consistency = consistencyOf(flags.consistency ?? origin.consistency ?? "strict-serializable");
   const conventions = {
     nilIsUnknown: origin.nil === "unknown",

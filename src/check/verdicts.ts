@@ -17,6 +17,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import type { Case, ModelCase } from "./case.ts";
+import { requireLevels } from "./consistency.ts";
 import { unexplainedFirstVersion } from "./initial-registers.ts";
 import { type InitialState, initialState, mayRewriteInitialValue } from "./initial-state.ts";
 import { initialValuesIn } from "./initial-values.ts";
@@ -70,7 +71,7 @@ async function checkWithin(
   given: Case,
   budget: Budget,
   jobs: number,
-  { project, sources, ignore }: CheckRequest,
+  { project, sources, ignore, consistency }: CheckRequest,
 ): Promise<Checked> {
   const check = async (work: Case, steps: Budget): Promise<readonly Verdict[]> => {
     const helped = await withHelp({ ...work, project, sources }, steps.total, jobs);
@@ -107,6 +108,7 @@ async function checkWithin(
   );
   verdicts = [...verdicts, ...recorded(given, verdicts)];
   const validity = worst(verdicts.map((verdict) => verdict.validity));
+  requireLevels(consistency, given, verdicts, validity);
   const found = scopeOfCheck(given, verdicts, ignore);
   const scope = given.run ? withRemediesFor(given.run.plan, found) : found;
   return {

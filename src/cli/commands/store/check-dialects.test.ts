@@ -139,6 +139,17 @@ it("checks all consistency models that Maelstrom's log or the flag names", async
   ).toBe(1);
 });
 
+it.each([
+  ["write 1; read nil -> 1", "--consistency sequential", 0],
+  ["write 1; write 2; read nil -> 1", "--consistency linearizable", 1],
+  ["write 1; write 2; read nil -> 1", "--consistency strict-serializable,sequential", 1],
+  ["write 1; write 2; read nil -> 1", "--consistency sequential", 254],
+  ["txn [[:w 1 1]]; txn [[:r 1 1]]", "--model read-atomic --consistency read-atomic", 0],
+  ["txn [[:w 1 1]]; txn [[:r 1 1]]", "--model read-atomic --consistency serializable", 254],
+])("gives a fixed model's verdict only if it holds for the level: %s %s", async (history, flags, code) => {
+  expect((await faultline("check", fileWith(edn(history)), ...flags.split(" "))).code).toBe(code);
+});
+
 describe("the report", () => {
   it("costs no exit code if it cannot be written", async () => {
     const page = join(folderWith(), "missing", "page.html");
