@@ -36,11 +36,13 @@ export function etcdChecker(first = 1, isOwn = false): Checker<EtcdSignature> {
         deadlines === undefined
           ? { doubt: undefined, filled: 0 }
           : search(timeline, deadlines, findings, budget);
-      if (findings.none) checkAfterEvents(timeline.watches, isOwn, servedIn(timeline), ORDER, findings);
+      const untimed = findings.none
+        ? checkAfterEvents(timeline.watches, isOwn, [...servedIn(timeline)], ORDER, findings)
+        : undefined;
       if (findings.none && doubt === undefined && first === 1) crossCheck(history);
       const evidence = { revisions: timeline.last - first, filled };
       return findings.verdict("etcd", timeline.replies.length, "replies with a revision", {
-        doubt,
+        doubt: doubt ?? untimed,
         evidence,
       });
     },

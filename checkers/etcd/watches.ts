@@ -6,6 +6,7 @@ import type { Json, Op } from "../../core/history/op.ts";
 import { Findings } from "../findings.ts";
 import { watchCheckerFor } from "../watch/checker.ts";
 import type { Change, WatchSignature } from "../watch/signature.ts";
+import { checkEventLeases } from "./event-leases.ts";
 import { impliedChanges } from "./implied-changes.ts";
 import { checkRefused } from "./refused.ts";
 import {
@@ -22,7 +23,10 @@ import { Timeline } from "./timeline.ts";
 export const recordedWatches: Checker<EtcdSignature> = {
   name: "watch",
   check(history, budget) {
-    const verdict = watchCheckerFor({ implied: impliedChanges(history) }).check(translated(history), budget);
+    const verdict = watchCheckerFor({
+      implied: impliedChanges(history),
+      checkFields: (findings) => checkEventLeases(history, findings),
+    }).check(translated(history), budget);
     if (verdict.validity !== "invalid") return verdict;
     // If the nodes have diverged, watches show that too. It is the same bug, and is not reported again.
     const findings = new Findings();

@@ -9,7 +9,7 @@ const MS = 1e6;
 const ASKED = { key: "a", end: "", start: 2, previous: false, progress: false, fragment: false, filters: [] };
 
 /** A put times out. A watch from 10 ms to `end` listens for 100 ms, and has the put's event after 20 ms. */
-function history(end: number, readAt: number, read: readonly string[], isTimed = false) {
+function history(end: number, readAt: number, read: readonly string[], isTimed = false, fields = {}) {
   const event = { type: "put", key: "a", value: "1", created: 2, revision: 2, version: 1 };
   const response = {
     kind: "events",
@@ -18,6 +18,7 @@ function history(end: number, readAt: number, read: readonly string[], isTimed =
     events: [event],
     fragment: false,
     compactRevision: 0,
+    ...fields,
   };
   const input = { watches: [ASKED], lifetime: 100 * MS, ask: [], until: 0, continues: false, keep: false };
   const lines = [
@@ -57,12 +58,37 @@ it.each([
 it.each([
   ["has the event's time", history(110, 40, range(), true), ["stale read"]],
   ["has the same time for both", history(110, 30, range(), true), []],
-  ["has only the watch's end", history(110, 40, range()), []],
+  ["has the event's time from the invocation", history(110, 40, range()), ["stale read"]],
+  ["has only the watch's end", history(110, 40, range(), false, { at: 0 }), []],
   ["has the read after the watch's end", history(110, 120, range()), ["stale read"]],
   ["has a serializable read", history(110, 120, range(true), true), []],
 ])("checks an old read in another tool's history that %s", (_, recorded, names) => {
   expect(namesOf(etcdChecker(), recorded)).toEqual(names);
 });
+
+it("does not pass another tool's history whose verdict depends on when the client began to count", () => {
+  const check = (readAt: number) => etcdChecker().check(history(150, readAt, range()), new Budget(1_000));
+  expect(check(25).validity).toBe("valid");
+  expect(check(60)).toMatchObject({ validity: "unknown", reason: expect.stringContaining("isTimed") });
+});
+
+it.each([
+  [1, "read", 2, ["wrong header revision"]],
+  [0, "read", 2, ["wrong header revision"]],
+  [3, "read", 2, ["wrong header revision"]],
+  [3, "read", 3, []],
+  [3, "put", 3, ["wrong header revision"]],
+  [3, "put", 4, []],
+])(
+  "checks the header %i over an event of revision 2, before a %s of revision %i",
+  (header, f, revision, names) => {
+    const later = [
+      `${f} ${f === "put" ? json({ key: "b", value: "2" }) : null}`,
+      `${f} ${json({ revision })}`,
+    ];
+    expect(namesOf(ownWatchChecker, history(110, 120, later, false, { revision: header }))).toEqual(names);
+  },
+);
 
 it("blames a wrong create flag, and not the right previous value of the next event", () => {
   const version = (revision, created, count) => ({

@@ -16,7 +16,7 @@ import { excusingOnlyIfNeeded } from "../shared-store.ts";
 import { checkAfterEvents, type Served } from "./arrivals.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
-import { NO_EVENT } from "./copies.ts";
+import { deliveriesOf, NO_EVENT, withDeliveries } from "./deliveries.ts";
 import { checkImplied, type ImpliedChange } from "./implied.ts";
 import { type LagFigures, Lags } from "./lags.ts";
 import { EventLog, effects } from "./log.ts";
@@ -37,6 +37,8 @@ export interface WatchRules {
   readonly client?: "own" | "foreign";
   /** The changes that other responses prove. */
   readonly implied?: readonly ImpliedChange[];
+  /** Checks the fields of events that the log of changes does not have. */
+  checkFields?(findings: Findings): void;
 }
 
 const COMPACTIONS = {
@@ -197,19 +199,23 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   if (findings.none) checkImplied(rules.implied ?? [], watches, log, findings);
   // A key that outlives its delete may only be the consequence of another anomaly.
   if (findings.none) log.checkSurvivors();
+  if (findings.none) rules.checkFields?.(findings);
+  let untimed: string | undefined;
   if (findings.none && rules.client !== undefined) {
     const answered = history.byFunction("watch").filter((each) => each.type === "ok");
-    checkAfterEvents(answered, rules.client === "own", servedIn(history), "linearizability", findings);
+    const served = [...servedIn(history)];
+    untimed = checkAfterEvents(answered, rules.client === "own", served, "linearizability", findings);
   }
   findings.anomalies.sort((a, b) => Number(isOfBookmark(a)) - Number(isOfBookmark(b)));
   const silences = silencesOf(history, streams, longestSilence, findings);
   const evidence = { ...counts, changes: log.entries.length, ...measured.end() };
   const nothing = counts.events === 0 ? NO_EVENT : undefined;
-  const verdict = findings.verdict("watch", counts.watches, "watches", {
-    doubt: nothing ?? behind,
+  const found = findings.verdict("watch", counts.watches, "watches", {
+    doubt: nothing ?? behind ?? untimed,
     excused: [silences.excused],
     evidence,
   });
+  const verdict = withDeliveries(found, deliveriesOf(watches, log));
   const [undecided] = silences.undecided;
   if (undecided === undefined) return verdict;
   const omission = {
@@ -218,7 +224,7 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
     detail: `${silences.undecided.length} of ${streams.length} watches, such as that of ${who(undecided.opening)} (${undecided.request()})`,
     remedy: `In a history of your own, record endedAt, or "ended": "${STOPPED}" if the client closed the watch.`,
   };
-  return { ...verdict, notCompared: [omission] };
+  return { ...verdict, notCompared: [...(verdict.notCompared ?? []), omission] };
 }
 
 function* servedIn(history: History<WatchSignature>): Generator<Served> {

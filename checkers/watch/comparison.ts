@@ -116,6 +116,28 @@ export class CheckedWatch {
     return { request: this.#request, from: this.#from ?? Infinity, upTo: this.reached, by: this.#operation };
   }
 
+  /** The changes that it has passed, and unless a compaction has ended it, those that began before its last operation ended. */
+  *due(): Generator<Entry> {
+    const { opening, last } = this.#stream;
+    const end = this.compacted ? -1 : (last?.operation ?? opening).completeIndex;
+    const first = this.#from ?? this.#first;
+    // A watch whose start is unknown may not have begun yet.
+    const wasEnded = last !== undefined && last.ended !== "" && last.ended !== STOPPED;
+    for (const entry of this.#changes) {
+      const began = entry.write?.invokeIndex ?? Infinity;
+      const isAfterStart = first === undefined ? wasEnded && began > opening.invokeIndex : entry.revision >= first;
+      if (isAfterStart && this.#wants(entry) && (entry.revision <= this.reached || began < end)) yield entry;
+    }
+  }
+
+  /** Whether it has reached the revision for which it was opened, or delivers and is left open, where a stall would show. */
+  get hasCaughtUp(): boolean {
+    const { until } = this.#stream.opening.input;
+    const { last } = this.#stream;
+    if (until > 0) return this.reached >= until;
+    return this.events > 0 && last?.ended === "" && last.operation.input.keep;
+  }
+
   /** The reason why it is not certain that the watch received everything that it should. */
   get behind(): string | undefined {
     const { operation = this.#operation, ended = "" } = this.#stream.last ?? {};

@@ -3,8 +3,10 @@ import type { Checker } from "../../core/checker.ts";
 import { groupBy } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Process } from "../../core/history/op.ts";
+import { lowerBound } from "../bisect.ts";
 import type { SnapshotSignature } from "../etcd/snapshot.ts";
 import { Findings } from "../findings.ts";
+import { type Deliveries, isTooFew, withDeliveries } from "./deliveries.ts";
 import { LONGEST_SILENCE, type Silence, Silences, type Standing, type Written } from "./silence.ts";
 
 export type MirrorSignature = Pick<SnapshotSignature, "put" | "delete" | "compact"> & {
@@ -27,9 +29,6 @@ export type MirrorSignature = Pick<SnapshotSignature, "put" | "delete" | "compac
 /** What is checked where the events themselves are not compared with the log of changes. */
 export const PROGRESS_OF_WATCHES = "progress of watches";
 
-/** Why a run in which an event was due is unknown, if its watches have all ended or stayed empty. */
-export const NO_EVENT = "no watch delivered an event";
-
 export const copyChecker: Checker<MirrorSignature> = {
   name: "watch",
   appliesTo: (history) => history.byFunction("look").some(({ type }) => type === "ok"),
@@ -37,10 +36,9 @@ export const copyChecker: Checker<MirrorSignature> = {
     const findings = new Findings();
     const { excused, count } = silencesOf(history, findings);
     const verdict = findings.verdict("watch", count, "copies", {
-      doubt: lacksDelivery(history) ? NO_EVENT : undefined,
       excused: [{ ...excused, isWhole: true }],
     });
-    return { ...verdict, guarantee: PROGRESS_OF_WATCHES };
+    return { ...withDeliveries(verdict, deliveriesIn(history)), guarantee: PROGRESS_OF_WATCHES };
   },
 };
 
@@ -54,18 +52,49 @@ export function hasChangeAfter({ client }: History<MirrorSignature>, index: numb
   );
 }
 
-/** Whether a key changed after a client had listed the keys, and yet no copy has moved on except by another list. */
+/** Whether the copies have too few of the changes from their watches, unless one more write reaches most of them. */
 export function lacksDelivery(history: History<MirrorSignature>): boolean {
-  const reached = new Map<Process, number>();
-  let firstList = Infinity;
-  for (const look of history.byFunction("look")) {
-    if (look.type !== "ok") continue;
-    const { revision, listed } = look.output;
-    if (listed) firstList = Math.min(firstList, look.invokeIndex);
-    else if (revision > (reached.get(look.process) ?? Infinity)) return false;
-    reached.set(look.process, revision);
+  const { delivered, due, hasLast } = deliveriesIn(history);
+  return !hasLast && isTooFew(delivered, due);
+}
+
+/** Of the changes after the first list, those that a copy got from its watch, and not from another list. */
+function deliveriesIn(history: History<MirrorSignature>): Deliveries {
+  const looks = history.byFunction("look").filter((look) => look.type === "ok");
+  const firstList = looks.find(({ output }) => output.listed)?.invokeIndex ?? Infinity;
+  const due = changesIn(history)
+    .flatMap(({ by, revision }) => (by.completeIndex > firstList ? revision : []))
+    .sort((a, b) => a - b);
+  const after = (reached: number): number => lowerBound(due, (revision) => revision <= reached);
+  const delivered = new Uint8Array(due.length);
+  let [hasMoved, lead] = [false, 0];
+  for (const own of groupBy(looks, (look) => look.process).values()) {
+    let reached = Infinity;
+    let gotLast = 0;
+    for (const { revision, listed } of own.map(({ output }) => output)) {
+      if (revision > reached) {
+        hasMoved ||= !listed;
+        if (!listed) delivered.fill(1, after(reached), after(revision));
+        if (after(reached) < due.length && after(revision) === due.length) gotLast = listed ? -1 : 1;
+      }
+      reached = revision;
+    }
+    lead += gotLast;
   }
-  return hasChangeAfter(history, firstList);
+  // A copy may also have moved on by a write of unknown outcome.
+  const count = Math.max(
+    Number(hasMoved),
+    delivered.reduce((sum, each) => sum + each, 0),
+  );
+  return { delivered: count, due: due.length, hasLast: lead > 0 };
+}
+
+function changesIn({ client }: History<MirrorSignature>): Written[] {
+  return client.flatMap((by) =>
+    by.type === "ok" && (by.f === "put" || (by.f === "delete" && by.output.deleted))
+      ? { revision: by.output.revision, key: by.input.key, type: by.f, by }
+      : [],
+  );
 }
 
 /** By process, the standing of its copy at the end of the history. */
@@ -74,13 +103,8 @@ export function openCopies(history: History<MirrorSignature>): ReadonlyMap<Proce
 }
 
 function silencesOf(history: History<MirrorSignature>, findings: Findings): Silences {
-  const changes: Written[] = [];
-  const crashed = new Set<Process>();
-  for (const by of history.client)
-    if (by.type === "info") crashed.add(by.process);
-    else if (by.type === "ok" && (by.f === "put" || (by.f === "delete" && by.output.deleted)))
-      changes.push({ revision: by.output.revision, key: by.input.key, type: by.f, by });
-  const all = new Silences(history as unknown as History, changes, LONGEST_SILENCE, findings);
+  const crashed = new Set(history.client.flatMap(({ type, process }) => (type === "info" ? process : [])));
+  const all = new Silences(history as unknown as History, changesIn(history), LONGEST_SILENCE, findings);
   const looks = history.byFunction("look").filter((look) => look.type === "ok");
   for (const [process, own] of groupBy(looks, (look) => look.process)) {
     const silences: Silence[] = [];
@@ -95,7 +119,8 @@ function silencesOf(history: History<MirrorSignature>, findings: Findings): Sile
       first = next ?? first;
     }
     const request = (): string => "all keys, for its cache";
-    all.check({ opening, request, silences, isOpen: !crashed.has(process), wants: () => true });
+    const isOpen = !crashed.has(process);
+    all.check({ opening, request, silences, isOpen, isRenewed: true, wants: () => true });
   }
   return all;
 }

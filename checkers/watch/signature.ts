@@ -8,6 +8,8 @@ export type ObservedVersion = {
   readonly created: number;
   readonly revision: number;
   readonly version: number;
+  /** "" for none. It is missing if it was not recorded. */
+  readonly lease?: string;
 };
 
 /** One change as a watch delivered it; `value`, `created` and `version` mean nothing in a delete. */

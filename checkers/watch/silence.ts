@@ -61,6 +61,8 @@ export interface Listener {
   readonly possibleSilence?: Silence | undefined;
   /** True if its client can go on listening to it. */
   readonly isOpen: boolean;
+  /** True if its client watches again whenever the store ends the watch, which the history does not record. */
+  readonly isRenewed?: boolean;
   wants(change: Written): boolean;
 }
 
@@ -187,7 +189,7 @@ export class Silences {
     this.#findings.addLazily("stalled watch", GUARANTEE, () => ({
       witness: [by.completeIndex, silence.by.completeIndex],
       time: calm.until,
-      explanation: `A watch of ${who(watch.opening)} (${watch.request()}) lacked the ${type} of ${key} at revision ${revision}, acknowledged to ${who(by)}. The watch stayed open and made no progress for ${seconds(elapsedNs, 1)}, which no fault explains. The limit is ${seconds(this.#bound, 1)}.`,
+      explanation: `A watch of ${who(watch.opening)} (${watch.request()}) lacked the ${type} of ${key} at revision ${revision}, acknowledged to ${who(by)}. The watch ${watch.isRenewed ? "(which the client opens again whenever the store ends it)" : "stayed open and"} made no progress for ${seconds(elapsedNs, 1)}, which no fault explains. The limit is ${seconds(this.#bound, 1)}.`,
       facts: { key, revision, change: type, fromNs: calm.from, elapsedNs, limitNs: this.#bound },
     }));
     return true;

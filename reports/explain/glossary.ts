@@ -306,6 +306,11 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "Spurious compaction error",
     "compacting {compacted} keeps the watch's revision {start}",
   ],
+  "wrong header revision": [
+    "Wrong response header",
+    "a response in a watch or a transaction names a revision that the store did not have then",
+  ],
+  "wrong lease in event": ["Wrong watch event", `${EVENT} names another lease than its put`],
   "wrong create flag": ["Wrong key version", `${EVENT} has an inconsistent version or create revision`],
   "lock without ownership": ["Lock without ownership", "the lock was granted although {key} was gone"],
   "write behind the fence": [
@@ -480,7 +485,7 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
   "waiter not woken": ["Lost wake-up", "a waiter did not get lock {key} after its holder had gone"],
   "stalled watch": [
     "Stalled watch",
-    "a watch lacked the {change} of {key} at revision {revision}, and stayed silent for {elapsedNs}",
+    "a watch lacked the {change} of {key} at revision {revision}, and made no progress for {elapsedNs}",
     "a watch did not deliver a change within {elapsedNs}, although reads of its node showed the change",
   ],
   "missing progress notification": ["Missing progress notification"],

@@ -142,8 +142,26 @@ export function toDeleteRangeResponse(deleted: pb.DeleteRangeResponse): kv.Delet
   };
 }
 
-export function toTxnResponse({ succeeded, responses }: pb.TxnResponse): kv.TxnResponse {
+export function toTxnResponse(txn: pb.TxnResponse): kv.TxnResponse {
+  return { ...toBranch(txn), revisions: txn.responses.flatMap(revisionsIn) };
+}
+
+function toBranch({ succeeded, responses }: pb.TxnResponse): kv.TxnResponse {
   return { kind: "txn", succeeded, responses: responses.map(toOp) };
+}
+
+/** A missing header has revision 0. */
+function revisionsIn({ response }: pb.ResponseOp): kv.Revision[] {
+  switch (response?.$case) {
+    case "responseRange":
+      return [Number(response.responseRange.header?.revision ?? 0)];
+    case "responsePut":
+      return [Number(response.responsePut.header?.revision ?? 0)];
+    case "responseDeleteRange":
+      return [Number(response.responseDeleteRange.header?.revision ?? 0)];
+    default:
+      return response?.responseTxn.responses.flatMap(revisionsIn) ?? [];
+  }
 }
 
 function toOp({ response }: pb.ResponseOp): kv.ResponseOp {
@@ -155,7 +173,7 @@ function toOp({ response }: pb.ResponseOp): kv.ResponseOp {
     case "responseDeleteRange":
       return toDeleteRangeResponse(response.responseDeleteRange);
     case "responseTxn":
-      return toTxnResponse(response.responseTxn);
+      return toBranch(response.responseTxn);
     case undefined:
       throw new Error("a response without its operation");
   }

@@ -219,6 +219,8 @@ export type TxnResponse = {
   readonly kind: "txn";
   readonly succeeded: boolean;
   readonly responses: readonly ResponseOp[];
+  /** Only in the outermost response, over gRPC: the revisions in the headers of its ranges, puts and deletes, in order. */
+  readonly revisions?: readonly Revision[];
 };
 export type ResponseOp = RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse;
 export type CompactResponse = { readonly kind: "compact" };

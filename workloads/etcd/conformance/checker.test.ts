@@ -111,9 +111,50 @@ const LEASED = [granted("1"), served(put("a", { lease: "1" }), 2)];
 const KEYS = get("a", { keysOnly: true });
 const keyWith = (fields: object) => page({ ...kv("a", 2), value: "", ...fields });
 const WITHOUT_ANN = [...AUTH, served({ kind: "user-delete", name: "ann" }, 1)];
+const readThenPut = (...revisions: number[]) =>
+  served(txn(get("a"), put("a")), 2, { ...did(page(), PUT), revisions });
+const reads = (length: number) => txn(...Array.from({ length }, () => get("z")));
+const readsServed = (length: number) =>
+  served(reads(length), 1, did(...Array.from({ length }, () => page())));
+const readsRefused = (length: number) => refused(reads(length), error.TOO_MANY_OPS);
+const large = (bytes: number) => put("a", { value: `v1#${bytes};` });
+
+it.each([
+  [[readsServed(128), readsRefused(129), refused(large(1_572_865), error.TOO_LARGE)], undefined],
+  [[readsServed(129)], ["the limit --max-txn-ops"]],
+  [[readsServed(2), { ...readsRefused(2), node: "n2" }], ["the limit --max-txn-ops"]],
+  [[served(large(2_000_000), 2)], ["the limit --max-request-bytes"]],
+  [[refused(large(10_000), error.TOO_LARGE)], ["the limit --max-request-bytes"]],
+])("accepts any limit on requests, and names one that is not the default (%#)", (lines, named) => {
+  const { validity, notCompared } = check(lines);
+  expect([validity, notCompared?.map(({ what }) => what)]).toEqual(["valid", named]);
+});
 
 describe.each<[anomaly: string, before: Line[], right: Line, wrong: Line]>([
   ["wrong response header", [...TWO, probed("n1", "7")], probed("n2", "8"), probed("n2", "7")],
+  [
+    "wrong header revision",
+    TWO,
+    heard(ALL, events(kv("a", 2))),
+    heard(ALL, { ...events(kv("a", 2)), revision: 1 }),
+  ],
+  [
+    "wrong header revision",
+    TWO,
+    heard(ALL, { ...events(kv("a", 2)), revision: 2 }),
+    heard(ALL, { ...events(kv("a", 2)), revision: 4 }),
+  ],
+  ["wrong header revision", [], readThenPut(1, 2), readThenPut(1, 1)],
+  ["wrong header revision", [], readThenPut(2, 2), readThenPut(1001, 2)],
+  ["wrong header revision", [], readThenPut(0, 0), readThenPut(1, 3)],
+  ["valid request refused", [readsServed(200)], readsRefused(201), readsRefused(200)],
+  ["valid request refused", [readsRefused(10)], readsServed(9), readsServed(10)],
+  [
+    "valid request refused",
+    [served(large(9_000), 2)],
+    refused(large(9_001), error.TOO_LARGE),
+    refused(large(10), error.TOO_LARGE),
+  ],
   ["stale hash", COMPACTED_THRICE, hashed(6, 4), hashed(7, 4)],
   ["stale hash", COMPACTED_THRICE, hashed(0, 6), hashed(0, 0)],
   ["unavailable revision served", COMPACTED_THRICE, hashed(4, 2), hashed(4, 6)],

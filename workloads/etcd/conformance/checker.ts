@@ -14,6 +14,7 @@ import { faultSpans } from "../../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../../core/history/history.ts";
 import type { RequestOp, TxnRequest } from "../client/request.ts";
 import { show } from "./difference.ts";
+import { checkLimits } from "./limits.ts";
 import { COMPACTED, DENIED, FUTURE_REVISION } from "./model/errors.ts";
 import { EXPIRING, expire } from "./model/leases.ts";
 import { keyOf } from "./model/locks.ts";
@@ -81,7 +82,9 @@ export const apiChecker: Checker<ApiSignature> = {
       if (fork !== undefined || search.take(step(adopted)) !== "explained") break;
     }
     checkHeaders(history, findings);
-    return findings.verdict("api", search.length, "responses", { doubt });
+    const notCompared = checkLimits(history, GUARANTEE, findings);
+    const verdict = findings.verdict("api", search.length, "responses", { doubt });
+    return notCompared.length > 0 ? { ...verdict, notCompared } : verdict;
   },
 };
 

@@ -19,7 +19,7 @@ import { DUPLICATE_KEY, Errors } from "./model/errors.ts";
 import { partsOf } from "./model/keys.ts";
 import { LEASE_IDS } from "./model/leases.ts";
 import { contains, type Interval, isEmpty, type State } from "./model/state.ts";
-import { MAX_REQUEST_BYTES, MAX_TXN_OPS, validate } from "./model/validation.ts";
+import { exceedsDefaults, MAX_REQUEST_BYTES, MAX_TXN_OPS, validate } from "./model/validation.ts";
 import type { Options } from "./options.ts";
 
 /** Neighbours, prefixes of each other, the smallest key, the greatest bytes, and one that is not UTF-8. */
@@ -167,7 +167,7 @@ export class KeyDraw {
       const txn = this.#txn(this.#options.nested ? 2 : 0, readOnly);
       const errors = new Errors();
       validate(txn, errors);
-      const valid = errors.required.length === 0 && !errors.has(DUPLICATE_KEY);
+      const valid = errors.required.length === 0 && !errors.has(DUPLICATE_KEY) && !exceedsDefaults(txn);
       if (!valid && !this.invalid(0.25)) continue;
       // Few of them: in most releases of etcd, one that is refused forks the replicas.
       const readsOld = partsOf(txn).some((op) => op.kind === "range" && (op.revision ?? 0) !== 0);

@@ -27,6 +27,7 @@ import { EXPIRING, expire } from "./model/leases.ts";
 import { keyOf, ownerOf } from "./model/locks.ts";
 import { expectationOf } from "./model/model.ts";
 import { INITIAL, type State } from "./model/state.ts";
+import { exceedsDefaults } from "./model/validation.ts";
 import { reportsRevision } from "./observation.ts";
 import type { Options } from "./options.ts";
 import {
@@ -120,7 +121,11 @@ function drawCall(
     return callOf(request, options, ROOT, LOCK_WAIT_MS);
   const cancelled =
     options.stalls && ["put", "txn", "range", "snapshot"].includes(request.kind) && random.chance(0.01);
-  if (!cancelled || expectationOf(state, request, ROOT).errors.required.length > 0)
+  if (
+    !cancelled ||
+    exceedsDefaults(request) ||
+    expectationOf(state, request, ROOT).errors.required.length > 0
+  )
     return callOf(request, options, user);
   return callOf(request, options, ROOT, random.pick([0.5, 1, 3]));
 }

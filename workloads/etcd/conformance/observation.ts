@@ -36,6 +36,8 @@ export interface Circumstances {
   readonly faulty: boolean;
 }
 
+const WRONG_HEADER = "wrong header revision";
+
 function found(name: string, detail: string, after?: State): Comparison {
   return { mismatch: { name, detail }, ...(after && { after }) };
 }
@@ -69,7 +71,10 @@ export function compareReply(
     const isKnown = wrong === undefined && refusal !== error.UNKNOWN_ALARM_TYPE;
     return { ...(mismatch && { mismatch }), ...(isKnown && { after }) };
   }
-  if (wrong === undefined) return { after };
+  if (wrong === undefined) {
+    const inner = wrongInnerRevision(reply.response as ResponseOp, state.head.revision, revision);
+    return inner === undefined ? { after } : found(WRONG_HEADER, inner, after);
+  }
   if (wrongRevision && reply.revision < revision && !mayWrite(request))
     return found("stale response", wrong, state);
   if (wrongRevision) return found("wrong revision", wrong);
@@ -84,6 +89,23 @@ export function compareReply(
   return wrongResponse(request, wrong);
 }
 
+/**
+ * The header of an operation in a transaction has the transaction's revision from the first change on. Until then, etcd
+ * gives the revision before the transaction. It documents neither, so a header may also be empty.
+ */
+function wrongInnerRevision(txn: ResponseOp, before: number, after: number): string | undefined {
+  if (txn.kind !== "txn") return undefined;
+  const flat = (op: ResponseOp): ResponseOp[] => (op.kind === "txn" ? op.responses.flatMap(flat) : [op]);
+  let least = before;
+  for (const [i, op] of flat(txn).entries()) {
+    if (op.kind === "put" || (op.kind === "delete-range" && op.deleted > 0)) least = after;
+    const revision = txn.revisions?.[i] ?? 0;
+    if (revision !== 0 && revision !== least && revision !== after)
+      return `the header of response ${i + 1} in the transaction (${op.kind}) has revision ${revision}, expected ${least}`;
+  }
+  return undefined;
+}
+
 /** The response without the leases in its ranges of keys only, as etcd 3.7 gives it (etcd-io/etcd#22209). */
 function withoutKeysOnlyLeases(request: ApiRequest | undefined, response: ResponseOp): ResponseOp {
   if (request?.kind === "range" && request.keysOnly === true && response.kind === "range")
@@ -91,7 +113,8 @@ function withoutKeysOnlyLeases(request: ApiRequest | undefined, response: Respon
   if (request?.kind !== "txn" || response.kind !== "txn") return response;
   const branch = response.succeeded ? request.success : request.failure;
   return {
-    ...response,
+    kind: "txn",
+    succeeded: response.succeeded,
     responses: response.responses.map((one, i) => withoutKeysOnlyLeases(branch[i], one)),
   };
 }
@@ -298,7 +321,19 @@ export function compareTranscript(state: State, transcript: Transcript, faulty: 
         state,
       );
   }
-  return { after: state };
+  const header = wrongWatchHeader(transcript, state.head.revision);
+  return header === undefined ? { after: state } : found(WRONG_HEADER, `${watch} ${header}`, state);
+}
+
+/** A header has a revision that the store has reached, and that may be ahead of the events in its response. */
+function wrongWatchHeader({ created, responses }: Transcript, head: number): string | undefined {
+  for (const { revision, events } of [{ revision: created, events: [] }, ...responses]) {
+    const last = events.at(-1)?.kv.modRevision ?? 0;
+    if (revision < last) return `got the event of revision ${last} under a header with revision ${revision}`;
+    if (revision > head)
+      return `got a header with revision ${revision}, but the store was at revision ${head}`;
+  }
+  return undefined;
 }
 
 /** The previous value is gone once it is compacted. Releases differ in it for a key that one revision changes twice. */

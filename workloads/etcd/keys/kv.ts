@@ -132,7 +132,7 @@ function create(
 }
 
 function open(api: KvApi, runtime: Runtime): Client<EtcdSignature> {
-  const watches = new WatchClient(api, runtime, null);
+  const watches = new WatchClient(api, runtime, { hasLeases: true });
   const send = async <Kind extends EtcdOperation["kind"]>(
     how: typeof sendWrite,
     operation: EtcdOperation & { readonly kind: Kind },

@@ -85,7 +85,7 @@ const awaitCopies: ReadBack<MirrorSignature> = (history, pass) => {
   );
 };
 
-/** Faults and compactions can keep every event from a correct watch. Then one more write of `key` has to arrive. */
+/** Faults and compactions can keep nearly every event from a correct watch. Then one more write of `key` has to arrive. */
 function probe(key: string): ReadBack<MirrorSignature> {
   return (history, pass) => {
     if (pass > 0 || !lacksDelivery(history)) return undefined;

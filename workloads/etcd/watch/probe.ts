@@ -1,12 +1,13 @@
 /**
  * The recipes follow changes by watches that are too short to tell a stalled watch from a slow one. So if the last such
- * watches of a node have all missed a change, or if no watch has delivered any, the run ends with a write that a watch
+ * watches of a node have all missed a change, or if hardly any watch has delivered one, the run ends with a write that a watch
  * on every node has to deliver.
  */
 
 import { lowerBound } from "../../../checkers/bisect.ts";
 import { watchChecker } from "../../../checkers/watch/checker.ts";
 import { PROGRESS_OF_WATCHES } from "../../../checkers/watch/copies.ts";
+import { isTooFew } from "../../../checkers/watch/deliveries.ts";
 import type { WatchSignature } from "../../../checkers/watch/signature.ts";
 import { LONGEST_SILENCE } from "../../../checkers/watch/silence.ts";
 import type { Checker } from "../../../core/checker.ts";
@@ -59,15 +60,28 @@ function isSuspicious<S extends Following>(history: History, { hasHeard, isChang
   return [...silent.values()].some((count) => count >= SUSPICIOUS);
 }
 
-/** Whether no follow has received anything, although one was meant to last until a change. The store may end it sooner. */
+/** Whether hardly any follow has received anything, of those that were meant to last until a change. The store may end them sooner. */
 function lacksDelivery<S extends Following>(history: History, { hasHeard, isChange }: Follows<S>): boolean {
   const follows = history.byFunction("follow").filter(({ type }) => type === "ok");
-  if (follows.some(({ output }) => hasHeard(output as S["follow"]["out"]))) return false;
+  const empty = follows.filter(({ output }) => !hasHeard(output as S["follow"]["out"]));
   const changes = history.client.filter((each) => each.type === "ok" && isChange(each as Operation<S>));
-  return follows.some(({ input, invokeTime }) => {
+  const missed = empty.filter(({ input, invokeTime }) => {
     const change = changes[lowerBound(changes, (each) => each.invokeTime < invokeTime)];
     return change !== undefined && change.invokeTime < invokeTime + (input as S["follow"]["in"]).lifetime;
   });
+  const heard = follows.length - empty.length;
+  return isTooFew(heard, heard + missed.length);
+}
+
+/** A doubt if most of the last watches have ended without the last write. */
+function mostlyEmpty(history: History<WatchSignature>): string | undefined {
+  const looks = history.byFunction("watch").filter(({ type }) => type === "ok");
+  const all = new Set(looks.map(({ process }) => process)).size;
+  const served = looks.filter(({ output }) =>
+    output?.watches[0]?.responses.some(({ events }) => events.length > 0),
+  );
+  const { size } = new Set(served.map(({ process }) => process));
+  return 2 * size < all ? `only ${size} of ${all} watches delivered the last write` : undefined;
 }
 
 /** The workload's checkers must ignore the functions `put` and `watch`. */
@@ -96,7 +110,11 @@ export function withWatchProbe<S extends Following>(
   const checker: Checker<WatchSignature> = {
     ...watchChecker,
     // One write says nothing of the events that the load's watches have received.
-    check: (history, budget) => ({ ...watchChecker.check(history, budget), guarantee: PROGRESS_OF_WATCHES }),
+    check(history, budget) {
+      const verdict = { ...watchChecker.check(history, budget), guarantee: PROGRESS_OF_WATCHES };
+      const reason = verdict.validity === "valid" ? mostlyEmpty(history) : undefined;
+      return reason === undefined ? verdict : { ...verdict, validity: "unknown", reason };
+    },
     appliesTo: (history) =>
       history.byFunction("watch").length > 0 && history.byFunction("put").some(({ type }) => type === "ok"),
   };

@@ -22,10 +22,10 @@ type WatchOut = WatchSignature["watch"]["out"];
 /** Why a watch has ended, if the store cancelled it without giving a reason. */
 export const COMPACTED = "compacted";
 
-export class WatchClient
-  extends KvClient<{ readonly clientsMove: boolean } | null>
-  implements Client<WatchSignature>
-{
+/** What a client records beyond the usual: when the store ends a watch, and the lease of each event. */
+type Notes = { readonly clientsMove?: boolean; readonly hasLeases?: boolean };
+
+export class WatchClient extends KvClient<Notes | null> implements Client<WatchSignature> {
   /** Watches of the operation under way, or kept open by the last one. */
   #open: readonly RecordedWatch[] = [];
   /** What they were asked for, as JSON. */
@@ -64,9 +64,7 @@ export class WatchClient
     if (!request.continues) {
       this.stop();
       this.#asked = asked;
-      this.#open = request.watches.map(
-        () => new RecordedWatch(this.runtime, this.options?.clientsMove === true),
-      );
+      this.#open = request.watches.map(() => new RecordedWatch(this.runtime, this.options ?? {}));
     } else if (this.#open.length === 0 || asked !== this.#asked) {
       // A script may have lost the operation that opened them, and kept one that opened others.
       this.stop();
@@ -165,13 +163,13 @@ class RecordedWatch {
   ended = "";
   /** When the other side ended it, if its client wants to know. */
   endedAt: Nanos | undefined;
-  readonly #notesEnd: boolean;
+  readonly #notes: Notes;
   /** Called after each response and at the end. */
   changed: () => void = () => undefined;
 
-  constructor(runtime: Runtime, notesEnd: boolean) {
+  constructor(runtime: Runtime, notes: Notes) {
     this.#runtime = runtime;
-    this.#notesEnd = notesEnd;
+    this.#notes = notes;
   }
 
   open(api: KvApi, request: WatchRequest): void {
@@ -200,7 +198,7 @@ class RecordedWatch {
   take(began: Nanos): readonly ObservedResponse[] {
     const taken = this.#responses;
     this.#responses = [];
-    return taken.map(({ time, response }) => observe(response, time - began));
+    return taken.map(({ time, response }) => observe(response, time - began, this.#notes));
   }
 
   /** Ends it from this side. */
@@ -223,27 +221,28 @@ class RecordedWatch {
   #end(reason: string): void {
     if (this.ended !== "") return;
     this.ended = reason || "ended";
-    if (this.#notesEnd) this.endedAt = this.#runtime.clock.monotonic();
+    if (this.#notes.clientsMove) this.endedAt = this.#runtime.clock.monotonic();
     this.changed();
   }
 }
 
-function observe(response: WatchResponse, at: Nanos): ObservedResponse {
+function observe(response: WatchResponse, at: Nanos, notes: Notes): ObservedResponse {
   return {
     kind: response.kind,
     at,
     revision: response.header.revision,
-    events: response.events.map(observeEvent),
+    events: response.events.map((event) => observeEvent(event, notes)),
     fragment: response.fragment,
     compactRevision: response.compactRevision,
   };
 }
 
-function observeEvent({ type, kv, prevKv }: WatchEvent): ObservedEvent {
-  const event = { type, key: kv.key, ...observeVersion(kv) };
-  return prevKv === undefined ? event : { ...event, previous: observeVersion(prevKv) };
+function observeEvent({ type, kv, prevKv }: WatchEvent, notes: Notes): ObservedEvent {
+  const event = { type, key: kv.key, ...observeVersion(kv, notes) };
+  return prevKv === undefined ? event : { ...event, previous: observeVersion(prevKv, notes) };
 }
 
-function observeVersion(kv: KeyValue): ObservedVersion {
-  return { value: kv.value, created: kv.createRevision, revision: kv.modRevision, version: kv.version };
+function observeVersion(kv: KeyValue, { hasLeases }: Notes): ObservedVersion {
+  const seen = { value: kv.value, created: kv.createRevision, revision: kv.modRevision, version: kv.version };
+  return hasLeases ? { ...seen, lease: kv.lease === "0" ? "" : kv.lease } : seen;
 }

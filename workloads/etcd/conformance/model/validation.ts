@@ -1,7 +1,9 @@
-/** Requests on keys that are invalid in every state. The limits are etcd's defaults. */
+/** Requests on keys that are invalid in every state. The limits on their size are settings, which ../limits.ts infers. */
 
-import type { RequestOp, TxnRequest } from "../../client/request.ts";
+import { sumOf } from "../../../../core/statistics/sum.ts";
+import type { RequestOp } from "../../client/request.ts";
 import { paddingOf } from "../large-values.ts";
+import type { ApiRequest } from "../signature.ts";
 import {
   DUPLICATE_KEY,
   EMPTY_KEY,
@@ -18,7 +20,6 @@ export const MAX_TXN_OPS = 128;
 export const MAX_REQUEST_BYTES = 1_572_864;
 
 export function validate(request: RequestOp, errors: Errors): void {
-  let bytes = 0;
   for (const op of partsOf(request)) {
     if (op.kind === "txn") {
       errors.require(
@@ -31,15 +32,26 @@ export function validate(request: RequestOp, errors: Errors): void {
     if (op.kind !== "put") continue;
     errors.require(op.ignoreValue === true && op.value !== "", VALUE_PROVIDED);
     errors.require(op.ignoreLease === true && (op.lease ?? "0") !== "0", LEASE_PROVIDED);
-    bytes += paddingOf(op.value);
   }
-  errors.require(bytes > MAX_REQUEST_BYTES, TOO_LARGE);
-  errors.require(request.kind === "txn" && sizeOf(request) > MAX_TXN_OPS, TOO_MANY_OPS);
+  errors.allow(true, TOO_LARGE);
+  errors.allow(request.kind === "txn", TOO_MANY_OPS);
+}
+
+export function exceedsDefaults(request: ApiRequest): boolean {
+  return paddingIn(request) > MAX_REQUEST_BYTES || operationsIn(request) > MAX_TXN_OPS;
+}
+
+/** The bytes of its large values that the history leaves out. */
+export function paddingIn(request: ApiRequest): number {
+  if (request.kind === "txn") return sumOf([...request.success, ...request.failure].map(paddingIn));
+  return request.kind === "put" ? paddingOf(request.value) : 0;
 }
 
 /** The longest of its lists, and the size of its largest nested transaction. */
-function sizeOf({ compare, success, failure }: TxnRequest): number {
-  const nested = [...success, ...failure].map((op) => (op.kind === "txn" ? sizeOf(op) : 0));
+export function operationsIn(request: ApiRequest): number {
+  if (request.kind !== "txn") return 0;
+  const { compare, success, failure } = request;
+  const nested = [...success, ...failure].map(operationsIn);
   return Math.max(compare.length, success.length, failure.length) + Math.max(0, ...nested);
 }
 
