@@ -125,7 +125,8 @@ export class CheckedWatch {
     const wasEnded = last !== undefined && last.ended !== "" && last.ended !== STOPPED;
     for (const entry of this.#changes) {
       const began = entry.write?.invokeIndex ?? Infinity;
-      const isAfterStart = first === undefined ? wasEnded && began > opening.invokeIndex : entry.revision >= first;
+      const isAfterStart =
+        first === undefined ? wasEnded && began > opening.invokeIndex : entry.revision >= first;
       if (isAfterStart && this.#wants(entry) && (entry.revision <= this.reached || began < end)) yield entry;
     }
   }
