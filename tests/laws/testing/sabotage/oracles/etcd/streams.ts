@@ -172,11 +172,12 @@ export function areRecordable(history: Watching): boolean {
 
 /** The changes that a request selects, by revision and key. */
 function changesFor({ key, end, filters }: WatchRequest, store: Store): ObservedEvent[] {
-  const versionOf = ({ value, createRevision, modRevision, version }: Entry) => ({
+  const versionOf = ({ value, createRevision, modRevision, version, lease }: Entry) => ({
     value: String(value),
     created: createRevision,
     revision: modRevision,
     version,
+    lease,
   });
   const changes = store.entries.flatMap((now, revision) => {
     const old = store.entries[revision - 1];
@@ -213,7 +214,12 @@ function isFaithful(stream: Stream, store: Store, compacted: number): boolean {
         ...(change.type === "put" ? (["value", "created", "version"] as const) : []),
       ] as const
     ).every((field) => event[field] === change[field]) &&
-    (same(event.previous, request.previous ? previous : undefined) ||
+    // Only the workload `kv` records leases.
+    (change.type !== "put" || (event.lease ?? change.lease) === change.lease) &&
+    (same(
+      event.previous && { ...event.previous, lease: event.previous.lease ?? previous?.lease },
+      request.previous ? previous : undefined,
+    ) ||
       (!event.previous && change.revision <= compacted));
   return responses.every(({ kind, revision, events, fragment, compactRevision }, i) => {
     const before = reachedBy({ responses: responses.slice(0, i) });
