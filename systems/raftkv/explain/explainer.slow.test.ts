@@ -19,7 +19,7 @@ it.each([
     { node: "n1", label: "snapshot" },
   ],
   ["vote-stuck-in-a-stream", "Leader completeness violated", [], { node: "n3", kind: "violation" }],
-  ["torn-write-replaces-vote", "Term or vote not persisted", [], { node: "n7", kind: "violation" }],
+  ["torn-write-replaces-vote", "Term or vote not persisted", [], { node: "n3", kind: "violation" }],
   ["snapshots-of-an-older-term", "Overdue election", [], { node: "n1", kind: "violation" }],
   ["torn-end-amid-the-log", "Liveness violation", [], { node: "n1", kind: "down" }],
 ])("%s is a %s", async (name, title, edges, event) => {
