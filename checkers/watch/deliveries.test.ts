@@ -30,7 +30,7 @@ function watch(versions: readonly { revision: number }[], previous = false) {
 it.each([
   [1, "unknown"],
   [2, "valid"],
-])("judges watches that the store ends after %i of 20 events as %s", (count, validity) => {
+])("finds watches that the store ends after %i of 20 events %s", (count, validity) => {
   const lines = [
     ...REVISIONS.map((revision) => put(revision)),
     watch(REVISIONS.slice(0, count).map(version)),
@@ -42,7 +42,7 @@ it.each([
   ["only the first change", [2], "unknown"],
   ["a tenth of the changes", [2, 3], "valid"],
   ["the last change", [21], "valid"],
-])("judges a copy that gets %s from its watch, and the others by lists", (_, delivered, validity) => {
+])("checks a copy that gets %s from its watch, and the others by lists", (_, delivered, validity) => {
   const look = (revision: number) =>
     done(1, "look", null, { revision, entries: [], ...(!delivered.includes(revision) && { listed: true }) });
   const lines = [look(1), ...REVISIONS.flatMap((revision) => [put(revision), look(revision)])];

@@ -177,8 +177,8 @@ export function areApart(a: Sighting, b: Sighting): boolean {
 
 /**
  * Whether a run that was not shrunk shows another bug than the pattern. With other faults, it is the same bug only if
- * something ties the two together: the same message, or without any message a common fault. So one bug has at most as many
- * findings as it has errors, or as there are kinds of fault. A rule of the protocol identifies its bug by itself.
+ * the two share their message or, if they have none, a fault. So one bug has at most as many findings as it has errors,
+ * or as there are kinds of fault. A rule of the protocol identifies its bug by itself.
  */
 export function seemsApart(pattern: Pattern, { violation, traits }: Sighting): boolean {
   const faults = faultsIn(traits);
