@@ -14,6 +14,8 @@ export type Standing = z.infer<typeof Standing>;
 const Value = z.union([z.string(), z.number(), Interval]);
 export type Value = z.infer<typeof Value>;
 
+const Bound = z.object({ most: z.number().exactOptional() }).readonly();
+
 const Difference = z
   .object({
     name: z.string(),
@@ -32,6 +34,8 @@ const Difference = z
       .exactOptional(),
     /** For a latency: the share of each side's runs in which it has reached the clients' timeout. */
     timedOut: z.object({ a: z.number(), b: z.number() }).readonly().exactOptional(),
+    /** The sides whose value is only a lower bound, each with the most that it can be, if there is an end. */
+    bounds: z.object({ a: Bound.exactOptional(), b: Bound.exactOptional() }).readonly().exactOptional(),
     /** For a tuning's goal or a suite's figure: B divided by A, the confidence of that interval, and the margin in percent. */
     change: z
       .object({ ratio: Interval, confidence: z.number(), margin: z.number() })

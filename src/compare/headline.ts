@@ -2,6 +2,7 @@
 import { capital, listed } from "../../reports/html/format.ts";
 import { COMPARED, findMetric } from "../metrics/table.ts";
 import { fixed, movement, nounOf } from "../metrics/words.ts";
+import { boundOf, hasBound } from "./bounds.ts";
 import {
   type Comparison,
   doubtsIn,
@@ -17,7 +18,6 @@ import { namesOfFindings } from "./findings.ts";
 import { SUCCEEDED } from "./load.ts";
 import { ANOMALIES, VERDICTS, WHOLE_RUN } from "./runs.ts";
 import { FINDINGS, SCRIPTS, STATES } from "./suites.ts";
-import { isCutOff, lowerBoundOf } from "./timeouts.ts";
 
 export function headlineOf(compared: Comparison, sides = LETTERS): string {
   const { newFailingTests = [], worse } = compared;
@@ -88,7 +88,7 @@ function movementOf(row: Titled, unit = ""): string {
   const [from = 0, to = 0] = [row.a, row.b].map((each) =>
     typeof each === "object" ? each.value : Number(each),
   );
-  if (!isCutOff(row)) return movement(from, to, unit);
-  const [a, b] = [lowerBoundOf(row, "a") ?? fixed(from, unit), lowerBoundOf(row, "b") ?? fixed(to, unit)];
+  if (!hasBound(row)) return movement(from, to, unit);
+  const [a, b] = [boundOf(row, "a", unit) ?? fixed(from, unit), boundOf(row, "b", unit) ?? fixed(to, unit)];
   return `${to < from ? "falls" : "rises"}${a === b ? `, and is ${a} on both sides` : ` from ${a} to ${b}`}`;
 }

@@ -9,13 +9,14 @@ import { type Interval, meanOf, median, resampled, sumOf } from "../../core/stat
 import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
 import { hasResult, isAcceptedWait, isRequest, timedAmong } from "../../core/timeline/requests.ts";
 import { Measured } from "../metrics/measured.ts";
-import { UNTIMED } from "../metrics/measurements.ts";
+import { outagesOfFaults } from "../metrics/measurements.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
+import { provenLength } from "../metrics/rough-outages.ts";
 import { fewestRequests } from "../metrics/statistics/percentile.ts";
 import { COMPARED, type ComparedMetric } from "../metrics/table.ts";
 import { movement } from "../metrics/words.ts";
+import { boundsIn, reachesTimeout, timedOutIn } from "./bounds.ts";
 import type { Difference } from "./comparison.ts";
-import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 
 /**
  * Stretches that the load is cut into. A fault slows all operations of its time, so they are no independent
@@ -44,8 +45,8 @@ export interface Observed {
   readonly blocks: readonly number[];
   /** Set for a percentile that the run has too few requests to bound. */
   readonly lacksRequests?: boolean;
-  /** Why the figure may be far higher than the blocks show. */
-  readonly blindSpot?: string;
+  /** Set if the blocks give only a lower bound: by how much the true figure may be higher. */
+  readonly gap?: number;
   figureOf(blocks: readonly number[]): number;
 }
 
@@ -56,8 +57,6 @@ export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference
     const [x, y] = [before(figure), after(figure)];
     if (x.blocks.length + y.blocks.length === 0) return [];
     const row = compareObserved(figure, x, y);
-    if (y.blindSpot !== undefined && row.standing !== "worse")
-      return { ...row, standing: "other", doubt: `the ${figure.noun} of B is unknown, since ${y.blindSpot}` };
     const hasTimedOut = (side: "a" | "b"): boolean => {
       const [latency, { plan }] = [row[side], side === "a" ? a : b];
       return typeof latency === "object" && reachesTimeout(latency.value, plan.timeout);
@@ -77,7 +76,13 @@ export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed
     return side.blocks.length === 0 ? "" : { value: side.figureOf(side.blocks), low: 0, high: Infinity };
   };
   const [x, y] = [alone(a), alone(b)];
-  const row = { name, a: x, b: y };
+  const mostOf = (side: "a" | "b"): number | undefined => {
+    const [least, { gap }] = side === "a" ? [x, a] : [y, b];
+    return gap === undefined || least === "" ? undefined : least.value + gap;
+  };
+  const reaching = (least: Interval | "", { gap = 0 }: Observed): Interval | "" =>
+    least && { ...least, high: least.high + gap };
+  const row = { name, a: reaching(x, a), b: reaching(y, b), ...boundsIn(mostOf) };
   if (x === "" || y === "") return { ...row, standing: "other" };
   // A smaller difference does not fail a build, even if it is significant.
   const factor = unit === "%" ? 1 : 1 + margin.simulated / 100;
@@ -86,10 +91,17 @@ export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed
       [own.blocks, other.blocks],
       ([one = [], two = []]) => own.figureOf(one) - factor * other.figureOf(two),
       random,
-    ).low > least;
+    ).low >
+    least + factor * (other.gap ?? 0);
   const hasRisen = y.value > x.value;
   if (!isFew(a) && !isFew(b) && (hasRisen ? isHigher(b, a) : isHigher(a, b)))
     return { ...row, standing: hasRisen ? "worse" : "better" };
+  if (row.bounds) {
+    const most = mostOf("b") ?? y.value;
+    const isAlike = x.value === y.value && a.gap === b.gap;
+    const doubt = `the ${noun} may be higher in B, but the requests gave only bounds for it`;
+    return { ...row, standing: "same", ...(!isAlike && isMuchHigher(figure, x.value, most) && { doubt }) };
+  }
   const doubt = `the ${noun} ${movement(x.value, y.value, unit)}, but two runs cannot prove that B is worse`;
   return { ...row, standing: "same", ...(isMuchHigher(figure, x.value, y.value) && { doubt }) };
 }
@@ -100,15 +112,13 @@ function observedIn(run: FinishedRun): (metric: ComparedMetric) => Observed {
   const measured = run.result && new Measured({ ...run, result: run.result });
   const inBlocks: { readonly [metric: string]: Observed } = {
     failover: {
-      blocks: measured?.failovers ?? [],
+      blocks: measured?.finishedFailovers.map(provenLength) ?? [],
       figureOf: (lengths) => median(lengths) / SECOND,
-      ...(measured?.mayHideSlowFailovers && { blindSpot: UNTIMED }),
     },
     outage: {
-      blocks: measured?.faults.map((fault) => measured.timeline.outageOf(fault).length) ?? [],
+      blocks: measured ? outagesOfFaults(measured).map(provenLength) : [],
       figureOf: (lengths) => (meanOf(lengths) ?? 0) / SECOND,
     },
-    unserved: { blocks: all, figureOf: (stretches) => 100 - availability(load, stretches) },
   };
   return ({ name, percentile }) => {
     if (percentile)
@@ -117,8 +127,13 @@ function observedIn(run: FinishedRun): (metric: ComparedMetric) => Observed {
         lacksRequests: load.latencies.length < fewestRequests(percentile),
         figureOf: (stretches) => latencyIn(load, stretches, percentile),
       };
-    const values = (): number[] => Object.values(measured?.samples([name]) ?? {}).map(({ value }) => value);
-    return inBlocks[name] ?? { blocks: values(), figureOf: median };
+    if (name === "unserved")
+      return { blocks: all, figureOf: (stretches) => 100 - availability(load, stretches) };
+    const sample = measured?.samples([name])[name];
+    return {
+      ...(inBlocks[name] ?? { blocks: sample ? [sample.value] : [], figureOf: median }),
+      ...(sample?.isLowerBound && { gap: (sample.most ?? Infinity) - sample.value }),
+    };
   };
 }
 

@@ -13,6 +13,7 @@ import {
   toneOf,
 } from "../campaign/output/summary.ts";
 import { missedInWords } from "../metrics/statistics/rare.ts";
+import { hasBound } from "./bounds.ts";
 import {
   type Comparison,
   doubtsIn,
@@ -30,7 +31,6 @@ import { nextSteps } from "./next-steps.ts";
 import { ruledOutIn } from "./ruled-out.ts";
 import { withCellsAsTests } from "./suites.ts";
 import { columnOf, intervalsOf, isNotable, resultOf, tablesOf, wordsOf } from "./tables.ts";
-import { isCutOff } from "./timeouts.ts";
 
 const LEGEND =
   '"Worse" and "better" mark differences that are significant and large enough to matter. "Slower" marks a slowdown within the limit that the suite allows. A loss does not count if it is "within" the margin, "under" the least difference that matters, or "not proven" by the runs. A figure that "differs" has not decided the answer.';
@@ -154,7 +154,7 @@ function nameOf(row: Titled, { kind }: Comparison): string {
 
 function plotOf(row: Titled, comparison: Comparison, sides: Sides): Plot[] {
   const { a, b, limit } = row;
-  if (isCutOff(row)) return [];
+  if (hasBound(row)) return [];
   if (typeof a !== "object" || typeof b !== "object" || !Number.isFinite(a.high + b.high)) return [];
   const { label, unit } = wordsOf(row);
   const rules = limit === undefined ? [] : [{ at: limit, label: "limit" }];

@@ -4,8 +4,8 @@ import { listed } from "../../reports/html/format.ts";
 import { MARGIN } from "../metrics/metric.ts";
 import { COMPARED, type ComparedMetric, findMetric } from "../metrics/table.ts";
 import { measureOf, nounOf } from "../metrics/words.ts";
+import { hasBound, isCutOff } from "./bounds.ts";
 import { type Comparison, type Difference, isUnknown, rowsIn } from "./comparison.ts";
-import { isCutOff } from "./timeouts.ts";
 
 /** `high` ends the interval of the ratio. A negligible rise is shown to be below the figure's least difference. */
 export function ruledOutBy(
@@ -80,7 +80,9 @@ function figureOf(name: string): ComparedMetric | undefined {
 }
 
 /** Why a figure does not count as worse, if its loss is significant or exceeds the usual margin. */
-export function whyTolerated({ name, a, b, change, standing }: Difference): string | undefined {
+export function whyTolerated(row: Difference): string | undefined {
+  const { name, a, b, change, standing } = row;
+  if (hasBound(row)) return undefined;
   const figure = figureOf(name);
   const { better } = figure ?? findMetric(name) ?? {};
   if (better === undefined || typeof a !== "object" || typeof b !== "object") return undefined;

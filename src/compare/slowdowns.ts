@@ -15,11 +15,11 @@ import {
 import { omissionOf } from "../campaign/suite/limits/omission.ts";
 import { hasFigures } from "../campaign/suite/trial.ts";
 import { methodOf, type NamedWorkload } from "../metrics/methods.ts";
-import { isMostlyBounds, isMuchHigher } from "../metrics/metric.ts";
+import { isMuchHigher } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
-import { type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
+import { atMost, hasBounds, type Paired, paired, valuesOf } from "../metrics/statistics/pairs.ts";
 import { SEEDS_FOR_RARE_EVENTS } from "../metrics/statistics/rare.ts";
-import { isGeometric, logOf } from "../metrics/statistics/ratio.ts";
+import { isGeometric, logOf, meanFor } from "../metrics/statistics/ratio.ts";
 import {
   COMPARED,
   type ComparedMetric,
@@ -29,9 +29,9 @@ import {
   watchedMetric,
 } from "../metrics/table.ts";
 import type { Assessment, ComparedSuite, ComparedTrial, Rules } from "./assessment.ts";
+import { boundsIn, reachesTimeout, timedOutIn } from "./bounds.ts";
 import { type Difference, LETTERS, percentOf } from "./comparison.ts";
 import { ruledOutBy } from "./ruled-out.ts";
-import { reachesTimeout, timedOutIn } from "./timeouts.ts";
 
 /** The evidence is thin unless it rules out a slowdown by this factor. */
 const RULED_OUT = { steady: 1.2, varying: 2 };
@@ -173,16 +173,9 @@ function assessed(series: Series, rivals: number, rules: Rules, isSettled: boole
   const { sides = LETTERS, looksOnce, isInterim = false, isSameCode } = rules;
   const criteria = { margin, limit, rivals, looksOnce, isFinal: !isInterim, isSameCode };
   // The interval `likely` raises doubts and steers further trials, but never makes B worse.
-  const {
-    seeds: bySeed,
-    ratio,
-    confidence,
-    likely,
-    staysWithin,
-    isLarge,
-    isSlower,
-    isBetter,
-  } = changeIn(figure, pairs, criteria);
+  const { seen, most, ratio, staysWithin, isSlower, isBetter } = changeIn(figure, pairs, criteria);
+  const { seeds: bySeed, confidence, likely, isLarge } = seen;
+  const isRough = hasBounds(pairs, "a") || hasBounds(pairs, "b");
   // A limit that the suite states has to hold in each test, as in a night.
   const decision =
     isStated && tests.length === 1 ? decide(figure, tests[0] as Test, criteria, sides) : undefined;
@@ -195,7 +188,9 @@ function assessed(series: Series, rivals: number, rules: Rules, isSettled: boole
   // equal at once, so that is a single comparison.
   const shared = tests.flatMap(sharedSeeds);
   const isProvenEqual = isUnchanged && (isSameCode || isSettled || new Set(shared).size >= fewestPairs(1));
-  const isThin = isWhole && !isProvenEqual && !isBetter && (isFew || !staysWithin(toRuleOut));
+  const isThin = isWhole && !isProvenEqual && !isBetter && (isFew || !seen.staysWithin(toRuleOut));
+  // Further seeds do not narrow the bounds of a run.
+  const isBlurred = isWhole && isRough && !isBetter && !staysWithin(toRuleOut);
   const [inA, inB] = [
     countIn(
       figure,
@@ -208,19 +203,23 @@ function assessed(series: Series, rivals: number, rules: Rules, isSettled: boole
   ];
   const isRequired = !isSecondary && (inB.times === 0 || !isIncidental(inB, false));
   const [subject, seeds] = [subjectOf(series), counted(bySeed.length, "seed")];
+  const amount = isRough ? "" : ` (${percentOf(ratio.value)})`;
   const doubtOf = (): string | undefined => {
     if (decision?.result === "open") return `the limit on ${subject} was not checked: ${decision.why}`;
     if (isStated) return undefined;
     if (isSlower)
       return isWorse || staysWithin(bound)
         ? undefined
-        : `${subject} is higher in ${sides.b} (${percentOf(ratio.value)}), and may exceed the limit of ${limit}%`;
+        : `${subject} is higher in ${sides.b}${amount}, and may exceed the limit of ${limit}%`;
+    const ends = isRough ? [seen, changeIn(figure, atMost(pairs, "a", "b"), criteria).seen] : [];
+    if (ends.some((each) => each.isSlower && each.ratio.value > bound))
+      return `${subject} may be higher in ${sides.b}, but some runs give only bounds for it`;
     // A failover that outlasts its fault is not measured at all.
     const isRarer = 2 * inB.times * inA.tries < inA.times * inB.tries;
     if (isWhole && isRarer && (pValue(inB, inA) < RARE || (pairs.length === 0 && isRequired)))
       return `${subject} was measured in ${inA.times} of ${inA.tries} runs of ${sides.a}, but only in ${inB.times} of ${inB.tries} runs of ${sides.b}`;
     const isNearlySure = isWhole
-      ? changeIn(figure, pairs, { margin, rivals: rivals / 2, looksOnce: true }).isSlower
+      ? changeIn(figure, pairs, { margin, rivals: rivals / 2, looksOnce: true }).seen.isSlower
       : bySeed.length >= GLARING.seeds && bySeed.every(([own, other]) => own > GLARING.factor * other);
     const isDoubled =
       !figure.isOfFaults &&
@@ -228,31 +227,36 @@ function assessed(series: Series, rivals: number, rules: Rules, isSettled: boole
       pairs.every(({ a, b }) => isMuchHigher(figure, a, b) && b > DOUBLED.factor * a);
     const isGlaring = isThin && isRequired && isLarge && ratio.value > GLARING.factor;
     if (((isSuspect && isNearlySure) || isDoubled || isGlaring) && ratio.value > bound)
-      return `${subject} looks higher in ${sides.b} (${percentOf(ratio.value)}), but ${seeds} cannot prove that`;
+      return `${subject} looks higher in ${sides.b}${amount}, but ${seeds} cannot prove that`;
     if (!isThin || !isRequired) return undefined;
     return pairs.length === 0
       ? `no test has measured ${subject} on both sides`
       : `${seeds} cannot show whether ${subject} is higher in ${sides.b}`;
   };
   const doubt = doubtOf();
-  const isPrecise = !isFew && (ratio.high <= 1 + margin / 100 || staysWithin(0));
+  const isPrecise = !isFew && (seen.ratio.high <= 1 + margin / 100 || seen.staysWithin(0));
   const isImprecise = isUnchanged ? isWhole && isFew : !isSlower && !isPrecise;
   // A rare slow run on either side can still reverse the answer.
   const isEarly = !series.isReal && (isWhole || isStated || isWorse) && inB.tries < SEEDS_FOR_RARE_EVENTS;
   const isOpen = decision?.result === "open" ? decision.wantsRuns : isImprecise || isEarly;
   const weight =
     isWhole && metric === "failover" ? WEIGHTS.failover : WEIGHTS[isSuspect || doubt ? "suspect" : "open"];
-  const isBounded = !isFew && !isMostlyBounds(inB.bounds, inB.times);
+  const isBounded = !isFew && inB.unbounded === 0;
   const row = (): Difference => ({
     name: nameOf(series),
     a: rules.isInterim ? "" : meanIn(figure, pairs, "a"),
     b: rules.isInterim ? "" : meanIn(figure, pairs, "b"),
     standing: isWorse ? "worse" : isSlower ? "other" : isBetter ? "better" : "same",
     seeds: bySeed.length,
+    ...boundsIn((side) => (hasBounds(pairs, side) ? mostOf(figure, pairs, side) : undefined)),
     ...(figure.percentile !== undefined && timedOutIn((side) => timedOutShare(series, side))),
     ...(isUnchanged && { isIdentical: true }),
     ...(!isFew && { change: { ratio, confidence, margin: limit } }),
-    ...(isWhole && !isStated && !isUnchanged && isBounded && ruledOutBy(figure, likely.high, staysWithin(0))),
+    ...(isWhole &&
+      !isStated &&
+      !isUnchanged &&
+      isBounded &&
+      ruledOutBy(figure, most.likely.high, staysWithin(0))),
     ...(doubt && { doubt }),
   });
   const isDeclared = isStated
@@ -263,10 +267,15 @@ function assessed(series: Series, rivals: number, rules: Rules, isSettled: boole
   return {
     ...(isDeclared && { subject: { kind: "limit", name: metric, ...test } }),
     ...((isWhole || isSlower || isBetter || doubt) && { row: row() }),
-    ...(isThin &&
+    ...((isThin || isBlurred) &&
       !isSlower &&
       !isStated &&
-      !doubt && { omission: { what: subject, why: "too few runs have that figure" } }),
+      !doubt && {
+        omission: {
+          what: subject,
+          why: isThin ? "too few runs have that figure" : "some runs give only bounds for that figure",
+        },
+      }),
     ...(omission && { omission }),
     // Real time is scarce, so only a doubt gets more of it.
     needs: (isOpen && (!series.isReal || doubt) ? tests : []).map(({ id, a, b }) => ({
@@ -301,9 +310,27 @@ function timedOutShare({ figure, tests }: Series, side: "a" | "b"): number {
   return meanOf(reached) ?? 0;
 }
 
+/** The mean of a side's upper bounds. */
+function mostOf(metric: ComparedMetric, pairs: readonly Paired[], side: "a" | "b"): number {
+  return meanFor(
+    metric,
+    pairs.map((pair) => (pair.most ?? pair)[side]),
+  );
+}
+
+/** If some runs have only bounds, the value is a lower bound, and the interval also covers the upper bounds. */
 function meanIn(metric: ComparedMetric, pairs: readonly Paired[], side: "a" | "b"): Interval | "" {
   if (pairs.length === 0) return "";
-  const values = pairs.map((pair) => pair[side]);
+  const least = intervalOf(
+    metric,
+    pairs.map((pair) => pair[side]),
+  );
+  if (!hasBounds(pairs, side)) return least;
+  const tops = atMost(pairs, side).map((pair) => pair[side]);
+  return { ...least, high: tops.length < pairs.length ? Infinity : intervalOf(metric, tops).high };
+}
+
+function intervalOf(metric: ComparedMetric, values: readonly number[]): Interval {
   if (!isGeometric(metric)) return possible(metric.name, interval(values));
   const { value, low, high } = interval(values.map(logOf), true);
   return { value: Math.exp(value), low: Math.exp(low), high: Math.exp(high) };

@@ -8,6 +8,7 @@ import { hasWidth } from "../metrics/statistics/paired.ts";
 import { provisoFor } from "../metrics/statistics/rare.ts";
 import { findMetric } from "../metrics/table.ts";
 import { fixed, headingOf, rounded } from "../metrics/words.ts";
+import { boundOf, hasBound, isCutOff, mostOf, timedOutShare } from "./bounds.ts";
 import {
   type Comparison,
   percentOf,
@@ -21,7 +22,6 @@ import {
 import { namesOfFindings } from "./findings.ts";
 import { whyTolerated } from "./ruled-out.ts";
 import { SETTINGS } from "./settings.ts";
-import { isCutOff, lowerBoundOf } from "./timeouts.ts";
 
 /** More settings than these are left to the details. */
 const FEW_SETTINGS = 3;
@@ -82,7 +82,7 @@ function table(title: string, all: readonly Titled[], sides: Sides, hasTitles: b
           each.limit === undefined ? label : `${label} (limit ${each.limit})`,
           ...(hasResults ? [resultOf(each)] : []),
           ...(["a", "b"] as const).map(
-            (side) => lowerBoundOf(each, side) ?? cellOf((each.labels ?? each)[side], unit),
+            (side) => boundOf(each, side, unit) ?? cellOf((each.labels ?? each)[side], unit),
           ),
           ...(hasChanges ? [changeOf(each)] : []),
           ...(hasSeeds ? [each.seeds] : []),
@@ -117,14 +117,27 @@ function changeOf(row: Titled): Text {
   if (row.isIdentical) return span("muted", "identical");
   if (isCutOff(row)) return span("muted", "unknown");
   if (row.seeds !== undefined && row.change === undefined) return span("muted", "too few seeds");
+  if (hasBound(row)) return rangeOfChange(row);
   const value = shownRatio(row);
   if (!Number.isFinite(value)) return undefined;
   if (resultOf(row) === UNDECIDED) return { text: `perhaps ${percentOf(value)}`, value, look: "muted" };
   return { text: percentOf(value), value, look: isNotable(row) ? "strong" : "muted" };
 }
 
+/** The least and the greatest change that the bounds allow. */
+function rangeOfChange(row: Titled): Text {
+  const { a, b } = row;
+  if (typeof a !== "object" || typeof b !== "object") return undefined;
+  const ends = [b.value / mostOf(row, "a"), mostOf(row, "b") / a.value];
+  if (!ends.every(Number.isFinite)) return undefined;
+  return span(
+    isNotable(row) ? "strong" : "muted",
+    [...new Set(ends.map((end) => percentOf(end)))].join(" to "),
+  );
+}
+
 function barOf(row: Titled): Row["bar"] {
-  if (row.change === undefined || row.isIdentical || isCutOff(row)) return undefined;
+  if (row.change === undefined || row.isIdentical || hasBound(row)) return undefined;
   const {
     ratio: { low, high },
     confidence,
@@ -137,8 +150,9 @@ function barOf(row: Titled): Row["bar"] {
 export function intervalsOf(row: Titled, sides: Sides): string[] {
   const ofSides = (["a", "b"] as const).flatMap((side) => {
     const value = row[side];
-    if (lowerBoundOf(row, side))
+    if (timedOutShare(row, side) > 0)
       return `${columnOf(sides[side])}: requests timed out, so their true latency is unknown`;
+    if (row.bounds?.[side]) return `${columnOf(sides[side])}: the requests gave only bounds`;
     return typeof value === "object" && hasWidth(value)
       ? `${columnOf(sides[side])}: ${rounded(value.low)} to ${fixed(value.high, wordsOf(row).unit)} (95% confidence interval${provisoFor(row.seeds ?? 0)})`
       : [];

@@ -20,7 +20,7 @@ import { declarePlan } from "../store/masks.ts";
 import { parseStored } from "../store/stored-json.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
-import { timedOutIn } from "./timeouts.ts";
+import { timedOutIn } from "./bounds.ts";
 
 export type Tuning = Pick<Conclusion, "study" | "rated" | "methods">;
 

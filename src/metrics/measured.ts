@@ -10,7 +10,7 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { median } from "../../core/statistics.ts";
 import { deadConnectionsIn } from "../../core/timeline/dead-connections.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
-import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
+import type { Duration, Outage } from "../../core/timeline/outages.ts";
 import { type Period, periodAt } from "../../core/timeline/periods.ts";
 import { isWait } from "../../core/timeline/requests.ts";
 import { longest, type Timeline, timelineOf } from "../../core/timeline/timeline.ts";
@@ -22,9 +22,6 @@ import { isOfClients, type Sample } from "./metric.ts";
 import { type Request, requestsOf } from "./requests.ts";
 import { withoutGuess } from "./rough-outages.ts";
 import { findMetric, kindOf } from "./table.ts";
-
-/** By this share, failovers of unknown length may raise a median that is not called a lower bound. */
-const UNTIMED_SHARE = 0.1;
 
 /** A leader that is back within this time, or within the run's usual failover, has not called for an election. */
 const SHORTEST_FAILOVER: Nanos = SECOND;
@@ -160,33 +157,6 @@ export class Measured {
     return timeline.outages.filter(({ inner }) => inner.from >= fault.from && inner.from < end);
   }
 
-  /**
-   * The length of each failover. The clients of a study keep asking during an outage. The clients of other runs may all hang,
-   * and then show only a timeout. Such a failover counts as a usual one, as far as its bounds allow.
-   */
-  get failovers(): readonly Nanos[] {
-    const { timed, untimed } = this.#failoversByPrecision;
-    const usual = median(timed) || 0;
-    const guessed = untimed.map(({ least, length, most }) =>
-      Math.min(most, Math.max(least, usual) || length),
-    );
-    return [...timed, ...guessed];
-  }
-
-  /** Whether the failovers that no client could time may make the median clearly longer than that of `failovers`. */
-  get mayHideSlowFailovers(): boolean {
-    const { timed, untimed } = this.#failoversByPrecision;
-    if (timed.length === 0) return untimed.length > 0;
-    const longest = median([...timed, ...untimed.map(({ most }) => most)]);
-    return longest > (1 + UNTIMED_SHARE) * median(this.failovers);
-  }
-
-  get #failoversByPrecision(): { readonly timed: readonly Nanos[]; readonly untimed: readonly Outage[] } {
-    const all = this.finishedFailovers;
-    const untimed = this.options.duration === undefined ? all.filter((each) => !isPrecise(each)) : [];
-    return { timed: all.filter((each) => !untimed.includes(each)).map(({ length }) => length), untimed };
-  }
-
   get finishedFailovers(): readonly Outage[] {
     if (this.timeline.longestOutage === undefined) return [];
     const leaders = this.#leadersUntil(this.run.history.end);
@@ -222,7 +192,10 @@ export class Measured {
     const { timeline, faults, options } = this;
     if (options.duration === undefined) return [];
     const counted = [...this.finishedFailovers, ...this.unfinishedFailovers];
-    const shortest = Math.max(SHORTEST_FAILOVER, median(this.failovers) || 0);
+    const shortest = Math.max(
+      SHORTEST_FAILOVER,
+      median(this.finishedFailovers.map(({ length }) => length)) || 0,
+    );
     const hasHitLeader = ({ inner }: Outage): boolean =>
       faults.some(
         ({ from, until, nodes, cut }) =>
@@ -272,7 +245,7 @@ export class Measured {
       const known = limitedBy(metric?.awaits && this.blindSpotOfOutages, sample);
       if (known === undefined) continue;
       const bounded = metric?.isMeanOfOutages || name === "longest-outage" ? this.#bounded(known) : known;
-      samples[name] = this.options.duration === undefined ? bounded : withoutGuess(bounded);
+      samples[name] = withoutGuess(bounded);
     }
     return samples;
   }

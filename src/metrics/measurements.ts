@@ -21,13 +21,14 @@ import { type Duration, isPrecise, type Outage } from "../../core/timeline/outag
 import { lengthOf, type Period, periodAt } from "../../core/timeline/periods.ts";
 import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
 import { hasResult, isRequest } from "../../core/timeline/requests.ts";
+import { waitsIn } from "../../core/timeline/waits.ts";
 import { limitedBy } from "./blind-spots.ts";
 import { compactedAmong } from "./compacted.ts";
 import type { Measured } from "./measured.ts";
 import type { Sample } from "./metric.ts";
 import { isPacedByWaits } from "./own-queues.ts";
 import { byLatency, fallsBehind, initialLatency, type Request, timedRequests } from "./requests.ts";
-import { boundsOf } from "./rough-outages.ts";
+import { boundsOf, isGuessed } from "./rough-outages.ts";
 import { hasUnresumedCache, hasUnresumedWatch } from "./unresumed.ts";
 
 const HOUR: Nanos = 3_600 * SECOND;
@@ -84,15 +85,13 @@ function meanDuration(durations: readonly Duration[]): Sample | undefined {
   };
 }
 
-function boundsOfMean(outages: readonly Duration[]): Pick<Sample, "bounds"> {
-  return boundsOf(outages, (lengths) => sumOf(lengths) / lengths.length);
+function boundsOfMean(outages: readonly Duration[], isRough = isGuessed): Pick<Sample, "bounds"> {
+  return boundsOf(outages, (lengths) => sumOf(lengths) / lengths.length, isRough);
 }
 
 const UNENDED = "an outage had not ended when the load ended; end the faults earlier, or raise the duration";
 const UNELECTED =
   "the clients lost the leader in some runs, and no election followed; let the fault last longer, or measure outage";
-export const UNTIMED =
-  "too few requests were sent during some failovers to time them; lower the timeout, or raise the concurrency or the rate";
 const UNOBSERVED = "no request succeeded or failed after a fault; lower the timeout, or raise the rate";
 const UNRECOVERED =
   "a recovery had not ended when the next fault began or the load ended; leave more time after each fault";
@@ -111,7 +110,8 @@ export function unfinishedOutage(measured: Measured, outages: readonly Duration[
 
 /** The median, in which a failover that never ended or never began counts with the time that its outage had lasted. */
 export function medianFailover(measured: Measured): Sample | undefined {
-  const { failovers, finishedFailovers, unfinishedFailovers, missedFailovers } = measured;
+  const { finishedFailovers, unfinishedFailovers, missedFailovers } = measured;
+  const failovers = finishedFailovers.map(({ length }) => length);
   const waits = [...unfinishedFailovers, ...missedFailovers].map(({ length }) => length);
   if (failovers.length + waits.length === 0) return undefined;
   const [least, most] = [waits, waits.map(() => Number.MAX_SAFE_INTEGER)].map((own) =>
@@ -122,7 +122,7 @@ export function medianFailover(measured: Measured): Sample | undefined {
     ...boundsOf(finishedFailovers, (lengths) => median([...lengths, ...waits])),
     ...(!finishedFailovers.every(isPrecise) && { isRough: true }),
   };
-  if (most === least) return limitedBy(measured.mayHideSlowFailovers ? UNTIMED : undefined, sample);
+  if (most === least) return sample;
   return limitedBy(unfinishedFailovers.length > 0 ? UNENDED : UNELECTED, sample);
 }
 
@@ -163,9 +163,9 @@ export function meanOutage(measured: Measured): Sample | undefined {
   return blindSpot ? limitedBy(blindSpot, mean ?? { value: 0 }) : mean;
 }
 
-/** The mean over the faults, in which a harmless fault counts as 0. */
-export function outagePerFault({ timeline, faults, incidents }: Measured): Sample | undefined {
-  const outages = faults.flatMap((fault) => {
+/** The outage that counts for each fault. */
+export function outagesOfFaults({ timeline, faults, incidents }: Measured): readonly Duration[] {
+  return faults.flatMap((fault) => {
     const outage = timeline.outageOf(fault);
     // A harmless limit beside a kill would halve the mean.
     if (outage.length === 0 && incidents.length > 0 && !incidents.includes(fault)) return [];
@@ -175,8 +175,24 @@ export function outagePerFault({ timeline, faults, incidents }: Measured): Sampl
       .map((each) => timeline.outageOf(each))
       .reduce((longest, each) => (each.length > longest.length ? each : longest), outage);
   });
-  const mean = meanDuration(outages);
-  return mean && { ...mean, ...boundsOfMean(outages) };
+}
+
+/** The mean over the faults, in which a harmless fault counts as 0. */
+export function outagePerFault(measured: Measured): Sample | undefined {
+  const { run, timeline, faults } = measured;
+  // A kind of operation may never be sent again after the load. A valid run has still seen its nodes serve before it ended.
+  const hasRecovered = run.result.validity === "valid" && waitsIn(run.history).length > 0;
+  const end = hasRecovered ? run.history.end : Infinity;
+  const outages = outagesOfFaults(measured).map((outage: Duration | Outage): Duration => {
+    const since = "outer" in outage ? outage.outer.from : (faults[0]?.from ?? 0);
+    const brief = outage.length === 0 && outage.isUnresolved ? timeline.longestWait : Infinity;
+    return { ...outage, most: Math.min(outage.most, end - since, brief) };
+  });
+  if (outages.length === 0) return undefined;
+  return {
+    value: sumOf(outages.map(({ length }) => length)) / outages.length / SECOND,
+    ...boundsOfMean(outages, (each) => isGuessed(each) || each.isUnresolved === true),
+  };
 }
 
 /** The mean over the faults that were healed under load. Probes of the nodes, if the run has any, replace its clients. */

@@ -32,11 +32,6 @@ export function atWorst(sample: Sample): Sample {
   return sample.most === undefined ? sample : { ...sample, value: sample.most, isLowerBound: false };
 }
 
-/** Whether the typical value of several runs is only a lower bound, if that holds for `bounds` of their `samples`. */
-export function isMostlyBounds(bounds: number, samples: number): boolean {
-  return bounds > 0 && 2 * bounds >= samples;
-}
-
 /** In percent, the least change that counts, unless the user gives another margin. Real clusters are noisier. */
 export const MARGIN: Margin = { simulated: 10, real: 25 };
 export type Margin = Readonly<Record<"simulated" | "real", number>>;

@@ -4,20 +4,24 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { type Duration, isPrecise } from "../../core/timeline/outages.ts";
 import type { Sample } from "./metric.ts";
 
-const WIDE_SECONDS = 1;
-
 export function isGuessed(outage: Duration): boolean {
   return outage.length > 0 && (outage.least === 0 || !isPrecise(outage));
+}
+
+/** The length of an outage, or its lower bound if the length is a guess. */
+export function provenLength(outage: Duration): Nanos {
+  return isGuessed(outage) ? outage.least : outage.length;
 }
 
 /** `figureOf` makes the metric from the lengths of the outages. */
 export function boundsOf(
   outages: readonly Duration[],
   figureOf: (lengths: readonly Nanos[]) => Nanos,
+  isRough = isGuessed,
 ): Pick<Sample, "bounds"> {
-  if (!outages.some(isGuessed)) return {};
+  if (!outages.some(isRough)) return {};
   const at = (end: "least" | "most"): number =>
-    figureOf(outages.map((each) => (isGuessed(each) ? each[end] : each.length))) / SECOND;
+    figureOf(outages.map((each) => (isRough(each) ? each[end] : each.length))) / SECOND;
   const most = at("most");
   return { bounds: { least: at("least"), ...(Number.isFinite(most) && { most }) } };
 }
@@ -27,19 +31,11 @@ export function withoutGuess(sample: Sample): Sample {
   const { bounds, most: own, ...rest } = sample;
   if (bounds === undefined) return sample;
   const most = Math.max(bounds.most ?? Infinity, sample.isLowerBound ? (own ?? Infinity) : 0);
+  if (most === bounds.least) return { ...rest, value: most };
   return { ...rest, value: bounds.least, isLowerBound: true, ...(Number.isFinite(most) && { most }) };
 }
 
-/** A night's figures have the lower bound of a metric under this name, if the requests prove less than half of its value. */
-export function leastOf(metric: string): string {
-  return `least-${metric}`;
-}
-
-/** Whether less than half of the value is proven, and the bounds are far apart. */
-export function isMostlyUnproven({ value, bounds }: Sample): boolean {
-  return (
-    bounds !== undefined &&
-    2 * bounds.least < value &&
-    (bounds.most ?? Infinity) - bounds.least > WIDE_SECONDS
-  );
+/** If a metric of a night's run is only a lower bound, the run's figures have its upper bound under this name, if there is one. */
+export function upperBoundOf(metric: string): string {
+  return `most-${metric}`;
 }

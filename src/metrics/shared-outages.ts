@@ -3,7 +3,7 @@ import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import type { Duration, Outage } from "../../core/timeline/outages.ts";
 import type { Measured } from "./measured.ts";
-import { isGuessed } from "./rough-outages.ts";
+import { isGuessed, provenLength } from "./rough-outages.ts";
 
 /** Faults that begin within this time of each other cannot be told apart by their effect. */
 const SIMULTANEOUS = 100 * MILLISECOND;
@@ -47,5 +47,5 @@ function partOf(measured: Measured, fault: FaultSpan, outage: Outage): OwnOutage
 }
 
 function provenOf(outage: Duration): OwnOutage {
-  return { length: isGuessed(outage) ? outage.least : outage.length, isLowerBound: isGuessed(outage) };
+  return { length: provenLength(outage), isLowerBound: isGuessed(outage) };
 }

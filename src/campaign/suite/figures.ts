@@ -6,13 +6,12 @@ import { cameToItsEnd } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { meanOf, median, sumOf } from "../../../core/statistics.ts";
-import { isPrecise, shownAtLeast } from "../../../core/timeline/outages.ts";
 import { amount, lasting, listed } from "../../../reports/html/format.ts";
 import { describeUnavoidable } from "../../../reports/longest-outage.ts";
 import { Measured } from "../../metrics/measured.ts";
-import { isMostlyBounds } from "../../metrics/metric.ts";
-import { isMostlyUnproven, leastOf, withoutGuess } from "../../metrics/rough-outages.ts";
-import { COMPARED, isWatched, WATCHED } from "../../metrics/table.ts";
+import { isGuessed, upperBoundOf } from "../../metrics/rough-outages.ts";
+import { mostIn } from "../../metrics/statistics/pairs.ts";
+import { COMPARED, WATCHED } from "../../metrics/table.ts";
 import { accountsOf } from "./accounts.ts";
 import type { CellSummary } from "./summary.ts";
 import type { Attempt, Trial } from "./trial.ts";
@@ -39,7 +38,7 @@ export const CellFigures = z
     unserved: z.number().exactOptional(),
     /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
     medians: byName(WATCHED, z.number().exactOptional()),
-    /** The metrics whose medians are only lower bounds. Missing before release 0.9. */
+    /** Which of the medians and `unserved` are only lower bounds. Missing before release 0.9. */
     lowerBounds: z.array(z.string()).readonly().exactOptional(),
   })
   .readonly();
@@ -47,25 +46,23 @@ export type CellFigures = z.infer<typeof CellFigures>;
 
 export function figuresOfRun(run: Run): Pick<Attempt, "figures" | "lowerBounds" | "isWhole"> {
   const measured = new Measured(run);
-  const { timeline, failovers } = measured;
+  const { timeline } = measured;
+  const failovers = measured.finishedFailovers.filter((each) => !isGuessed(each));
   const longest = timeline.longestOutage;
   const hasOutage = !run.result.onlyObserves && (longest !== undefined || measured.faults.length > 0);
   const samples = Object.entries(
     measured.samples([...COMPARED.map(({ name }) => name), ...(hasOutage ? ["longest-outage"] : [])]),
   );
   const lowerBounds = samples.flatMap(([metric, { isLowerBound }]) => (isLowerBound ? metric : []));
-  const isRough = longest !== undefined && (!isPrecise(longest) || timeline.rivalOutage !== undefined);
+  const isRough = lowerBounds.includes("longest-outage");
   const figures = {
     ...Object.fromEntries(samples.map(([metric, { value }]) => [metric, value])),
     ...Object.fromEntries(
-      samples.flatMap(([metric, own]) =>
-        isWatched(metric) && isMostlyUnproven(own) ? [[leastOf(metric), withoutGuess(own).value]] : [],
-      ),
+      samples.flatMap(([metric, { most }]) => (most === undefined ? [] : [[upperBoundOf(metric), most]])),
     ),
     ...(hasOutage && {
       "unavoidable-outage": longest ? timeline.unavoidable(longest) / SECOND : 0,
       ...(longest && timeline.isOfLoneNode(longest) && { "lone-node-outages": 1 }),
-      ...(isRough && { "longest-outage": shownAtLeast(longest) / SECOND }),
       "rough-outages": Number(isRough),
     }),
     ...(failovers.length > 0 && { failovers: failovers.length }),
@@ -88,12 +85,12 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
   const failovers = sumOf(valuesOf("failovers", valid));
   const unserved = meanOf(valuesOf("unserved", made));
   const medians = WATCHED.map((figure) => [figure, median(valuesOf(figure, valid))] as const);
-  const lowerBounds = WATCHED.filter((metric) =>
-    isMostlyBounds(
-      valid.filter((each) => each.lowerBounds?.includes(metric)).length,
-      valuesOf(metric, valid).length,
-    ),
-  );
+  const mostOf = (metric: string, among: readonly Trial[]): number[] =>
+    among.flatMap((each) => mostIn(metric, each) ?? []);
+  const lowerBounds = [
+    ...medians.flatMap(([metric, least]) => (median(mostOf(metric, valid)) > least ? metric : [])),
+    ...((meanOf(mostOf("unserved", made)) ?? 0) > (unserved ?? 0) ? ["unserved"] : []),
+  ];
   return {
     runs: sumOf(made.map(({ runs = 1 }) => runs)),
     operations: sumOf(made.map(({ operations }) => operations)),

@@ -217,7 +217,8 @@ function historiesOf(
       const isAlike =
         past?.tested?.place === tested?.place &&
         methodOf(figure, summary.methods, tested) === methodOf(figure, methods, tested);
-      return isAlike ? nanosOf(figure, past?.figures?.medians[figure]) : undefined;
+      const isMeasured = !past?.figures?.lowerBounds?.includes(figure);
+      return isAlike && isMeasured ? nanosOf(figure, past?.figures?.medians[figure]) : undefined;
     });
     const { noun: name, shortName } = watchedMetric(figure);
     return { name, shortName, values, slowdown: slowdown && changeOf(slowdown) };
@@ -246,7 +247,7 @@ function detailsOf(
     Operations:
       figures?.unserved === undefined
         ? undefined
-        : `${Number(figures.unserved.toPrecision(3))}% without success${counts.runs > 1 ? ", in an average run" : ""}`,
+        : `${figures.lowerBounds?.includes("unserved") ? "at least " : ""}${Number(figures.unserved.toPrecision(3))}% without success${counts.runs > 1 ? ", in an average run" : ""}`,
     "Hardly used": cell.accounts && hardlyUsed(cell.accounts.uses),
     // A failover is measured only if clients saw its end, so the figure may rest on few of the faults.
     Failovers:

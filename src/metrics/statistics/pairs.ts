@@ -1,6 +1,7 @@
 /** Pairs the runs of two sides, so that neither the plan nor the drawn faults make a difference within a pair. */
 import { groupBy } from "../../../core/history/group.ts";
 import type { Metric } from "../metric.ts";
+import { upperBoundOf } from "../rough-outages.ts";
 import { meanFor, type Pair } from "./ratio.ts";
 
 export interface Pairable {
@@ -15,8 +16,8 @@ export interface Paired {
   readonly seed: number;
   readonly a: number;
   readonly b: number;
-  /** The sides whose value is only a lower bound, if there are any. */
-  readonly bounds?: readonly ("a" | "b")[];
+  /** The most that each side can truly be, if one of the values is only a lower bound. */
+  readonly most?: Readonly<Record<"a" | "b", number>>;
 }
 
 /**
@@ -26,20 +27,37 @@ export interface Paired {
 export function paired(metric: string, a: readonly Pairable[], b: readonly Pairable[]): Paired[] {
   const [before, after] = [valuesOf(metric, a), valuesOf(metric, b)];
   const spare = [...before.keys()].filter((seed) => !after.has(seed)).values();
-  const boundsIn = (runs: readonly Pairable[]): ReadonlySet<number> =>
-    new Set(runs.flatMap(({ seed, lowerBounds }) => (lowerBounds?.includes(metric) ? seed : [])));
-  const cut = { a: boundsIn(a), b: boundsIn(b) };
+  const topsIn = (runs: readonly Pairable[]): ReadonlyMap<number, number> =>
+    new Map(runs.map((run) => [run.seed, mostIn(metric, run) ?? Infinity]));
+  const tops = { a: topsIn(a), b: topsIn(b) };
   return [...after].flatMap(([seed, value]) => {
     const other = before.has(seed) ? seed : spare.next().value;
     if (other === undefined) return [];
-    const bounds = (["a", "b"] as const).filter((side) => cut[side].has(side === "a" ? other : seed));
-    return { seed, a: before.get(other) as number, b: value, ...(bounds.length > 0 && { bounds }) };
+    const pair = { seed, a: before.get(other) as number, b: value };
+    const most = { a: tops.a.get(other) as number, b: tops.b.get(seed) as number };
+    return most.a > pair.a || most.b > pair.b ? { ...pair, most } : pair;
   });
 }
 
-/** The pairs in which this side has its true value. Only those can show that the other side is higher. */
-export function exactIn(pairs: readonly Paired[], side: "a" | "b"): readonly Paired[] {
-  return pairs.filter(({ bounds }) => !bounds?.includes(side));
+/** The most that a figure of the run can truly be, which may be infinite. Undefined if the run lacks that figure. */
+export function mostIn(metric: string, { figures = {}, lowerBounds }: Pairable): number | undefined {
+  const value = figures[metric];
+  return value !== undefined && lowerBounds?.includes(metric)
+    ? (figures[upperBoundOf(metric)] ?? Infinity)
+    : value;
+}
+
+/** The pairs with these sides at their upper bounds. A pair that lacks such a bound is left out. */
+export function atMost(pairs: readonly Paired[], ...sides: readonly ("a" | "b")[]): Paired[] {
+  const at = (pair: Paired, side: "a" | "b"): number => (sides.includes(side) ? (pair.most ?? pair) : pair)[side];
+  return pairs
+    .map((pair) => ({ seed: pair.seed, a: at(pair, "a"), b: at(pair, "b") }))
+    .filter(({ a, b }) => a + b < Infinity);
+}
+
+/** Whether some values of this side are only lower bounds. */
+export function hasBounds(pairs: readonly Paired[], side: "a" | "b"): boolean {
+  return pairs.some((pair) => pair.most !== undefined && pair.most[side] > pair[side]);
 }
 
 /** By their seeds, in ascending order. */

@@ -1,10 +1,16 @@
 /** Decides whether one metric of one test has kept its limit. Nights, `--against` and `compare` all decide here. */
 import { pValue } from "../../../../core/statistics.ts";
 import { counted } from "../../../../reports/html/format.ts";
-import { isMostlyBounds } from "../../../metrics/metric.ts";
-import { leastOf } from "../../../metrics/rough-outages.ts";
-import { fewestPairs, LEVEL } from "../../../metrics/statistics/paired.ts";
-import { bySeed, exactIn, meanIn, type Paired, paired } from "../../../metrics/statistics/pairs.ts";
+import { fewestPairs } from "../../../metrics/statistics/paired.ts";
+import {
+  atMost,
+  bySeed,
+  hasBounds,
+  meanIn,
+  mostIn,
+  type Paired,
+  paired,
+} from "../../../metrics/statistics/pairs.ts";
 import { roomForRareRuns } from "../../../metrics/statistics/rare.ts";
 import { compare, isGeometric } from "../../../metrics/statistics/ratio.ts";
 import { COMPARED, type ComparedMetric } from "../../../metrics/table.ts";
@@ -39,13 +45,14 @@ export type Decision =
   | Absent
   /** `seeds` is the number of seeds that both sides have run. `isTooSmall` is set if the means differ by more than the limit, but by less than the metric's least difference. */
   | { readonly result: "held"; readonly seeds: number; readonly isTooSmall?: boolean }
-  /** `before` and `after` are the means of both sides. `isAtLeast` is set if some runs of B have only a lower bound. */
+  /** `before` and `after` are the means of both sides. `isAtLeast` makes `after` a lower bound, and `wasAtMost` makes `before` an upper bound. */
   | {
       readonly result: "broken";
       readonly seeds: number;
       readonly before: number;
       readonly after: number;
       readonly isAtLeast?: boolean;
+      readonly wasAtMost?: boolean;
     }
   | Open;
 
@@ -74,11 +81,40 @@ export const RARE = 0.005;
 const INCIDENTAL = { none: 12, share: 0.1, many: 30 };
 const LIKELY = { tests: 1, looksOnce: true, provesLimit: true };
 
+type Level = Pick<Criteria, "margin" | "rivals" | "looksOnce" | "looksAgain">;
+
+/**
+ * How B compares with A, if some runs have only bounds. As in a study, a verdict has to hold for every value within them.
+ * `least` has B at its lower bounds and A at its upper bounds, and `most` is the opposite. `seen` has both at their lower
+ * bounds, so it proves nothing. It has a veto, since leaving out a side's unbounded runs makes that side look faster.
+ */
+export function changeIn(metric: ComparedMetric, pairs: readonly Paired[], level: Level) {
+  const seen = changeOfMeans(metric, pairs, level);
+  const [least, most] = (["a", "b"] as const).map((side) =>
+    hasBounds(pairs, side) ? changeOfMeans(metric, atMost(pairs, side), level) : seen,
+  ) as [typeof seen, typeof seen];
+  const hasEnd = (side: "a" | "b"): boolean => atMost(pairs, side).length === pairs.length;
+  const [isSlower, isBetter] = [seen.isSlower && least.isSlower, seen.isBetter && most.isBetter];
+  return {
+    seen,
+    least,
+    most,
+    isSlower,
+    isBetter,
+    ratio: {
+      value: (isSlower ? least : isBetter ? most : seen).ratio.value,
+      low: hasEnd("a") ? least.ratio.low : 0,
+      high: hasEnd("b") ? most.ratio.high : Infinity,
+    },
+    staysWithin: (factor: number, room = 1): boolean => hasEnd("b") && most.staysWithin(factor, room),
+  };
+}
+
 /** How the mean of B compares with that of A. A limit holds by the upper end of `likely`, which has no correction for rivals. */
-export function changeIn(
+function changeOfMeans(
   metric: ComparedMetric,
   pairs: readonly Paired[],
-  { margin, rivals, looksOnce, looksAgain }: Pick<Criteria, "margin" | "rivals" | "looksOnce" | "looksAgain">,
+  { margin, rivals, looksOnce, looksAgain }: Level,
 ) {
   const { least } = metric;
   const compareMeans = (some: readonly Paired[], test: { tests: number; looksOnce: boolean }) => {
@@ -103,16 +139,6 @@ export function changeIn(
     ).ratio.high *
       room <=
       1;
-  // A lower bound that counts as a value makes its side look faster than it is.
-  const [exactA, exactB] = [exactIn(pairs, "a"), exactIn(pairs, "b")];
-  const isAlso = (expected: typeof verdict, some: readonly Paired[]): boolean =>
-    verdict === expected &&
-    (some.length === pairs.length || compareMeans(some, { tests: rivals, looksOnce }).verdict === expected);
-  const exact = exactIn(exactA, "b");
-  const exactRatio =
-    exactB.length < pairs.length && exact.length > 0
-      ? meanIn(metric, exact, "b") / meanIn(metric, exact, "a")
-      : 0;
   return {
     seeds: bySeed(metric, pairs),
     before,
@@ -122,12 +148,9 @@ export function changeIn(
     isLarge,
     likely,
     /** Whether B, times the `room`, is shown to be at most this factor times A, or to exceed A by less than the metric's least difference. */
-    staysWithin: (factor: number, room = 1): boolean =>
-      (likely.high * room <= factor && !(exactRatio > factor)) || isNegligible(room),
-    isSlower: isAlso("worse", exactA) && isLarge,
-    isBetter: isAlso("better", exactB) && isLarge,
-    /** Whether B would be slower if the lower bounds of A were its true values. */
-    seemsSlower: verdict === "worse" && isLarge,
+    staysWithin: (factor: number, room = 1): boolean => likely.high * room <= factor || isNegligible(room),
+    isSlower: verdict === "worse" && isLarge,
+    isBetter: verdict === "better" && isLarge,
   };
 }
 
@@ -154,39 +177,30 @@ export function decide(
   const isSeldom = isIncidental(count.a, isFinal) && isIncidental(count.b, isFinal);
   if (isSeldom && count.a.times + count.b.times === 0) return { result: "absent", seeds };
   const pairs = paired(metric.name, runs.a, runs.b);
-  const whole = changeIn(metric, pairs, criteria);
-  const { ratio, staysWithin } = whole;
+  const { seen, least, most, staysWithin } = changeIn(metric, pairs, criteria);
+  const { ratio } = seen;
   const bound = 1 + limit / 100;
-  // A lower bound of B can prove that the limit is broken, and one of A that it has held, but never the opposite.
-  const [isCutInA, isCutInB] = [count.a, count.b].map(({ bounds, times }) => isMostlyBounds(bounds, times));
-  const exceeds = (change: typeof whole): boolean =>
-    change.seemsSlower && (isFinal ? change.ratio.value : change.likely.low) > bound;
-  const rough = runs.b.filter(({ figures = {} }) => leastOf(metric.name) in figures).length;
-  const isProven =
-    exceeds(whole) &&
-    (rough === 0 ||
-      exceeds(changeIn(metric, paired(metric.name, runs.a, atLeast(metric, runs.b)), criteria)));
-  if (isProven && !isCutInA) {
-    const exact = exactIn(pairs, "a");
-    const proof = exact.length === pairs.length ? whole : changeIn(metric, exact, criteria);
-    const { before, after } = proof;
-    const isAtLeast = exactIn(exact, "b").length < exact.length;
-    if (exceeds(proof)) return { result: "broken", seeds, before, after, ...(isAtLeast && { isAtLeast }) };
+  const exceeds = (change: typeof seen): boolean =>
+    change.isSlower && (isFinal ? change.ratio.value : change.likely.low) > bound;
+  if (exceeds(seen) && exceeds(least)) {
+    const compared = pairs.filter(({ most }) => most?.a !== Infinity);
+    return {
+      result: "broken",
+      seeds,
+      before: least.before,
+      after: least.after,
+      ...(hasBounds(compared, "b") && { isAtLeast: true }),
+      ...(hasBounds(compared, "a") && { wasAtMost: true }),
+    };
   }
-  // Runs that hide the metric on both sides alike are part of the test. Further runs of that kind in B may hide a slowdown.
-  const [cutA, cutB] = [count.a, count.b].map(({ bounds, times }) => ({ times: bounds, tries: times })) as [
-    Share,
-    Share,
-  ];
-  const isCutMore =
-    cutB.times > 0 && (cutA.times === 0 || (isRarer(cutA, cutB) && pValue(cutA, cutB) < LEVEL));
-  if (isCutInB || isProven || isCutMore) {
-    const side = isProven && !isCutInB ? "a" : "b";
-    const ofOutages =
-      metric.name === "failover" ? "had too few requests to be timed" : "lasted until the load ended";
-    const cause = metric.percentile === undefined ? ofOutages : "reached the clients' timeout";
-    const why = `it has ${cause} in ${count[side].bounds} of ${counted(count[side].times, "run")} of ${sides[side]}, so its true value is unknown`;
-    return open("lower bound", why, !isCutInA && (ratio.value > bound || !isCutInB), side);
+  const inRuns = (times: number, side: "a" | "b"): string =>
+    `in ${times} of ${counted(count[side].times, "run")} of ${sides[side]}`;
+  if (count.b.unbounded > 0 || (count.a.unbounded > 0 && exceeds(seen))) {
+    const side = count.b.unbounded > 0 ? "b" : "a";
+    const cause = metric.percentile === undefined ? "only a lower bound" : "reached the clients' timeout";
+    const why = `it has ${cause} ${inRuns(count[side].unbounded, side)}, so its true value is unknown`;
+    // Further runs can still show that the limit is broken.
+    return open("lower bound", why, least.ratio.value > bound, side);
   }
   // A failover that outlasts its fault is not measured at all, and neither is a run without a verdict.
   const [inA, inB] = (["a", "b"] as const).map((side) => ({
@@ -209,30 +223,25 @@ export function decide(
   // A change may act only in some runs, so equal figures need as many seeds as any other figures.
   const { length: alike } = behavesAlike(runs) ? sharedSeeds(runs) : [];
   const isUnchanged = criteria.isSameCode ? alike > 0 : alike >= fewestPairs(1) && roomFor(alike) <= bound;
-  const isRough = isMostlyBounds(rough, count.b.times);
-  const isWithin = !isRough && pairs.length >= fewestPairs(1) && staysWithin(bound, roomFor(pairs.length));
+  const isWithin = pairs.length >= fewestPairs(1) && staysWithin(bound, roomFor(pairs.length));
   if (pairs.length > 0 && (isWithin || isUnchanged))
     return { result: "held", seeds, ...(ratio.value > bound && { isTooSmall: true }) };
-  if (isRough) {
-    const why = `the requests gave only rough bounds for it in ${rough} of ${counted(count.b.times, "run")} of ${sides.b}`;
+  const isRough = hasBounds(pairs, "a") || hasBounds(pairs, "b");
+  if (isRough && most.ratio.value > bound && !(least.ratio.value > bound)) {
+    const side = count.b.bounds > 0 ? "b" : "a";
+    const why = `the requests gave only rough bounds for it ${inRuns(count[side].bounds, side)}`;
+    const isHopeless = most.likely.low > bound && least.likely.high < bound;
     // Equal runs show that nothing has changed, once there are enough of them.
-    return open("lower bound", why, alike > 0, "b");
+    return open("lower bound", why, alike > 0 || !isHopeless, side);
   }
   if (isSeldom) return open("not measured", `it was measured in only ${measured}`, true, "b");
   const change = Math.round(100 * (ratio.value - 1));
-  const amount = Number.isFinite(change)
+  const known = Number.isFinite(change)
     ? `has changed by ${change > 0 ? "+" : ""}${change}%`
     : "was 0 before";
+  const amount = isRough ? "is known only within bounds" : known;
   const why = `it ${amount}, but ${counted(pairs.length, "seed")} cannot show whether it keeps the limit of ${limit}%`;
   return open("too few runs", why, true);
-}
-
-/** The runs with what their requests prove in place of a rough figure. */
-function atLeast({ name }: ComparedMetric, runs: readonly Measurement[]): Measurement[] {
-  return runs.map((run) => {
-    const least = run.figures?.[leastOf(name)];
-    return least === undefined ? run : { ...run, figures: { ...run.figures, [name]: least } };
-  });
 }
 
 type Share = Readonly<Record<"times" | "tries", number>>;
@@ -248,21 +257,26 @@ export function sharedSeeds({ a, b }: Runs): number[] {
 
 /** In the simulator, equal figures for every seed mean that the change has not touched these runs. */
 export function behavesAlike({ a, b }: Runs): boolean {
-  const before = new Map(a.map(({ seed, figures }) => [seed, figures]));
+  const before = new Map(a.map((run) => [run.seed, run]));
   const shared = b.filter(({ seed }) => before.has(seed));
   return (
     shared.length > 0 &&
-    shared.every(({ seed, figures }) =>
-      COMPARED.every(({ name }) => before.get(seed)?.[name] === figures?.[name]),
-    )
+    shared.every((run) => {
+      const other = before.get(run.seed) as Measurement;
+      return COMPARED.every(
+        ({ name }) =>
+          other.figures?.[name] === run.figures?.[name] && mostIn(name, other) === mostIn(name, run),
+      );
+    })
   );
 }
 
-/** How many of the runs have the metric, and how many of those have only a lower bound. */
+/** How many of the runs have the metric, and how many of those have only a lower bound, and how many of those no upper bound. */
 export function countIn({ name }: ComparedMetric, runs: readonly Measurement[]) {
   const having = runs.filter(({ figures }) => figures?.[name] !== undefined);
   const bounds = having.filter(({ lowerBounds }) => lowerBounds?.includes(name)).length;
-  return { times: having.length, tries: runs.length, bounds };
+  const unbounded = having.filter((run) => mostIn(name, run) === Infinity).length;
+  return { times: having.length, tries: runs.length, bounds, unbounded };
 }
 
 export function isIncidental({ times, tries }: ReturnType<typeof countIn>, isFinal: boolean): boolean {

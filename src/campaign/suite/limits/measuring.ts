@@ -10,7 +10,6 @@ import { groupBy } from "../../../../core/history/group.ts";
 import { listed } from "../../../../reports/html/format.ts";
 import { signatureOf } from "../../../findings/violation.ts";
 import { isComparable } from "../../../metrics/methods.ts";
-import { isMostlyBounds } from "../../../metrics/metric.ts";
 import { moments } from "../../../metrics/statistics/paired.ts";
 import { roomForRareRuns, SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
 import { isGeometric, logOf } from "../../../metrics/statistics/ratio.ts";
@@ -419,8 +418,8 @@ function nextBatch({ id }: Cell, seeds: readonly number[], table: Table): Seeds 
 const QUANTILES = 5.2;
 
 function runsNeeded({ metric, percent }: Limit, cell: Cell, runs: readonly Measurement[]): number {
-  const { times, tries, bounds } = countIn(metric, runs);
-  if (times === 0 || isMostlyBounds(bounds, times)) return 0;
+  const { times, tries, unbounded } = countIn(metric, runs);
+  if (unbounded === times) return 0;
   const values = runs.flatMap(({ figures }) => figures?.[metric.name] ?? []);
   const { mean, deviation } = moments(isGeometric(metric) ? values.map(logOf) : values);
   const valuesFor = (bound: number): number => {

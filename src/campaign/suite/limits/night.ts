@@ -7,7 +7,6 @@ import type { Omission } from "../../../../core/scope.ts";
 import { listed } from "../../../../reports/html/format.ts";
 import { isOfOtherBranch } from "../../../findings/ancestry.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
-import { leastOf } from "../../../metrics/rough-outages.ts";
 import { missedInWords, SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import { otherVariables } from "../../../run/outside/variables.ts";
@@ -21,7 +20,7 @@ import { nameOfTest } from "../scope.ts";
 import { type Cell, isSimulated, NIGHTS } from "../suite.ts";
 import type { Trial } from "../trial.ts";
 import { Unavailable } from "./commits.ts";
-import { type Decision, decide, type Open } from "./decision.ts";
+import { countIn, type Decision, decide, type Open } from "./decision.ts";
 import { type Limit, limitsOn, namedReference } from "./declared.ts";
 import { Evidence } from "./evidence.ts";
 import { outlinesOf } from "./matching.ts";
@@ -252,10 +251,7 @@ function resultOf(check: Check, limit: Limit, references: References, measuring:
     if (failure) return failure.step ?? renewal;
     if (isOutOfTime) return "Give a larger `--budget`, since the limits get a quarter of that time on top.";
     if (side === "a") return renewal;
-    if (
-      obstacle === "lower bound" &&
-      measuring.runsOf(cell).some(({ figures = {} }) => leastOf(metric.name) in figures)
-    )
+    if (obstacle === "lower bound" && countIn(metric, measuring.runsOf(cell)).unbounded === 0)
       return "Lower the test's `timeout`, or set the limit on a test whose clients do not wait, such as one of `register`.";
     if (obstacle === "lower bound")
       return metric.percentile === undefined
@@ -377,6 +373,7 @@ function figuresIn(
             before: decision.before,
             after: decision.after,
             ...(decision.isAtLeast && { isAtLeast: true }),
+            ...(decision.wasAtMost && { wasAtMost: true }),
             ...realOf(cell),
             between: [source.night, tonight] as const,
             ...(limit !== undefined && { exceeds: limit, isCumulative: true }),

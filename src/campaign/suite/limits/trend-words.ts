@@ -119,14 +119,18 @@ function nightInWords({ started, commit }: NightName): Text {
 
 /** "+31%", or "from 1.0 ms to 10 s" where a percentage would be too large to read. */
 export function changeOf(slowdown: Slowdown): string {
-  const { figure, before, after } = slowdown;
+  const { figure, before, after, isAtLeast, wasAtMost } = slowdown;
   return isManifold(slowdown)
-    ? `from ${measureOf(figure, before)} to ${atLeast(slowdown)}${measureOf(figure, after)}`
-    : `${atLeast(slowdown)}+${Math.round(100 * (after / before - 1))}%`;
+    ? `from ${atMost(slowdown)}${measureOf(figure, before)} to ${atLeast(slowdown)}${measureOf(figure, after)}`
+    : `${isAtLeast || wasAtMost ? "at least " : ""}+${Math.round(100 * (after / before - 1))}%`;
 }
 
 function atLeast({ isAtLeast }: Slowdown): string {
   return isAtLeast ? "at least " : "";
+}
+
+function atMost({ wasAtMost }: Slowdown): string {
+  return wasAtMost ? "at most " : "";
 }
 
 function isManifold({ before, after }: Slowdown): boolean {
@@ -149,7 +153,7 @@ export function slowdownSection(trend: Trend): Section {
     return [
       cell,
       watchedMetric(figure).noun,
-      measureOf(figure, before),
+      `${atMost(slowdown)}${measureOf(figure, before)}`,
       `${atLeast(slowdown)}${measureOf(figure, after)}`,
       isManifold(slowdown) ? "over 10 times" : changeOf(slowdown),
       rangeInWords(between),

@@ -21,6 +21,8 @@ export const Slowdown = z
     after: z.number(),
     /** True if some of tonight's runs have only a lower bound, so that `after` is one too. */
     isAtLeast: z.boolean().exactOptional(),
+    /** True if some of the earlier runs have only bounds, so that `before` is an upper bound. */
+    wasAtMost: z.boolean().exactOptional(),
     /** The reference, or the night before unless a limit is broken, and tonight. */
     between: z.tuple([NightName, NightName]).readonly(),
     /** Only before release 0.9: the range that the runs leave open, if it is wider. */
