@@ -6,6 +6,7 @@
  * a TTL is a duration. Times are those of the tester.
  */
 import type { Verdict } from "../../core/checker.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { takesNodesOut } from "../../core/fault.ts";
 import { coreIsolationOf, type FaultSpan, faultSpans, fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
@@ -241,12 +242,13 @@ export class Expiry {
     const over = this.overdue(life, look);
     const last = over > 0 && life.renewals.findLast(({ completeIndex }) => completeIndex < look.invokeIndex);
     if (!last) return;
+    const [idle, ttl] = toldApart(look.invokeTime - last.completeTime, life.ttl, seconds);
     findings.add(
       "gone late",
       GUARANTEE,
       [last.completeIndex, look.completeIndex],
       () =>
-        `Lease ${lease} has a TTL of ${seconds(life.ttl)}, and nobody had renewed it for ${seconds(look.invokeTime - last.completeTime)}. Allowing for faults and elections, it was ${seconds(over)} overdue when ${who(look)} ${how}.`,
+        `Lease ${lease} has a TTL of ${ttl}, and nobody had renewed it for ${idle}. Allowing for faults and elections, it was ${toldApart(over, 0, seconds)[0]} overdue when ${who(look)} ${how}.`,
       { lease, elapsedNs: over },
     );
   }

@@ -7,6 +7,7 @@
  * A renewal that is refused ends the hold, and so does one of unknown outcome, after which the client is closed.
  */
 import type { Checker, Excused, Verdict } from "../../core/checker.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { IDLE, type Nanos, type Process } from "../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
@@ -177,7 +178,7 @@ function withLeaseTried(verdict: Verdict, holds: readonly Hold[], history: Histo
   const whole = withBound(verdict, comesNear(sinceGrant, holds[0]?.lease ?? lease), {
     what: "the full length of the lease",
     why: "no rival asked for the lock late in a lease",
-    detail: `only ${seconds(sinceGrant)} of ${seconds(lease)} were tried`,
+    detail: `only ${toldApart(sinceGrant, lease, seconds).join(" of ")} were tried`,
     remedy: "Use a shorter lease, or raise workloadOptions.holdMs to leaseMs and raise --duration.",
   });
   if (holds.every(({ renewals }) => renewals.length === 0)) return whole;

@@ -4,6 +4,7 @@
  * effect, so its term lasted from before its first effect until after that one.
  */
 import type { Checker, Excused, Verdict } from "../../core/checker.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { ServiceNodes } from "../../core/plan/services.ts";
@@ -78,7 +79,7 @@ function check(history: History, within: Nanos, services: readonly ServiceNodes[
       "liveness: progress",
       [vacancy.first.completeIndex, vacancy.last.completeIndex],
       () =>
-        `no leader had an effect from ${seconds(vacancy.first.completeTime, 1)} to ${seconds(vacancy.last.invokeTime, 1)}, although no fault was in force for the last ${seconds(vacancy.elapsed, 1)}. If your election may take that long, raise workloadOptions.withinMs.`,
+        `no leader had an effect from ${seconds(vacancy.first.completeTime, 1)} to ${seconds(vacancy.last.invokeTime, 1)}, although no fault was in force for the last ${toldApart(vacancy.elapsed, within)[0]}. If your election may take that long, raise workloadOptions.withinMs.`,
       { elapsedNs: vacancy.elapsed, limitNs: within },
     );
   const unobserved = unobservedIn(history, services);

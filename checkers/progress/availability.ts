@@ -105,7 +105,7 @@ function excusedWaits({ tracks }: Timeline, limit: Nanos): NonNullable<Verdict["
     return {
       what: `waits of ${f}`,
       why: "the operation also waits while there is no fault, so its waits count as no outage",
-      detail: `the longest took ${seconds(most, 1)}`,
+      detail: `the longest took ${tenthsFor(most, limit)(most)}`,
     };
   });
 }
@@ -117,13 +117,19 @@ function unusualWait({ tracks }: Timeline, limit: Nanos): string | undefined {
       const [usual, from] = [habit?.longest ?? 0, Math.max(gap.from, gap.misses[0].sent)];
       const length = Math.min(gap.until, latestOf(gap.misses, "proven")) - from;
       if (length > Math.max(limit, JITTER * usual))
-        return `from ${seconds(from, 1)} on, no ${f} was served for ${seconds(length, 1)}, whereas it waits for at most ${seconds(usual, 1)} without faults; that may be an outage or a wait for another client, as for a lock; allow that time in availability.outage if it is such a wait`;
+        return `from ${seconds(from, 1)} on, no ${f} was served for ${tenthsFor(length, limit)(length)}, whereas it waits for at most ${seconds(usual, 1)} without faults; that may be an outage or a wait for another client, as for a lock; allow that time in availability.outage if it is such a wait`;
     }
   return undefined;
 }
 
 function tenthsFor(length: Nanos, limit: Nanos): (time: Nanos) => string {
   return distinctly([length, limit], (time) => seconds(time, 1));
+}
+
+/** Two bounds that leave open whether the limit was kept. */
+function rangeAround(limit: Nanos, least: Nanos, most: Nanos): string {
+  const timeOf = distinctly([least, most, limit], (time) => seconds(time, 1));
+  return `${timeOf(least)} and ${timeOf(most)}`;
 }
 
 function addLongOutage(history: History, limit: Nanos, findings: Findings): void {
@@ -231,7 +237,7 @@ function unprovenOutage(
   const outage = [...outages, ...possibleOutages].find((each) => utmost(each) > limit);
   return (
     outage &&
-    `from ${seconds(outage.from, 1)} on, no ${outage.f ?? "request"} was served for between ${seconds(outage.least, 1)} and ${seconds(utmost(outage), 1)}, ${TOO_FEW}`
+    `from ${seconds(outage.from, 1)} on, no ${outage.f ?? "request"} was served for between ${rangeAround(limit, outage.least, utmost(outage))}, ${TOO_FEW}`
   );
 }
 
@@ -239,7 +245,7 @@ function unprovenRecovery(recoveries: readonly Recovered[], limit: Nanos): strin
   const slow = recoveries.find(({ length }) => length > limit);
   return (
     slow &&
-    `the recovery from ${slow.fault} took between ${seconds(slow.least, 1)} and ${seconds(slow.length, 1)}, ${TOO_FEW}`
+    `the recovery from ${slow.fault} took between ${rangeAround(limit, slow.least, slow.length)}, ${TOO_FEW}`
   );
 }
 
@@ -258,7 +264,7 @@ function unclearErrors({ tracks, calm }: Timeline, outage: Nanos, recovery: Nano
           Math.min(period.until, sent + length) - Math.max(period.from, sent) > recovery,
       );
       if ((length > outage || outlastsRecovery) && served.size > 0)
-        return `from ${seconds(sent, 1)} on, every ${f} failed for ${seconds(length, 1)} with an error that may be a refusal or an outage (${error}); ${remedyForUnclear(error)}`;
+        return `from ${seconds(sent, 1)} on, every ${f} failed for ${tenthsFor(length, Math.min(outage, recovery))(length)} with an error that may be a refusal or an outage (${error}); ${remedyForUnclear(error)}`;
     }
   return undefined;
 }

@@ -3,6 +3,7 @@
  * only when a client saw it end.
  */
 import type { Checker, Excused } from "../../core/checker.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { causesIn } from "../../core/history/causes.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
@@ -138,7 +139,8 @@ function checkStreams(
         "liveness: progress",
         [first.completeIndex, poll.completeIndex],
         () => {
-          return `${who(poll)} had streams open that require a leader (${open.join(", ")}), although the node had known none for ${seconds(waited, 1)}; the bound is ${seconds(bound, 1)}.`;
+          const [took, allowed] = toldApart(waited, bound);
+          return `${who(poll)} had streams open that require a leader (${open.join(", ")}), although the node had known none for ${took}; the bound is ${allowed}.`;
         },
         { elapsedNs: waited, limitNs: bound },
       );
@@ -179,9 +181,10 @@ function checkTokens(history: History<LapseSignature>, settings: LapseSettings, 
       "liveness: progress",
       [login.completeIndex, use.completeIndex],
       () => {
+        const [old, ttl] = toldApart(age, tokenTtl);
         const state =
-          tokens === "jwt" ? `was ${seconds(age, 1)} old` : `had been unused for ${seconds(age, 1)}`;
-        return `${who(use)} read with a token that ${state}; its ttl is ${seconds(tokenTtl, 1)}.`;
+          tokens === "jwt" ? `was ${old} old` : `had been unused for ${old}`;
+        return `${who(use)} read with a token that ${state}; its ttl is ${ttl}.`;
       },
       { elapsedNs: age, limitNs: tokenTtl },
     );
@@ -229,7 +232,8 @@ function checkCompaction(
       "liveness: progress",
       [first.completeIndex, poll.completeIndex],
       () => {
-        return `${who(poll)} could still read revision ${revision} after ${seconds(waited, 1)} of writes under one leader and without faults; the retention is ${retained}, and the bound ${seconds(bound, 1)}.`;
+        const [took, allowed] = toldApart(waited, bound);
+        return `${who(poll)} could still read revision ${revision} after ${took} of writes under one leader and without faults; the retention is ${retained}, and the bound ${allowed}.`;
       },
       { revision, elapsedNs: waited, limitNs: bound },
     );

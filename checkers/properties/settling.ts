@@ -4,6 +4,7 @@
  */
 
 import { canonical } from "../../core/history/canonical.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
@@ -88,7 +89,8 @@ export function stateKey(state: Json): string {
 }
 
 export function tooEarly({ quiet }: LastRead, within: Nanos): string {
-  return `the final state is wrong, but may still be settling: it was unchanged for ${seconds(quiet)} of the ${seconds(within)} that withinMs demands`;
+  const [took, needed] = toldApart(quiet, within, seconds);
+  return `the final state is wrong, but may still be settling: it was unchanged for ${took} of the ${needed} that withinMs demands`;
 }
 
 export function seconds(nanos: Nanos): string {

@@ -1,5 +1,6 @@
 /** Teaches any checker that the attempts of a request count as one operation, and names a request that counted twice. */
 import { type Anomaly, Budget, type Checker, isDivisible, type Verdict } from "../../core/checker.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { groupBy } from "../../core/history/group.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
@@ -55,7 +56,7 @@ function withMemoryTried(verdict: Verdict, history: History, remembered: Nanos):
   return withBound(verdict, comesNear(longest, remembered), {
     what: "request ids for all of repeatWithinMs",
     why: "no request was repeated that late",
-    detail: `only ${seconds(longest)} of ${seconds(remembered)} were tried`,
+    detail: `only ${toldApart(longest, remembered, seconds).join(" of ")} were tried`,
     remedy: "Run for longer than repeatWithinMs, or repeat a request later in a script.",
     // A remark of the run already gives the longest delay.
     isRoutine: true,

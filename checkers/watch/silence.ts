@@ -7,6 +7,7 @@
  * clock while they last. Times are those of the tester.
  */
 import type { Excused } from "../../core/checker.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { takesNodesOut } from "../../core/fault.ts";
 import { type Causes, causesIn } from "../../core/history/causes.ts";
 import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
@@ -186,10 +187,11 @@ export class Silences {
     if (calm === undefined) return false;
     const { revision, key, type, by } = change;
     const elapsedNs = calm.until - calm.from;
+    const [took, allowed] = toldApart(elapsedNs, this.#bound);
     this.#findings.addLazily("stalled watch", GUARANTEE, () => ({
       witness: [by.completeIndex, silence.by.completeIndex],
       time: calm.until,
-      explanation: `A watch of ${who(watch.opening)} (${watch.request()}) lacked the ${type} of ${key} at revision ${revision}, acknowledged to ${who(by)}. The watch ${watch.isRenewed ? "(which the client opens again whenever the store ends it)" : "stayed open and"} made no progress for ${seconds(elapsedNs, 1)}, which no fault explains. The limit is ${seconds(this.#bound, 1)}.`,
+      explanation: `A watch of ${who(watch.opening)} (${watch.request()}) lacked the ${type} of ${key} at revision ${revision}, acknowledged to ${who(by)}. The watch ${watch.isRenewed ? "(which the client opens again whenever the store ends it)" : "stayed open and"} made no progress for ${took}, which no fault explains. The limit is ${allowed}.`,
       facts: { key, revision, change: type, fromNs: calm.from, elapsedNs, limitNs: this.#bound },
     }));
     return true;

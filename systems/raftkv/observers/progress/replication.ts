@@ -4,6 +4,7 @@
  * that a long backlog is no stall.
  */
 import type { Nanos } from "../../../../core/history/op.ts";
+import { toldApart } from "../../../../core/runtime/distinct-times.ts";
 import { SECOND, seconds } from "../../../../core/runtime/runtime.ts";
 import type { MemberId, Message, RaftStatus } from "../../raft/message.ts";
 import { type Context, type Subject, Wait } from "./subject.ts";
@@ -128,7 +129,7 @@ export class ReplicationRules {
     if (behind > allowed)
       report(
         "stalled replication",
-        `${name}, the leader of term ${leader.term}, has entries up to ${leader.lastIndex}, and ${peer.name} has not got beyond ${match} in ${seconds(behind)} without faults (state ${state}, next ${next}, ${progress.inflight} in flight); ${seconds(allowed)} are allowed.`,
+        `${name}, the leader of term ${leader.term}, has entries up to ${leader.lastIndex}, and ${peer.name} has not got beyond ${match} in ${toldApart(behind, allowed, seconds)[0]} without faults (state ${state}, next ${next}, ${progress.inflight} in flight); ${toldApart(behind, allowed, seconds)[1]} are allowed.`,
       );
     if (unaware > allowed)
       report(
