@@ -176,16 +176,19 @@ it.each([
   ["a third", "cas", 9],
 ])("finds stalls that keep coming and hold %s of the requests to %s", (_, kind, period) => {
   const requests = steady(70, 0.25, ["n1"], ["read", "write", "cas"]);
-  const checked = (took, limit = 2) =>
+  const checked = (took, limit = 2, unconditional = ["write"]) =>
     availability({ outage: limit * SECOND }).check(
       historyOf(requests, ({ at, f }) => (f === kind ? { took: took(at) } : {}), [
-        [75, "heal-all", { unconditional: ["write"] }],
+        [75, "heal-all", { unconditional }],
       ]),
       new Budget(1),
     );
   const stalls = (at) => (at > 5 && at < 59 ? Math.max(0, 4.5 - ((at - 5) % period)) : 0) + 0.002;
   expect(checked(stalls).anomalies).toMatchObject([{ name: "long outage" }]);
   expect(checked(stalls, 6).validity).toBe("valid");
+  // Without such a write, the stalls may be waits on purpose. They still never pass in silence.
+  const { validity, notCompared = [] } = checked(stalls, 2, []);
+  expect(validity === "invalid" || notCompared.some(({ what }) => what === `waits of ${kind}`)).toBe(true);
   // Slow requests that are served all the time are no outage.
   expect(checked(() => 3).validity).toBe("valid");
 });

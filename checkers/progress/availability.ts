@@ -95,13 +95,17 @@ export function availability({ outage = Infinity, recovery = Infinity, timeout =
 }
 
 /** The kinds that block on purpose, if one of their requests got no response or waited beyond the limit. */
-function excusedWaits({ tracks }: Timeline, limit: Nanos): NonNullable<Verdict["notCompared"]> {
+function excusedWaits(
+  { tracks, excusedStalls }: Timeline,
+  limit: Nanos,
+): NonNullable<Verdict["notCompared"]> {
   return tracks.flatMap(({ f, habit }) => {
-    const waits = habit?.waits.filter(
-      ({ symptom, sent, ended }) => symptom !== "held" || ended - sent > limit,
-    );
-    if (!waits?.length) return [];
-    const most = waits.reduce((length, { sent, ended }) => Math.max(length, ended - sent), 0);
+    const waits = (habit?.waits ?? [])
+      .filter(({ symptom, sent, ended }) => symptom !== "held" || ended - sent > limit)
+      .map(({ sent, ended }) => ended - sent);
+    const stalls = excusedStalls.flatMap((each) => (each.f === f && each.length > limit ? each.length : []));
+    if (waits.length + stalls.length === 0) return [];
+    const most = [...waits, ...stalls].reduce((longest, each) => Math.max(longest, each));
     return {
       what: `waits of ${f}`,
       why: "the operation also waits while there is no fault, so its waits count as no outage",

@@ -3,11 +3,11 @@
  * only when a client saw it end.
  */
 import type { Checker, Excused } from "../../core/checker.ts";
-import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { causesIn } from "../../core/history/causes.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { SECOND, seconds } from "../../core/runtime/runtime.ts";
 import { Findings, who } from "../findings.ts";
 import { calmSince } from "./calm.ts";
@@ -182,8 +182,7 @@ function checkTokens(history: History<LapseSignature>, settings: LapseSettings, 
       [login.completeIndex, use.completeIndex],
       () => {
         const [old, ttl] = toldApart(age, tokenTtl);
-        const state =
-          tokens === "jwt" ? `was ${old} old` : `had been unused for ${old}`;
+        const state = tokens === "jwt" ? `was ${old} old` : `had been unused for ${old}`;
         return `${who(use)} read with a token that ${state}; its ttl is ${ttl}.`;
       },
       { elapsedNs: age, limitNs: tokenTtl },

@@ -11,6 +11,7 @@ import { withAbsences } from "./absences.ts";
 import { mayHideOutage } from "./brief-outages.ts";
 import { caughtUpAt } from "./catch-up.ts";
 import { findsDeadConnection, withoutDeadConnections } from "./dead-connections.ts";
+import { excusedStallsIn, type Stall } from "./excused-stalls.ts";
 import { withoutHabits } from "./habits.ts";
 import { promptKinds } from "./hang.ts";
 import { withoutLockWaits } from "./lock-waits.ts";
@@ -42,6 +43,7 @@ export class Timeline {
   /** The times that may have been outages, but in which most nodes were not asked. */
   readonly possibleOutages: readonly Outage[];
   readonly #history: History;
+  #excusedStalls: readonly Stall[] | undefined;
   #withoutMajority: readonly Period[] | undefined;
   #withoutReplicas: readonly Period[] | undefined;
 
@@ -76,6 +78,12 @@ export class Timeline {
     return longest(this.outages);
   }
 
+  /** For each kind, the longest stall that may have been an outage or a wait on purpose. */
+  get excusedStalls(): readonly Stall[] {
+    this.#excusedStalls ??= excusedStallsIn(this.#history, this);
+    return this.#excusedStalls;
+  }
+
   /**
    * Another outage that may have been clearly longer than the longest one seen, with its upper bound within the load.
    * Clients that all wait for lost requests send no others, and so see only the beginning of an outage.
@@ -89,7 +97,8 @@ export class Timeline {
     const bounds = this.outages
       .filter((outage) => outage !== seen)
       .map(({ from, most }) => ({ from, most: Math.min(most, endOfLoad(from) - from) }));
-    const rival = bounds.toSorted((a, b) => b.most - a.most)[0];
+    const stalls = this.excusedStalls.map(({ from, length }) => ({ from, most: length }));
+    const rival = [...bounds, ...stalls].toSorted((a, b) => b.most - a.most)[0];
     const { length } = seen;
     return rival && !isPrecise({ length, least: length, most: rival.most, isOpen: false })
       ? rival

@@ -215,7 +215,10 @@ function usualLatency(
 }
 
 /** The successes that were not sent in a stall, or in the time between the last success and that stall. */
-function outsideStalls({ type, invokeTime, completeTime }: Columns, rows: readonly number[]): number[] {
+export function outsideStalls(
+  { type, invokeTime, completeTime }: Columns,
+  rows: readonly number[],
+): number[] {
   const successes = rows.filter((row) => type[row] === 0);
   const served = new Moments(successes.map((row) => completeTime[row] as Nanos));
   const nextSuccess = (row: number): Nanos => served.gapAt(invokeTime[row] as Nanos).until;

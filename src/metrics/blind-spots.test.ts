@@ -27,3 +27,30 @@ it.each<[string, boolean, (request: Request) => Response]>([
 ])("an outage that is followed by %s is a lower bound: %s", (_, expected, later) => {
   expect(isBound(later)).toBe(expected);
 });
+
+it.each([
+  ["most", 4.5],
+  ["a half", 6.5],
+])(
+  "gives the outage as a range if stalls that may be waits hold %s of the requests of one kind",
+  (_, period) => {
+    const figuresWith = (took: (at: number) => number) => {
+      const history = historyOf(
+        steady(70, 0.25, ["n1"], ["look", "order"]),
+        ({ at, f }) => (f === "order" ? { took: took(at) } : {}),
+        [
+          [65, "start-custom", { nodes: ["n1"] }],
+          [66, "heal-custom"],
+        ],
+      );
+      const result = { validity: "valid", verdicts: [], phases: { load: 0, recovery: 70 * SECOND } };
+      return figuresOfRun({ plan: { timeout: 5 }, history, trace: [], result } as never);
+    };
+    const stalled = figuresWith(
+      (at) => (at > 5 && at < 59 ? Math.max(0, 4.5 - ((at - 5) % period)) : 0) + 0.002,
+    );
+    expect(stalled.lowerBounds).toEqual(["outage", "longest-outage"]);
+    expect(stalled.figures["most-longest-outage"]).toBeGreaterThan(4);
+    expect(figuresWith(() => 0.002).lowerBounds).toBeUndefined();
+  },
+);

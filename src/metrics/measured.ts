@@ -18,7 +18,7 @@ import { LIMITS } from "../../nemesis/limits.ts";
 import { electionsAmong, type Leadership, leadersOf } from "../../reports/explain/leadership.ts";
 import { hiddenOutages, limitedBy, unclearOutages } from "./blind-spots.ts";
 import { AFTERMATH } from "./measurements.ts";
-import { isOfClients, type Sample } from "./metric.ts";
+import { atWorst, isOfClients, type Sample } from "./metric.ts";
 import { type Request, requestsOf } from "./requests.ts";
 import { withoutGuess } from "./rough-outages.ts";
 import { findMetric, kindOf } from "./table.ts";
@@ -244,8 +244,10 @@ export class Measured {
           : metric?.measure(this, requests, periods);
       const known = limitedBy(metric?.awaits && this.blindSpotOfOutages, sample);
       if (known === undefined) continue;
-      const bounded = metric?.isMeanOfOutages || name === "longest-outage" ? this.#bounded(known) : known;
-      samples[name] = withoutGuess(bounded);
+      const isOutage = metric?.isMeanOfOutages || name === "longest-outage";
+      samples[name] = isOutage
+        ? this.#withStalls(withoutGuess(this.#bounded(known)), metric?.isMaximum)
+        : withoutGuess(known);
     }
     return samples;
   }
@@ -255,6 +257,14 @@ export class Measured {
     if (!outage.isLowerBound || outage.blindSpot !== undefined) return outage;
     const most = Math.max(outage.value, this.timeline.longestWait / SECOND);
     return Number.isFinite(most) ? { ...outage, most } : outage;
+  }
+
+  /** A stall that may be a wait on purpose proves no outage, but it may have been one. */
+  #withStalls(outage: Sample, isMaximum = false): Sample {
+    const stall = Math.max(0, ...this.timeline.excusedStalls.map(({ length }) => length)) / SECOND;
+    const { value, isLowerBound } = atWorst(outage);
+    const most = isMaximum ? Math.max(value, stall) : value + stall;
+    return isLowerBound || most === value ? outage : { ...outage, isLowerBound: true, most };
   }
 
   /** What the checker of this name found, in figures. */
