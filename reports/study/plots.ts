@@ -59,8 +59,14 @@ interface HeatMap {
   readonly kind: "heat map";
   readonly x: Axis;
   readonly y: Axis;
-  /** A higher `merit` gets a stronger colour. A cell without one is ruled out. */
-  readonly cells: readonly { x: string; y: string; text: string; merit: number | undefined }[];
+  /** A higher `merit` gets a stronger colour. A cell without one has no rank. */
+  readonly cells: readonly {
+    x: string;
+    y: string;
+    text: string;
+    merit: number | undefined;
+    isRuledOut: boolean;
+  }[];
 }
 
 export type Plot = (Curves | Estimates | HeatMap) & { readonly title: string; readonly caption: string };
@@ -236,9 +242,9 @@ function heatMap({ cells, ...axes }: HeatMap): Spec[] {
   const [least, most] = [Math.min(...merits), Math.max(...merits)];
   // A small difference must not take the whole range of colours.
   const range = Math.max(Math.abs(least), Math.abs(most)) || 1;
-  const values = cells.map(({ merit, ...cell }) => ({
+  const values = cells.map(({ merit, isRuledOut, ...cell }) => ({
     ...cell,
-    colour: merit === undefined ? "var(--invalid)" : "var(--valid)",
+    colour: isRuledOut ? "var(--invalid)" : merit === undefined ? "var(--muted)" : "var(--valid)",
     opacity: merit === undefined ? 0.12 : 0.45 - (0.42 * (most - merit)) / range,
   }));
   const encoding = { x: category("x"), y: category("y") };

@@ -79,3 +79,30 @@ it("a limit holds if the outages that were too brief to measure cannot have reac
     expect([keepsLimits, standing]).toEqual([undefined, expect.stringMatching(/undecided|doubtful/)]);
   }
 });
+
+it("the typical outage of a fault is a lower bound if its rough outages can raise it", () => {
+  const isBound = (...rough: number[]) =>
+    outagesByFault(
+      [1, 2, 3].map((seconds) => ({ fault: "kill", seconds, isLowerBound: rough.includes(seconds) })),
+    )[0].isTypicalLowerBound;
+  expect([isBound(), isBound(3), isBound(1)]).toEqual([undefined, undefined, true]);
+});
+
+it.each([
+  [{ value: 1 }, [true, false]],
+  [{ value: 1, isLowerBound: true, most: 1.5 }, [true, false]],
+  [{ value: 1, isLowerBound: true, most: 3 }, [false, false]],
+  [{ value: 1, isLowerBound: true }, [false, false]],
+])("marks as Pareto-optimal only what is so for every value: %j against 2 s", (sample, expected) => {
+  const measured = Object.entries({ a: sample, b: { value: 2 } }).map(([setting, outage]) => ({
+    ...{ network: "lan", setting, plan: {} },
+    readings: Array.from({ length: 8 }, (_, seed) => ({
+      seed,
+      validity: "valid",
+      summary: "",
+      samples: { outage },
+    })),
+  }));
+  const rated = rate(studyOf({ goal: "outage", seeds: 8 }), measured, false);
+  expect(rated.map(({ pareto }) => pareto)).toEqual(expected);
+});

@@ -17,7 +17,7 @@ const Subject = z.object({
   fault: z.string(),
   /** The fault's position in the plan's `faultSchedule`. It is missing for a fault that occurs at random times. */
   entry: z.number().exactOptional(),
-  /** Set if the load ended before an outage did. */
+  /** Set if an outage may have lasted far longer. */
   isLowerBound: z.boolean().exactOptional(),
   /** Set if the service was down under the fault, in an outage whose whole length is listed under another fault. */
   isShared: z.boolean().exactOptional(),
@@ -37,6 +37,8 @@ export const FaultOutages = Subject.extend({
   /** The median and the maximum of those interruptions, in seconds. Both are 0 if there was none. */
   typical: z.number(),
   longest: z.number(),
+  /** Set if the outages that may have lasted longer can raise the median. */
+  isTypicalLowerBound: z.boolean().exactOptional(),
 }).readonly();
 export type FaultOutages = z.infer<typeof FaultOutages>;
 
@@ -71,6 +73,9 @@ export function outagesByFault(all: readonly InjectionOutage[]): FaultOutages[] 
     .map((same): FaultOutages => {
       const { fault, entry } = same[0] as InjectionOutage;
       const lengths = same.flatMap(({ seconds }) => (seconds > 0 ? seconds : []));
+      const utmost = same.flatMap(({ seconds, isLowerBound }) =>
+        seconds > 0 ? (isLowerBound ? Infinity : seconds) : [],
+      );
       const unobserved = same.filter(({ seconds, isLowerBound }) => isLowerBound && seconds === 0).length;
       return {
         fault,
@@ -79,6 +84,7 @@ export function outagesByFault(all: readonly InjectionOutage[]): FaultOutages[] 
         interruptions: lengths.length,
         ...(unobserved > 0 && { unobserved }),
         typical: lengths.length > 0 ? median(lengths) : 0,
+        ...(median(utmost) > median(lengths) && { isTypicalLowerBound: true }),
         longest: lengths.reduce((most, each) => Math.max(most, each), 0),
         ...(same.some(({ isLowerBound, seconds }) => isLowerBound && seconds > 0) && { isLowerBound: true }),
         ...(same.some(({ isShared }) => isShared) && { isShared: true }),

@@ -52,12 +52,16 @@ export function fewestPairs(tests: number): number {
   return Math.ceil(Math.log2((2 * tests) / LEVEL));
 }
 
-/** Which points no other beats: as small in every coordinate and smaller in one. */
-export function paretoFront(points: readonly (readonly number[])[]): readonly boolean[] {
+/**
+ * Which points no other beats: as small in every coordinate and smaller in one. If the points are only upper bounds,
+ * `atBest` has their lower bounds.
+ */
+export function paretoFront(points: readonly (readonly number[])[], atBest = points): readonly boolean[] {
   return points.map(
-    (point) =>
-      !points.some(
-        (other) =>
+    (point, own) =>
+      !atBest.some(
+        (other, rival) =>
+          rival !== own &&
           other.every((value, i) => value <= (point[i] as number)) &&
           other.some((value, i) => value < (point[i] as number)),
       ),

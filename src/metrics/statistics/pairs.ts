@@ -49,7 +49,8 @@ export function mostIn(metric: string, { figures = {}, lowerBounds }: Pairable):
 
 /** The pairs with these sides at their upper bounds. A pair that lacks such a bound is left out. */
 export function atMost(pairs: readonly Paired[], ...sides: readonly ("a" | "b")[]): Paired[] {
-  const at = (pair: Paired, side: "a" | "b"): number => (sides.includes(side) ? (pair.most ?? pair) : pair)[side];
+  const at = (pair: Paired, side: "a" | "b"): number =>
+    (sides.includes(side) ? (pair.most ?? pair) : pair)[side];
   return pairs
     .map((pair) => ({ seed: pair.seed, a: at(pair, "a"), b: at(pair, "b") }))
     .filter(({ a, b }) => a + b < Infinity);

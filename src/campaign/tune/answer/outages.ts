@@ -70,6 +70,10 @@ function titleOf({ fault, entry }: FaultOutages, rated: readonly Rated[]): strin
   return `${capital(nounOfFault(fault))}${whom} ${otherTimes.length > 0 ? `(fault ${entry + 1})` : `at ${at} s`}`;
 }
 
+function typicalOf({ typical, isTypicalLowerBound }: FaultOutages): string {
+  return `${isTypicalLowerBound ? "over " : ""}${figure(typical)} s`;
+}
+
 function cellOf(outages: FaultOutages | undefined): Text {
   if (outages === undefined) return span("muted", "not injected");
   const { typical, longest, isLowerBound, isShared, injections, interruptions, unobserved = 0 } = outages;
@@ -79,7 +83,7 @@ function cellOf(outages: FaultOutages | undefined): Text {
     return { text: `${isShared ? "only with a later fault" : "none"}${gap}`, value: 0 };
   const share = interruptions < injections ? ` in ${interruptions} of ${injections}` : "";
   return {
-    text: `${figure(typical)} s (${isLowerBound ? "over " : ""}${figure(longest)} s)${share}${gap}`,
+    text: `${typicalOf(outages)} (${isLowerBound ? "over " : ""}${figure(longest)} s)${share}${gap}`,
     value: typical,
   };
 }
@@ -88,11 +92,11 @@ function cellOf(outages: FaultOutages | undefined): Text {
 export function worstOutage(study: Study, own: Rated | undefined): string[] {
   const [worst] = own?.outages?.toSorted((a, b) => b.longest - a.longest) ?? [];
   if (own === undefined || !worst?.longest || !asksForOutages(study)) return [];
-  const { fault, entry, typical, longest, isLowerBound, injections, interruptions } = worst;
+  const { fault, entry, longest, isLowerBound, injections, interruptions } = worst;
   const share = interruptions < injections ? ` in ${interruptions} of ${injections} cases` : "";
   const target = scheduledIn(own, entry)?.target;
   const cause = `${entry === undefined ? "a" : "the"} ${nounOfFault(fault)}${ofTargets(target ? [target] : [])}`;
   return [
-    `With ${mentionOf(study, own)}, ${cause} stops the service for a median of ${figure(typical)} s (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
+    `With ${mentionOf(study, own)}, ${cause} stops the service for a median of ${typicalOf(worst)} (longest: ${isLowerBound ? "over " : ""}${figure(longest)} s)${share}.`,
   ];
 }

@@ -14,6 +14,7 @@ import { isThroughput, metricOf } from "../../../metrics/table.ts";
 import { headingOf, nounOf } from "../../../metrics/words.ts";
 import { axesOf, coordinatesOf, nameOf, shortPath } from "../labels.ts";
 import type { Curve, Curves } from "../load/profile.ts";
+import { isBound } from "../rating/order.ts";
 import type { Rated } from "../rating/rated.ts";
 import type { Study } from "../study.ts";
 import { isBeyondLimit, measure, sampleText } from "../words.ts";
@@ -108,24 +109,38 @@ function thinned<Tick extends { readonly at: number }>(ticks: readonly Tick[]): 
   return Array.from({ length: MOST_RUNS }, (_, i) => sorted[Math.round(i * step)] as Tick);
 }
 
+/** A bound has no place on an axis. */
+function measuredIn(own: Rated, metric: string): number | undefined {
+  return isBound(metric, own) ? undefined : own.figures[metric]?.value;
+}
+
+/** The end of the caption of a plot that shows these metrics. */
+function leftOut(all: readonly Rated[], ...metrics: readonly string[]): string {
+  return all.some((each) => metrics.some((metric) => isBound(metric, each)))
+    ? " What is known only within bounds is left out."
+    : "";
+}
+
 function singleRuns(study: Study, metric: string, all: readonly Plotted[]): Plot {
-  const rows = all.flatMap((each) => {
-    const runs = each.readings.flatMap(({ seed, samples: { [metric]: sample } }) => {
-      const text = sampleText(metric, sample);
-      return sample ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
+  const rows = all
+    .filter((each) => !isBound(metric, each))
+    .flatMap((each) => {
+      const runs = each.readings.flatMap(({ seed, samples: { [metric]: sample } }) => {
+        const text = sampleText(metric, sample);
+        return sample && !sample.isLowerBound ? { at: sample.value, label: `seed ${seed}: ${text}` } : [];
+      });
+      const known = each.figures[metric];
+      const groups = (each.groups?.[metric] ?? []).map(({ mean, runs }) => ({
+        at: mean,
+        label: counted(runs, "run"),
+      }));
+      return known ? { ...known, name: each.name, colour: each.colour, runs: thinned(runs), groups } : [];
     });
-    const known = each.figures[metric];
-    const groups = (each.groups?.[metric] ?? []).map(({ mean, runs }) => ({
-      at: mean,
-      label: counted(runs, "run"),
-    }));
-    return known ? { ...known, name: each.name, colour: each.colour, runs: thinned(runs), groups } : [];
-  });
   const isThinned = all.some(({ readings }) => readings.length > MOST_RUNS);
   return {
     kind: "estimates",
     title: `the ${nounOf(metric)} in single runs`,
-    caption: `A tick is one run${isThinned ? `, and a row shows at most ${MOST_RUNS} runs, evenly from the lowest to the highest` : ""}. The dot is the table's figure, and the line is its confidence interval.`,
+    caption: `A tick is one run${isThinned ? `, and a row shows at most ${MOST_RUNS} runs, evenly from the lowest to the highest` : ""}. The dot is the table's figure, and the line is its confidence interval.${leftOut(all, metric)}`,
     x: axisOf(study, metric),
     rows,
   };
@@ -201,10 +216,11 @@ function loadPlots(study: Study, main: string, all: readonly Plotted[]): Plot[] 
     [...groupBy(all, besidesRate)].map(([name, same]) => ({
       name,
       colour: name === "" ? "var(--muted)" : same[0].colour,
-      points: same.flatMap(
-        ({ load, figures }): Curve =>
-          load?.rate && figures[metric] ? [[load.rate, figures[metric].value]] : [],
-      ),
+      points: same.flatMap((each): Curve => {
+        // A throughput is a lower bound of the capacity, but it measures what was served.
+        const value = isThroughput(metric) ? each.figures[metric]?.value : measuredIn(each, metric);
+        return each.load?.rate && value !== undefined ? [[each.load.rate, value]] : [];
+      }),
     }));
   const isRamped = all.some(({ curves }) => curves?.servedByLoad);
   const asked = [main, ...study.metrics].find((name) => name.startsWith("latency"));
@@ -225,7 +241,7 @@ function loadPlots(study: Study, main: string, all: readonly Plotted[]): Plot[] 
     {
       ...shared,
       title: "latency against offered load",
-      caption: "Once the system falls behind, requests queue, and their latency grows.",
+      caption: `Once the system falls behind, requests queue, and their latency grows.${isRamped ? "" : leftOut(all, latency)}`,
       y: axisOf(study, latency),
       lines: isRamped ? linesOf(all, "latencyByLoad") : byRate(latency),
     },
@@ -241,12 +257,12 @@ function tradeOffs(study: Study, all: readonly Plotted[]): Plot[] {
     .map((metric) => ({
       kind: "dots",
       title: `the ${nounOf(goal)} against the limit on ${headingOf(metric)}`,
-      caption: `A configuration ${metricOf(metric).better === "less" ? "above" : "below"} the dashed line breaks the limit.`,
+      caption: `A configuration ${metricOf(metric).better === "less" ? "above" : "below"} the dashed line breaks the limit.${leftOut(all, goal, metric)}`,
       x: axisOf(study, goal),
       y: axisOf(study, metric),
       lines: all.map((each): Line => {
-        const [x, y] = [each.figures[goal], each.figures[metric]];
-        return { ...each, points: x && y ? [[x.value, y.value]] : [] };
+        const [x, y] = [measuredIn(each, goal), measuredIn(each, metric)];
+        return { ...each, points: x === undefined || y === undefined ? [] : [[x, y]] };
       }),
     }));
 }
@@ -264,10 +280,11 @@ function heatMap(study: Study, metric: string, all: readonly Rated[]): Plot[] {
     ];
     if (!x || !y || !known) return [];
     const text = `${measure(metric, each)}${isBad ? " ✕" : ""}`;
-    return { x: x[1], y: y[1], text, merit: isBad ? undefined : sign * known.value };
+    const merit = isBad || isBound(metric, each) ? undefined : sign * known.value;
+    return { x: x[1], y: y[1], text, merit, isRuledOut: isBad };
   });
   const [x, y] = axes.map((path) => ({ title: shortPath(study, path) })) as [Axis, Axis];
-  const crosses = cells.some(({ merit }) => merit === undefined)
+  const crosses = cells.some(({ isRuledOut }) => isRuledOut)
     ? " A cross marks a configuration that is ruled out."
     : "";
   const caption = `A stronger green is better.${crosses}`;

@@ -38,6 +38,15 @@ export function cost(metric: string, { figures, upperBounds }: Figures): number 
   return metricOf(metric).better === "less" ? mean : -mean;
 }
 
+/** The least and the greatest cost that the figure's bounds allow. */
+export function costsOf(metric: string, own: Figures): Readonly<Record<"atBest" | "atWorst", number>> {
+  const [least, most] = [own.figures[metric]?.value, mostOf(metric, own)];
+  if (least === undefined) return { atBest: Infinity, atWorst: Infinity };
+  return metricOf(metric).better === "less"
+    ? { atBest: least, atWorst: most }
+    : { atBest: -most, atWorst: -least };
+}
+
 /** The goal and the limited metrics. */
 export function decisive({ goal, limits }: Pick<Study, "goal" | "limits">): readonly string[] {
   return [...new Set([...(goal === undefined ? [] : [goal]), ...Object.keys(limits)])];

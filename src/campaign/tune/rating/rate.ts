@@ -16,7 +16,7 @@ import { isRepeatable, type Study } from "../study.ts";
 import { differencesOf, standingsBy } from "./comparison.ts";
 import { flaw, unreachedIn, violationIn, whyUntested } from "./flaws.ts";
 import { MEASURED, withinLimits } from "./limits.ts";
-import { cost, decisive, isBound } from "./order.ts";
+import { costsOf, decisive, isBound } from "./order.ts";
 import type { Measurement, Rated } from "./rated.ts";
 
 /** A vacuous study ranks nothing, but still says which configurations break a limit or a guarantee. */
@@ -32,7 +32,9 @@ export function rate(
   }));
   const { goal } = study;
   const axes = decisive(study);
-  const front = paretoFront(all.map((each) => axes.map((metric) => cost(metric, each))));
+  const points = (end: "atBest" | "atWorst") =>
+    all.map((each) => axes.map((metric) => costsOf(metric, each)[end]));
+  const front = paretoFront(points("atWorst"), points("atBest"));
   const standings = goal === undefined || isVacuous ? undefined : standingsBy(goal, study, all);
   const best = all.find((_, i) => standings?.[i]?.standing === "best");
   return all.map((each, i) => {
