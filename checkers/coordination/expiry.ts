@@ -6,12 +6,12 @@
  * a TTL is a duration. Times are those of the tester.
  */
 import type { Verdict } from "../../core/checker.ts";
-import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { takesNodesOut } from "../../core/fault.ts";
 import { coreIsolationOf, type FaultSpan, faultSpans, fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { partsOf } from "../../core/result/excused.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { loadPeriods } from "../../core/timeline/periods.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";

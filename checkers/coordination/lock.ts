@@ -7,9 +7,9 @@
  * A renewal that is refused ends the hold, and so does one of unknown outcome, after which the client is closed.
  */
 import type { Checker, Excused, Verdict } from "../../core/checker.ts";
-import { toldApart } from "../../core/runtime/distinct-times.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { IDLE, type Nanos, type Process } from "../../core/history/op.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { lowerBound } from "../bisect.ts";
 import { Findings, who } from "../findings.ts";

@@ -4,10 +4,10 @@
  * effect, so its term lasted from before its first effect until after that one.
  */
 import type { Checker, Excused, Verdict } from "../../core/checker.ts";
-import { toldApart } from "../../core/runtime/distinct-times.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { ServiceNodes } from "../../core/plan/services.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { SECOND, seconds } from "../../core/runtime/runtime.ts";
 import { Findings } from "../findings.ts";
 import { shown } from "../properties/property.ts";

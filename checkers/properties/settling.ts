@@ -4,12 +4,12 @@
  */
 
 import { canonical } from "../../core/history/canonical.ts";
-import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { faultCall } from "../../core/history/fault-call.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
 import { classify, mayBeRole, TIMED_OUT } from "../../core/result/error-kinds.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 
 /** The function that reads the end state. */

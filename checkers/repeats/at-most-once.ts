@@ -1,9 +1,9 @@
 /** Teaches any checker that the attempts of a request count as one operation, and names a request that counted twice. */
 import { type Anomaly, Budget, type Checker, isDivisible, type Verdict } from "../../core/checker.ts";
-import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { groupBy } from "../../core/history/group.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { classOf } from "../classes.ts";
 import { who } from "../findings.ts";
 import { seconds } from "../properties/settling.ts";

@@ -7,14 +7,14 @@
  * clock while they last. Times are those of the tester.
  */
 import type { Excused } from "../../core/checker.ts";
-import { toldApart } from "../../core/runtime/distinct-times.ts";
 import { takesNodesOut } from "../../core/fault.ts";
 import { type Causes, causesIn } from "../../core/history/causes.ts";
 import { type FaultSpan, fields } from "../../core/history/fault-spans.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import type { Nanos, NodeId, Process } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/history/op.ts";
-import { SECOND, seconds } from "../../core/runtime/runtime.ts";
+import { toldApart } from "../../core/runtime/distinct-times.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { sumOf } from "../../core/statistics/sum.ts";
 import { lowerBound } from "../bisect.ts";
 import { type Findings, who } from "../findings.ts";

@@ -5,7 +5,11 @@ import { seconds } from "./runtime.ts";
 type Format = (time: Nanos) => string;
 
 /** A time and its limit as text. */
-export function toldApart(time: Nanos, limit: Nanos, usual: Format = tenths): readonly [time: string, limit: string] {
+export function toldApart(
+  time: Nanos,
+  limit: Nanos,
+  usual: Format = tenths,
+): readonly [time: string, limit: string] {
   const format = distinctly([time, limit], usual);
   return [format(time), format(limit)];
 }

@@ -18,9 +18,9 @@ import { movement, nounOf } from "../metrics/words.ts";
 import { isDeterministic } from "../registry.ts";
 import { declarePlan } from "../store/masks.ts";
 import { parseStored } from "../store/stored-json.ts";
+import { boundsIn, mostOf, timedOutIn } from "./bounds.ts";
 import { type Difference, namesIn, type Section, type Standing, scopeOfBoth } from "./comparison.ts";
 import { differingSettings, SETTINGS } from "./settings.ts";
-import { timedOutIn } from "./bounds.ts";
 
 export type Tuning = Pick<Conclusion, "study" | "rated" | "methods">;
 
@@ -145,6 +145,33 @@ function figureOf(rated: Rated | undefined, metric: string): Interval | undefine
   return figure && possible(metric, figure);
 }
 
+/** The most that a figure can be, if it is only a lower bound. */
+function upperBoundIn(rated: Rated | undefined, metric: string): number | undefined {
+  if (rated === undefined) return undefined;
+  if (metric in rated.figures)
+    return rated.lowerBounds?.includes(metric) ? (rated.upperBounds?.[metric] ?? Infinity) : undefined;
+  return rated.readings.some(({ samples }) => samples[metric]?.isLowerBound) ? Infinity : undefined;
+}
+
+/** A row with bounds keeps its standing only if that holds for every value within them. */
+function withinBounds(whole: Difference, { goals, limits, margin }: Yardstick): Difference {
+  const { change: _, doubt, ...row } = whole;
+  const { name, a, b, bounds, standing } = row;
+  if (bounds === undefined || typeof a !== "object" || typeof b !== "object") return whole;
+  const [mostA, mostB] = [mostOf(row, "a"), mostOf(row, "b")];
+  const isRanked = standing === "worse" || standing === "better";
+  if (isRanked && (b.value > mostA || a.value > mostB)) return row;
+  const isAlike = a.value === b.value && mostA === mostB;
+  const mayRise = findMetric(name)?.better === "less" && mostB > a.value * (1 + margin / 100);
+  const keepsLimit = !goals.includes(name) && mostB <= (limits.get(name) ?? Infinity);
+  const isOpen = standing === "worse" || doubt !== undefined || (mayRise && !isAlike && !keepsLimit);
+  return {
+    ...row,
+    standing: "same",
+    ...(isOpen && { doubt: `the ${nounOf(name)} may be worse in B, but the runs give only bounds for it` }),
+  };
+}
+
 /** A figure that the study has reported is a percentile of all runs together. */
 function timedOutShare(rated: Rated | undefined, metric: string): number {
   if (rated === undefined || findMetric(metric)?.percentile === undefined) return 0;
@@ -182,13 +209,15 @@ function differences(
         b: after ?? "",
         standing,
         ...cutOff,
+        ...boundsIn((side) => upperBoundIn(side === "a" ? a : b, name)),
         ...assessment,
         ...decisive,
       } as const;
       const isAlike =
         yardstick.hasOneMethod(name.split(".")[0] ?? name, (b ?? a)?.plan) &&
         (!metric?.ofRequests || areMeasuredAlike(a, b));
-      return isAlike ? row : acrossMethods(row);
+      const proven = withinBounds(row, yardstick);
+      return isAlike ? proven : acrossMethods(proven);
     });
   return [
     ...(x === "invalid" || y === "invalid" || y === "unknown" ? [guarantees(x, y)] : []),

@@ -34,6 +34,7 @@ it.each([
   const run = runWith(seen, unseen);
   const { figures, lowerBounds = [] } = figuresOfRun(run);
   expect([figures?.failover, lowerBounds.includes("failover")]).toEqual([expect.closeTo(1, 0), isOpen]);
+  expect(figures?.["most-failover"]).toEqual(isOpen ? expect.closeTo(9, 0) : undefined);
   const row = compareLoad(runWith(3, 0), run).find(({ name }) => name.startsWith("failover"));
   expect(row?.doubt !== undefined).toBe(isOpen);
 });

@@ -202,7 +202,7 @@ describe("a fault under several kinds of operation", () => {
   type Kind = readonly [f: string, period: number, outcome: (second: number, node: string) => Outcome];
 
   /** n1 is dead from 10 s to 30 s. Each kind goes to the three nodes in turn. */
-  function costOf(metric: string, ...kinds: readonly Kind[]): number | undefined {
+  function sampleOf(metric: string, ...kinds: readonly Kind[]) {
     const events: (readonly [number, string])[] = [
       [10, "nemesis invoke start-kill {}"],
       [10, 'nemesis ok start-kill {"nodes":["n1"]}'],
@@ -219,8 +219,9 @@ describe("a fault under several kinds of operation", () => {
         events.push([at + latency, ending === "ok" ? `${who} ok ${f}` : `${who} fail ${f} ! ${ending}`]);
       }
     const lines = events.sort(([a], [b]) => a - b).map(([at, rest]) => `${Math.round(1_000 * at)}ms ${rest}`);
-    return measured(metric, { history: lines.join("\n") })?.value;
+    return measured(metric, { history: lines.join("\n") });
   }
+  const costOf = (metric: string, ...kinds: readonly Kind[]) => sampleOf(metric, ...kinds)?.value;
   const isDown = (second: number): boolean => second > 10 && second < 15;
   const local: Kind = ["a", 0.1, () => ["ok"]];
   const led: Kind = ["b", 0.1, (at) => [isDown(at) ? "no leader" : "ok"]];
@@ -230,7 +231,6 @@ describe("a fault under several kinds of operation", () => {
     ["it begins only later", 5, local, ["b", 0.1, (at) => [isDown(at - 2) ? "UNAVAILABLE" : "ok"]]],
     ["no kind needs a leader", 0, local, ["b", 0.1, () => ["ok"]]],
     ["requests wait for the leader", 5, local, ["b", 0.1, (at) => ["ok", isDown(at) ? 15 - at : 0.01]]],
-    ["requests time out", 5, local, ["b", 0.1, (at) => (isDown(at) ? ["timeout", 9] : ["ok"])]],
     ["a rare kind is not tried", 5, local, led, ["c", 25, () => ["ok"]]],
     [
       "a rare kind fails with the others",
@@ -262,6 +262,11 @@ describe("a fault under several kinds of operation", () => {
     ],
   ])("lasts until all are served, if %s", (_, seconds, ...kinds) => {
     expect(costOf("outage", ...kinds)).toBeCloseTo(seconds, 0);
+  });
+
+  it("has only bounds if requests time out, since each may have been lost by itself", () => {
+    const timingOut: Kind = ["b", 0.1, (at) => (isDown(at) ? ["timeout", 9] : ["ok"])];
+    expect(sampleOf("outage", local, timingOut)).toMatchObject({ value: 0, most: expect.closeTo(5, 0) });
   });
 
   it("is not recovered from while a node serves only one of them", () => {

@@ -188,22 +188,33 @@ describe("a limit of 20% on a test with two seeds", () => {
 });
 
 it.each([
-  [3, undefined, "broken"],
-  [3, 0, "open"],
-  [9, 3, "broken"],
-  [1.01, undefined, "held"],
-  [1.01, 0, "open"],
-  [1, 0, "held"],
-])(
-  "a limit on an outage that goes from 1 s to %d s, of which %s s are proven, is %s",
-  (value, least, result) => {
-    const runsOf = (outage: number, others = {}) =>
-      Array.from({ length: 60 }, (_, seed) => ({
-        seed,
-        figures: { outage: outage + seed / 1e3, ...others },
-      }));
-    const runs = { a: runsOf(1), b: runsOf(value, least === undefined ? {} : { "least-outage": least }) };
-    const criteria = { margin: 10, limit: 50, rivals: 1, looksOnce: true, isFinal: true };
-    expect(decide(watchedMetric("outage"), runs, criteria, { a: "A", b: "B" }).result).toBe(result);
-  },
-);
+  // The least and the most that the outage is in every third run of A and of B. All other runs measure the least.
+  [[1], [3], "broken"],
+  [[1], [3, 9], "broken"],
+  [[1], [3, Infinity], "broken"],
+  [[1, 1.5], [3], "broken"],
+  [[1, Infinity], [3], "broken"],
+  [[1, 9], [3], "open"],
+  [[1], [1.01], "held"],
+  [[1], [1.01, 1.5], "held"],
+  [[1, Infinity], [1.01], "held"],
+  [[1, 9], [1, 9], "held"],
+  [[1], [1, 9], "open"],
+  [[1, 9], [1.01, 9], "open"],
+  [[1, Infinity], [1.01, Infinity], "open"],
+])("a limit of 50% on an outage that goes from %j to %j s is %s", (a, b, result) => {
+  const runsOf = ([least, most]: number[]) =>
+    Array.from({ length: 60 }, (_, seed) => {
+      const figures = { outage: least + seed / 1e3 };
+      if (most === undefined || seed % 3 > 0) return { seed, figures };
+      const upper = most < Infinity && { "most-outage": most };
+      return { seed, figures: { ...figures, ...upper }, lowerBounds: ["outage"] };
+    });
+  const criteria = { margin: 10, limit: 50, rivals: 1, looksOnce: true, isFinal: true };
+  const decision = decide(watchedMetric("outage"), { a: runsOf(a), b: runsOf(b) }, criteria, {
+    a: "A",
+    b: "B",
+  });
+  expect(decision.result).toBe(result);
+  if (decision.result === "broken") expect(decision.isAtLeast === true).toBe(b.length > 1);
+});
