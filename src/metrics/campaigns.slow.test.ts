@@ -33,7 +33,10 @@ it("a night does not count a limit as checked on a p99 that equals the timeout",
   const [{ report }] = (await night(0)).cells;
   expect(readFileSync(report, "utf8")).toContain("≥ 5.0 s");
   const { trend, cells } = await night(100);
-  expect(cells[0].figures).toMatchObject({ medians: { "latency-p99": 5_000 }, lowerBounds: expect.arrayContaining(["latency-p99"]) });
+  expect(cells[0].figures).toMatchObject({
+    medians: { "latency-p99": 5_000 },
+    lowerBounds: expect.arrayContaining(["latency-p99"]),
+  });
   expect(trend.unchecked).toEqual(["latency-p99"]);
 });
 
