@@ -12,7 +12,7 @@ interface Step extends Interval {
   readonly needs: number;
   readonly excludes: number;
   readonly writes: number;
-  /** The operation of the same process that a stale read must follow. */
+  /** The operation of the same process that this one must follow, if real time does not say so. */
   readonly after: Step | undefined;
   isPlaced: boolean;
 }
@@ -23,6 +23,8 @@ export interface RegisterReads {
   readonly fresh: readonly Operation[];
   /** Whether a read follows the earlier operations of its process. */
   readonly hasSessions: boolean;
+  /** If false, an operation only has to follow the earlier operations of its process, as in sequential consistency. */
+  readonly hasRealTime?: boolean;
 }
 
 /** `writes` are the register's writes, deletes and compare-and-sets that did not fail, in the order of their invocation. */
@@ -51,7 +53,10 @@ export function orderOfRegister(writes: readonly Operation[], reads: RegisterRea
     if (isRequired) return "possible";
     // A write of unknown outcome is tried only if it helps another operation, and only the first of those that do the same.
     const isTwin = (other: Step): boolean =>
-      other.completed === Infinity && other.needs === step.needs && effectOf(other) === effectOf(step);
+      other.completed === Infinity &&
+      other.after?.isPlaced !== false &&
+      other.needs === step.needs &&
+      effectOf(other) === effectOf(step);
     const helps = open.some((other) => !accepts(other, value) && accepts(other, step.writes));
     return helps && open.find(isTwin) === step ? "possible" : "no";
   };
@@ -72,7 +77,7 @@ export function orderOfRegister(writes: readonly Operation[], reads: RegisterRea
 
 function stepsOf(
   writes: readonly Operation[],
-  { reads, fresh, hasSessions }: RegisterReads,
+  { reads, fresh, hasSessions, hasRealTime = true }: RegisterReads,
 ): { steps: Step[]; values: number } {
   const numbers = new Map<Json | undefined, number>([[null, EMPTY]]);
   const numberOf = (value: Json | undefined): number => {
@@ -105,6 +110,7 @@ function stepsOf(
       shown.set(needs, Math.min(shown.get(needs) ?? Infinity, by.completeIndex));
       invoked = Math.max(written.get(needs) ?? invoked, after?.invoked ?? -1);
     }
+    if (!hasRealTime) [invoked, after] = [-1, latest.get(process)];
     const completed = type === "ok" ? by.completeIndex : Infinity;
     const step = { by, invoked, completed, needs, excludes, writes, after, isPlaced: false };
     steps.push(step);

@@ -17,7 +17,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import type { Case, ModelCase } from "./case.ts";
-import { requireLevels } from "./consistency.ts";
+import { atLevels } from "./consistency.ts";
 import { unexplainedFirstVersion } from "./initial-registers.ts";
 import { type InitialState, initialState, mayRewriteInitialValue } from "./initial-state.ts";
 import { initialValuesIn } from "./initial-values.ts";
@@ -106,9 +106,8 @@ async function checkWithin(
   verdicts = withLostHost(verdicts, given.run?.trace ?? []).map((each) =>
     withNamedClients(each, given.origin),
   );
-  verdicts = [...verdicts, ...recorded(given, verdicts)];
+  verdicts = atLevels(consistency, given, [...verdicts, ...recorded(given, verdicts)], budget.total);
   const validity = worst(verdicts.map((verdict) => verdict.validity));
-  requireLevels(consistency, given, verdicts, validity);
   const found = scopeOfCheck(given, verdicts, ignore);
   const scope = given.run ? withRemediesFor(given.run.plan, found) : found;
   return {

@@ -143,11 +143,21 @@ it.each([
   ["write 1; read nil -> 1", "--consistency sequential", 0],
   ["write 1; write 2; read nil -> 1", "--consistency linearizable", 1],
   ["write 1; write 2; read nil -> 1", "--consistency strict-serializable,sequential", 1],
-  ["write 1; write 2; read nil -> 1", "--consistency sequential", 254],
+  ["write 1; write 2; read nil -> 1", "--consistency sequential", 0],
+  ["write 1; write 2; read nil -> 3", "--consistency sequential --init null", 1],
+  ["write 1; write 2; read nil -> 3", "--consistency sequential", 2],
+  ["write [0 1]; write [0 2]; write [1 1]; read [0 nil] -> [0 1]", "--consistency sequential", 2],
+  ["write 1; write 2; read nil -> 1", "--consistency read-committed", 2],
   ["txn [[:w 1 1]]; txn [[:r 1 1]]", "--model read-atomic --consistency read-atomic", 0],
   ["txn [[:w 1 1]]; txn [[:r 1 1]]", "--model read-atomic --consistency serializable", 254],
 ])("gives a fixed model's verdict only if it holds for the level: %s %s", async (history, flags, code) => {
   expect((await faultline("check", fileWith(edn(history)), ...flags.split(" "))).code).toBe(code);
+});
+
+it.each([0, 3_000])("convicts a client that goes back in time, after %i other writes", async (count) => {
+  const others = Array.from({ length: count }, (_, i) => `write ${i + 3}; `).join("");
+  const history = edn(`${others}write 1; write 2; read nil -> 1`).replaceAll(/:process \d+/g, ":process 0");
+  expect((await faultline("check", fileWith(history), "--consistency", "sequential")).code).toBe(1);
 });
 
 describe("the report", () => {
