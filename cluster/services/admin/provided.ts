@@ -18,8 +18,8 @@ export const NEEDS: readonly (readonly [Ability, readonly (keyof AdminOperations
   ["members", ["members"]],
   ["quotas", ["quota"]],
   ["snapshots", ["snapshot"]],
+  // Every node boots as a member, so none can be added unless one has been removed.
   ["memberChanges", ["remove"]],
-  ["memberChanges", ["add"]],
   ["transfers", ["transfer"]],
 ];
 

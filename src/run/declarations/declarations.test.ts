@@ -70,6 +70,7 @@ describe("what nothing calls", () => {
       { admin: { members, add: nothing, keptEntries: () => 1 } },
       ["admin.add", "admin.keptEntries"],
     ],
+    ["simulated", { admin: { add: nothing } }, ["admin.add"]],
     ["simulated", { node: nothing, admin: { state: nothing, rebuild: nothing } }, ["admin.state"]],
     ["processes", { services: { db: { admin: { state: nothing } } } }, ["services.db.admin.state"]],
     ["attached", { admin: { state: nothing, snapshot: nothing } }, ["admin.state"]],

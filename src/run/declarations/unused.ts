@@ -103,6 +103,7 @@ function idleHooks(
     if (hook === "keys" && prefix === "") return "only the keys of a service are compared";
     if (["add", "remove", "transfer"].includes(hook) && groups.includes("members"))
       return "admin.members takes its place";
+    if (hook === "add" && !admin.remove) return "it needs admin.remove";
     if (hook === "keptEntries" && !admin.progress) return "it needs admin.progress";
     if (hook === "progress" && !admin.keptEntries && !admin.backup)
       return "it needs admin.keptEntries or admin.backup";
