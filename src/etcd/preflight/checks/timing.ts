@@ -104,8 +104,9 @@ function election(roundTrip: number, { election }: Timeouts): Finding {
 
 function heartbeat(roundTrip: number, { timeouts: { heartbeat }, nodes }: TimingFacts): Finding[] {
   if (isMissing(heartbeat)) return [notChecked("heartbeat", heartbeat)];
-  const { value, assumed } = heartbeat;
-  const figure = `heartbeat interval ${duration(value)}${assumed ? " (assumed: etcd's default)" : ""}`;
+  const { value, assumed, isFlag } = heartbeat;
+  const source = isFlag ? "etcd's flag, unless a configuration file overrides it" : "etcd's default";
+  const figure = `heartbeat interval ${duration(value)}${assumed ? ` (assumed: ${source})` : ""}`;
   const findings = [
     value >= ROUND_TRIPS_PER_HEARTBEAT * roundTrip
       ? pass("heartbeat", figure)

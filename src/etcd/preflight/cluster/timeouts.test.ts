@@ -3,7 +3,7 @@ import http from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, it } from "vitest";
 import { NotChecked } from "../finding.ts";
-import { findTimeouts } from "./timeouts.ts";
+import { boundsOfLease, findTimeouts } from "./timeouts.ts";
 
 const COMMAND_LINE = '"cmdline": ["etcd","--heartbeat-interval=200","--election-timeout=2000"]';
 
@@ -15,8 +15,8 @@ it.each([
   ["no lease may be granted", {}, false],
   ["the pod names a configuration file", { ttl: 3, variables: ["ETCD_CONFIG_FILE"] }, false],
 ])(
-  "trusts etcd's flags only if they are confirmed: %s",
-  async (_, { ttl, election, variables = [] }, isTrusted) => {
+  "takes etcd's flags at most for an assumption: %s",
+  async (_, { ttl, election, variables = [] }, isAssumed) => {
     const server = http.createServer((_, response) => response.end(COMMAND_LINE)).listen(0, "127.0.0.1");
     await once(server, "listening");
     const front = { host: "127.0.0.1", port: (server.address() as AddressInfo).port };
@@ -25,9 +25,10 @@ it.each([
     const options = { election, access: { commandTimeout: 30_000 } };
     const found = await findTimeouts(options as never, { nodes: [node] } as never, { grant } as never);
     server.close();
-    expect([Object(found.heartbeat).value === 200, Object(found.election).least === 2000]).toEqual([
-      isTrusted,
-      isTrusted,
-    ]);
+    const { value, assumed } = Object(found.heartbeat);
+    expect(value === 200 && assumed).toBe(isAssumed);
+    expect(value === 200 && !assumed).toBe(false);
+    if (ttl) expect(found.election).toEqual(boundsOfLease(ttl));
+    else expect(Object(found.election).least).toBe(election);
   },
 );

@@ -18,14 +18,14 @@ export interface Bounds {
 }
 
 interface Setting {
-  /** A member's name, or "given" for the flags. */
+  /** A member's name, the flag of a member, or "given" for the user's values. */
   readonly of: string;
   readonly heartbeat: number | undefined;
   readonly election: number | undefined;
 }
 
 export interface Timeouts {
-  readonly heartbeat: { readonly value: number; readonly assumed: boolean } | Missing;
+  readonly heartbeat: { readonly value: number; readonly assumed: boolean; readonly isFlag?: true } | Missing;
   readonly election: Bounds | Missing;
   readonly settings: readonly Setting[];
 }
@@ -42,30 +42,41 @@ export async function findTimeouts(
     options.election === undefined
       ? await boundElection(asked, scratch)
       : { least: options.election, most: options.election };
-  // A variable can name a configuration file too, so the flags count only if a lease or the user confirms them.
-  const claimed = flags[cluster.nodes.indexOf(asked)]?.election ?? DEFAULT_ELECTION;
-  const isConfirmed = !isMissing(bounds) && (claimed === options.election || admits(bounds, claimed));
-  const shown = cluster.nodes.map((node, i): Setting => {
-    const { heartbeat, election } = flags[i] as Setting;
-    return {
-      of: node.name,
-      heartbeat: reported(node, "heartbeat_interval") ?? (isConfirmed ? heartbeat : undefined),
-      // The user's value comes first, and a flag that differs from it is worth a warning.
-      election:
-        reported(node, "election_timeout") ??
-        (isConfirmed || options.election !== undefined ? election : undefined),
-    };
+  const shown = cluster.nodes.map((node): Setting => {
+    const [heartbeat, election] = ["heartbeat_interval", "election_timeout"].map((name) =>
+      reported(node, name),
+    );
+    return { of: node.name, heartbeat, election };
   });
-  const settings = [given, ...shown];
+  // A configuration file makes etcd ignore its flags, and nothing outside the process shows whether it has one. So a flag
+  // is never more than an assumption, and not even that unless a lease or the user agrees with the flags.
+  const claimed = flags[cluster.nodes.indexOf(asked)]?.election ?? DEFAULT_ELECTION;
+  const isPlausible = !isMissing(bounds) && (claimed === options.election || admits(bounds, claimed));
+  const claims = flags.map(
+    ({ of, heartbeat, election }, i): Setting => ({
+      of: `the flag of ${of}`,
+      heartbeat: isPlausible && shown[i]?.heartbeat === undefined ? heartbeat : undefined,
+      // A flag that differs from the user's value is worth a warning.
+      election:
+        (isPlausible || options.election !== undefined) && shown[i]?.election === undefined
+          ? election
+          : undefined,
+    }),
+  );
+  const settings = [given, ...shown, ...claims];
   const known = (name: "heartbeat" | "election") =>
-    settings.find((setting) => setting[name] !== undefined)?.[name];
+    [given, ...shown].find((setting) => setting[name] !== undefined)?.[name];
   const [heartbeat, exact] = [known("heartbeat"), known("election")];
   const election = exact === undefined ? bounds : { least: exact, most: exact };
   if (heartbeat !== undefined) return { heartbeat: { value: heartbeat, assumed: false }, election, settings };
+  const flag = claims.find((each) => each.heartbeat !== undefined)?.heartbeat;
+  if (flag !== undefined)
+    return { heartbeat: { value: flag, assumed: true, isFlag: true }, election, settings };
   // Whoever changed the election timeout out of sight has probably changed this too.
   const isDefault =
     flags.every((each) => each.heartbeat === undefined) &&
     (exact !== undefined ||
+      claims.some((each) => each.election !== undefined) ||
       (!isMissing(election) && election.least < DEFAULT_ELECTION && DEFAULT_ELECTION <= election.most));
   const missing = {
     missing: "the members do not show the heartbeat interval that is in effect",
