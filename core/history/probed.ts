@@ -31,6 +31,8 @@ export type Probed = {
   readonly unserved: readonly Unserved[];
   /** The operations that a node kept refusing, as a correct system may, with the last error. */
   readonly refused?: readonly Pick<Unserved, "f" | "node" | "error">[];
+  /** The functions that kept failing at the end of the load, and whose last request has worked since. */
+  readonly servedAgain?: readonly string[];
   /** For how long some operation failed on every node, before it was first served after the heal. */
   readonly unservedFor?: Nanos;
   /** The successes of the probes that are checked. */
@@ -39,7 +41,7 @@ export type Probed = {
 
 export function probedIn({ nemesis }: History): (Probed & { readonly event: Op }) | undefined {
   const event = nemesis.findLast(({ f, type }) => f === PROBE && type === "ok");
-  const { bound, pairs, unserved, refused } = fields(event?.value ?? null);
+  const { bound, pairs, unserved, refused, servedAgain } = fields(event?.value ?? null);
   if (
     event === undefined ||
     typeof bound !== "number" ||
@@ -48,7 +50,14 @@ export function probedIn({ nemesis }: History): (Probed & { readonly event: Op }
   )
     return undefined;
   const listed = (all: Json | undefined) => (Array.isArray(all) ? (all.map(fields) as Unserved[]) : []);
-  return { event, bound, pairs, unserved: listed(unserved), refused: listed(refused) };
+  return {
+    event,
+    bound,
+    pairs,
+    unserved: listed(unserved),
+    refused: listed(refused),
+    ...(Array.isArray(servedAgain) && { servedAgain: servedAgain.map(String) }),
+  };
 }
 
 /** Each has the `index` of the event that records it. */

@@ -29,6 +29,7 @@ import { dueAmong, probeAll, unconditionalAmong } from "./probes.ts";
 import { Recording } from "./recording.ts";
 import { Healer } from "./recovery.ts";
 import type { Caller } from "./serving.ts";
+import { failingIn, servedAgain } from "./stages/failing-functions.ts";
 import { retryLateRefusals } from "./stages/late-refusals.ts";
 import { InferredLeaders } from "./store/leaders.ts";
 import { Store } from "./store/store.ts";
@@ -308,8 +309,12 @@ export class OngoingRun {
       timeout: plan.timeout * SECOND,
       store: this.store?.leaders,
     };
-    const probe = (): Promise<Probed> =>
-      workload.probes || probing.sessionProbes.length > 0 ? probeAll(probing) : retryLateRefusals(scene);
+    const probe = async (): Promise<Probed> => {
+      if (workload.probes) return probeAll(probing);
+      const probed = await (probing.sessionProbes.length > 0 ? probeAll(probing) : retryLateRefusals(scene));
+      const served = probed.unserved.length > 0 ? [] : await servedAgain(failingIn(scene.history), scene);
+      return served.length > 0 ? { ...probed, servedAgain: served } : probed;
+    };
     return ending?.play(scene, probe) ?? probe();
   }
 }

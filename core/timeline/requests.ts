@@ -91,7 +91,10 @@ export function timedAmong(operations: readonly Operation[]): Operation[] {
 }
 
 /** Whether the operation has succeeded, or has an error that is the result of the request, as "no such key" would be. */
-export function hasResult({ type, error = "" }: Operation): boolean {
+export function hasResult({
+  type,
+  error = "",
+}: Pick<Operation, "type"> & { readonly error?: string | undefined }): boolean {
   return type === "ok" || (type === "fail" && ABOUT_DATA.test(error));
 }
 

@@ -15,10 +15,12 @@ import type { PlanInput } from "../../core/plan.ts";
 import { guaranteesOf } from "../../reports/scope/guarantees.ts";
 import { builtins, clientOf } from "../../src/registry.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";
+import { ApiError } from "../../workloads/etcd/client/api.ts";
 import { workloads } from "../../workloads/index.ts";
 import { cases } from "./testing/cases.ts";
 import {
   FALSE_REFUSALS,
+  failingWith,
   LASTING_ERRORS,
   type Sabotage,
   sabotagedRun,
@@ -89,13 +91,38 @@ for (const workload of GUARDED)
     }
   });
 
+for (const workload of GUARDED)
+  it(`names the guarded writes of ${workload} that end in any error, or in the last fault`, async () => {
+    const duration = workload === "lock" ? 20 : 8;
+    const plan = { workload, faults: [], nodes: 1, concurrency: 3, duration, rate: 40, seed: 1 };
+    const faulty = {
+      ...plan,
+      nodes: 3,
+      faults: ["kill"],
+      faultSchedule: [{ at: 0, fault: "kill", target: "n3", duration }],
+    };
+    const variants = [
+      ...(["UNKNOWN", "ABORTED", "FAILED_PRECONDITION"] as const).map((status) => [plan, status] as const),
+      [faulty, "UNAVAILABLE"] as const,
+    ];
+    for (const [given, status] of variants) {
+      const { validity, scope } = await sabotagedRun(
+        given,
+        failingWith(new ApiError(status, "broken", false)),
+      );
+      const isNamed = scope?.notCompared.some(({ detail }) => detail === `${status}: broken`);
+      expect.soft(validity !== "valid" || isNamed, status).toBe(true);
+    }
+  });
+
 it.each(["bank", "g2", "append"])(
   "passes %s if guarded writes work again after the load",
   async (workload) => {
     const plan = { workload, faults: [], nodes: 1, concurrency: 3, duration: 8, rate: 40, seed: 1 };
     const sabotage = LASTING_ERRORS["is unavailable"] as Sabotage;
-    const { validity, summary } = await sabotagedRun(plan, sabotage, 20);
+    const { validity, summary, scope } = await sabotagedRun(plan, sabotage, 20);
     expect(validity, summary).toBe("valid");
+    expect(scope?.notCompared.filter(({ what }) => what.endsWith("still works"))).toEqual([]);
   },
 );
 

@@ -6,6 +6,7 @@ import { PROBE } from "../../history/probed.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import { dueAmong } from "../probes.ts";
 import type { RunStage } from "../stage.ts";
+import { failingIn, untestedRecoveries } from "./failing-functions.ts";
 import { lateRefusalsIn } from "./late-refusals.ts";
 
 export function probes({ test, recording }: OngoingRun): RunStage {
@@ -16,12 +17,17 @@ export function probes({ test, recording }: OngoingRun): RunStage {
       // A store's script has had each operation served by then.
       const isProbed = workload.probes?.().length && !(store && plan.scriptSteps);
       const isRefusing = (): boolean =>
-        !workload.probes && lateRefusalsIn(recording.history(), test.faults).length > 0;
+        !workload.probes &&
+        [...lateRefusalsIn(recording.history(), test.faults), ...failingIn(recording.history())].length > 0;
       const hasSessions = dueAmong(workload.sessionProbes, () => recording.history()).length > 0;
       if (ending || isProbed || hasSessions || isRefusing())
         await recording.nemesisDoes({ f: PROBE, value: null });
       return "continue";
     },
-    omissions: () => ending?.omissions?.(),
+    omissions(history) {
+      const own = ending?.omissions?.();
+      const untested = workload.probes ? [] : untestedRecoveries(history);
+      return { ...own, notCompared: [...(own?.notCompared ?? []), ...untested] };
+    },
   };
 }

@@ -20,7 +20,7 @@ export interface Suspect {
 /** A single request may fail because of what it asks. */
 export const IN_A_ROW = 3;
 /** A function is also suspect if half of its last requests have failed, as when only the transactions that read still work. */
-const RECENT = 20;
+export const RECENT = 20;
 /** For so long after a fault, a node that has not served yet may still be recovering. */
 const RECOVERING: Nanos = 5 * SECOND;
 /** These statuses are about the server, and not about the request or the data. */

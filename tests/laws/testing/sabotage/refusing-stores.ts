@@ -38,7 +38,7 @@ export const LASTING_ERRORS: { readonly [name: string]: Sabotage } = {
   "has an internal error": failingWith(new ApiError("INTERNAL", "the index is broken", false)),
 };
 
-function failingWith(error: ApiError): Sabotage {
+export function failingWith(error: ApiError): Sabotage {
   return (api, request, number) => (number > 10 ? Promise.reject(error) : api.request(request));
 }
 
