@@ -7,6 +7,7 @@ import type { Cluster } from "../cluster.ts";
 import { faultCall } from "../history/fault-call.ts";
 import { type Nanos, NEMESIS, type NodeId, type Op } from "../history/op.ts";
 import { SECOND, seconds } from "../runtime/runtime.ts";
+import { lengthOf, union } from "../timeline/periods.ts";
 
 /** More than the lookup of a real or an attached cluster takes to give up on a node. */
 const TOLERATED: Nanos = 3 * SECOND;
@@ -22,6 +23,8 @@ interface Wait {
   readonly until: Nanos;
   /** Whether no node led meanwhile. */
   readonly isElection: boolean;
+  /** Whether it ended with a leader. Otherwise the step had to wait for an election anyway. */
+  readonly hasLeader?: boolean;
 }
 
 /** A fault that has ended by its duration. */
@@ -52,7 +55,7 @@ export class Lookups {
     const cluster = this.#cluster;
     const [from, vacancies] = [this.#now(), cluster.search?.vacancies];
     const leaders = await cluster.leaders();
-    this.#note(from, cluster.search?.vacancies !== vacancies);
+    this.#note(from, cluster.search?.vacancies !== vacancies, leaders.length > 0);
     return leaders;
   }
 
@@ -73,9 +76,9 @@ export class Lookups {
     this.#note(from, true);
   }
 
-  #note(from: Nanos, isElection: boolean): void {
+  #note(from: Nanos, isElection: boolean, hasLeader = false): void {
     const until = this.#now();
-    if (until - from > NOTICED) this.#waits.push({ from, until, isElection });
+    if (until - from > NOTICED) this.#waits.push({ from, until, isElection, hasLeader });
   }
 
   /** When a fault knew its victims, given the times of its start. */
@@ -98,6 +101,9 @@ export class Lookups {
       const why = `it was ${late}, since ${isElection ? ELECTION : SLOW_NODE}`;
       return { why, isMissed: over !== undefined || !isElection };
     });
+    const total = lengthOf(union(waits.filter(({ isElection, hasLeader }) => hasLeader && !isElection)));
+    if (total > TOLERATED)
+      delays.push({ why: `it was ${seconds(total, 1)} late, since ${SLOW_NODE}`, isMissed: true });
     return delays.find(({ isMissed }) => isMissed) ?? delays.at(-1);
   }
 }

@@ -93,6 +93,7 @@ const BY_ROLES: Row[] = [
   ["a call that is cut short", { workload: "watch", timeout: 9, script: [put("1"), watch(7)] }, { timeout: 5 }, 1, "cut short"],
   ["a call that a lookup delays", { ...byRoles({ f: "read", on: "leader" }), hangs: 2.1 }, { hangs: 5 }, 1, "5.0 s late"],
   ["a fault that a lookup delays", { ...byRoles({ ...kill, target: "follower" }), hangs: 2.1 }, { hangs: 5 }, 1, "5.0 s late"],
+  ["a fault that two lookups delay", { ...byRoles({ ...kill, target: "leader,follower" }), hangs: 1.1 }, { hangs: 2.1 }, 1, "4.2 s late"],
   ["a fault that its own lookup delays", { ...byRoles({ fault: "transfer" }), hangs: 2.1 }, { hangs: 5 }, 1, "5.0 s late"],
   ["a condition that a lookup delays", { ...byRoles({ until: "leader" }, write), hangs: 2.1 }, { hangs: 5 }, 1, "5.0 s late"],
   ["a call whose lookup outlasts a fault", { ...byRoles({ ...kill, duration: 1.5 }, { f: "read", on: "follower" }), hangs: 0.1 }, { hangs: 2.1 }, 2, "after the end of the kill"],
