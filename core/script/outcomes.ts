@@ -19,14 +19,12 @@ import type { Span } from "./damage.ts";
 import { missedCalls } from "./fixed-times.ts";
 import type { Delay } from "./lookups.ts";
 import { playOf } from "./play.ts";
-import { hadNoEffect, healFailed, startFailed } from "./reasons.ts";
+import { hadNoEffect, healFailed, startFailed, UNSERVED } from "./reasons.ts";
 import type { Scene } from "./scene.ts";
 import { whyUnplayable } from "./schedule.ts";
 import { nameOfStep } from "./step-scope.ts";
 import type { Step } from "./steps.ts";
 import { isUnserved } from "./unheard.ts";
-
-const UNSERVED = "no node served or led while it waited, and the script went on";
 
 interface Injection {
   readonly span: Span;
@@ -202,4 +200,12 @@ export function withOptionalSteps<S extends Pick<Step, "optional">>(
     ({ optional: _, ...step }, position) =>
       (missed.some((each) => each.step === position) ? { ...step, optional: true } : step) as S,
   );
+}
+
+/** The positions of the steps that had to happen, and went on without their condition or their role. */
+export function unservedSteps(
+  steps: readonly Pick<Step, "optional">[],
+  missed: readonly MissedStep[] = [],
+): number[] {
+  return missed.flatMap(({ step, why }) => (why === UNSERVED && !steps[step]?.optional ? step : []));
 }

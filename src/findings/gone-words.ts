@@ -3,7 +3,7 @@ import { counted, listed } from "../../reports/html/format.ts";
 import { commitName } from "../store/commit.ts";
 import type { Answer, HuntEvidence } from "./gone.ts";
 import { ASSUMED_SHARE } from "./reproducer.ts";
-import { rateInWords, undecidedSteps } from "./words.ts";
+import { lapsedInWords, rateInWords, undecidedSteps } from "./words.ts";
 
 /** How many faults, and how many other violations, are named. */
 const MOST_NAMED = { faults: 5, violations: 3 };
@@ -21,7 +21,7 @@ export function passesSentence(answer: Answer): string {
   const subject = isFallback
     ? `The bug's ${undecidedSteps(answer)}. Other steps that showed the bug`
     : "The steps that showed the bug";
-  return `${subject} passed ${counted(passes, "run")}. ${before}`;
+  return `${subject} passed ${counted(passes, "run")}${lapsedInWords(answer)}. ${before}`;
 }
 
 /** Of a script that has failed. A run shows only a symptom, which a second bug may have too. */

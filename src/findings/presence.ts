@@ -11,6 +11,8 @@ import type { PlanInput } from "../../core/plan.ts";
 import { classify, namesDefect } from "../../core/result/error-kinds.ts";
 import type { Run } from "../../core/runner/run.ts";
 import { withAwaitedCalls } from "../../core/script/awaited.ts";
+import { unservedSteps } from "../../core/script/outcomes.ts";
+import { playOf, withSteps } from "../../core/script/play.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { RAFT_INVARIANTS, RULES } from "../../protocols/raft/breaches.ts";
 import { reasonOf } from "../run/best-effort.ts";
@@ -50,6 +52,8 @@ const EvidenceFields = z.object({
   isFallback: z.boolean().exactOptional(),
   /** Why that first reproducer decided nothing. */
   whyFallback: z.string().exactOptional(),
+  /** The steps, counted from 1, whose condition or role no longer comes. The passes are those of the script without it. */
+  lapsedSteps: z.array(z.number()).readonly().exactOptional(),
   /** Only in the results of release 0.6: how many similar plans passed after the reproducer, and how many there were. */
   neighbours: z.object({ tried: z.number(), all: z.number() }).readonly().exactOptional(),
 });
@@ -67,10 +71,14 @@ export interface Presence extends Evidence {
   readonly isMoot?: boolean;
   /** Set if it is unknown because the script cannot be run at all. Other plans may lack the very step that was refused. */
   readonly isRefused?: boolean;
+  /** If it is moot: the positions of the steps that the script's own settings let go on without their condition or role. */
+  readonly unserved?: readonly number[];
 }
 
 /** A reproducer decides nothing once so many runs did not count, beyond three for each that did. */
 const MOST_IN_VAIN = 8;
+/** The seconds for which a step waits before its condition counts as one that never comes. */
+const LONG_WAIT = 30;
 /** The functions of the built-in workloads that change data without a condition. */
 const CHANGES = ["write", "delete", "add", "append"];
 /** Not Found and Not Implemented. */
@@ -99,7 +107,32 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
       return { ...(refused ?? ((presence.counted === 0 && first) || presence)), runs };
     first ??= presence;
   }
-  return { ...(first ?? NO_PLAN), runs };
+  const lapsed = refused ? undefined : await withoutConditions(reproducers[0], first?.unserved, lab);
+  runs += lapsed?.runs ?? 0;
+  return { ...(lapsed && lapsed.state !== "unknown" ? lapsed : (first ?? NO_PLAN)), runs };
+}
+
+/**
+ * A fix may rightly end the service that a step waits for, since `outageWait` and `essentialNodes` apply only while none
+ * is required. Release 0.8 also stored such steps without `optional` if the failing run had lacked their condition. So the
+ * script runs on without the condition, and again with a long wait, in case the condition has only become late.
+ */
+async function withoutConditions(
+  best: Reproducer | undefined,
+  unserved: readonly number[] = [],
+  lab: Lab,
+): Promise<Presence | undefined> {
+  const play = best && playOf(best.plan);
+  if (best === undefined || play?.kind !== "steps" || unserved.length === 0) return undefined;
+  const steps = play.steps.map((step, i) => (unserved.includes(i) ? { ...step, optional: true } : step));
+  const plan = withSteps(best.plan, steps);
+  const own = {
+    ...(await presenceBy({ ...best, plan, passes: 0 }, lab)),
+    lapsedSteps: unserved.map((i) => i + 1),
+  };
+  if (own.state !== "gone" || Number(plan.outageWait ?? LONG_WAIT) >= LONG_WAIT) return own;
+  const patient = await presenceBy({ ...best, plan: { ...plan, outageWait: LONG_WAIT }, passes: 0 }, lab);
+  return { ...(patient.state === "gone" ? own : patient), runs: own.runs + patient.runs };
 }
 
 /** The same rule for so many passes of the first reproducer that were made elsewhere. */
@@ -112,7 +145,7 @@ export function presenceAfter([best]: readonly Rate[], passes: number): Presence
 }
 
 export function evidenceOf(evidence: Evidence): Evidence {
-  const { runs, counted, needed, rate, explored, isFallback, whyFallback } = evidence;
+  const { runs, counted, needed, rate, explored, isFallback, whyFallback, lapsedSteps } = evidence;
   return {
     runs,
     counted,
@@ -121,6 +154,7 @@ export function evidenceOf(evidence: Evidence): Evidence {
     ...(explored !== undefined && { explored }),
     ...(isFallback && { isFallback }),
     ...(whyFallback && { whyFallback }),
+    ...(lapsedSteps && { lapsedSteps }),
   };
 }
 
@@ -137,13 +171,15 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
   };
   const answer = (
     state: Presence["state"],
-    rest: Pick<Presence, "why" | "failing" | "isMoot" | "isRefused"> = {},
+    rest: Pick<Presence, "why" | "failing" | "isMoot" | "isRefused" | "unserved"> = {},
   ): Presence => ({
     ...{ state, runs, counted: passes + fresh, needed, rate },
     ...rest,
   });
   /** The latest plan again, if its run has passed without waiting for a call. Only the run that waits can count. */
   let awaited: PlanInput | undefined;
+  const play = playOf(plan);
+  const unserved = new Set<number>();
   for (let i = 0; passes + fresh < needed || fresh === 0; i += awaited === undefined ? 1 : 0) {
     if (fresh > 0 && lab.isTimeUp?.()) break;
     const limit = whyLimited();
@@ -166,12 +202,18 @@ async function presenceBy({ plan, passes = 0, ...rate }: Reproducer, lab: Lab): 
       needed += all.length;
       if (outcome.result.vacuous && all.length > 0) bases = all;
     }
+    if (play.kind === "steps")
+      for (const step of unservedSteps(play.steps, outcome.result.missedSteps)) unserved.add(step);
     why = whyNoPass(outcome, varied, lab);
     awaited = why === undefined ? withAwaitedCalls(varied, outcome.result) : undefined;
     if (awaited !== undefined) continue;
     if (why === undefined) fresh++;
     else if (runs - fresh >= MOST_IN_VAIN + 3 * fresh)
-      return answer("unknown", { why, isMoot: missesMoment(outcome) });
+      return answer("unknown", {
+        why,
+        isMoot: missesMoment(outcome),
+        ...(unserved.size > 0 && { unserved: [...unserved].sort((a, b) => a - b) }),
+      });
   }
   return answer("gone");
 }

@@ -80,7 +80,13 @@ export function evidenceInWords(evidence: Evidence): string {
   const instead = isFallback
     ? `its ${undecidedSteps(evidence)}, so another plan that showed it ran instead: `
     : "";
-  return `${instead}0 of ${passes} runs fail${neighboursInWords(neighbours)}; ${rateInWords(rate)}`;
+  return `${instead}0 of ${passes} runs fail${neighboursInWords(neighbours)}${lapsedInWords(evidence)}; ${rateInWords(rate)}`;
+}
+
+/** It continues a clause about the passes. */
+export function lapsedInWords({ lapsedSteps = [] }: Evidence): string {
+  if (lapsedSteps.length === 0) return "";
+  return `, although the store no longer serves or leads in time for step ${lapsedSteps.join(" or ")} of the script, which it need not`;
 }
 
 /** Why a later reproducer has run in place of the first. It continues "its" or "the bug's". */

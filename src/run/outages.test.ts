@@ -2,6 +2,8 @@
 import { expect, it } from "vitest";
 import { faultSpans } from "../../core/history/fault-spans.ts";
 import { exitCode } from "../../core/result.ts";
+import { passesSentence } from "../findings/gone-words.ts";
+import { presenceOf } from "../findings/presence.ts";
 import { builtins } from "../registry.ts";
 import { runInMemory } from "./stored-run.ts";
 
@@ -48,4 +50,19 @@ it("refuses an essential node that does not exist", async () => {
   await expect(async () => play([{ f: "write" }], { essentialNodes: ["n7"] })).rejects.toThrow(
     /essentialNodes.*n7/,
   );
+});
+
+it.each([
+  ["gone", Infinity],
+  ["there", 30],
+])("takes a stored script whose condition is never met in time for %s", async (state, waitThatFails) => {
+  const script = [...WITHOUT_MAJORITY.slice(0, 3), ...WITHOUT_MAJORITY.slice(-2)];
+  const plan = { nodes: 3, seed: 1, timeout: 1, outageWait: 1, script };
+  const presence = await presenceOf([{ plan, failed: 20, runs: 20 }], {
+    run: (each) => runInMemory(each, builtins),
+    shows: (_, { outageWait }) => outageWait >= waitThatFails,
+    isTimeUp: () => true,
+  });
+  expect(presence.state).toBe(state);
+  if (state === "gone") expect(passesSentence(presence)).toContain("for step 3 of the script");
 });

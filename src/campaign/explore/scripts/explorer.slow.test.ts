@@ -92,6 +92,15 @@ it("does not count a script whose fault found nothing to hit", async () => {
   expect(omissions(explorer)).toContain("20 cases: a fault that was meant to happen had no effect");
 });
 
+it("does not count a drawn script whose condition was not met", async () => {
+  const explorer = await explored((steps) => ({ isUnmet: steps.some(({ until }) => until !== undefined) }));
+  const drawn = explorer.finished.filter(({ job }) => job.rank === RANKS.drawn);
+  const unmet = drawn.filter(({ result }) => Object(result).isUnmet).length;
+  expect(omissions(explorer)).toContain(
+    `${unmet} cases: a step waited in vain for a node to serve or to lead`,
+  );
+});
+
 it("is unknown if a script is", async () => {
   const explorer = await explored((steps) =>
     steps.some(({ fault }) => fault === "clock") ? { validity: "unknown", summary: "no idea" } : {},

@@ -296,7 +296,7 @@ export class ScriptExplorer implements CaseSource {
     return {
       job: { ...job, steps: [], settings: {}, plan: {} },
       plan: {},
-      result: { ...result, ...nothing, isHit },
+      result: { ...result, ...nothing, isHit: isHit && !result.isUnmet },
     };
   }
 

@@ -66,6 +66,7 @@ export function scopeOfRuns(finished: readonly FinishedScript[], isHunt: boolean
   const vain = finished.filter(
     ({ job, result }) => job.event && result.validity === "valid" && !result.isHit,
   );
+  const unmet = vain.filter(({ result }) => result.validity === "valid" && result.isUnmet);
   const cases = [...groupBy(checked, ({ job }) => job.event ?? "")].map(
     ([what, { length }]): Checked => ({ kind: "case", what, count: length }),
   );
@@ -78,9 +79,13 @@ export function scopeOfRuns(finished: readonly FinishedScript[], isHunt: boolean
         ...wasted(undecided("case", unknown.length, 0, unknown[0]?.result.summary)),
         ...undecided("case", 0, open.length - unknown.length),
       ],
-      notTried: wasted(
-        omitted(amount(vain.length, "case"), "a fault that was meant to happen had no effect"),
-      ),
+      notTried: wasted([
+        ...omitted(
+          amount(vain.length - unmet.length, "case"),
+          "a fault that was meant to happen had no effect",
+        ),
+        ...omitted(amount(unmet.length, "case"), "a step waited in vain for a node to serve or to lead"),
+      ]),
     },
     {
       notCompared: finished.flatMap(({ result }) =>

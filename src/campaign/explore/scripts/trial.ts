@@ -12,7 +12,7 @@ import { MissedStep } from "../../../../core/result.ts";
 import type { Run, Sink } from "../../../../core/runner/run.ts";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { SeenPoint, STALL } from "../../../../core/runtime/stalls.ts";
-import { withOptionalSteps } from "../../../../core/script/outcomes.ts";
+import { unservedSteps, withOptionalSteps } from "../../../../core/script/outcomes.ts";
 import { STEP_UNSERVED } from "../../../../core/script/position.ts";
 import type { Step } from "../../../../core/script/steps.ts";
 import { kindOf as kindOfAct } from "../../../../nemesis/aimed/system-calls.ts";
@@ -41,6 +41,8 @@ export const ScriptObservation = z
     ...ObservationFields.shape,
     /** Whether each of its steps happened. */
     isHit: z.boolean(),
+    /** Set if a step that had to happen went on without its condition or its role. */
+    isUnmet: z.boolean().exactOptional(),
     /** If the run failed, the steps that did not happen. */
     missedSteps: z.array(MissedStep).readonly().optional(),
     /** What the script waited for in vain. */
@@ -92,6 +94,7 @@ async function runScript(
     features: [],
     ...(coverage && { unreached: unreachedOf(coverage) }),
     isHit: !run.result.vacuous,
+    ...(unservedSteps(steps, run.result.missedSteps).length > 0 && { isUnmet: true }),
     ...(run.result.validity === "invalid" && { missedSteps: run.result.missedSteps }),
     lack: unmetIn(run.history)?.lack,
     calls: callsIn(run),
