@@ -106,7 +106,7 @@ describe.skipIf(!isInstalled())("a well-configured cluster of etcd", () => {
     expect({ status, objections: objections(result) }).toEqual({ status: 0, objections: [] });
     expect(result.checks.map(({ name }) => name)).toEqual(CHECK_NAMES);
     expect(stderr).toContain("100 keys at revision 2, all equal to the cluster's");
-    expect(stderr).toContain("election timeout 1.33 s to 2.14 s");
+    expect(stderr).toContain("election timeout 1.3 s to 2.1 s");
     expect(await contents(cluster)).toEqual(before);
     expect(fs.readdirSync(temporary)).toEqual([]);
     const everything = stdout + stderr + fs.readFileSync(report, "utf8");
