@@ -14,8 +14,6 @@ import { isPlain, lacksSpace, symptomOf } from "../timeline/symptoms.ts";
 export const HANGING = { ofTimeout: 0.2, ofLatency: 3 };
 /** While no node serves, each node gets one retry at a time, after this pause. */
 const BACKOFF: Nanos = 250 * MILLISECOND;
-/** So many errors in a row are put down to the node, even if their text does not say so. */
-const ERRORS_IN_A_ROW = 3;
 const WRONG_ROLE = /\b(?:leader|primary|master|follower|standby|backup|redirect)|: (?:30[1278]|421)\b/i;
 
 export interface OpenRequest {
@@ -43,7 +41,6 @@ interface Breaker {
   openedAt: Nanos | undefined;
   /** When the latest attempt that the node has served was sent. */
   servedAt: Nanos;
-  errors: number;
   pending: number;
 }
 
@@ -133,8 +130,7 @@ export class Failover {
     const { request, breaker, sent } = attempt;
     const route = this.#routeOf(request.f);
     breaker.pending--;
-    breaker.errors = event.type === "ok" ? 0 : breaker.errors + 1;
-    if (this.#blamesNode(event, breaker)) {
+    if (blamesNode(event)) {
       this.#giveUp(attempt, event.time);
       return;
     }
@@ -144,15 +140,6 @@ export class Failover {
     breaker.servedAt = Math.max(breaker.servedAt, sent);
     request.isSettled = true;
     route.waiting.delete(request);
-  }
-
-  #blamesNode(event: Op, { errors }: Breaker): boolean {
-    if (event.type !== "fail" && event.type !== "info") return false;
-    const { type, error = "" } = event;
-    const symptom = symptomOf(type, error);
-    if (symptom === undefined || lacksSpace(error)) return false;
-    const isHabit = this.#nodes > 1 && symptom === "unclear" && errors >= ERRORS_IN_A_ROW;
-    return isPlain(symptom) || isHabit || WRONG_ROLE.test(error);
   }
 
   #attempt({ index, time }: Op, thread: Thread, request: OpenRequest): Attempt {
@@ -181,7 +168,6 @@ export class Failover {
       breakers: Array.from({ length: this.#nodes }, () => ({
         openedAt: undefined,
         servedAt: -1,
-        errors: 0,
         pending: 0,
       })),
       waiting: new Set(),
@@ -189,4 +175,12 @@ export class Failover {
     this.#routes.set(f, route);
     return route;
   }
+}
+
+/** Only the error itself can blame the node. Conflicts also come in rows, and a retry of those would add to the load. */
+function blamesNode(event: Op): boolean {
+  if (event.type !== "fail" && event.type !== "info") return false;
+  const { type, error = "" } = event;
+  const symptom = symptomOf(type, error);
+  return symptom !== undefined && !lacksSpace(error) && (isPlain(symptom) || WRONG_ROLE.test(error));
 }
