@@ -13,7 +13,7 @@ import { measuringGaps } from "./answer/measuring-gaps.ts";
 import { groupsIn, missedEvents, systemsOf } from "./answer/observations.ts";
 import { OutOfTime, UNRATED } from "./answer/out-of-time.ts";
 import { compactedWatchesIn } from "./compacted-watches.ts";
-import { ineffectiveSettings, provenSettings } from "./effect.ts";
+import { provenSettings, withEffects } from "./effect.ts";
 import { weakerGuaranteesIn, withCommonGuarantees, withLosses } from "./guarantees.ts";
 import { overriddenNetworks } from "./idle.ts";
 import { isAlone, Skipped } from "./impossible.ts";
@@ -113,14 +113,14 @@ const ONLY_COMPUTING =
  */
 export function conclude(
   study: Study,
-  measured: readonly Measurement[],
+  runs: readonly Measurement[],
   isInterrupted = false,
   overrides?: Overrides,
   realCommand: (rated: readonly Rated[]) => string | undefined = () => undefined,
   skipped: Skipped = [],
   isUnrated = false,
 ): Conclusion {
-  const ineffective = isUnrated ? undefined : ineffectiveSettings(study, measured);
+  const { measured, vacuous: ineffective } = isUnrated ? { measured: runs } : withEffects(study, runs);
   const asked = isAlone(study, skipped) ? { ...study, goal: undefined } : study;
   const rated = study.networks.flatMap((network) => {
     const all = measured.filter((each) => each.network === network);

@@ -25,12 +25,7 @@ it.each([
   ["one value has an effect", { vary: { a: [1, 2, 3] } }, "xyy", undefined],
   ["one of two settings has an effect", { vary: { a: [1, 2], b: [1, 2] } }, "xxyy", ["b"]],
   ["a setting has an effect only beside another", { vary: { a: [1, 2], b: [1, 2] } }, "xxyz", undefined],
-  [
-    "a named configuration runs like the base",
-    { settings: { p: {}, q: { k: { a: 1 } }, r: { b: 1 } } },
-    "xxy",
-    ["k.a"],
-  ],
+  ["a named configuration runs like the base", { settings: { p: {}, q: { k: { a: 1 } } } }, "xx", ["k.a"]],
   [
     "two settings change together",
     { settings: { p: { a: 1, b: 1 }, q: { a: 2, b: 2 }, r: { a: 3, b: 3 } } },
@@ -40,6 +35,16 @@ it.each([
   ["the configurations are the same", { settings: { p: {}, q: {} } }, "xx", []],
 ])("names the settings without an effect if %s", (_, fields, runs, settings) => {
   expect(concluded(fields, runs).vacuous?.settings).toEqual(settings);
+});
+
+it.each([
+  ["p", [1, 1, 9]],
+  ["r", [9, 9, 1]],
+])("recommends %s beside a configuration whose setting had no effect", (best, outages) => {
+  const settings = { q: { k: { a: 1 } }, p: {}, r: { b: 1 } };
+  const { vacuous, answer, rated } = concluded({ settings, goal: "outage" }, "xxy", outages);
+  expect([vacuous, rated[0].incomplete]).toEqual([undefined, "k.a had no effect on any run"]);
+  expect(answer).toContain(`use ${best}:`);
 });
 
 it("calls only those configurations equivalent that ran differently", () => {

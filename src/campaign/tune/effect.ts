@@ -4,8 +4,10 @@
  * declares can show there that the setting was never exercised.
  */
 import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import type { Json } from "../../../core/history/op.ts";
 import type { Run } from "../../../core/runner/run.ts";
+import { listed } from "../../../reports/html/format.ts";
 import { compareFigures, testsAmong } from "../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../metrics/table.ts";
 import { isInSchedule } from "../../settings/scheduled-faults.ts";
@@ -106,7 +108,7 @@ export function isExercised(setting: string, readings: readonly Reading[]): bool
  * and no setting that is known to have an effect explains that. Two configurations also count as alike if they differ only
  * in settings whose mechanisms never ran, unless their figures differ by more than noise or random draws explain.
  */
-export function ineffectiveSettings(study: Study, all: readonly Runs[]): readonly string[] | undefined {
+function ineffectiveSettings(study: Study, all: readonly Runs[]): readonly string[] | undefined {
   const pairs = pairsIn(study, all);
   const alike = pairs.filter(({ isAlike }) => isAlike);
   const suspects = new Set(alike.flatMap(({ paths }) => paths));
@@ -114,6 +116,40 @@ export function ineffectiveSettings(study: Study, all: readonly Runs[]): readonl
   for (const { paths } of different)
     if (paths.every((path) => suspects.has(path))) for (const path of paths) suspects.delete(path);
   return suspects.size > 0 || (alike.length > 0 && different.length === 0) ? [...suspects] : undefined;
+}
+
+/** A configuration whose setting had no effect gets the reason as `idle`. If too few others remain, the study is `vacuous`. */
+export function withEffects<Each extends Runs>(
+  study: Study,
+  all: readonly Each[],
+): {
+  readonly measured: readonly (Each & { readonly idle?: string })[];
+  readonly vacuous?: readonly string[];
+} {
+  const ineffective = ineffectiveSettings(study, all);
+  if (ineffective === undefined) return { measured: all };
+  const names = idleConfigurations(study, all, ineffective);
+  if (names.length === 0) return { measured: all, vacuous: ineffective };
+  const idle = `${listed(ineffective)} had no effect on any run`;
+  return { measured: all.map((each) => (names.includes(each.setting) ? { ...each, idle } : each)) };
+}
+
+/**
+ * The configurations that change one of the `ineffective` settings. The list is empty unless the other configurations
+ * still make a study that is not vacuous.
+ */
+function idleConfigurations(
+  study: Study,
+  all: readonly Runs[],
+  ineffective: readonly string[],
+): readonly string[] {
+  const base = valuesOf({ ...study, settings: {} }, "");
+  const names = Object.keys(study.settings);
+  const idle = names.filter((name) =>
+    ineffective.some((path) => !isDeepStrictEqual(valuesOf(study, name).get(path), base.get(path))),
+  );
+  const others = all.filter(({ setting }) => !idle.includes(setting));
+  return names.length - idle.length > 1 && ineffectiveSettings(study, others) === undefined ? idle : [];
 }
 
 /** The settings that made a difference, although no run showed the events of their mechanisms. */

@@ -10,7 +10,7 @@ import { metricOf } from "../../metrics/table.ts";
 import { isDeterministic } from "../../registry.ts";
 import { asksForLimits } from "./answer/conditions.ts";
 import { baselineOf, changesOf } from "./baseline.ts";
-import { ineffectiveSettings } from "./effect.ts";
+import { withEffects } from "./effect.ts";
 import { isUnchecked } from "./rating/flaws.ts";
 import { isUnseen, unprovenLimits } from "./rating/limits.ts";
 import { decisive } from "./rating/order.ts";
@@ -35,11 +35,12 @@ export function isSettled(study: Study, measured: readonly Measurement[]): boole
 }
 
 /** How many seeds each configuration should have after the next round. The study is over if none gets more. */
-export function nextRound(study: Study, measured: readonly Measurement[], seeksUnseen = true): number[] {
-  const seeds = measured.map(({ readings }) => readings.length);
+export function nextRound(study: Study, runs: readonly Measurement[], seeksUnseen = true): number[] {
+  const seeds = runs.map(({ readings }) => readings.length);
   if (!study.addsSeeds) return seeds;
+  const { measured, vacuous } = withEffects(study, runs);
   const least = leastSeeds(study, measured);
-  if (ineffectiveSettings(study, measured)) return seeds.map((count) => Math.max(count, least));
+  if (vacuous) return seeds.map((count) => Math.max(count, least));
   const hasBaseline = decisive(study).length === 0;
   for (const network of study.networks) {
     const own = measured.filter((each) => each.network === network);

@@ -84,7 +84,7 @@ export function standingsBy(goal: string, study: Study, all: readonly Figured[])
   );
   return all.map((each, i): Rating => {
     const flawed = flaws[i];
-    if (best === undefined || each.figures[goal] === undefined) return flawed as Rating;
+    if (best === undefined || each.figures[goal] === undefined || each.idle) return flawed as Rating;
     if (each === best) return { standing: "best", reason: named(goal, each) };
     const comparison = compareBy(goal, study, each, best, all.length);
     const obstacle = obstacleTo(comparison, goal, study, each, best);

@@ -33,7 +33,7 @@ export function unreachedIn(readings: readonly Reading[]): string[] {
 }
 
 /** The rules by which a test of a suite is vacuous. A configuration that is spared a fault would win by that. */
-export function whyUntested({ plan, readings }: Measurement): string | undefined {
+export function whyUntested({ plan, readings, idle }: Measurement): string | undefined {
   const unreached = unreachedIn(readings);
   const needsEffect = (fault: string): boolean => !unreached.includes(fault);
   const runs = readings.flatMap(({ faults, missedSteps }) =>
@@ -43,7 +43,7 @@ export function whyUntested({ plan, readings }: Measurement): string | undefined
   const ineffective = ineffectiveFaults(runs, asked).join(", ");
   return (
     whyIncomplete(readings) ??
-    (ineffective ? (whyScriptIsVacuous(runs, asked) ?? `${ineffective} never took effect`) : undefined)
+    (ineffective ? (whyScriptIsVacuous(runs, asked) ?? `${ineffective} never took effect`) : idle)
   );
 }
 

@@ -82,6 +82,8 @@ export type Measurement = Runs & {
   readonly planned?: number;
   /** How many more of its runs have finished, whose seeds the other configurations had no time for. */
   readonly spare?: number;
+  /** Says which of its settings had no effect, so that it is not compared with the others. */
+  readonly idle?: string;
 };
 export type Figured = Measurement & Figures;
 export type Rating = Pick<Rated, "standing" | "reason" | "comparison" | "obstacle" | "keepsLimits">;
