@@ -246,10 +246,10 @@ function unprovenOutage(
 }
 
 function unprovenRecovery(recoveries: readonly Recovered[], limit: Nanos): string | undefined {
-  const slow = recoveries.find(({ length }) => length > limit);
+  const slow = recoveries.find(({ unconfirmed }) => unconfirmed > limit);
   return (
     slow &&
-    `the recovery from ${slow.fault} took between ${rangeAround(limit, slow.least, slow.length)}, ${TOO_FEW}`
+    `the recovery from ${slow.fault} took between ${rangeAround(limit, slow.least, slow.unconfirmed)}, ${TOO_FEW}; the limit must also allow for the latency of a request`
   );
 }
 

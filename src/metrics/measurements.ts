@@ -207,8 +207,9 @@ export function meanRecovery(measured: Measured): Sample | undefined {
   });
   const mean = meanDuration(recoveries);
   if (isUnfinished(measured, recoveries)) return limitedBy(UNRECOVERED, mean);
-  if (!mean?.isLowerBound || recoveries.some(({ isOpen }) => isOpen)) return mean;
-  return { ...mean, most: sumOf(recoveries.map(({ most }) => most)) / recoveries.length / SECOND };
+  if (recoveries.some(({ isOpen }) => isOpen) || recoveries.every(isPrecise)) return mean;
+  const most = sumOf(recoveries.map((each) => (isPrecise(each) ? each.length : each.most)));
+  return mean && { ...mean, isLowerBound: true, most: most / recoveries.length / SECOND };
 }
 
 /**

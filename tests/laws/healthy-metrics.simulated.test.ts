@@ -156,6 +156,15 @@ it("a lost leader that no election replaces gives a lower bound of the failover"
   expect(ofStudy.failover).toMatchObject({ value: expect.closeTo(3.1, 0), isLowerBound: true });
 });
 
+it("a node that holds its requests until after the heal has not recovered at once", async () => {
+  const faultSchedule = [{ at: 3, fault: "partition", target: "follower", duration: 2 }];
+  const plan = { nodes: 3, rate: 10, concurrency: 60, faults: ["partition"], faultSchedule, duration: 9 };
+  const { study, ofStudy } = await measure({ ...plan, availability: { recovery: 0.05 } }, 150);
+  expect(study.run.result.validity).toBe("unknown");
+  // The node needs a round trip to the leader before it can respond.
+  expect(ofStudy.recovery.value).toBeGreaterThan(0.3);
+});
+
 it("a leader that a client has asked for is no false election", async () => {
   const { ofStudy } = await measure({ workload: "api", nodes: 3, rate: 0, duration: 4 }, 5);
   expect([ofStudy["leader-changes"].value, ofStudy["false-elections"].value]).toEqual([1, 0]);
