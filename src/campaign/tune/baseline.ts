@@ -56,13 +56,17 @@ export function changeIn(metric: string, study: Study, own: Rated, other: Rated,
   return verdict === "undecided" ? { ...change, verdict: "no worse" } : change;
 }
 
-/** The undecided changes whose figures are shown as worse by more than the margin, in the first metric that has any. The worst is first. */
+/** The undecided changes whose figures are worse by more than the margin, with a ratio whose whole range is worse, in the first metric that has any. The worst is first. */
 export function suspectsAmong(study: Study, changes: readonly Change[], baseline: Rated): Change[] {
   const loss = ({ metric, own }: Change): number => {
     const ratio = shownRatio(metric, own, baseline);
     return metricOf(metric).better === "less" ? ratio : 1 / ratio;
   };
-  const suspects = changes.filter((each) => isUndecided(each) && loss(each) > 1 + study.margin / 100);
+  const isOneSided = ({ metric, ratio }: Change): boolean =>
+    metricOf(metric).better === "less" ? ratio.low > 1 : ratio.high < 1;
+  const suspects = changes.filter(
+    (each) => isUndecided(each) && isOneSided(each) && loss(each) > 1 + study.margin / 100,
+  );
   return suspects.filter(({ metric }) => metric === suspects[0]?.metric).sort((a, b) => loss(b) - loss(a));
 }
 

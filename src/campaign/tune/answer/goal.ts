@@ -4,7 +4,7 @@ import type { Interval } from "../../../../core/statistics.ts";
 import { counted, listed } from "../../../../reports/html/format.ts";
 import { hasWidth } from "../../../metrics/statistics/paired.ts";
 import { provisoFor } from "../../../metrics/statistics/rare.ts";
-import type { Comparison } from "../../../metrics/statistics/ratio.ts";
+import { type Comparison, fewestSeeds } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { isSound } from "../baseline.ts";
@@ -87,7 +87,9 @@ function headlineOf(decision: Extract<GoalDecision, { chosen: unknown }>, { stud
 function reservationAbout(rival: Rated, study: Study): string {
   if (rival.standing !== "doubtful") return "";
   const [metric] = unprovenLimits(study, rival);
-  return metric === undefined ? ", which cannot be recommended" : `, which may break the limit on ${metric}`;
+  return metric === undefined || !rival.reason.includes("the limit of")
+    ? ", which cannot be recommended"
+    : `, which may break the limit on ${metric}`;
 }
 
 function whyUndecided(best: Rated, rival: Rated, context: Context): string {
@@ -98,7 +100,12 @@ function whyUndecided(best: Rated, rival: Rated, context: Context): string {
   if (obstacle) return `More runs would not help, since ${obstacle}.`;
   if (comparison && isOutOfReach(comparison))
     return knownRatio(study, study.goal as string, comparison, rival, best);
-  return `The runs show neither a difference nor equivalence.${effortToDecide(context, comparison?.seedsNeeded)}`;
+  const seeds = Math.min(best.readings.length, rival.readings.length);
+  const why =
+    seeds < fewestSeeds(context.all.length)
+      ? `${seeds} runs each are too few to prove a difference, however large.`
+      : "The runs show neither a difference nor equivalence.";
+  return `${why}${effortToDecide(context, comparison?.seedsNeeded)}`;
 }
 
 /** The first screen has other sentences for a violation, and for runs that did not go as planned. */

@@ -42,6 +42,6 @@ function missingValues(metric: string, all: readonly Reading[]): Omission[] {
   const { length } = lacking.filter(({ validity }) => validity === "valid");
   return omitted(
     amount(length, "run").map((runs) => `${metric} in ${runs}`),
-    `its figure is that of the other runs, since it needs ${needs}`,
+    "those runs gave no value, so no figure includes them",
   );
 }
