@@ -6,6 +6,7 @@
  */
 import type { Operation } from "../history/history.ts";
 import type { Nanos } from "../history/op.ts";
+import { classify } from "../result/error-kinds.ts";
 
 /** How the error begins with which a client leaves the queue for a lock or for leadership. */
 export const GAVE_UP = "gave up waiting";
@@ -23,9 +24,14 @@ export const WAITING_WORKLOADS: { readonly [client: string]: readonly string[] }
 const UNASKED =
   /^(?:not (?:holding (?:the lock|an element)|leading|registered)$|already holding the lock$|no (?:(?:watch|transaction) is open|key to watch)$|there is no (?:such write to repeat|backup \d+)$|backup \d+ was not restored$|not sent: .* has made nothing|cancelled by the client$|UNIMPLEMENTED: only gRPC )/;
 
-/** With these errors, the store says what its data are: a lease is gone, a revision is compacted, a lock is taken, or another client has won a race. */
+/** With these errors, the store says what its data are: a lease is gone, a revision is compacted, or a lock is taken. */
 const ABOUT_DATA =
-  /^(?:NOT_FOUND|ALREADY_EXISTS|OUT_OF_RANGE|FAILED_PRECONDITION: etcdserver: \w+ (?:is not granted|already exists)|the lock is taken|there was a row already|not enough money|the queue is empty|(?:the|an?) \w+ changed meanwhile|another took the element first)\b/;
+  /^(?:NOT_FOUND|ALREADY_EXISTS|OUT_OF_RANGE|FAILED_PRECONDITION: etcdserver: \w+ (?:is not granted|already exists)|the lock is taken|there was a row already|not enough money|the queue is empty)\b/;
+
+/** How the built-in workloads say that another client has won a race. */
+const LOST_RACE = /^(?:(?:the|an?) \w+ changed meanwhile|another took the element first)\b/;
+/** How other stores say so. */
+const CONFLICT = /^ABORTED\b|\b(?:conflict|deadlock|could not serialize)\b/i;
 
 /** A wait that the store has failed is a request after all, since the store should have accepted it at once. */
 export function isRequest(operation: Operation): boolean {
@@ -95,7 +101,13 @@ export function hasResult({
   type,
   error = "",
 }: Pick<Operation, "type"> & { readonly error?: string | undefined }): boolean {
-  return type === "ok" || (type === "fail" && ABOUT_DATA.test(error));
+  return type === "ok" || (type === "fail" && (ABOUT_DATA.test(error) || LOST_RACE.test(error)));
+}
+
+/** Whether the operation had no effect because it conflicted with that of another client. */
+export function hasLostRace({ type, error = "" }: Operation): boolean {
+  if (type !== "fail") return false;
+  return LOST_RACE.test(error) || CONFLICT.test(error) || classify({ type, error }, true).status === 409;
 }
 
 /** For how long the holder of a lock paused between its read and its write. An operation that ended sooner made no pause. */

@@ -15,7 +15,7 @@ import { excusedStallsIn, type Stall } from "./excused-stalls.ts";
 import { withoutHabits } from "./habits.ts";
 import { promptKinds } from "./hang.ts";
 import { withoutLockWaits } from "./lock-waits.ts";
-import { askedWithPeers, periodsWithoutMajority, victimsOf } from "./majority.ts";
+import { askedWithPeers, periodsOfMajorityHit, periodsWithoutMajority, victimsOf } from "./majority.ts";
 import { type Duration, isPrecise, type Outage, outagesIn, REACH } from "./outages.ts";
 import { calmPeriods, loadPeriods, Moments, type Period, periodAt, union } from "./periods.ts";
 import { RELAPSE, type Recovery, recoveryIn } from "./recovery.ts";
@@ -130,18 +130,36 @@ export class Timeline {
   }
 
   /** The parts of an outage in which the faults left no majority. A system that came back without one did not need one. */
-  unavoidableParts({ from, until, outer }: Outage): Period[] {
+  unavoidableParts(outage: Outage): Period[] {
+    const { from, until } = outage;
     this.#withoutMajority ??= periodsWithoutMajority(this.#history, this.faults);
-    // A heal takes effect before it completes.
-    const isHealing = (end: Nanos): boolean =>
-      (this.#history.nemesis.findLast(({ type, time }) => type === "invoke" && time <= end)?.time ?? end) <=
-      outer.until;
     return this.#withoutMajority
-      .filter(
-        (part) =>
-          part.from < until && part.until > from && (part.until <= outer.until || isHealing(part.until)),
-      )
+      .filter((part) => this.#endsIn(outage, part))
       .map((part) => ({ from: Math.max(from, part.from), until: Math.min(until, part.until) }));
+  }
+
+  /** Whether the period overlaps the outage, and the system did not come back before its end. A heal takes effect before it completes. */
+  #endsIn({ from, until, outer }: Outage, part: Period): boolean {
+    if (part.from >= until || part.until <= from) return false;
+    const heal = this.#history.nemesis.findLast(({ type, time }) => type === "invoke" && time <= part.until);
+    return (heal?.time ?? part.until) <= outer.until;
+  }
+
+  /**
+   * Whether a majority was certainly able to work throughout an outage. Any fault may disable its nodes, as a full disk
+   * does. A fault of a majority has not done so if the system came back under it, or served until a later fault began.
+   */
+  hadMajority(outage: Outage): boolean {
+    if (this.unavoidable(outage) > 0) return false;
+    const own = this.faults.filter(({ from, until }) => from < outage.until && until > outage.from);
+    const wasServedUnder = (fault: FaultSpan): boolean =>
+      !this.#endsIn(outage, fault) ||
+      (fault.doneBy < outage.outer.from &&
+        own.some(({ from }) => from > fault.doneBy && from <= outage.inner.from));
+    const suspects = own.filter(
+      (fault) => !wasServedUnder(fault) || periodsOfMajorityHit(this.#history, [fault]).length === 0,
+    );
+    return !periodsOfMajorityHit(this.#history, suspects).some((part) => this.#endsIn(outage, part));
   }
 
   /** How much of an outage's length the faults made unavoidable. The rest is the time that the system took. */
@@ -191,7 +209,7 @@ export class Timeline {
     );
     const firstFault = this.faults[0]?.from ?? Infinity;
     return [...new Set(ended)].filter(
-      (outage) => outage.until > firstFault && !outage.isOpen && this.unavoidable(outage) === 0,
+      (outage) => outage.until > firstFault && !outage.isOpen && this.hadMajority(outage),
     );
   }
 

@@ -1,6 +1,7 @@
 /** A run as metrics look at it: its load, its faults, its requests and its leaders. */
 
 import { takesNodesOut } from "../../core/fault.ts";
+import { clusterNodesOf } from "../../core/history/cluster-nodes.ts";
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import { History, type Operation } from "../../core/history/history.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
@@ -37,7 +38,7 @@ export interface Options {
    * rejecting requests. `requests.ts` has the exceptions. By default, `core/timeline/latency.ts` says what counts.
    */
   readonly failuresAsTimeout?: Nanos;
-  /** Set if an application would turn from a dead node to another, so that a misdirected request is not unserved. */
+  /** Set if an application would turn from a dead node to another, so that a misdirected request is not unserved. With false, such a request is lost. */
   readonly excusesMisdirected?: boolean;
   /**
    * Set if `outage` is to leave out the faults that interrupted nothing, so that it is the length of an outage. Otherwise it
@@ -109,6 +110,7 @@ export class Measured {
       arrivals,
       timeout: this.options.failuresAsTimeout ?? 0,
       isReal: result.traceHash === "",
+      isPinned: this.options.excusesMisdirected === false,
       firstFault: this.faults[0]?.from ?? Infinity,
       deadConnections: deadConnectionsIn(this.timeline.tracks, history, this.timeline.faults),
     };
@@ -130,8 +132,7 @@ export class Measured {
   unserved(requests: readonly Request[] = this.requests): readonly Request[] {
     return requests.filter(
       ({ outcome }) =>
-        outcome !== "served" &&
-        outcome !== "accepted" &&
+        !["served", "accepted", "conflicted"].includes(outcome) &&
         !(this.options.excusesMisdirected && outcome === "misdirected"),
     );
   }
@@ -168,48 +169,53 @@ export class Measured {
   }
 
   /**
-   * The failovers that a fault of the leader called for, and that had not ended with the load. Only
-   * the load of a study waits for an outage to end, so in any other run they say nothing.
+   * The outages under a fault that took the leader out and left a majority running. Only the load of a study waits for an
+   * outage to end, so in any other run they say nothing.
    */
-  get unfinishedFailovers(): readonly Outage[] {
+  get #lossesOfLeader(): readonly Outage[] {
     const { timeline, faults, options } = this;
     if (options.duration === undefined) return [];
-    const hasLostLeader = (outage: Outage): boolean =>
-      faults.some(
-        ({ from, until, effect, nodes }) =>
-          takesNodesOut(effect) &&
-          from <= outage.inner.until &&
-          until > outage.inner.from &&
-          nodes.includes(this.#leadersUntil(from).at(-1)?.node ?? ""),
+    const nodes = clusterNodesOf(this.run.history);
+    const isOfLeader = (fault: FaultSpan): boolean => {
+      const leader = this.#leadersUntil(this.until).findLast(({ from }) => from <= fault.from)?.node ?? "";
+      const cutOff = nodes.filter((peer) =>
+        fault.cut.some((pair) => peer !== leader && pair.includes(peer) && pair.includes(leader)),
       );
+      return (
+        (takesNodesOut(fault.effect) && fault.nodes.includes(leader)) ||
+        (cutOff.length > 0 && 2 * cutOff.length >= nodes.length)
+      );
+    };
     return timeline.outages.filter(
-      (outage) => outage.isOpen && timeline.unavoidable(outage) === 0 && hasLostLeader(outage),
+      (outage) =>
+        timeline.unavoidable(outage) === 0 &&
+        faults.some(
+          (fault) => fault.from <= outage.inner.until && fault.until > outage.inner.from && isOfLeader(fault),
+        ),
     );
   }
 
-  /** In a study, the proven outages under a fault of the leader that no election ended, although a majority was there. */
+  /** The failovers that had not ended with the load. */
+  get unfinishedFailovers(): readonly Outage[] {
+    return this.#lossesOfLeader.filter((outage) => outage.isOpen && this.timeline.hadMajority(outage));
+  }
+
+  /** The proven outages after a loss of the leader that no election ended, although a majority was there. */
   get missedFailovers(): readonly Outage[] {
-    const { timeline, faults, options } = this;
-    if (options.duration === undefined) return [];
-    const counted = [...this.finishedFailovers, ...this.unfinishedFailovers];
-    const shortest = Math.max(
-      SHORTEST_FAILOVER,
-      median(this.finishedFailovers.map(({ length }) => length)) || 0,
-    );
-    const hasHitLeader = ({ inner }: Outage): boolean =>
-      faults.some(
-        ({ from, until, nodes, cut }) =>
-          from <= inner.until &&
-          until > inner.from &&
-          [...nodes, ...cut.flat()].includes(this.#leadersUntil(from).at(-1)?.node ?? ""),
-      );
-    return timeline.outages.filter(
+    const finished = this.finishedFailovers;
+    const shortest = Math.max(SHORTEST_FAILOVER, median(finished.map(({ length }) => length)) || 0);
+    return this.#lossesOfLeader.filter(
       (outage) =>
+        !outage.isOpen &&
         outage.least >= shortest &&
-        !counted.includes(outage) &&
-        timeline.unavoidable(outage) === 0 &&
-        hasHitLeader(outage),
+        !finished.includes(outage) &&
+        this.timeline.hadMajority(outage),
     );
+  }
+
+  /** The losses of the leader in which other faults may have disabled the majority. Such a failover may have any length. */
+  get unclearFailovers(): readonly Outage[] {
+    return this.#lossesOfLeader.filter((outage) => !this.timeline.hadMajority(outage));
   }
 
   #leadersUntil(end: Nanos): readonly Leadership[] {

@@ -20,7 +20,7 @@ import { type Percentile, percentileOf, ranked, type Timed } from "../../core/ti
 import { type Duration, isPrecise, type Outage } from "../../core/timeline/outages.ts";
 import { lengthOf, type Period, periodAt } from "../../core/timeline/periods.ts";
 import { probedIn, probedRecovery } from "../../core/timeline/probe-gaps.ts";
-import { hasResult, isRequest } from "../../core/timeline/requests.ts";
+import { hasLostRace, hasResult, isRequest } from "../../core/timeline/requests.ts";
 import { waitsIn } from "../../core/timeline/waits.ts";
 import { limitedBy } from "./blind-spots.ts";
 import { compactedAmong } from "./compacted.ts";
@@ -92,6 +92,8 @@ function boundsOfMean(outages: readonly Duration[], isRough = isGuessed): Pick<S
 const UNENDED = "an outage had not ended when the load ended; end the faults earlier, or raise the duration";
 const UNELECTED =
   "the clients lost the leader in some runs, and no election followed; let the fault last longer, or measure outage";
+const OVERLAPPED =
+  "other faults may have left no majority while the leader was lost; let the faults overlap less, or measure outage";
 const UNOBSERVED = "no request succeeded or failed after a fault; lower the timeout, or raise the rate";
 const UNRECOVERED =
   "a recovery had not ended when the next fault began or the load ended; leave more time after each fault";
@@ -110,9 +112,10 @@ export function unfinishedOutage(measured: Measured, outages: readonly Duration[
 
 /** The median, in which a failover that never ended or never began counts with the time that its outage had lasted. */
 export function medianFailover(measured: Measured): Sample | undefined {
-  const { finishedFailovers, unfinishedFailovers, missedFailovers } = measured;
+  const { finishedFailovers, unfinishedFailovers, missedFailovers, unclearFailovers } = measured;
   const failovers = finishedFailovers.map(({ length }) => length);
   const waits = [...unfinishedFailovers, ...missedFailovers].map(({ length }) => length);
+  waits.push(...unclearFailovers.map(() => 0));
   if (failovers.length + waits.length === 0) return undefined;
   const [least, most] = [waits, waits.map(() => Number.MAX_SAFE_INTEGER)].map((own) =>
     median([...failovers, ...own]),
@@ -123,6 +126,7 @@ export function medianFailover(measured: Measured): Sample | undefined {
     ...(!finishedFailovers.every(isPrecise) && { isRough: true }),
   };
   if (most === least) return sample;
+  if (unclearFailovers.length > 0) return limitedBy(OVERLAPPED, sample);
   return limitedBy(unfinishedFailovers.length > 0 ? UNENDED : UNELECTED, sample);
 }
 
@@ -296,10 +300,11 @@ export function throughput(
       )
     : requests;
   const inTime = responses.filter((each) => each.outcome === "served" && isInTime(each)).length;
+  const conflicts = responses.filter((each) => each.outcome === "conflicted" && isInTime(each)).length;
   if (
     run.arrivals !== undefined &&
     inTime > 0 &&
-    inTime >= KEPT_UP * offered &&
+    inTime + conflicts >= KEPT_UP * offered &&
     !fallsBehind(measured.requests)
   )
     return { value: inTime / seconds, isLowerBound: true };
@@ -312,7 +317,7 @@ export function throughput(
   const pacing = run.arrivals === undefined && isPacedByWaits(operations) && { isLowerBound: true };
   if (!options.countsEveryAttempt) return { value: inTime / seconds, ...congestion, ...pacing };
   const attempts = operations
-    .filter((each) => isRequest(each) && hasResult(each))
+    .filter((each) => isRequest(each) && hasResult(each) && !hasLostRace(each))
     .filter(
       ({ f, invokeTime, completeTime }) =>
         kinds.has(f) &&

@@ -3,10 +3,11 @@
  * several attempts is served by the first attempt that succeeds.
  *
  * With the option `failuresAsTimeout`, a request that failed or timed out counts as slower than any that was served.
- * There are two exceptions, and a study says how many requests each has. A misdirected request went to a node which was
+ * There are three exceptions, and a study says how many requests each has. A misdirected request went to a node which was
  * down or only refuses, as a follower may, while another node served. It has no latency, since a real client would have
- * asked that other node. A rejected request got an error that the system also gives without any fault, such as a
- * conflict. That error is a response, and counts with the time that it took.
+ * asked that other node. A conflicted request has lost a race with another client. It is neither a success nor unserved,
+ * and has no latency. A rejected request got another error that the system also gives without any fault. That error is a
+ * response, and counts with the time that it took.
  */
 
 import { groupBy } from "../../core/history/group.ts";
@@ -18,6 +19,7 @@ import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
 import { handshakesIn } from "../../core/timeline/latency.ts";
 import {
+  hasLostRace,
   hasResult,
   isAcceptedWait,
   isRequest,
@@ -38,7 +40,7 @@ export interface Request {
   /** From `due` until its response. It is at least the timeout if the request was lost. */
   readonly latency: Nanos;
   /** A "lost" request has failed or timed out. An "unsent" request has timed out before any client was free. An "accepted" one was a wait, or had a dead connection to a node that served. Only shares count those. */
-  readonly outcome: "served" | "rejected" | "lost" | "unsent" | "misdirected" | "accepted";
+  readonly outcome: "served" | "conflicted" | "rejected" | "lost" | "unsent" | "misdirected" | "accepted";
   readonly error?: string | undefined;
   /** Set if its latency does not count, since it includes a handshake, or is one of the `surplusFailures`. */
   readonly isUntimed?: boolean;
@@ -60,6 +62,8 @@ export interface Circumstances {
   /** With 0, every unsuccessful request is lost, and has the latency that it took. */
   readonly timeout: Nanos;
   readonly isReal: boolean;
+  /** Set if the user has pinned each client to its node, so that no request is misdirected. */
+  readonly isPinned?: boolean;
   /** Infinity if the run has none. */
   readonly firstFault: Nanos;
   /** The invocations that found an idle client's connection dead. More clients make more of them. */
@@ -81,14 +85,14 @@ export function requestsOf(
   const surplus = surplusFailures(
     all.filter(({ outcome }) => outcome !== "misdirected"),
     ({ outcome }) => outcome === "accepted",
-    ({ outcome }) => outcome !== "served",
+    ({ outcome }) => outcome !== "served" && outcome !== "conflicted",
   );
   return all.map((each) => (surplus.has(each) ? { ...each, isUntimed: true } : each));
 }
 
 function outcomesOf(
   operations: readonly Operation[],
-  { arrivals, timeout, isReal, firstFault, deadConnections }: Circumstances,
+  { arrivals, timeout, isReal, isPinned, firstFault, deadConnections }: Circumstances,
 ): readonly Request[] {
   const isOrdinary = ordinaryErrors(operations, timeout, firstFault);
   const refused = refusedAmong(operations, timeout, isOrdinary);
@@ -96,9 +100,12 @@ function outcomesOf(
   const ownPartOf = ownPartOfQueues(operations);
   const outcomeOf = (operation: Operation): Request["outcome"] => {
     if (isWait(operation)) return "accepted";
-    if (hasResult(operation)) return "served";
-    if (misdirected.has(operation)) return "misdirected";
-    return isOrdinary(operation) && !refused.has(operation) ? "rejected" : "lost";
+    if (!hasResult(operation)) {
+      if (misdirected.has(operation) && !isPinned) return "misdirected";
+      if (!isOrdinary(operation) || refused.has(operation)) return "lost";
+    }
+    if (hasLostRace(operation)) return "conflicted";
+    return hasResult(operation) ? "served" : "rejected";
   };
   const requestOf = (
     operation: Operation,
@@ -110,7 +117,9 @@ function outcomesOf(
     const attempts = [operation, ...retries].sort((a, b) => a.completeTime - b.completeTime);
     const response =
       attempts.find(hasResult) ??
-      attempts.find((each) => isWait(each) || (isRequest(each) && outcomeOf(each) === "rejected"));
+      attempts.find(
+        (each) => isWait(each) || (isRequest(each) && ["rejected", "conflicted"].includes(outcomeOf(each))),
+      );
     const last = response ?? (attempts.at(-1) as Operation);
     if (!isRequest(last) && !isAcceptedWait(last) && (response || !attempts.some(isRequest)))
       return undefined;
@@ -237,7 +246,7 @@ export function timedRequests(requests: readonly Request[]): Request[] {
 /** The requests that have a latency, fastest first. */
 export function byLatency(requests: readonly Request[]): readonly Request[] {
   return timedRequests(requests)
-    .filter(({ outcome }) => outcome !== "misdirected")
+    .filter(({ outcome }) => outcome !== "misdirected" && outcome !== "conflicted")
     .sort((a, b) => a.latency - b.latency);
 }
 

@@ -72,6 +72,7 @@ const WAITS: { readonly [subject: string]: readonly string[] } = {
 };
 /** Even a healthy store refuses a request whose permissions have just changed. A lost race is no refusal. */
 const CONFLICT = /revision of auth store is old/;
+const RACE = /changed meanwhile|took the element first/;
 /** A request of the Raft KV takes three round trips, and some operations make several requests in a row. */
 const MOST_ROUND_TRIPS = { latency: 12, "latency-p99": 25 };
 
@@ -101,11 +102,14 @@ describe.each(subjects)("$workload on $system", ({ system, workload, client }) =
       ({ f, error }) => !waits.includes(f) && error !== "cancelled by the client",
     );
     const conflicts = asked.filter(({ error = "" }) => CONFLICT.test(error)).length;
+    const races = asked.filter(({ error = "" }) => RACE.test(error)).length;
     const waiting = study.operations.filter(({ f }) => waits.includes(f) && f !== "look").length;
     for (const samples of [ofStudy, ofNight]) {
       const { unserved, throughput, latency, "latency-p99": p99, ...others } = samples;
       expect(unserved.value).toBeCloseTo((100 * conflicts) / (asked.length + waiting), 1);
-      expect(Math.abs(throughput.value * DURATION - (asked.length - conflicts))).toBeLessThanOrEqual(3);
+      expect(Math.abs(throughput.value * DURATION - (asked.length - conflicts - races))).toBeLessThanOrEqual(
+        3,
+      );
       expect(latency.value).toBeGreaterThanOrEqual(4);
       for (const [name, most] of Object.entries(MOST_ROUND_TRIPS))
         expect(samples[name].value, name).toBeLessThan(4 * most);
@@ -154,6 +158,30 @@ it("a lost leader that no election replaces gives a lower bound of the failover"
   const { ofStudy } = await measure(plan, 0.25);
   expect(ofStudy["leader-changes"].value).toBe(0);
   expect(ofStudy.failover).toMatchObject({ value: expect.closeTo(3.1, 0), isLowerBound: true });
+});
+
+it("a lost race is neither retried nor a success", async () => {
+  const plan = { workload: "bank", workloadOptions: { accounts: 2 }, nodes: 3, rate: 100, duration: 1 };
+  const { study, ofStudy } = await measure(plan, 5);
+  const transfers = study.operations.filter(({ f }) => f === "transfer");
+  const races = transfers.filter(({ error = "" }) => RACE.test(error)).length;
+  expect(races).toBeGreaterThan(0.2 * transfers.length);
+  expect([study.requests.some(({ isRetried }) => isRetried), ofStudy.unserved.value]).toEqual([false, 0]);
+  expect(ofStudy["throughput.transfer"].value).toBeLessThanOrEqual(transfers.length - races);
+});
+
+it.each([
+  ["disk-full", "all", undefined],
+  ["loss", "all", { loss: 1 }],
+  ["slowdown", "all", { delayMs: 3_000 }],
+  ["slowdown", "leader", { delayMs: 3_000 }],
+])("an outage under %s of %s is no failover", async (fault, target, value) => {
+  const faultSchedule = [{ at: 1, fault, target, duration: 3, ...(value && { value }) }];
+  const { ofStudy } = await measure(
+    { nodes: 3, rate: 10, concurrency: 45, faults: [fault], faultSchedule },
+    0.25,
+  );
+  expect(ofStudy.failover).toBeUndefined();
 });
 
 it("a node that holds its requests until after the heal has not recovered at once", async () => {

@@ -135,6 +135,7 @@ export function remarksOn(study: Study, rated: readonly Rated[], readings: reado
       `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
     ...(study.metrics.some(isThroughput) ? Object.values(onThroughput(study, rated)).flat() : []),
     onMovingOn(study.metrics, rated),
+    onConflicts(rated),
     study.metrics.includes("unserved") && onGivingUp(rated),
     hasLatency && study.metrics.includes("unserved") && onUnserved(rated),
     ...(hasLatency ? Object.values(onLatency(rated)).flat() : []),
@@ -228,6 +229,16 @@ function isSaturated(own: Rated, rated: readonly Rated[], metrics: readonly stri
   );
 }
 
+function onConflicts(rated: readonly Rated[]): string | false {
+  const share = ({ load }: Rated): number => load?.conflicted ?? 0;
+  const [worst] = rated.toSorted((a, b) => share(b) - share(a));
+  return (
+    worst !== undefined &&
+    share(worst) > NOTABLE_SHARE &&
+    `With ${worst.setting}, ${figure(100 * share(worst))}% of the requests lost a race with another client. The throughput and the latency leave them out, and they do not count as unserved.`
+  );
+}
+
 function onGivingUp(rated: readonly Rated[]): string | false {
   const share = ({ load }: Rated): number => load?.gaveUp ?? 0;
   const [worst] = rated.toSorted((a, b) => share(b) - share(a));
@@ -275,7 +286,7 @@ function onLatency(rated: readonly Rated[]): Remarks {
     most("lost") > 0 &&
       `${share("lost")} failed or timed out. The percentiles count them as slower than the timeout of ${figure(most("timeout"))} s.`,
     most("rejected") > 0 &&
-      `${share("rejected")} were rejected with an error that also occurs without faults, such as a conflict. The latency counts the time until that error.`,
+      `${share("rejected")} were rejected with an error that also occurs without faults. The latency counts the time until that error.`,
     most("misdirected") > 0 &&
       `${share("misdirected")} went to a node that was down or refused them while another node served. The latency leaves those out, since a real client would have asked the other node.`,
   ];

@@ -226,7 +226,7 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     load: { rate: plan.rate, duration: plan.duration, concurrency: plan.concurrency },
     throughput: throughput?.value ?? 0,
     p99: p99?.value,
-    rejected: reading.load?.rejected ?? 0,
+    rejected: (reading.load?.rejected ?? 0) + (reading.load?.conflicted ?? 0),
     responseTime: responseTimes / SECOND / Math.max(1, served.length),
     keepsLimits: Object.entries(limits).every(([metric, limit]) =>
       [samples[metric], duringFaults({ limits }, metric, reading).samples[metric]].every(

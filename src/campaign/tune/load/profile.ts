@@ -38,6 +38,8 @@ export const LoadFigures = z.object({
   retried: share.optional(),
   /** The share of the waits for a lock or for leadership that their clients gave up. Missing likewise. */
   gaveUp: share.optional(),
+  /** The share of the requests that lost a race with another client. Missing likewise. */
+  conflicted: share.optional(),
   /** Set if the system fell behind the load, so that its latency kept growing. For several runs, most of them did. */
   isBehind: z.boolean().optional(),
 });
@@ -64,6 +66,7 @@ const REQUESTS_PER_INTERVAL = 3;
 export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
   const { requests, asked, operations, run } = measured;
   const retried = asked.filter(({ isRetried }) => isRetried).length;
+  const conflicted = shareOf(asked, "conflicted");
   const givenUp = operations.filter(({ error }) => error?.startsWith(GAVE_UP));
   const waits = operations.filter(({ f }) => f === givenUp[0]?.f);
   const heldBack = (run.arrivals ?? []).reduce((sum, each) => sum + each.heldBack, 0);
@@ -84,6 +87,7 @@ export function loadFiguresOf(measured: Measured, plan: Plan): LoadFigures {
     ...(delays.length > 0 && { late: delays.length / count, lateMs: meanOf(delays) }),
     heldBack: heldBack / (heldBack + count),
     ...(retried > 0 && { retried: retried / asked.length }),
+    ...(conflicted > 0 && { conflicted }),
     ...(givenUp.length > 0 && { gaveUp: givenUp.length / waits.length }),
     ...(run.arrivals && fallsBehind(requests) && { isBehind: true }),
   };
@@ -158,8 +162,8 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
     rounded(meanOf(all.map((each) => each[name])) ?? 0);
   const late = meanOf(all.map(({ late = 0 }) => late)) ?? 0;
   const delay = meanOf(all.map(({ late = 0, lateMs = 0 }) => late * lateMs)) ?? 0;
-  const [retried = 0, gaveUp = 0] = (["retried", "gaveUp"] as const).map((name) =>
-    meanOf(all.map((each) => each[name] ?? 0)),
+  const [retried = 0, gaveUp = 0, conflicted = 0] = (["retried", "gaveUp", "conflicted"] as const).map(
+    (name) => meanOf(all.map((each) => each[name] ?? 0)),
   );
   if (all[0] === undefined) return undefined;
   const { isBehind: _, ...first } = all[0];
@@ -174,6 +178,7 @@ export function meanLoad(all: readonly LoadFigures[]): LoadFigures | undefined {
     ...(late > 0 && { late: rounded(late), lateMs: rounded(delay / late) }),
     heldBack: mean("heldBack"),
     ...(retried > 0 && { retried: rounded(retried) }),
+    ...(conflicted > 0 && { conflicted: rounded(conflicted) }),
     ...(gaveUp > 0 && { gaveUp: rounded(gaveUp) }),
   };
 }

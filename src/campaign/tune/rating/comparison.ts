@@ -10,6 +10,7 @@ import {
 } from "../../../metrics/statistics/ratio.ts";
 import { metricOf } from "../../../metrics/table.ts";
 import { withLeaderChanges } from "../figures.ts";
+import type { LoadFigures } from "../load/profile.ts";
 import { hasMoreOutages } from "../outages.ts";
 import type { Study } from "../study.ts";
 import { compared, figure, named } from "../words.ts";
@@ -110,25 +111,34 @@ export function standingsBy(goal: string, study: Study, all: readonly Figured[])
 /** A configuration that fails this share of its requests more than another does not simply win on latency. */
 const MORE_FAILURES = 0.05;
 
-/** A system can make its responses fast by failing requests. A limit on `unserved` says how much of that is acceptable. */
+/** The ways in which a request can end without a latency of success, each with the metric whose limit allows for them. */
+const FAILURES = [
+  { verb: "fails", limit: "unserved", shareIn: ({ lost, rejected }: LoadFigures) => lost + rejected },
+  { verb: "has conflicts in", limit: "throughput", shareIn: ({ conflicted = 0 }: LoadFigures) => conflicted },
+];
+
+/** A system can make its responses fast by failing requests. A limit says how much of that is acceptable. */
 function gainByFailing(
   goal: string,
   { limits }: Study,
   own: Figured,
   others: readonly Figured[],
 ): Rating | undefined {
-  if (!metricOf(goal).percentile || Object.keys(limits).some((name) => name.startsWith("unserved")))
-    return undefined;
-  const failing = ({ readings }: Figured): number =>
-    readings.reduce((sum, { load }) => sum + (load ? load.lost + load.rejected : 0), 0) / readings.length;
+  if (!metricOf(goal).percentile) return undefined;
   const bound = 1 + MARGIN.simulated / 100;
-  const other = others.find(
-    (each) => failing(own) > failing(each) + MORE_FAILURES && cost(goal, own) < bound * cost(goal, each),
-  );
-  if (other === undefined) return undefined;
-  const [more, fewer] = [own, other].map((each) => figure(100 * failing(each)));
-  const reason = `it fails ${more}% of its requests, against ${fewer}% for ${other.setting}; if that is acceptable, set a limit on unserved`;
-  return { standing: "doubtful", reason };
+  for (const { verb, limit, shareIn } of FAILURES) {
+    if (Object.keys(limits).some((name) => name.startsWith(limit))) continue;
+    const failing = ({ readings }: Figured): number =>
+      readings.reduce((sum, { load }) => sum + (load ? shareIn(load) : 0), 0) / readings.length;
+    const other = others.find(
+      (each) => failing(own) > failing(each) + MORE_FAILURES && cost(goal, own) < bound * cost(goal, each),
+    );
+    if (other === undefined) continue;
+    const [more, fewer] = [own, other].map((each) => figure(100 * failing(each)));
+    const reason = `it ${verb} ${more}% of its requests, against ${fewer}% for ${other.setting}; if that is acceptable, set a limit on ${limit}`;
+    return { standing: "doubtful", reason };
+  }
+  return undefined;
 }
 
 /** The mean outage leaves harmless faults out, so a configuration can lower it by turning those into short outages. */
