@@ -407,8 +407,9 @@ const entries: readonly Specification[] = [
     init: "number",
     fits: calling("range", "grant", "revoke"),
     checker: ({ init }) => {
-      const replay = etcdChecker(typeof init === "number" ? init : 1);
-      const both = compose("etcd", [replay, recordedWatches]);
+      const first = typeof init === "number" ? init : 1;
+      const replay = etcdChecker(first);
+      const both = compose("etcd", [replay, recordedWatches(first)]);
       return untyped<EtcdSignature>({
         name: "etcd",
         check: (history, budget) =>

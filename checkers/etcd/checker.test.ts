@@ -6,7 +6,7 @@ import { parseHistory } from "../../core/history/notation.ts";
 import type { Op } from "../../core/history/op.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import { draws } from "../../core/testing/thorough.ts";
-import type { ObservedEvent } from "../watch/signature.ts";
+import type { ObservedEvent, ObservedResponse } from "../watch/signature.ts";
 import { etcdChecker } from "./checker.ts";
 import type { EtcdEntry, EtcdSignature } from "./signature.ts";
 import { deafened, honest } from "./testing/histories.ts";
@@ -479,6 +479,60 @@ describe("histories of one copy", () => {
     expect(seeds.some((seed) => verdict(false, seed, 500) === "unknown")).toBe(true);
   });
 
+  /** The same history with other values, and with a watch that asks for less or has lost responses. */
+  function retold(
+    events: readonly Op<EtcdSignature>[],
+    values: number,
+    request: object = {},
+    kept: (event: ObservedEvent) => boolean = () => true,
+  ): History<EtcdSignature> {
+    const text = JSON.stringify(events, (name, value) => {
+      if (name === "value" && typeof value === "string" && /^\d+$/.test(value))
+        return `${Number(value) % values}`;
+      if (name === "events") return value.filter(kept);
+      if (name === "responses") return value.filter(({ events }: ObservedResponse) => events.some(kept));
+      return value?.filters === undefined ? value : { ...value, ...request };
+    });
+    // The value of a grant or a revocation is a lease.
+    const isLease = ({ f }: Op<EtcdSignature>): boolean => f === "grant" || f === "revoke";
+    const parsed = JSON.parse(text) as Op<EtcdSignature>[];
+    return new History<EtcdSignature>(
+      events.map((event, i) => (isLease(event) ? event : parsed[i])) as never,
+    );
+  }
+
+  it.each([1, 3, 1000])(
+    "are never invalid with %i different values, whichever keys are watched",
+    (values) => {
+      for (let seed = 0; seed < draws(60); seed++) {
+        const events = honest(seededRandom(seed), 40, 0.7, true);
+        for (const history of [
+          retold(events, values),
+          retold(events, values, { key: "b", end: "d" }, ({ key }) => key === "b" || key === "c"),
+          retold(events, values, { filters: ["no-put"] }, ({ type }) => type === "delete"),
+          retold(events, values, { filters: ["no-delete"] }, ({ type }) => type === "put"),
+        ])
+          for (const checker of [etcdChecker(), recordedWatches()])
+            expect([seed, checker.check(history, new Budget(20_000)).anomalies]).toEqual([seed, []]);
+      }
+    },
+  );
+
+  it.each([1, 1000])(
+    "are invalid if a watch of all keys skips any revision, with %i different values",
+    (values) => {
+      for (let seed = 0; seed < 10; seed++) {
+        const events = honest(seededRandom(seed), 25, 0.6, true);
+        const [watch] = new History<EtcdSignature>(events).byFunction("watch");
+        for (const { revision } of watch?.output?.watches[0]?.responses.slice(0, -1) ?? []) {
+          const history = retold(events, values, {}, (event) => event.revision !== revision);
+          const { validity } = recordedWatches().check(history, new Budget(20_000));
+          expect([seed, revision, validity]).toEqual([seed, revision, "invalid"]);
+        }
+      }
+    },
+  );
+
   it("do not blame watches for members that a refused transaction has divided", () => {
     const asked = {
       key: "a",
@@ -501,7 +555,7 @@ describe("histories of one copy", () => {
     const output = { watches: [{ responses: [progress], ended: "" }] };
     const missing = `${put(0, "a", 2, 2)}1 invoke watch ${JSON.stringify(input)}\n1 ok watch ${JSON.stringify(output)}\n`;
     const names = (text: string) => {
-      const { anomalies } = recordedWatches.check(parseHistory<EtcdSignature>(text), new Budget(1_000));
+      const { anomalies } = recordedWatches().check(parseHistory<EtcdSignature>(text), new Budget(1_000));
       return anomalies.map(({ name }) => name);
     };
     expect(names(missing)).toEqual(["event behind a bookmark"]);
@@ -544,7 +598,7 @@ describe("histories of one copy", () => {
         );
         const value = { watches: [{ responses: faulty, ended: "" }] };
         const history = new History<EtcdSignature>([...events, { ...told, value }]);
-        const validities = [etcdChecker(), recordedWatches].map(
+        const validities = [etcdChecker(), recordedWatches()].map(
           (checker) => checker.check(history, new Budget(100_000)).validity,
         );
         expect([seed, name, validities.includes("invalid")]).toEqual([seed, name, name !== "truth"]);

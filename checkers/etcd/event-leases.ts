@@ -1,16 +1,18 @@
 /** An event, and the previous value in it, name the lease with which that value was put. */
+import { listIn } from "../../core/history/group.ts";
 import type { History } from "../../core/history/history.ts";
 import { type Findings, who } from "../findings.ts";
 import { identity } from "./mismatch.ts";
 import { type EtcdRecord, type EtcdSignature, partsOf } from "./signature.ts";
 
-/** Each value is put at most once. An event whose lease was not recorded is not compared. */
+/** Of several puts of one value, any may be the origin. An event whose lease was not recorded is not compared. */
 export function checkEventLeases(history: History<EtcdSignature>, findings: Findings): void {
-  const puts = new Map<string, { readonly lease: string; readonly by: EtcdRecord }>();
+  const puts = new Map<string, { readonly lease: string; readonly by: EtcdRecord }[]>();
   for (const by of history.operations()) {
     const parts = by.f === "txn" ? partsOf(by.input) : by.f === "put" ? [{ kind: by.f, ...by.input }] : [];
     for (const part of parts)
-      if (part.kind === "put") puts.set(identity(part.key, part.value), { lease: part.lease ?? "", by });
+      if (part.kind === "put")
+        listIn(puts, identity(part.key, part.value)).push({ lease: part.lease ?? "", by });
   }
   for (const watch of history.byFunction("watch"))
     for (const { events } of watch.output?.watches.flatMap(({ responses }) => responses) ?? [])
@@ -19,8 +21,9 @@ export function checkEventLeases(history: History<EtcdSignature>, findings: Find
           if (version?.lease === undefined) continue;
           const { key, revision } = event;
           const { lease, value } = version;
-          const put = puts.get(identity(key, value));
-          if (put === undefined || put.lease === lease) continue;
+          const origins = puts.get(identity(key, value)) ?? [];
+          const [put] = origins;
+          if (put === undefined || origins.some((each) => each.lease === lease)) continue;
           findings.add(
             "wrong lease in event",
             "watch: same events everywhere",

@@ -23,8 +23,9 @@ interface Put {
 export function impliedChanges(history: History<EtcdSignature>): ImpliedChange[] {
   const records = [...history.operations()];
   const answered = records.filter((record): record is Answered => record.type === "ok");
-  const seen = seenPuts(records, answered);
-  const puts = [...answered.flatMap(putsOf), ...seen].sort((a, b) => a.revision - b.revision);
+  const acknowledged = answered.flatMap(putsOf);
+  const seen = seenPuts(records, answered, acknowledged);
+  const puts = [...acknowledged, ...seen].sort((a, b) => a.revision - b.revision);
   const ofPuts = seen.map(({ key, revision, by }): ImpliedChange => {
     const because = `${who(by)} read the key as written then`;
     return { key, type: "put", from: revision, upTo: revision, proof: by.completeIndex, because };
@@ -43,21 +44,32 @@ function putsOf(by: Answered): Put[] {
   );
 }
 
-/** The puts of unknown outcome whose values a response shows. */
-function seenPuts(records: readonly EtcdRecord[], answered: readonly Answered[]): Put[] {
-  const open = new Map<string, string | undefined>();
+/** The puts of unknown outcome whose values a response shows, at revisions that no `acknowledged` put has made. */
+function seenPuts(
+  records: readonly EtcdRecord[],
+  answered: readonly Answered[],
+  acknowledged: readonly Put[],
+): Put[] {
+  /** By key and value, the lease of each attempt. */
+  const open = new Map<string, (string | undefined)[]>();
   for (const record of records) {
     if (record.type !== "info") continue;
-    if (record.f === "put") open.set(identity(record.input.key, record.input.value), record.input.lease);
+    if (record.f === "put")
+      listIn(open, identity(record.input.key, record.input.value)).push(record.input.lease);
     for (const part of record.f === "txn" ? partsOf(record.input) : [])
-      if (part.kind === "put") open.set(identity(part.key, part.value), part.lease);
+      if (part.kind === "put") listIn(open, identity(part.key, part.value)).push(part.lease);
   }
+  const known = new Set(acknowledged.map(({ key, revision }) => `${revision} ${key}`));
   const seen: Put[] = [];
+  const counts = new Map<string, number>();
   for (const by of open.size > 0 ? answered : [])
     visitEntries(by, ({ key, value, modRevision: revision }) => {
       const put = value === undefined ? "" : identity(key, value);
-      if (open.has(put)) seen.push({ key, revision, lease: open.get(put), by });
-      open.delete(put);
+      const [leases = [], count = 0] = [open.get(put), counts.get(put)];
+      if (count >= leases.length || known.has(`${revision} ${key}`)) return;
+      known.add(`${revision} ${key}`);
+      counts.set(put, count + 1);
+      seen.push({ key, revision, lease: new Set(leases).size === 1 ? leases[0] : undefined, by });
     });
   return seen;
 }

@@ -4,8 +4,9 @@ import type { Checker } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
 import { Findings } from "../findings.ts";
+import { createsKey } from "../watch/change.ts";
 import { watchCheckerFor } from "../watch/checker.ts";
-import type { Change, WatchSignature } from "../watch/signature.ts";
+import type { Change, ObservedEvent, WatchSignature } from "../watch/signature.ts";
 import { checkEventLeases } from "./event-leases.ts";
 import { impliedChanges } from "./implied-changes.ts";
 import { checkRefused } from "./refused.ts";
@@ -18,23 +19,47 @@ import {
   partsOf,
   stepsOf,
 } from "./signature.ts";
+import { checkSkippedRevisions } from "./skipped-revisions.ts";
 import { Timeline } from "./timeline.ts";
 
-export const recordedWatches: Checker<EtcdSignature> = {
-  name: "watch",
-  check(history, budget) {
-    const verdict = watchCheckerFor({
-      implied: impliedChanges(history),
-      checkFields: (findings) => checkEventLeases(history, findings),
-    }).check(translated(history), budget);
-    if (verdict.validity !== "invalid") return verdict;
-    // If the nodes have diverged, watches show that too. It is the same bug, and is not reported again.
-    const findings = new Findings();
-    return checkRefused(new Timeline(history, 1), findings)
-      ? verdict
-      : findings.verdict("watch", verdict.checked, "watches");
-  },
+/** `first` is the revision of the store before the history, when it was empty. */
+export function recordedWatches(first = 1): Checker<EtcdSignature> {
+  return {
+    name: "watch",
+    check(history, budget) {
+      const verdict = watchCheckerFor({
+        implied: impliedChanges(history),
+        checkFurther(findings, watches, log) {
+          checkEventLeases(history, findings);
+          checkSkippedRevisions(history, first, watches, log, findings);
+        },
+      }).check(translated(history), budget);
+      if (verdict.validity !== "invalid")
+        return lacksCreateFlags(history)
+          ? { ...verdict, notCompared: [...(verdict.notCompared ?? []), CREATE_FLAGS] }
+          : verdict;
+      // If the nodes have diverged, watches show that too. It is the same bug, and is not reported again.
+      const findings = new Findings();
+      return checkRefused(new Timeline(history, 1), findings)
+        ? verdict
+        : findings.verdict("watch", verdict.checked, "watches");
+    },
+  };
+}
+
+const CREATE_FLAGS = {
+  what: "whether the event of a key's first put is marked as a creation",
+  why: "the history does not record that",
 };
+
+function lacksCreateFlags(history: History<EtcdSignature>): boolean {
+  const isSilent = (event: ObservedEvent): boolean => event.type === "put" && createsKey(event) === undefined;
+  return history
+    .byFunction("watch")
+    .some(({ output }) =>
+      output?.watches.some(({ responses }) => responses.some(({ events }) => events.some(isSilent))),
+    );
+}
 
 /** The same operations, at the same events, as the watch checker knows them. */
 export function translated(history: History<EtcdSignature>): History<WatchSignature> {

@@ -447,6 +447,8 @@ describe("watch checker", () => {
     const twice = new Store();
     twice.put("a", "v1", false);
     twice.put("a", "v1", false);
+    // The store has applied the put again, without a second request.
+    twice.events.splice(2);
     twice.watch({}, [created(3), ...deliver(twice, 2, 3)]);
     expect(twice.found.map(([name]) => name)).toEqual(["write applied twice"]);
     const shared = new Store();

@@ -37,8 +37,8 @@ export interface WatchRules {
   readonly client?: "own" | "foreign";
   /** The changes that other responses prove. */
   readonly implied?: readonly ImpliedChange[];
-  /** Checks the fields of events that the log of changes does not have. */
-  checkFields?(findings: Findings): void;
+  /** Checks what the log of changes does not have, such as further fields of events. */
+  checkFurther?(findings: Findings, watches: readonly CheckedWatch[], log: EventLog): void;
 }
 
 const COMPACTIONS = {
@@ -199,7 +199,7 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   if (findings.none) checkImplied(rules.implied ?? [], watches, log, findings);
   // A key that outlives its delete may only be the consequence of another anomaly.
   if (findings.none) log.checkSurvivors();
-  if (findings.none) rules.checkFields?.(findings);
+  if (findings.none) rules.checkFurther?.(findings, watches, log);
   let untimed: string | undefined;
   if (findings.none && rules.client !== undefined) {
     const answered = history.byFunction("watch").filter((each) => each.type === "ok");

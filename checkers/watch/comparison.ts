@@ -157,6 +157,8 @@ export class CheckedWatch {
     switch (response.kind) {
       case "created":
         this.#first ??= response.revision + 1;
+        // A bookmark for the whole stream may come before the watch exists.
+        if (this.events === 0) this.#from = undefined;
         break;
       case "events":
         this.#checkEvents(response, lead);
@@ -467,6 +469,8 @@ export class CheckedWatch {
           `${this.#self} had reached revision ${least} when it got a progress notification at revision ${revision}.`,
         { progress: revision, earlierRevision: least },
       );
+    // Without a confirmation, the first bookmark is the first sign of where a watch from "now" stands.
+    if (this.#from === undefined && first === undefined) this.#startFrom(revision + 1);
     this.#lastBookmark = Math.max(this.#lastBookmark, revision);
     this.#unfinished = false;
   }

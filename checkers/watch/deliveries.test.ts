@@ -61,6 +61,6 @@ it.each([
     { ...version(2), lease: first },
     { ...version(3), lease: second, previous: { ...version(2), lease: previous } },
   ];
-  const { anomalies } = check(recordedWatches, [put(2, { lease: "7" }), put(3), watch(events, true)]);
+  const { anomalies } = check(recordedWatches(), [put(2, { lease: "7" }), put(3), watch(events, true)]);
   expect(anomalies.map(({ name }) => name)).toEqual(names);
 });

@@ -41,7 +41,7 @@ export function checkImplied(
         [proof, by.completeIndex],
         () =>
           `a watch of ${who(by)} (${describeRequest(request)}) reached revision ${vouched.upTo}, but never got the ${change} of ${key} at ${when}, although ${because}.`,
-        { key, watch: request, ...(from === upTo ? { revision: from, change } : { upTo: upTo + 1 }) },
+        { key, watch: request, ...(from === upTo ? { revision: from, change } : { reached: upTo }) },
       );
     }
   }

@@ -38,6 +38,7 @@ import {
   type ObservedEvent,
   UNRECORDED,
   type WatchOperation,
+  type WatchRequest,
   type WatchSignature,
 } from "./signature.ts";
 import { type Reader, readAbreast, type WatchStream } from "./stream.ts";
@@ -54,8 +55,8 @@ export class EventLog {
   readonly #history: History<WatchSignature>;
   /** The changes of each revision. */
   readonly #revisions = new Map<number, Entry[]>();
-  /** Values somebody tried to put, with the attempt. */
-  readonly #puts = new Map<string, Write>();
+  /** By key and value, the attempts to put them, in the order of their invocations. */
+  readonly #puts = new Map<string, Write[]>();
   /** Unknown writes per key that may have happened unseen. */
   readonly #openPuts = new Map<string, number>();
   readonly #openDeletes: { readonly key: string; readonly end: string }[] = [];
@@ -75,9 +76,14 @@ export class EventLog {
   constructor(history: History<WatchSignature>, watches: readonly WatchStream[], findings: Findings) {
     this.#history = history;
     this.#findings = findings;
-    for (const f of ["put", "txn"] as const)
-      for (const write of history.byFunction(f))
-        for (const change of changesOf(write)) if (change.type === "put") this.#puts.set(change.value, write);
+    for (const write of history.client) {
+      if (write.f !== "put" && write.f !== "txn") continue;
+      for (const change of changesOf(write)) {
+        if (change.type !== "put") continue;
+        const attempts = listIn(this.#puts, nameOf(change));
+        if (attempts.at(-1) !== write) attempts.push(write);
+      }
+    }
     this.#addWrites();
     readAbreast(watches.map((watch) => this.#claimsOf(watch)));
     this.#addPrevious();
@@ -128,10 +134,23 @@ export class EventLog {
     return false;
   }
 
+  /** Whether an acknowledged write has made the revision, or a watch has reported a change of these keys in it. */
+  accountsFor(revision: number, keys: Pick<WatchRequest, "key" | "end">): boolean {
+    const entries = this.#revisions.get(revision) ?? [];
+    return entries.some(({ write, key }) => write !== undefined || matches(keys, key));
+  }
+
+  #attemptsAt(put: Put): readonly Write[] {
+    return this.#puts.get(nameOf(put)) ?? [];
+  }
+
   /** No event arrives before the write that made it has begun. */
   checkArrival(event: ObservedEvent, time: Nanos, by: WatchOperation): void {
-    const put = event.type === "put" ? this.#puts.get(event.value) : undefined;
-    const write = this.find(event.revision, event.key)?.write ?? put;
+    let write: Write | undefined = this.find(event.revision, event.key)?.write;
+    if (write === undefined && event.type === "put") {
+      const attempts = this.#attemptsAt(event);
+      write = attempts.find(isOpen) ?? attempts[0];
+    }
     if (write !== undefined && time < write.invokeTime)
       this.#phantom(event, by, write, `${who(write)} began that write only after the event had arrived`);
   }
@@ -266,7 +285,7 @@ export class EventLog {
   #addPrevious(): void {
     for (const { event, by } of this.#previous) {
       const { key, previous } = event;
-      if (previous === undefined || this.#puts.get(previous.value)?.type !== "info") continue;
+      if (previous === undefined || !this.#attemptsAt({ key, value: previous.value }).some(isOpen)) continue;
       const entries = this.#revisions.get(previous.revision);
       if (entries?.some((entry) => entry.write !== undefined || entry.key === key) === true) continue;
       this.#addAccount({ type: "put", key, ...previous }, by, event);
@@ -309,21 +328,25 @@ export class EventLog {
   }
 
   #collectOpenWrites(): void {
-    const seen = new Set<string>();
+    const seen = new Map<string, number>();
     for (const entries of this.#revisions.values())
-      for (const entry of entries) {
-        if (entry.write !== undefined) seen.add(entry.value);
-        for (const { event } of entry.claims) seen.add(event.value);
+      for (const { write, claims } of entries) {
+        const puts = claims.filter(({ event }) => write === undefined && event.type === "put");
+        for (const name of new Set(puts.map(({ event }) => nameOf(event))))
+          seen.set(name, (seen.get(name) ?? 0) + 1);
       }
     for (const write of this.#history.client) {
       if (write.type !== "info") continue;
       if (write.f === "delete") this.#openDeletes.push(write.input);
       if (write.f !== "put" && write.f !== "txn") continue;
-      for (const change of changesOf(write)) {
+      for (const change of changesOf(write))
         if (change.type === "delete") this.#openDeletes.push({ key: change.key, end: "" });
-        else if (!seen.has(change.value))
-          this.#openPuts.set(change.key, (this.#openPuts.get(change.key) ?? 0) + 1);
-      }
+    }
+    for (const [name, attempts] of this.#puts) {
+      const unseen = attempts.filter(isOpen).length - (seen.get(name) ?? 0);
+      if (unseen <= 0) continue;
+      const [key] = JSON.parse(name) as [string];
+      this.#openPuts.set(key, (this.#openPuts.get(key) ?? 0) + unseen);
     }
   }
 
@@ -462,36 +485,63 @@ export class EventLog {
         this.#phantom(claims[0].event, claims[0].by, undefined, "no delete of that key took effect then");
   }
 
-  /** Each value was put by somebody, at most once, and not by a write that failed. */
+  /** Each put was requested by a write that did not fail, and no write has made two of them. */
   #checkValues(): void {
-    const first = new Map<string, Entry>();
-    for (const entry of this.#entries) {
-      if (entry.type !== "put") continue;
-      const twin = first.get(entry.value);
-      if (twin === undefined) first.set(entry.value, entry);
-      else
-        this.#findings.add(
-          "write applied twice",
-          "each write takes effect once",
-          [proof(twin), proof(entry)],
-          () =>
-            `"${describe(entry)}" is at revision ${twin.revision}, ${witnessOf(twin)}, and again at revision ${entry.revision}, ${witnessOf(entry)}.`,
-          { key: entry.key, revision: entry.revision, earlierRevision: twin.revision },
-        );
-      const claim = entry.claims[0];
-      if (claim === undefined || entry.write !== undefined) continue;
-      const put = this.#puts.get(entry.value);
-      if (put === undefined || put.invokeIndex > claim.by.completeIndex)
-        this.#phantom(claim.event, claim.by, undefined, "no client had tried to put that value");
-      else if (put.type === "fail")
-        this.#phantom(
-          claim.event,
-          claim.by,
-          put,
-          `that put by ${who(put)} had definitely failed (${put.error})`,
-        );
+    const made = new Map<string, Entry[]>();
+    for (const entry of this.#entries) if (entry.type === "put") listIn(made, nameOf(entry)).push(entry);
+    for (const [name, entries] of made) {
+      const attempts = this.#puts.get(name) ?? [];
+      this.#checkCount(entries, attempts.filter(({ type }) => type !== "fail").length);
+      for (const entry of entries) this.#checkRequested(entry, attempts);
     }
   }
+
+  /** `entries` put one value into one key, and so many `writes` may have made them. */
+  #checkCount(entries: readonly Entry[], writes: number): void {
+    for (const entry of entries.slice(Math.max(1, writes))) {
+      const unowned = entries.find(({ write, revision }) => write === undefined && revision < entry.revision);
+      const twin = (entry.write && unowned) ?? (entries[0] as Entry);
+      const count =
+        writes > 1 ? ` It took effect ${entries.length} times, but only ${writes} writes put it.` : "";
+      this.#findings.add(
+        "write applied twice",
+        "each write takes effect once",
+        [proof(twin), proof(entry)],
+        () =>
+          `"${describe(entry)}" is at revision ${twin.revision}, ${witnessOf(twin)}, and again at revision ${entry.revision}, ${witnessOf(entry)}.${count}`,
+        { key: entry.key, revision: entry.revision, earlierRevision: twin.revision },
+      );
+    }
+  }
+
+  #checkRequested({ write, claims: [claim] }: Entry, attempts: readonly Write[]): void {
+    if (claim === undefined || write !== undefined) return;
+    const begun = attempts.filter(({ invokeIndex }) => invokeIndex < claim.by.completeIndex);
+    const put = begun.find(({ type }) => type !== "fail") ?? begun[0];
+    if (put === undefined)
+      this.#phantom(claim.event, claim.by, undefined, "no client had tried to put that value into that key");
+    else if (put.type === "fail")
+      this.#phantom(
+        claim.event,
+        claim.by,
+        put,
+        `that put by ${who(put)} had definitely failed (${put.error})`,
+      );
+  }
+}
+
+interface Put {
+  readonly key: string;
+  readonly value: string;
+}
+
+/** Several writes may put the same value, even into the same key. */
+function nameOf({ key, value }: Put): string {
+  return JSON.stringify([key, value]);
+}
+
+function isOpen({ type }: Write): boolean {
+  return type === "info";
 }
 
 function changesOf(write: OperationOf<WatchSignature, "put" | "txn">): readonly Change[] {

@@ -55,7 +55,6 @@ export type Change =
   | { readonly type: "delete"; readonly key: string };
 
 export type WatchSignature = {
-  /** Every value is put at most once. */
   put: { in: { readonly key: string; readonly value: string }; out: { readonly revision: number } };
   /** Deletes the keys of [key, end), or `key` alone if `end` is ""; `deleted` are those that existed, sorted. */
   delete: {

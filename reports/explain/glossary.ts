@@ -148,6 +148,8 @@ const ANOMALIES: { readonly [name: string]: Wording } = {
     "Lost watch event",
     "a watch never received the {change} of {key} at revision {revision}",
     "a watch skipped changes of {key} before revision {upTo}",
+    "a watch reached revision {reached} without a change of {key}",
+    "a watch skipped revision {revision}",
     "a watch reached revision {upTo} without the {change} of instance {instance}",
   ],
   "deleted element": ["Deleted element returned", "a read has {element} after it was deleted"],

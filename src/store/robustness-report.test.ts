@@ -236,6 +236,38 @@ describe("the watches of a report", () => {
     },
   );
 
+  it("lack a create flag if it is false, unless the report has no flags at all", () => {
+    write(
+      1,
+      "operations.json",
+      operation(1, 1, 2, list, found(1)),
+      ...[2, 3].map((n) => operation(1, 10 * n, 10 * n + 5, put(`k${n}`, "1"), done(n))),
+    );
+    const flagged = (...flags: readonly (true | undefined)[]) => {
+      const events = flags.map((IsCreate, i) =>
+        event("put", `k${i + 2}`, { Value: "1" }, i + 2, { IsCreate }),
+      );
+      write(2, "watch.json", from(2, events));
+      return [anomalies(), verdictOf()?.notCompared?.map(({ why }) => why)];
+    };
+    expect(flagged(true, true)).toEqual([[], undefined]);
+    expect(flagged(undefined, true)).toEqual([["wrong create flag"], undefined]);
+    expect(flagged(undefined, undefined)).toEqual([[], ["the history does not record that"]]);
+  });
+
+  it.each([2, 3, 4])(
+    "from now on must deliver what follows a first progress notification at %i",
+    (Revision) => {
+      writeRewrites();
+      const progress = (Revision: number) => ({ IsProgressNotify: true, Revision, Time: 98 });
+      const { Request, Responses } = from(0, rewrites.slice(3));
+      write(2, "watch.json", { Request, Responses: [progress(Revision), ...Responses] });
+      expect(new Set(anomalies())).toEqual(new Set(Revision < 4 ? ["missed event"] : []));
+      write(2, "watch.json", { Request, Responses: [progress(Revision), progress(4)] });
+      expect(verdictOf()?.anomalies.length).toBe(4 - Revision);
+    },
+  );
+
   it("are invalid if an event arrives before its write has begun", () => {
     writeRewrites();
     write(2, "watch.json", from(2, rewrites, 49));

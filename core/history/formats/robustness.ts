@@ -39,10 +39,14 @@ export function readRobustness(reports: readonly ClientReport[]): Recording {
       clients[process] = name;
       processes = Math.max(processes, process);
     }
+  // Recent reports leave out a flag that is false, and old reports have no flags.
+  const hasFlags = reports
+    .flatMap(({ watches }) => watches.flatMap((watch) => list(fields(watch)["Responses"])))
+    .some((response) => list(fields(response)["Events"]).some((event) => "IsCreate" in fields(event)));
   for (const { name, watches } of reports)
     for (const watch of watches) {
       clients[++processes] = name;
-      addWatch(moments, fields(watch), processes);
+      addWatch(moments, fields(watch), processes, hasFlags);
     }
   moments.sort((a, b) => a.time - b.time || Number(a.ends) - Number(b.ends));
   const recorder = new Recorder({ order: "file", keys: "none" });
@@ -191,7 +195,7 @@ function foundOf(range: Fields, keysOnly: boolean) {
  * One operation that begins with the first response and ends with the last, since the report has no time of the
  * request. A watch without any response is placed at the start.
  */
-function addWatch(moments: Moment[], watch: Fields, process: number): void {
+function addWatch(moments: Moment[], watch: Fields, process: number, hasFlags: boolean): void {
   const request = fields(watch["Request"]);
   const responses = list(watch["Responses"]).map(fields);
   const [first = 0, last = 0] = [responses[0], responses.at(-1)].map((response) =>
@@ -216,7 +220,7 @@ function addWatch(moments: Moment[], watch: Fields, process: number): void {
           : "events",
     at: number(response["Time"]) - first,
     revision: number(response["Revision"]),
-    events: list(response["Events"]).map(fields).map(observed),
+    events: list(response["Events"]).map((event) => observed(fields(event), hasFlags)),
     fragment: false,
     compactRevision: 0,
   }));
@@ -237,7 +241,7 @@ function addWatch(moments: Moment[], watch: Fields, process: number): void {
 /** What the watch checker takes for a create revision or a version that was not recorded. */
 const UNRECORDED = -1;
 
-function observed(event: Fields): Json {
+function observed(event: Fields, hasFlags: boolean): Json {
   const key = text(event["Key"]);
   const revision = number(event["Revision"]);
   const { Value: value, ModRevision, Version } = fields(event["PrevValue"]);
@@ -252,7 +256,7 @@ function observed(event: Fields): Json {
   };
   if (event["Type"] === "delete-operation")
     return { type: "delete", key, value: "", created: 0, revision, version: 0, ...previous };
-  const replaces = event["IsCreate"] === false || before > 0;
+  const replaces = hasFlags || before > 0;
   const life =
     event["IsCreate"] === true
       ? { created: revision, version: 1 }

@@ -1,6 +1,6 @@
 /** How a script may call the functions of the workload `kv`. */
 import { z } from "zod";
-import { type EtcdSignature, partsOf } from "../../../checkers/etcd/signature.ts";
+import type { EtcdSignature } from "../../../checkers/etcd/signature.ts";
 import type { Functions } from "../../../core/script/functions.ts";
 import { natural, watchForm, word } from "../../functions.ts";
 import { leaseId } from "../coordination/functions.ts";
@@ -35,11 +35,10 @@ export function kvFunctions(): Functions<EtcdSignature> {
   const key = `${PREFIX}0`;
   return {
     range: { isRead: true, argument: range, example: { key } },
-    put: { argument: put, draw: (serial) => ({ key, value: `v${serial}` }), unique: ({ value }) => [value] },
+    put: { argument: put, draw: (serial) => ({ key, value: `v${serial}` }) },
     delete: { argument: remove, example: { key } },
     txn: {
       argument: txn,
-      unique: (value) => [...partsOf(value)].flatMap((part) => (part.kind === "put" ? [part.value] : [])),
       example: {
         compare: [{ key, target: "version", operator: ">", operand: 0 }],
         success: [{ kind: "put", key, value: "new" }],

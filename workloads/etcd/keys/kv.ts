@@ -126,7 +126,10 @@ function create(
     final: concurrencyLimit(1, concat(...ranges, ...(watch > 0 ? [rest] : []))),
     readBack: awaitUnfinished(translated),
     settlesWithin: LONGEST_SILENCE,
-    checkers: [etcdChecker(1 + initialRevisions, true), ...(watch > 0 ? [recordedWatches] : [])],
+    checkers: [
+      etcdChecker(1 + initialRevisions, true),
+      ...(watch > 0 ? [recordedWatches(1 + initialRevisions)] : []),
+    ],
     open: (api, _process, runtime) => open(api, runtime),
   };
 }

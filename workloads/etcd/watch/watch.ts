@@ -411,12 +411,11 @@ function functions(): Functions<WatchSignature> {
     keyed.extend({ type: z.literal("delete") }),
   ]);
   return {
-    put: { argument: put, draw: (serial) => ({ key, value: `v${serial}` }), unique: ({ value }) => [value] },
+    put: { argument: put, draw: (serial) => ({ key, value: `v${serial}` }) },
     delete: { argument: keyed.extend({ end: z.string() }), example: { key, end: "" } },
     txn: {
       argument: z.strictObject({ changes: z.array(change) }),
       draw: (serial) => ({ changes: [{ type: "put", key, value: `v${serial}` }] }),
-      unique: ({ changes }) => changes.flatMap((each) => (each.type === "put" ? each.value : [])),
     },
     watch: watchForm(key),
     compact: { argument: z.strictObject({ revision: natural }), example: { revision: 2 } },
