@@ -61,7 +61,8 @@ export function needsOperator(system: System, plan: Plan, needs: ReadonlySet<Abi
 }
 
 /** Why the fault `stall` is refused for any other node. */
-export const NO_STALLS = "only a Go program or a Node guest can be stalled";
+export const NO_STALLS =
+  "only a Go program or a Node guest can be stalled, and the program must be built with Go 1.18 or newer";
 
 /** Whether single threads of a node can be held, as far as can be told before it runs. */
 export function canStall(launch: SimulatedLaunch): boolean {
