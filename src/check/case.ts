@@ -20,7 +20,7 @@ import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { clientOf, isDeterministic, lookUp, workloadOf } from "../registry.ts";
-import { checkersOfPlan } from "../run/assemble.ts";
+import { allowancesOf, checkersOfPlan } from "../run/assemble.ts";
 import type { HistoryFile } from "../store/history-file.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import type { HistoryInput } from "./input.ts";
@@ -208,7 +208,8 @@ function workloadCase(
   }
   warnOfModelFlags(flags);
   requireWorkloadOptions(plan, input.name, flags);
-  const source = { plan };
+  const allowances = input.run ? allowancesOf(input.run.plan(), flags.project) : file.origin.allowances;
+  const source = { plan, allowances: allowances ?? { mayRepeat: true } };
   return {
     name: input.name,
     history,

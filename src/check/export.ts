@@ -1,5 +1,6 @@
-/** A history in the format of other tools, without its secrets. Checking the export gives the same verdict. */
+/** A history in the format of other tools, without its secrets. The checkers of its workload or model give the export the same verdict. */
 import { closeSync, openSync, writeFileSync } from "node:fs";
+import { unlessThrown } from "../../core/attempt.ts";
 import { JepsenPrinter } from "../../core/history/formats/edn-print.ts";
 import { ORIGIN_FIELD, type Origin } from "../../core/history/formats/origin.ts";
 import type { History } from "../../core/history/history.ts";
@@ -8,6 +9,7 @@ import { declaredSecrets } from "../../core/secrets/declared.ts";
 import { learnFrom, masked, maskedHistory } from "../../core/secrets/masking.ts";
 import type { Secrets } from "../../core/secrets/secrets.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { allowancesOf, checkersOfPlan } from "../run/assemble.ts";
 import { givenSecrets } from "../store/masks.ts";
 import { requireReplaceable } from "../store/replaceable.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
@@ -34,6 +36,7 @@ export const printers: { readonly [format: string]: (origin: Origin) => (event: 
 function ownHistory(
   run: RunDirectory,
   secrets: Secrets,
+  { project, gate, warn, format }: ExportFlags & CheckRequest,
 ): {
   readonly history: History;
   readonly origin: Origin;
@@ -53,10 +56,35 @@ function ownHistory(
     timeout,
     seed,
   };
+  const failed = (result?.verdicts ?? []).flatMap(({ checker, validity }) =>
+    validity === "valid" ? [] : [[checker, validity] as const],
+  );
+  // A project's workload is code, which may be missing or may not be allowed to get the stored options.
+  const carried = unlessThrown(() => {
+    if (failed.length === 0) return [];
+    gate.require([{ system: whole.system, workload, workloadOptions }], run.path);
+    return checkersOfPlan(whole, project).workload.map(({ name }) => name);
+  }, []);
+  const lost = failed.filter(([checker]) => !carried.includes(checker));
+  if (format === "jsonl")
+    warn(
+      "a journal carries neither the run's workload nor its other checks, so checking it may give another verdict than the run has; --format edn carries the workload",
+    );
+  else if (lost.length > 0)
+    warn(
+      `the file carries only the checks of the workload, so checking it may give another verdict than the run has. It cannot carry: ${lost.map(([checker, validity]) => `${checker} (${validity})`).join(", ")}`,
+    );
+  const allowances = Object.entries(allowancesOf(whole, project)).filter(([, value]) => value);
   return {
     history,
     torn,
-    origin: { nil: "empty", plan, ...(history.columns.unfinished && { unfinished: true }) },
+    origin: {
+      nil: "empty",
+      plan,
+      allowances: Object.fromEntries(allowances),
+      ...(failed.length > 0 && { verdicts: Object.fromEntries(failed) }),
+      ...(history.columns.unfinished && { unfinished: true }),
+    },
   };
 }
 
@@ -83,7 +111,8 @@ export function exportHistory(
   for (const note of input.notes) warn(note);
   if (input.run !== undefined) warnOfUnused(flags, ["nil"], "in a run, nil means empty");
   const secrets = declaredSecrets();
-  const { history, origin, torn } = input.run === undefined ? input.read() : ownHistory(input.run, secrets);
+  const { history, origin, torn } =
+    input.run === undefined ? input.read() : ownHistory(input.run, secrets, flags);
   if (torn) warn(`${input.name} ends in the middle of a line, which is left out`);
   const print = (printers[flags.format] as (typeof printers)[string])(masked(origin, secrets));
   const { write, close } = flags.output === undefined ? { write: show, close() {} } : fileAt(flags.output);

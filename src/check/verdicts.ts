@@ -18,6 +18,7 @@ import { counted } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import type { Case, ModelCase } from "./case.ts";
 import { atLevels } from "./consistency.ts";
+import { notRepeated, withDoubtsOfRun } from "./exported-run.ts";
 import { unexplainedFirstVersion } from "./initial-registers.ts";
 import { type InitialState, initialState, mayRewriteInitialValue } from "./initial-state.ts";
 import { initialValuesIn } from "./initial-values.ts";
@@ -106,6 +107,7 @@ async function checkWithin(
   verdicts = withLostHost(verdicts, given.run?.trace ?? []).map((each) =>
     withNamedClients(each, given.origin),
   );
+  verdicts = withDoubtsOfRun(verdicts, given.origin);
   verdicts = atLevels(consistency, given, [...verdicts, ...recorded(given, verdicts)], budget.total);
   const validity = worst(verdicts.map((verdict) => verdict.validity));
   const found = scopeOfCheck(given, verdicts, ignore);
@@ -132,13 +134,14 @@ function withNamedClients(verdict: Verdict, origin: Origin = {}): Verdict {
 }
 
 /** A stored run also knows its faults, and what its workload and its backend left out. */
-function scopeOfCheck({ history, run }: Case, verdicts: readonly Verdict[], ignore = ""): Scope {
+function scopeOfCheck({ history, run, origin }: Case, verdicts: readonly Verdict[], ignore = ""): Scope {
   const ignored = ignore.split(",").filter(Boolean);
   const { checked = [], notCompared = [], notTried = [] } = run?.result ? scopeOfResult(run.result) : {};
   return mergeScopes([
     scopeOfVerdicts(verdicts),
     scopeOfOperations(history),
     { notCompared: ignored.map((what) => ({ what, why: "left out by --ignore" })) },
+    { notCompared: notRepeated(verdicts, origin) },
     {
       checked: checked.filter(({ kind }) => kind === "fault"),
       notCompared: notCompared.filter(({ kind }) => kind === undefined),

@@ -17,6 +17,7 @@ import { entryOf, type Service, servicesOf } from "../../cluster/services/servic
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import type { Checker, Verdict } from "../../core/checker.ts";
 import { isPowerLoss } from "../../core/fault.ts";
+import type { Allowances } from "../../core/history/formats/origin.ts";
 import type { NodeId, Signature } from "../../core/history/op.ts";
 import type { Place } from "../../core/place.ts";
 import { isFaultlessRace } from "../../core/plan/case.ts";
@@ -308,8 +309,9 @@ function requireBug({ bug }: Plan, { name, bugs = [] }: SystemDefinition): void 
 export function checkersOfPlan(
   plan: Plan,
   registry = builtins,
+  allowances?: Allowances,
 ): { readonly workload: readonly Checker[]; readonly others: readonly Checker[] } {
-  const workload = createWorkload(workloadOf(plan, registry), plan, registry);
+  const workload = createWorkload(workloadOf(plan, registry), plan, registry, undefined, allowances);
   return { workload: workload.checkers, others: checkersFor(plan, registry, workload) };
 }
 
@@ -346,7 +348,7 @@ export function checkersFor(
     failOn = [],
     availability: { outage, recovery },
   } = plan;
-  const added = allowingForRestores(plan, registry, [
+  const added = allowingForRestores(allowancesOf(plan, registry), [
     clientAssertions,
     refusals,
     ...dataCheckers(plan),
@@ -386,28 +388,37 @@ export function checkersFor(
   return [...(healed ? [recovers] : []), ...asked, ...added];
 }
 
-function allowingForRestores(
-  { services, faults }: Plan,
-  registry: Registry,
-  checkers: readonly Checker[],
-): readonly Checker[] {
-  const mayRestore = registry.faults.some(
+/** What the checkers of a plan's workload allow for. */
+export function allowancesOf(plan: Plan, registry = builtins): Allowances {
+  const { script, exploredCase, services, faults } = plan;
+  const restores = registry.faults.some(
     ({ name, needs }) => faults.includes(name) && needs.includes("backups"),
   );
-  return services !== undefined && mayRestore ? checkers.map(untilRollback) : checkers;
+  return {
+    isShared: plan.place === "attached",
+    initialRevisions: initialRevisions(plan),
+    roundTrip: extraRoundTrip(plan),
+    mayRepeat: script !== undefined,
+    lacksFinalReads: script !== undefined && exploredCase === undefined && !concludes(script),
+    mayRestore: services !== undefined && restores,
+  };
+}
+
+function allowingForRestores({ mayRestore }: Allowances, checkers: readonly Checker[]): readonly Checker[] {
+  return mayRestore ? checkers.map(untilRollback) : checkers;
 }
 
 function allowingForScript(
-  { script, exploredCase }: Plan,
+  { script }: Plan,
+  { mayRepeat, lacksFinalReads }: Allowances,
   workload: Workload<Signature, unknown>,
 ): readonly Checker[] {
-  const functions = (script && workload.functions?.()) ?? {};
-  const checkers =
-    script === undefined || exploredCase !== undefined || concludes(script)
-      ? workload.checkers
-      : workload.checkers.map(allowingForMissingReads);
+  // The functions of a generated workload are known only in a run.
+  const hasForms = mayRepeat && (script !== undefined || workload.isGenerated === undefined);
+  const functions = (hasForms ? workload.functions?.() : undefined) ?? {};
+  const checkers = lacksFinalReads ? workload.checkers.map(allowingForMissingReads) : workload.checkers;
   if (Object.values(functions).every(({ unique }) => unique === undefined)) return checkers;
-  return checkers.map((checker) => allowingForRepeats(checker, functions));
+  return checkers.map((checker) => allowingForRepeats(checker, functions, script !== undefined));
 }
 
 /** A script names the node of each call, so its clients never move. */
@@ -427,6 +438,7 @@ function createWorkload(
   plan: Plan,
   registry: Registry,
   services?: Resolved["services"],
+  allowances = allowancesOf(plan, registry),
 ): Workload<Signature, unknown> {
   const timeout = Math.round(plan.timeout * SECOND);
   const isScriptedByRoles = plan.scriptSteps?.every(({ load }) => !load) === true;
@@ -435,18 +447,18 @@ function createWorkload(
     services,
     concurrency: plan.concurrency,
     timeout,
-    roundTrip: extraRoundTrip(plan),
-    isShared: plan.place === "attached",
+    roundTrip: allowances.roundTrip ?? 0,
+    isShared: allowances.isShared ?? false,
     hasServices: plan.services !== undefined,
     isScripted: isScriptedByRoles || playOf(plan).kind === "calls",
     isScriptedByRoles,
     clientsMove: clientsMove(factory, plan),
     random: seededRandom(plan.bootSeed ?? plan.seed).fork("workload"),
-    initialRevisions: initialRevisions(plan),
+    initialRevisions: allowances.initialRevisions ?? 0,
     options: plan.workloadOptions,
   });
   // In place: a workload may have getters, which a copy would evaluate too early.
-  const checkers = allowingForRestores(plan, registry, allowingForScript(plan, workload));
+  const checkers = allowingForRestores(allowances, allowingForScript(plan, allowances, workload));
   if (checkers !== workload.checkers) Object.assign(workload, { checkers });
   const { after, backoff } = plan.retry;
   if (after === undefined) return workload;

@@ -24,6 +24,22 @@ export type Origin = {
   readonly clients?: { readonly [process: string]: string };
   /** Of a run: the fields of its plan that decide its checkers. */
   readonly plan?: JsonObject;
+  readonly allowances?: Allowances;
+  /** Of a run: by checker, the verdicts that were not valid. */
+  readonly verdicts?: { readonly [checker: string]: "invalid" | "unknown" };
+};
+
+/** What the checkers of a workload allow for, because of how the history came about. A missing field is false or 0. */
+export type Allowances = {
+  /** As in `WorkloadOptions`. */
+  readonly isShared?: boolean;
+  readonly initialRevisions?: number;
+  readonly roundTrip?: number;
+  /** No generated load has chosen the values, so several writes may have the same value. */
+  readonly mayRepeat?: boolean;
+  readonly lacksFinalReads?: boolean;
+  /** A service may have been restored from an older backup. */
+  readonly mayRestore?: boolean;
 };
 
 export const ORIGIN_FIELD = "faultline/origin";
@@ -42,6 +58,10 @@ export function parseOrigin(value: Json): Origin {
   const names = Object.entries(isObject(clients) ? clients : {}).filter(
     ([, name]) => typeof name === "string",
   );
+  const { allowances, verdicts } = value;
+  const failed = Object.entries(isObject(verdicts) ? verdicts : {}).filter(
+    ([, validity]) => validity === "invalid" || validity === "unknown",
+  );
   return {
     ...((nil === "empty" || nil === "unknown" || nil === "ambiguous") && { nil }),
     ...(names.length > 0 && { clients: Object.fromEntries(names) as { [process: string]: string } }),
@@ -53,5 +73,19 @@ export function parseOrigin(value: Json): Origin {
     ...(untimed === true && { untimed }),
     ...(unfinished === true && { unfinished }),
     ...(isObject(plan) && { plan }),
+    ...(isObject(allowances) && { allowances: parseAllowances(allowances) }),
+    ...(failed.length > 0 && { verdicts: Object.fromEntries(failed) as NonNullable<Origin["verdicts"]> }),
+  };
+}
+
+function parseAllowances(value: JsonObject): Allowances {
+  const { isShared, initialRevisions, roundTrip, mayRepeat, lacksFinalReads, mayRestore } = value;
+  return {
+    ...(isShared === true && { isShared }),
+    ...(typeof initialRevisions === "number" && initialRevisions > 0 && { initialRevisions }),
+    ...(typeof roundTrip === "number" && roundTrip > 0 && { roundTrip }),
+    ...(mayRepeat === true && { mayRepeat }),
+    ...(lacksFinalReads === true && { lacksFinalReads }),
+    ...(mayRestore === true && { mayRestore }),
   };
 }

@@ -44,6 +44,36 @@ describe("check --workload", () => {
   });
 });
 
+describe("an exported run", () => {
+  async function exported(plan: object) {
+    const store = folderWith();
+    await runPlan({ seed: 1, ...plan }, { store });
+    const file = join(store, "exported.edn");
+    const { text } = await faultline("export", store, "-o", file);
+    return { warning: text, run: await faultline("check", store), file: await faultline("check", file) };
+  }
+  const write = { f: "write", key: "x", value: 1 };
+
+  it.each([
+    [
+      "a script that repeats a value",
+      { workload: "register", script: [write, write, { f: "read", key: "x" }] },
+    ],
+    ["a store with initial data", { workload: "kv", duration: 1, faults: [], initialData: "100kB" }],
+  ])("has the verdict and the omissions of %s", async (_, plan) => {
+    const { warning, run, file } = await exported(plan);
+    const repeats = ({ text }: typeof run): boolean => text.includes("cannot be told apart");
+    expect([warning, run.code, file.code, repeats(file)]).toEqual(["", 0, 0, repeats(run)]);
+  });
+
+  it("names the failed check that it cannot carry, when it is written and when it is checked", async () => {
+    const { warning, run, file } = await exported({ script: [write, { f: "read", key: "x", expect: 2 }] });
+    expect([run.code, file.code]).toEqual([1, 0]);
+    expect(warning).toContain("cannot carry: expectations (invalid)");
+    expect(file.text).toContain("Not checked: expectations (it was invalid in the exported run");
+  });
+});
+
 describe("a stored run of a system whose code is not at hand", () => {
   it.each([
     [false, 0],
