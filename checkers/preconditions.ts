@@ -116,11 +116,14 @@ export function rival(what: string, take: string, ...giveUp: readonly string[]):
     }
     return [...grants.values()].some(isContested);
   };
+  const how = giveUp.includes("try")
+    ? `add the step { f: try } after an ${take}, which another client then calls`
+    : `call ${take} on two nodes, as with on: n1 and on: n2, since the calls on one node come from one client`;
   const why = `no client called ${take} between another client's ${take} and ${giveUp[0]}`;
   return {
     what,
     why,
-    remedy: "raise --concurrency or --duration, or add such a call if the plan has a script",
+    remedy: `raise --concurrency or --duration; in a script, ${how}`,
     isEssential: true,
     isListed: true,
     isMet,

@@ -241,7 +241,7 @@ function checkWrites(holds: readonly Hold[], findings: Findings): void {
         "guarded writes need the lock",
         [earlier.acquire.completeIndex, write.invokeIndex, write.completeIndex],
         () =>
-          `${who(earlier.acquire)} had been given the lock with token ${other} before ${who(write)} began a write guarded by token ${fence}, and it was accepted at revision ${write.output.revision}.`,
+          `${who(earlier.acquire)} had been given the lock with token ${other} before ${who(write)} began a write as the holder of token ${fence}, and that write was accepted at revision ${write.output.revision}.`,
         { token: fence, earlierToken: other },
       );
     },

@@ -109,9 +109,14 @@ const OF_THE_LOAD = /--duration|--fault-interval|holdMs|Run for longer/;
 /** A script has no random load and no random faults, so a remedy that names their settings would change nothing. */
 export function withRemediesFor(plan: PlanInput, scope: Scope): Scope {
   if (playOf(plan).kind === "load") return scope;
-  const suited = (each: Omission): Omission =>
-    OF_THE_LOAD.test(each.remedy ?? "")
-      ? { ...each, remedy: "Add calls or waits to the script that test this." }
-      : each;
+  const suited = (each: Omission): Omission => {
+    const { remedy = "" } = each;
+    if (!OF_THE_LOAD.test(remedy)) return each;
+    const [, own] = remedy.split("; in a script, ");
+    return {
+      ...each,
+      remedy: own ? `In the script, ${own}` : "Add calls or waits to the script that test this.",
+    };
+  };
   return { ...scope, notCompared: scope.notCompared.map(suited), notTried: scope.notTried.map(suited) };
 }

@@ -4,6 +4,7 @@ import { REPEAT } from "../../checkers/repeats/requests.ts";
 import type { Facts } from "../../core/checker.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { Operation } from "../../core/history/history.ts";
+import { isObject } from "../../core/history/json.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Subject } from "./subject.ts";
 import { clipped, literal } from "./values.ts";
@@ -144,12 +145,12 @@ export function presenceOf(
 
 /** Of a result that lists keys with their leases, those of the lease in question: "lease/a with lease 7". */
 function keysOfLease({ output = null }: Operation, { lease }: Facts): string | undefined {
-  const keys = Object.entries(fields(fields(output).leases ?? null)).filter(([, each]) => each === lease);
+  const { leases } = fields(output);
+  if (lease === undefined || !isObject(leases)) return undefined;
+  const keys = Object.keys(leases).filter((key) => leases[key] === lease);
   const [first] = keys;
-  return (
-    first &&
-    `${literal(first[0])}${keys.length > 1 ? ` and ${keys.length - 1} more` : ""} with lease ${lease}`
-  );
+  const more = keys.length > 1 ? ` and ${keys.length - 1} more` : "";
+  return `${first === undefined ? "no key" : literal(first)}${more} with lease ${lease}`;
 }
 
 function isTransaction(value: Json | undefined): value is readonly (readonly Json[])[] {

@@ -26,13 +26,17 @@ export function otherPlatformNote(stored: unknown, now: Platform | undefined): s
 function changedFiles(was: Platform, now: Platform): string[] {
   const named = ({ files }: Platform) =>
     Object.entries(files).map(([file, digest]) => ({
+      file,
       name: basename(file).replace(/(?<=\.so)[\d.]+$/, ""),
       digest,
     }));
   const present = named(now);
-  const changed = named(was).filter(({ name, digest }) => {
+  const changed = named(was).flatMap(({ file, name, digest }) => {
     const namesakes = present.filter((each) => each.name === name);
-    return namesakes.length > 0 && namesakes.every((each) => each.digest !== digest);
+    const [other] = namesakes;
+    if (other === undefined || namesakes.some((each) => each.digest === digest)) return [];
+    const where = other.file === file ? "the file now has" : `this run has ${other.file} with`;
+    return [[name, `${name} (${file} with the hash ${digest}; ${where} the hash ${other.digest})`] as const];
   });
-  return [...new Set(changed.map(({ name }) => name))];
+  return [...new Map(changed).values()];
 }

@@ -2,6 +2,7 @@
 
 import type { AdminOperations, NodeState, QuotaOperations } from "../../cluster/services/program.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { ApiError } from "../../workloads/etcd/client/api.ts";
 import type { EtcdClient } from "./client/client.ts";
 import { isAlarm } from "./errors.ts";
 import { listKeys } from "./keys.ts";
@@ -67,22 +68,26 @@ export const quota: QuotaOperations<EtcdOptions> = {
 };
 
 /** The position is asked for last: a login, as the first request may need, is an entry of the log too. */
-const state = connected(async (client): Promise<NodeState> => {
+const state = connected(async (client): Promise<NodeState | Pick<NodeState, "parts">> => {
   const { kvs, header } = await client.request({
     kind: "range",
     key: "\0",
     rangeEnd: "\0",
     serializable: true,
   });
-  const { leases } = await client.request({ kind: "lease-leases" });
+  // etcd lists its leases since 3.3, and reports the applied index since 3.4.
+  const listed = await client.request({ kind: "lease-leases" }).catch((error: unknown) => {
+    if (error instanceof ApiError && error.code === "UNIMPLEMENTED") return undefined;
+    throw error;
+  });
   const { members } = await client.ask(ClusterService.memberList, { linearizable: false });
   const { raftAppliedIndex } = await client.ask(MaintenanceService.status);
   return {
-    position: Number(raftAppliedIndex),
+    ...(raftAppliedIndex > 0 && { position: Number(raftAppliedIndex) }),
     parts: {
       revision: header.revision,
       keys: kvs,
-      leases: leases.toSorted(),
+      ...(listed && { leases: listed.leases.toSorted() }),
       members: members.map(({ ID, isLearner }) => `${ID}${isLearner ? " (learner)" : ""}`).toSorted(),
     },
   };
