@@ -59,7 +59,8 @@ export function withTakeoverSeen(
     );
   return withExpirySeen(verdict, outlived.some(isUnprompted), {
     why: "no client took over from one that had fallen silent",
-    remedy: "Raise --duration, or run the workload `lease`.",
+    remedy:
+      "Raise --duration, or run the workload `lease`; in a script, wait until the lease of a holder has expired, and then let a client on another node take over.",
   });
 }
 

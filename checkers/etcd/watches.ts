@@ -7,8 +7,9 @@ import { Findings } from "../findings.ts";
 import { createsKey } from "../watch/change.ts";
 import { watchCheckerFor } from "../watch/checker.ts";
 import type { Change, ObservedEvent, WatchSignature } from "../watch/signature.ts";
-import { checkEventLeases } from "./event-leases.ts";
-import { impliedChanges } from "./implied-changes.ts";
+import { checkEventLeases } from "./events/event-leases.ts";
+import { impliedChanges } from "./events/implied-changes.ts";
+import { checkSkippedRevisions } from "./events/skipped-revisions.ts";
 import { checkRefused } from "./refused.ts";
 import {
   type EtcdOperation,
@@ -19,7 +20,6 @@ import {
   partsOf,
   stepsOf,
 } from "./signature.ts";
-import { checkSkippedRevisions } from "./skipped-revisions.ts";
 import { Timeline } from "./timeline.ts";
 
 /** `first` is the revision of the store before the history, when it was empty. */

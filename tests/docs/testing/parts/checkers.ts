@@ -24,7 +24,7 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   etcd: ["order", "mismatch", "execution", "leases", "replay", "compaction", "refused", "checker"].map(
     (file) => `checkers/etcd/${file}.ts`,
   ),
-  watch: ["watch/comparison", "watch/log", "watch/silence", "watch/arrivals", "etcd/event-leases"].map(
+  watch: ["watch/comparison", "watch/log", "watch/silence", "watch/arrivals", "etcd/events/event-leases"].map(
     (file) => `checkers/${file}.ts`,
   ),
   api: ["checker", "observation"].map((file) => `workloads/etcd/conformance/${file}.ts`),

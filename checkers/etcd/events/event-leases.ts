@@ -1,9 +1,9 @@
 /** An event, and the previous value in it, name the lease with which that value was put. */
-import { listIn } from "../../core/history/group.ts";
-import type { History } from "../../core/history/history.ts";
-import { type Findings, who } from "../findings.ts";
-import { identity } from "./mismatch.ts";
-import { type EtcdRecord, type EtcdSignature, partsOf } from "./signature.ts";
+import { listIn } from "../../../core/history/group.ts";
+import type { History } from "../../../core/history/history.ts";
+import { type Findings, who } from "../../findings.ts";
+import { identity } from "../mismatch.ts";
+import { type EtcdRecord, type EtcdSignature, partsOf } from "../signature.ts";
 
 /** Of several puts of one value, any may be the origin. An event whose lease was not recorded is not compared. */
 export function checkEventLeases(history: History<EtcdSignature>, findings: Findings): void {

@@ -2,13 +2,13 @@
  * Every revision has a change. If no acknowledged write has made a revision, and a watch has passed it in silence,
  * then a write of unknown outcome or the end of a lease must have made it, in keys that the watch does not cover.
  */
-import type { History } from "../../core/history/history.ts";
-import { lowerBound } from "../bisect.ts";
-import { type Findings, who } from "../findings.ts";
-import type { CheckedWatch } from "../watch/comparison.ts";
-import type { EventLog } from "../watch/log.ts";
-import { describeRequest, matches, type WatchRequest } from "../watch/signature.ts";
-import { type EtcdRecord, type EtcdSignature, type Part, partsOf, stepsOf } from "./signature.ts";
+import type { History } from "../../../core/history/history.ts";
+import { lowerBound } from "../../bisect.ts";
+import { type Findings, who } from "../../findings.ts";
+import type { CheckedWatch } from "../../watch/comparison.ts";
+import type { EventLog } from "../../watch/log.ts";
+import { describeRequest, matches, type WatchRequest } from "../../watch/signature.ts";
+import { type EtcdRecord, type EtcdSignature, type Part, partsOf, stepsOf } from "../signature.ts";
 
 /** What may have made one revision whose changes no response lists. */
 interface Maker {

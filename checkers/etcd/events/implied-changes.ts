@@ -1,13 +1,13 @@
 /** What the reads and the revocations of a history prove about changes that no response to a write reports. */
-import { listIn } from "../../core/history/group.ts";
-import type { History } from "../../core/history/history.ts";
-import { lowerBound } from "../bisect.ts";
-import { who } from "../findings.ts";
-import { Keyspace } from "../keyspace.ts";
-import type { ImpliedChange } from "../watch/implied.ts";
-import { identity } from "./mismatch.ts";
-import { type EtcdRecord, type EtcdSignature, partsOf, stepsOf } from "./signature.ts";
-import { visitEntries } from "./timeline.ts";
+import { listIn } from "../../../core/history/group.ts";
+import type { History } from "../../../core/history/history.ts";
+import { lowerBound } from "../../bisect.ts";
+import { who } from "../../findings.ts";
+import { Keyspace } from "../../keyspace.ts";
+import type { ImpliedChange } from "../../watch/implied.ts";
+import { identity } from "../mismatch.ts";
+import { type EtcdRecord, type EtcdSignature, partsOf, stepsOf } from "../signature.ts";
+import { visitEntries } from "../timeline.ts";
 
 type Answered = EtcdRecord & { readonly type: "ok" };
 
