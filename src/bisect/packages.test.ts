@@ -1,6 +1,6 @@
 import fs from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { Packages } from "./packages.ts";
 
@@ -8,7 +8,7 @@ type Files = { readonly [path: string]: string };
 const LOCKED = { "package.json": '{ "dependencies": { "a": "1" } }', "package-lock.json": "1" };
 
 /** The user has these files. Returns a function that checks others out, and gives the installations that follow. */
-function checkoutsOf(files: Files, project = "") {
+function checkoutsOf(files: Files, project = "", installed: Files = {}) {
   const home = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "faultline-packages-")));
   onTestFinished(() => fs.rmSync(home, { recursive: true }));
   const [top, target] = [join(home, "user"), join(home, "tree")];
@@ -19,15 +19,19 @@ function checkoutsOf(files: Files, project = "") {
     }
   };
   write(top, files);
-  const packages = new Packages({ top, filesNamed: () => [] }, project, target);
+  const filesNamed = (names: readonly string[]) =>
+    Object.keys(files).filter((file) => names.includes(basename(file)));
+  const packages = new Packages({ top, filesNamed }, project, target);
   async function checkOut(changed: Files, sibling?: Packages): Promise<string[]> {
     const lines: string[] = [];
     write(target, changed);
     await packages.provide(
       {
         signal: new AbortController().signal,
-        run: async (_, line, cwd) =>
-          void lines.push(join(relative(target, cwd), `${line}`.replace(/ --.*/, ""))),
+        async run(_, line, cwd) {
+          lines.push(join(relative(target, cwd), `${line}`.replace(/ --.*/, "")));
+          write(cwd, installed);
+        },
       },
       sibling,
     );
@@ -38,6 +42,7 @@ function checkoutsOf(files: Files, project = "") {
     packages,
     install: (all: Files) => write(target, all),
     checkOut,
+    has: (path: string) => fs.existsSync(join(target, path)),
     isCopied: () => fs.existsSync(join(target, "node_modules/a/index.js")),
   };
 }
@@ -89,7 +94,7 @@ it.each([
     ["1.0.0", 0],
     ["1.1.0", 1],
   ] as const) {
-    const files = { [name]: text.replace("#", version) };
+    const files = { ...(name === "package.json" && LOCKED), [name]: text.replace("#", version) };
     const { checkOut } = checkoutsOf({
       ...files,
       "node_modules/@s/a/package.json": '{ "version": "1.0.0" }',
@@ -98,22 +103,70 @@ it.each([
   }
 });
 
-it("copies the user's packages if Git does not have the lock file", async () => {
-  const { checkOut, isCopied } = checkoutsOf({ ...LOCKED, "node_modules/a/index.js": "" });
-  expect([await checkOut({ "package.json": LOCKED["package.json"] }), isCopied()]).toEqual([[], true]);
+it.each(["dependencies", "peerDependencies"])(
+  "installs %s without a lock file, once for each list",
+  async (field) => {
+    const files = (version: string) => ({ "package.json": JSON.stringify({ [field]: { a: version } }) });
+    const { checkOut } = checkoutsOf({ ...files("1"), "node_modules/a/index.js": "" });
+    expect(await checkOut(files("1"))).toEqual(["npm install"]);
+    expect(await checkOut(files("1"))).toEqual([]);
+    expect(await checkOut(files("2"))).toEqual(["npm install"]);
+  },
+);
+
+it.each([
+  { "package.json": '{ "dependencies": { "a": "1" }, "dependenciesMeta": {} }' },
+  { ".npmrc": "omit=peer" },
+])("installs again after the change %j", async (change) => {
+  const { checkOut } = checkoutsOf({ ...LOCKED, "node_modules/a/index.js": "" });
+  expect(await checkOut({ ...LOCKED, ...change })).toEqual(["npm ci"]);
+});
+
+it.each([
+  ["client", ["npm ci"]],
+  ["esbuild", []],
+])("if the dependency %s has an install script, each commit gets %j", async (name, lines) => {
+  const installed = {
+    "node_modules/a/package.json": JSON.stringify({ name, scripts: { postinstall: "x" } }),
+  };
+  const { checkOut } = checkoutsOf({ ...LOCKED, ...installed }, "", installed);
+  for (const each of [LOCKED, LOCKED]) expect(await checkOut(each)).toEqual(lines);
+});
+
+it.each([
+  ["packages/*", ["npm ci", "server/npm install"]],
+  ["{server,packages/*}", ["npm ci"]],
+])("with the workspaces %s, runs %j", async (pattern, lines) => {
+  const files = {
+    "package.json": JSON.stringify({ workspaces: [pattern] }),
+    "server/package.json": LOCKED["package.json"],
+  };
+  const { checkOut } = checkoutsOf({ ...files, "server/node_modules/a/index.js": "" });
+  expect(await checkOut({ ...files, "package-lock.json": "1" })).toEqual(lines);
+});
+
+it("gives no commit what a build has left in a node_modules", async () => {
+  const left = ["node_modules/.cache/a", "node_modules/.tmp/a", "node_modules/a.tsbuildinfo"];
+  const filesAt = (paths: string[]) => Object.fromEntries(paths.map((path) => [path, ""]));
+  const kept = ["node_modules/.bin/a", "node_modules/a/index.js"];
+  const { checkOut, install, has } = checkoutsOf({ ...LOCKED, ...filesAt([...left, ...kept]) });
+  const all = [...left, "lib/node_modules/b/index.js", ...kept];
+  for (const each of [LOCKED, LOCKED]) {
+    expect([await checkOut(each), all.filter(has)]).toEqual([[], kept]);
+    install(filesAt(all));
+  }
 });
 
 it("installs the same packages only once for two checkouts", async () => {
-  const [a, b] = [checkoutsOf(LOCKED), checkoutsOf(LOCKED)];
+  const [a, b] = [checkoutsOf(LOCKED, "", { "node_modules/a/index.js": "" }), checkoutsOf(LOCKED)];
   expect(await a.checkOut(LOCKED)).toEqual(["npm ci"]);
-  a.install({ "node_modules/a/index.js": "" });
   expect([await b.checkOut(LOCKED, a.packages), b.isCopied()]).toEqual([[], true]);
   expect(await b.checkOut({ "package-lock.json": "2" }, a.packages)).toEqual(["npm ci"]);
 });
 
 it("installs a workspace once, with its own package manager", async () => {
   const files = {
-    "pnpm-workspace.yaml": "",
+    "pnpm-workspace.yaml": "packages: [app]",
     "pnpm-lock.yaml": "",
     "app/package.json": LOCKED["package.json"],
   };

@@ -1,9 +1,12 @@
-/** Gives a checkout the packages that its commit declares. They are installed again only if they may differ. */
+/**
+ * Gives a checkout the packages that a fresh installation of its commit gives. An earlier installation is used only if it
+ * had the same inputs, and ran no script that may have read other files. The user's own also needs a lock file.
+ */
 import fs from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
 import { isInside, slashed, statsOf, textOf } from "../../cluster/files.ts";
-import { upwards } from "../../cluster/services/start/packages.ts";
+import { upwards, workspacesAt } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import {
   copiesIn,
@@ -16,6 +19,7 @@ import {
   lockIn,
 } from "../project/package-manager.ts";
 import { excludes } from "../project/versions.ts";
+import { modulesIn, removeCaches } from "./leftovers.ts";
 import { Relocation } from "./relocation.ts";
 import { Repository } from "./repository.ts";
 import { type Scratch, Untestable } from "./scratch.ts";
@@ -26,11 +30,20 @@ const DECLARING = [
   "dependencies",
   "devDependencies",
   "optionalDependencies",
+  "peerDependencies",
   "overrides",
   "resolutions",
   "pnpm",
   "workspaces",
 ];
+/** The fields of a manifest that change no installed package. Any other field may, and `scripts` has its own rules. */
+const INERT = /^(description|keywords|author|license|homepage|bugs|scripts|type|types|main|exports|imports)$/;
+/** A user may have a private one that Git does not track, with the token of a registry. */
+const SETTINGS = [".npmrc", ".yarnrc", "bunfig.toml"];
+/** The scripts that an installation runs for a dependency. Such a script may read any file, as that of Prisma does. */
+const DEPENDENCY_HOOK = /^(pre|post)?install$/;
+/** Common dependencies, among them those of Faultline, whose scripts only build or fetch their own programs. */
+const SELF_CONTAINED = ["cpu-features", "esbuild", "fsevents", "msgpackr-extract", "protobufjs", "ssh2"];
 /** The scripts that an installation runs. */
 const HOOK = /^((pre|post)?(install|prepare)|prepublish|dependencies)$/;
 /** The files that an installation runs or builds although no script names them. */
@@ -49,8 +62,14 @@ export class Packages {
   readonly #packages: readonly string[];
   /** The folders that each commit builds anyway. */
   readonly #built: readonly string[];
+  /** The files of `SETTINGS` that Git tracks in the user's working tree. */
+  readonly #settings: readonly string[];
+  /** The members of the target's workspaces that an installation in a folder above them includes. */
+  #members: readonly string[] = [];
   /** The declaration whose packages the target has. */
   #installed: string | undefined;
+  /** The folders of the target that have got a node_modules with those packages. */
+  #homes: readonly string[] = [];
 
   /** Those of the folders from the top down to `project`, and of any other in which the user has installed some. */
   constructor(source: Pick<Repository, "top" | "filesNamed">, project: string, target: string) {
@@ -64,43 +83,62 @@ export class Packages {
     this.#folders = [...new Set([".", ...[...above, ...others].sort()])];
     // A checkout of Faultline itself is always built at its top.
     this.#built = [join(project), ...(manifestIn(source.top).name === "faultline" ? ["."] : [])];
+    this.#settings = source.filesNamed(SETTINGS).map((file) => join(file));
     this.#source = source.top;
     this.#target = target;
   }
 
-  /** `sibling` belongs to another checkout, which may have installed the same packages. Rejects with Untestable. */
-  async provide(scratch: Pick<Scratch, "run" | "signal">, sibling?: Packages): Promise<void> {
+  /**
+   * `sibling` belongs to another checkout, which may have installed the same packages. `committed` has the commit's own
+   * files within any node_modules. Rejects with Untestable.
+   */
+  async provide(
+    scratch: Pick<Scratch, "run" | "signal">,
+    sibling?: Packages,
+    committed: readonly string[] = [],
+  ): Promise<void> {
+    this.#members = this.#folders.flatMap((folder) => membersOf(this.#target, folder));
     this.#refuseOutsideArchives();
     const wanted = this.#declarationIn(this.#target);
     const isOwn = this.#dependsOnFiles(this.#target);
-    if (wanted === this.#installed && !isOwn) return;
+    const isKept = wanted === this.#installed && !isOwn;
+    const isCommitted = (folder: string): boolean =>
+      committed.some((file) => isInside(join(folder, MODULES), file));
+    const homes = (): string[] => modulesIn(this.#target).filter((folder) => !isCommitted(folder));
+    for (const folder of homes()) {
+      const modules = join(this.#target, folder, MODULES);
+      if (isKept && this.#homes.includes(folder)) removeCaches(modules);
+      else fs.rmSync(modules, { recursive: true, force: true });
+    }
+    if (isKept) return;
     this.#installed = undefined;
-    for (const folder of this.#folders)
-      fs.rmSync(join(this.#target, folder, MODULES), { recursive: true, force: true });
     const isShared =
       !isOwn &&
       !this.#dependsOnFiles(this.#source) &&
       !this.#hasOwnCopy(this.#source) &&
+      !this.#hasScriptedDependency(this.#source) &&
       !this.#folders.some((folder) => hasPlugAndPlay(join(this.#source, folder))) &&
       wanted === this.#declarationIn(this.#source) &&
       !this.#withMembers().some((folder) => hasExcludedVersion(this.#source, folder)) &&
-      this.#folders.every((folder) => this.#isInWorkspace(folder) || isInstalled(join(this.#source, folder)));
+      this.#folders.every((folder) => this.#members.includes(folder) || this.#isLockedInSource(folder));
     const isInSibling = !isOwn && sibling !== undefined && sibling.#installed === wanted;
     const origin = isShared ? this.#source : isInSibling ? sibling.#target : undefined;
-    for (const folder of this.#folders) {
+    const folders = isInSibling && !isShared ? sibling.#homes : this.#folders;
+    for (const folder of folders.filter((each) => !isCommitted(each))) {
       const cwd = join(this.#target, folder);
       if (origin !== undefined) {
         const modules = join(origin, folder, MODULES);
-        if (fs.existsSync(modules) && fs.existsSync(cwd))
-          await new Relocation(origin, this.#target).copy(
-            fs.realpathSync(modules),
-            join(cwd, MODULES),
-            hasAbsolutePaths,
-            scratch.signal,
-          );
+        if (!fs.existsSync(modules) || !fs.existsSync(cwd)) continue;
+        await new Relocation(origin, this.#target).copy(
+          fs.realpathSync(modules),
+          join(cwd, MODULES),
+          hasAbsolutePaths,
+          scratch.signal,
+        );
+        removeCaches(join(cwd, MODULES));
       } else if (
         (needsPackages(cwd) || this.#hasHook(this.#target, folder)) &&
-        !this.#isInWorkspace(folder)
+        !this.#members.includes(folder)
       ) {
         const line = installationIn(cwd);
         await scratch.run(`its packages cannot be installed by ${line}`, line, cwd);
@@ -108,8 +146,15 @@ export class Packages {
     }
     // Plug'n'Play leaves nothing that another commit could use.
     const isReusable =
-      origin !== undefined || !(isOwn || this.plugAndPlay !== undefined || this.#hasOwnCopy(this.#target));
+      origin !== undefined ||
+      !(
+        isOwn ||
+        this.plugAndPlay !== undefined ||
+        this.#hasOwnCopy(this.#target) ||
+        this.#hasScriptedDependency(this.#target)
+      );
     this.#installed = isReusable ? wanted : undefined;
+    this.#homes = homes();
   }
 
   /** Whether an installation in the checkout may run a script of the repository, such as `prepare`. */
@@ -139,6 +184,26 @@ export class Packages {
         return statsOf(path)?.isDirectory() ? this.#hasHook(top, name) : !(lockIn(folder) ?? lockIn(top));
       })
     );
+  }
+
+  /** Whether an installed package has run a script that may have read a file of the repository. */
+  #hasScriptedDependency(top: string): boolean {
+    const linked = this.#localsIn(top).flatMap(({ path }) => (isInside(top, path) ? [] : path));
+    return this.#withLinked(top)
+      .flatMap((folder) => copiesIn(join(top, folder, MODULES)))
+      .concat(linked)
+      .map(manifestIn)
+      .some(
+        ({ name, scripts }) =>
+          !SELF_CONTAINED.includes(String(name)) &&
+          Object.keys(Object(scripts)).some((script) => DEPENDENCY_HOOK.test(script)),
+      );
+  }
+
+  /** Whether the user has the packages of the commit's lock file. Without one, a new installation may take newer versions. */
+  #isLockedInSource(folder: string): boolean {
+    const [own, lock] = [join(this.#target, folder), lockIn(join(this.#target, folder))];
+    return lock === undefined ? !needsPackages(own) : isCurrent(join(this.#source, folder), lock);
   }
 
   #hasHook(
@@ -209,29 +274,40 @@ export class Packages {
 
   /** The folders, and the members of their workspaces. */
   #withMembers(): readonly string[] {
-    return [...this.#folders, ...this.#packages.filter((folder) => this.#isInWorkspace(folder))];
+    return [...new Set([...this.#folders, ...this.#members])];
   }
 
-  /** A commit without a lock file accepts the versions of any lock file. */
+  /** Those, and the folders of the repository that they declare as packages. */
+  #withLinked(top: string): readonly string[] {
+    const linked = this.#localsIn(top).filter(({ path }) => isInside(top, path));
+    return [...new Set([...this.#withMembers(), ...linked.map(({ path }) => join(relative(top, path)))])];
+  }
+
+  /** A digest of all that an installation without scripts reads. */
   #declarationIn(top: string): string {
-    const parts = this.#withMembers().map((folder) => [
-      declaredIn(join(top, folder)),
-      lockIn(join(this.#target, folder)) && INSTALLATION_FILES.map((name) => textOf(join(top, folder, name))),
+    const isTracked = (file: string): boolean => top === this.#target || this.#settings.includes(file);
+    const parts = this.#withLinked(top).map((folder) => [
+      folder,
+      // The version of a member decides whether the others get that member or a published package.
+      Object.entries(manifestIn(join(top, folder))).filter(
+        ([field]) => !INERT.test(field) && (field !== "version" || this.#members.includes(folder)),
+      ),
+      INSTALLATION_FILES.map((name) => textOf(join(top, folder, name))),
+      SETTINGS.map((name) => join(folder, name)).map((file) =>
+        isTracked(file) ? textOf(join(top, file)) : undefined,
+      ),
     ]);
     return digestOf(JSON.stringify(parts));
   }
+}
 
-  /** Whether the installation in a folder above it includes its packages. */
-  #isInWorkspace(folder: string): boolean {
-    const isRoot = (path: string): boolean =>
-      manifestIn(path).workspaces !== undefined || fs.existsSync(join(path, "pnpm-workspace.yaml"));
-    return (
-      lockIn(join(this.#target, folder)) === undefined &&
-      this.#folders.some(
-        (each) => each !== folder && isInside(each, folder) && isRoot(join(this.#target, each)),
-      )
-    );
-  }
+/** The members of the workspace whose root is `folder`, except those with a lock file of their own. */
+function membersOf(top: string, folder: string): string[] {
+  const root = join(top, folder);
+  const workspace = unlessThrown(() => workspacesAt(root));
+  return (workspace?.root === root ? workspace.members : [])
+    .filter((member) => member.folder !== root && lockIn(member.folder) === undefined)
+    .map((member) => relative(top, member.folder));
 }
 
 /** Empty if the folder has none that can be read. */
@@ -244,14 +320,8 @@ function declaredIn(folder: string): readonly (readonly [field: string, value: u
 }
 
 function needsPackages(folder: string): boolean {
-  return lockIn(folder) !== undefined || declaredIn(folder).length > 0;
-}
-
-/** False if nothing is installed, or if the lock file has changed since. */
-function isInstalled(folder: string): boolean {
-  const lock = lockIn(folder);
-  if (lock !== undefined) return isCurrent(folder, lock);
-  return declaredIn(folder).length === 0 || fs.existsSync(join(folder, MODULES));
+  const hasMembers = fs.existsSync(join(folder, "pnpm-workspace.yaml"));
+  return lockIn(folder) !== undefined || declaredIn(folder).length > 0 || hasMembers;
 }
 
 /** Whether the manifest of a folder has changed the range of a package since that package was installed. */

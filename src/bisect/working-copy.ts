@@ -107,7 +107,8 @@ export class WorkingCopy {
     if (![this.top, this.cwd].some((each) => checkout.tracks(join(each, "node_modules")))) {
       const run = (failure: string, line: Line, cwd: string) =>
         this.#run(failure, line, cwd, this.#packages.hasScripts);
-      await this.#packages.provide({ run, signal }, sibling ? sibling.#packages : undefined);
+      const committed = checkout.filesNamed(["node_modules/**"]);
+      await this.#packages.provide({ run, signal }, sibling ? sibling.#packages : undefined, committed);
     }
     if (this.#isClone && (build === undefined || this.cwd !== this.top))
       await this.#run(UNBUILT, buildIn(this.top), this.top);

@@ -54,12 +54,18 @@ export function workspacesAt(cwd: string): { readonly root: string; readonly mem
       fieldsOf(join(root, "pnpm-workspace.yaml"), yaml).packages ?? Object(workspaces).packages ?? workspaces;
     if (!Array.isArray(listed)) continue;
     const folders = new Set<string>();
-    for (const pattern of listed.map(String))
+    for (const pattern of listed.map(String).flatMap(alternativesOf))
       for (const folder of foldersAt(root, pattern.replace(/^!/, "").split("/")))
         folders[pattern[0] === "!" ? "delete" : "add"](folder);
     return { root, members: [...folders].filter(isPackage).map(packageAt) };
   }
   return { root: cwd, members: [] };
+}
+
+/** The patterns that one with braces stands for, such as `{apps,packages}/*`. */
+function alternativesOf(pattern: string): string[] {
+  const [, before, choices, after] = /^(.*)\{([^{}]*)\}(.*)$/.exec(pattern) ?? [];
+  return choices?.split(",").flatMap((each) => alternativesOf(`${before}${each}${after}`)) ?? [pattern];
 }
 
 function foldersAt(folder: string, pattern: readonly string[]): string[] {
