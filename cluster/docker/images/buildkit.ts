@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { on } from "node:events";
 import { createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
+import { unescape as unescapeQuery } from "node:querystring";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
@@ -34,7 +35,7 @@ export interface Sources {
   /** Names the context. The daemon keeps the files of each key, and tells changes by their sizes and times. */
   readonly key: string;
   /** The files of the folder `context` or `dockerfile`. The daemon needs only the `wanted` paths, if it names any. */
-  filesOf(folder: string, wanted: string): Iterable<SentFile>;
+  filesOf(folder: string, wanted: readonly string[]): Iterable<SentFile>;
 }
 
 /**
@@ -55,30 +56,48 @@ export async function openSession(docker: Docker, sources: Sources): Promise<Ses
   );
   if (socket === undefined) return undefined;
   const session = { id, failure: undefined as unknown, close: () => void socket.destroy() };
-  const server = createServer().on("stream", (stream: ServerHttp2Stream, call) => {
-    // The build reports a call that has failed.
-    stream.on("error", () => {});
-    const method = String(call[":path"]);
-    const status = [HEALTH, CREDENTIALS, FILES].includes(method) ? STATUS.ok : STATUS.unimplemented;
-    stream.respond({ "content-type": "application/grpc" }, { waitForTrailers: true });
-    stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": status }));
-    // The daemon requests files while they are being listed, and reads no further until its requests are taken.
-    const received = messagesIn(on(stream, "data", { close: ["end", "close"] }));
-    pipeline(framed(responsesTo(call, received, sources)), stream).catch((error: NodeJS.ErrnoException) => {
-      if (error.path !== undefined) session.failure ??= error;
-    });
-  });
+  const server = createServer().on(
+    "stream",
+    (stream: ServerHttp2Stream, call: IncomingHttpHeaders, _: number, raw: string[] = []) => {
+      // The build reports a call that has failed.
+      stream.on("error", () => {});
+      const method = String(call[":path"]);
+      const status = [HEALTH, CREDENTIALS, FILES].includes(method) ? STATUS.ok : STATUS.unimplemented;
+      stream.respond({ "content-type": "application/grpc" }, { waitForTrailers: true });
+      stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": status }));
+      // The daemon requests files while they are being listed, and reads no further until its requests are taken.
+      const received = messagesIn(on(stream, "data", { close: ["end", "close"] }));
+      pipeline(framed(responsesTo(call, wantedBy(raw), received, sources)), stream).catch(
+        (error: NodeJS.ErrnoException) => {
+          if (error.path !== undefined) session.failure ??= error;
+        },
+      );
+    },
+  );
   server.emit("connection", socket);
   return session;
 }
 
+/**
+ * The paths that a call names, each in a header of its own. `raw` has names and values in turn, since Node joins parsed
+ * headers with commas. A newer BuildKit encodes the paths that are not ASCII, and an older one sends their bytes.
+ */
+export function wantedBy(raw: readonly string[]): string[] {
+  const valuesOf = (name: string): string[] => raw.filter((_, i) => i % 2 === 1 && raw[i - 1] === name);
+  const isEncoded = valuesOf("followpaths-encoded").length > 0;
+  return valuesOf("followpaths").flatMap((value) => [
+    Buffer.from(value, "latin1").toString(),
+    ...(isEncoded ? [unescapeQuery(value.replaceAll("+", " "))] : []),
+  ]);
+}
+
 async function* responsesTo(
-  { ":path": method, "dir-name": folder, followpaths }: IncomingHttpHeaders,
+  { ":path": method, "dir-name": folder }: IncomingHttpHeaders,
+  wanted: readonly string[],
   received: AsyncIterable<Uint8Array>,
   { loginAt, filesOf }: Sources,
 ): AsyncGenerator<Uint8Array> {
-  if (method === FILES)
-    return yield* syncPackets(filesOf(String(folder), String(followpaths ?? "")), received);
+  if (method === FILES) return yield* syncPackets(filesOf(String(folder), wanted), received);
   for await (const call of received) {
     const writer = new BinaryWriter();
     if (method === HEALTH) yield writer.tag(1, WireType.Varint).int32(SERVING).finish();

@@ -1,8 +1,10 @@
+import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { expect, it } from "vitest";
+import { beforeAll, expect, it } from "vitest";
 import { folderWith } from "../../services/start/testing/folder.ts";
-import { ignoredIn, packContext } from "./context.ts";
+import { wantedBy } from "./buildkit.ts";
+import { ignoredIn, packContext, syncedContext, unreadableIn } from "./context.ts";
 import { isListed, patternOf } from "./patterns.ts";
 
 it.each([
@@ -58,3 +60,27 @@ it.each([
   const header = tar.indexOf(`${dockerfile}\0`);
   expect([header % 512, tar.slice(header + 512, header + 512 + content.length)]).toEqual([0, content]);
 });
+
+const context = folderWith({ "a/x.go": "", "a/y": "", "b, é/c": "", "data/db": "", "z.go": "" });
+beforeAll(() => {
+  symlinkSync("../../a", join(context, "data/up"));
+  symlinkSync("/data/up/y", join(context, "link"));
+  symlinkSync("loop", join(context, "loop"));
+});
+it.each([
+  [["a", "missing"], "a|a/x.go|a/y"],
+  [["*.go", "a/*.go"], "a|a/x.go|z.go"],
+  [["a/**/y"], "a|a/x.go|a/y"],
+  [["link", "loop"], "a|a/y|data|data/up|link|loop"],
+  [wantedBy(["followpaths", "b, \xc3\xa9", "followpaths", "z.go"]), "b, é|b, é/c|z.go"],
+  [wantedBy(["followpaths", "b%2C+%C3%A9", "followpaths-encoded", "1"]), "b, é|b, é/c"],
+  [[], "a|a/x.go|a/y|b, é|b, é/c|data|data/db|data/up|link|loop|z.go"],
+])("sends BuildKit only what the paths %j need", (wanted, sent) => {
+  const files = [...syncedContext(context, "Dockerfile").filesOf("context", wanted)];
+  expect(files.map(({ name }) => name).join("|")).toBe(sent);
+});
+
+it.each([
+  [{ code: "EACCES", path: "/app/data" }, /no permission to read \/app\/data; .*\.dockerignore/],
+  [{ code: "ENOENT", path: "/app/caf\uFFFD" }, /is not UTF-8; rename it/],
+])("gives a remedy for %j", (error, message) => expect(unreadableIn(error)).toMatch(message));

@@ -8,6 +8,7 @@ import { namesIn, slashed, statsOf, textOf } from "../../files.ts";
 import type { Sources } from "./buildkit.ts";
 import { filesIn } from "./file-sync.ts";
 import { isListed, mayHoldException, type PathPattern, patternOf } from "./patterns.ts";
+import { wantedIn } from "./wanted.ts";
 
 /** The name in the archive of a Dockerfile that is ignored, or outside the directory. */
 const ADDED = ".dockerfile.faultline";
@@ -27,9 +28,8 @@ export function syncedContext(
   });
   const filesOf: Sources["filesOf"] = (folder, wanted) => {
     if (folder === "dockerfile") return own;
-    // Each build first asks for this one file, which should not cost a copy of the whole context.
-    const isUnwanted = (path: string): boolean => wanted === IGNORE_FILE && path !== join(directory, wanted);
-    return filesIn(directory, (path) => isUnwanted(path) || isIgnored(path));
+    const isWanted = wantedIn(directory, wanted);
+    return filesIn(directory, (path) => !isWanted(slashed(relative(directory, path))) || isIgnored(path));
   };
   return { dockerfile: name, key: digestOf(resolve(directory), 32), filesOf };
 }
@@ -61,6 +61,19 @@ export function packContext(
     },
   });
   return { archive, dockerfile: ADDED in added ? ADDED : slashed(inside) };
+}
+
+/** The cause and the remedy, if an error says that a file of the context cannot be read. */
+export function unreadableIn(error: unknown): string | undefined {
+  const { code, path } = Object(error) as NodeJS.ErrnoException;
+  const otherwise = `or list it in ${IGNORE_FILE} if the image does not need it`;
+  if (path === undefined) return undefined;
+  if (code === "EACCES" || code === "EPERM")
+    return `you have no permission to read ${path}; make it readable, ${otherwise}`;
+  // Node replaces the bytes of a name that are not UTF-8, and then does not find the file.
+  return code === "ENOENT" && path.includes("\uFFFD")
+    ? `the name of ${path} is not UTF-8; rename it, ${otherwise}`
+    : undefined;
 }
 
 /** Tells the paths that the Dockerfile's own `.dockerignore` lists, or else the directory's. Throws UsageError. */

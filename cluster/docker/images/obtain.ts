@@ -9,7 +9,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { digestOf } from "../../digest.ts";
 import { progress, reasonOf, unlessMissing } from "../daemon/engine.ts";
 import { failedStep, openSession, type Session } from "./buildkit.ts";
-import { packContext, syncedContext } from "./context.ts";
+import { packContext, syncedContext, unreadableIn } from "./context.ts";
 import { loginFor, registryOf } from "./credentials.ts";
 
 export type Inspected = Docker.ImageInspectInfo;
@@ -81,7 +81,9 @@ export async function built(docker: Docker, build: Build): Promise<Inspected> {
     });
     return await docker.getImage(t).inspect();
   } catch (error) {
-    throw new UsageError(`${file} cannot be built: ${reasonOf(session?.failure ?? error)}`);
+    const cause = session?.failure ?? error;
+    const unreadable = Object(cause).path === file ? undefined : unreadableIn(cause);
+    throw new UsageError(`${file} cannot be built: ${unreadable ?? reasonOf(cause)}`);
   } finally {
     session?.close();
   }
