@@ -89,8 +89,11 @@ export class Simulator {
     // A case is minimal as it is.
     if (failing.plans[0].exploredCase !== undefined) return undefined;
     const hasNoTime = this.#budget === 0 || isInterrupted(this.#session);
-    if (failing.shrunk === undefined && (hasNoTime || ++this.#shrunk > MOST_SHRUNK)) return undefined;
     const { given } = failing;
+    const own = (evidence: Sighting): boolean => kindOf(evidence.violation) === kindOf(failing.violation);
+    // A run or a sweep has shrunk only one of its violations.
+    const ready = [failing.shrunk].find((run) => run && evidenceIn(run, run.plan, given).some(own));
+    if (ready === undefined && (hasNoTime || ++this.#shrunk > MOST_SHRUNK)) return undefined;
     const { project } = this.#session;
     const plan = resolve(failing.plans[0], project);
     const foreignIn = (run: Run): Sighting[] => evidenceIn(run, plan, given).filter(isForeign);
@@ -102,14 +105,12 @@ export class Simulator {
     const failed = failing.stored ? undefined : await this.#store(failing.plans[0], true);
     const original = failed ? locationOf(failed) : failing.stored;
     const shrunk =
-      failing.shrunk ??
+      ready ??
       (await bestEffort("the shrunk run", () =>
         shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original, failed, isReviewed: true }),
       ));
     if (shrunk === undefined) return undefined;
-    const own = (evidence: Sighting): boolean => kindOf(evidence.violation) === kindOf(failing.violation);
     let shows = evidenceIn(shrunk, shrunk.plan, given);
-    // A sweep shrinks its run for any one of its violations.
     if (shows.every((each) => !own(each) && areApart(failing, each))) return undefined;
     // A power loss is also a kill, and the kill alone may be enough.
     if (shows[0]?.traits.faults.includes("power") && shrunk.plan.scriptSteps === undefined) {

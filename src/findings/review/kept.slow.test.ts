@@ -5,12 +5,16 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { request, serve } from "../../../cluster/simulator/models/rpc.ts";
 import { defineSystem } from "../../../systems/define.ts";
+import { resolvePlan } from "../../../systems/plan.ts";
 import { sweep } from "../../campaign/from-code.ts";
 import { rechecking } from "../../campaign/recheck/rechecking.ts";
 import { projectOf } from "../../project/config.ts";
 import { Gate } from "../../run/gate/gate.ts";
+import { play } from "../../search/shrink/testing/shrinking.ts";
 import { recheck } from "../recheck.ts";
 import { FindingRecords, reproducersIn } from "../records.ts";
+import { seenIn, sightingsOf } from "../sightings.ts";
+import { Simulator } from "../simulator.ts";
 
 function configOf(requestIds: boolean, remembers: boolean) {
   const tally = defineSystem({
@@ -59,4 +63,19 @@ it("does not pass a random run that has repeated requests, once the client takes
     state: "unknown",
     why: expect.stringContaining("takes a request id"),
   });
+});
+
+it("gives a finding no shrunk run that shows only another violation of its trial", async () => {
+  const plan = resolvePlan({ nodes: 1, duration: 0.2, faults: [] });
+  const run = await play(plan);
+  const showing = (name: string) => {
+    const verdicts = [{ checker: "watch", validity: "invalid", anomalies: [{ name, witness: [] }] }];
+    return { ...run, plan, result: { ...run.result, validity: "invalid", verdicts } };
+  };
+  const [failing] = sightingsOf(seenIn(showing("missed event")), plan);
+  const simulator = new Simulator({ project: projectOf({}, "config") }, 0);
+  const shrinkTo = (name: string) =>
+    simulator.shrink({ ...failing, stored: {}, shrunk: showing(name) }, () => false);
+  expect(await shrinkTo("missed event")).toBeDefined();
+  expect(await shrinkTo("duplicate event")).toBeUndefined();
 });

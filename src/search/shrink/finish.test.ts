@@ -53,3 +53,22 @@ it.each([
   await finish(shrinking);
   expect(shrinking.plan.kv).toEqual(left);
 });
+
+it("does not shrink one wrong response into another that the same run has", async () => {
+  const plan = parsePlan({ script: ["put", "watch"].map((f, at) => ({ at, thread: 0, f, value: null })) });
+  const failures = ["event behind a bookmark", "bookmark before the start"].map((anomaly) => ({
+    checker: "watch",
+    anomaly,
+  }));
+  const run = async ({ script }) => {
+    const shown = failures.slice(script.length === 2 ? 0 : 1);
+    const anomalies = shown.map(({ anomaly }) => ({ name: anomaly, guarantee: "g", witness: [] }));
+    const verdicts = [{ checker: "watch", validity: "invalid", anomalies }];
+    const result = { validity: "invalid", counts: { events: 1 }, nodeEnds: [], phases: {}, verdicts };
+    return { history: parseHistory(""), trace: [], result };
+  };
+  const first = { plan, failure: failures[0], run: await run(plan) };
+  const shrinking = new Shrinking({ run, spent: () => 0 }, failures, first);
+  expect(await shrinking.accept({ ...plan, script: plan.script.slice(1) })).toBe(false);
+  expect(await shrinking.accept({ ...plan, seed: plan.seed + 1 })).toBe(true);
+});

@@ -1,4 +1,5 @@
 /** What all stages of shrinking share: the best run so far, the budget, and the test that a candidate has to pass. */
+import { classOf } from "../../../checkers/classes.ts";
 import type { Fault } from "../../../core/fault.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { SearchableSystem } from "../../../core/plan/hints.ts";
@@ -121,7 +122,9 @@ export class Shrinking {
     this.options = options;
     this.hints = options.workload ?? {};
     this.space = new PlanSpace(first.plan, options.system, options.defaults);
-    const kept = failures.filter((failure) => failure === first.failure || !LIVENESS.has(failure.checker));
+    const kept = failures.filter(
+      (failure) => failure === first.failure || mayReplace(failure, first.failure),
+    );
     this.failures = [
       ...kept.filter(({ checker }) => isSeen(checker)),
       ...kept.filter(({ checker }) => !isSeen(checker)),
@@ -256,6 +259,20 @@ export class Shrinking {
     this.#costliest = Math.max(this.#costliest, this.options.spent() - before);
     return run;
   }
+}
+
+/**
+ * Whether another failure of the original run may take the place of the reported one. Two kinds of wrong response may be
+ * two bugs, and the easier one would win. A broken rule explains wrong responses, and a lost write is also a wrong read.
+ */
+function mayReplace(other: Failure, reported: Failure): boolean {
+  if (LIVENESS.has(other.checker)) return false;
+  const isResponse = ({ checker }: Failure): boolean =>
+    isSeen(checker) && checker !== DURABILITY && !LIVENESS.has(checker);
+  if (!isResponse(other) || !isResponse(reported)) return true;
+  return other.checker === reported.checker
+    ? other.anomaly === reported.anomaly
+    : classOf(other.anomaly) === classOf(reported.anomaly);
 }
 
 /** The length of a plan's script. */

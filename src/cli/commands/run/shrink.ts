@@ -275,7 +275,7 @@ function printRun(
   stdout.write(`${pc.bold("Shrunk")} ${reached} ${extent(plan)} in ${effort}${name}\n`);
   if (shrunk.names !== undefined) {
     const [before, after] = shrunk.names.map((each) => printable(each));
-    stdout.write(`  In this smaller run, the failure "${before}" shows as "${after}".\n`);
+    stdout.write(`  This smaller run shows "${after}" in place of "${before}".\n`);
   }
   if (isReviewed && !isVerbose()) return;
   const headlines = new Set([headlineOf(shrunk), ...(isVerbose() ? [result.summary] : [])]);
