@@ -87,6 +87,8 @@ function checkRefusal(
   possible: readonly FaultCompaction[],
   findings: Findings,
 ): void {
+  // No store has a revision 0, so it may refuse to compact there.
+  if (record.f === "compact" && revision === 0) return;
   const least = record.f === "compact" ? revision : revision + 1;
   if (mayHaveReached(possible, least, record.completeIndex)) return;
   findings.add(

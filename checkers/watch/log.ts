@@ -552,6 +552,7 @@ function changesOf(write: OperationOf<WatchSignature, "put" | "txn">): readonly 
 export function effects(write: AcknowledgedWrite): readonly Change[] {
   if (write.f === "delete") return write.output.deleted.map((key) => ({ type: "delete", key }));
   if (write.f === "put") return [{ type: "put", ...write.input }];
-  const { deleted } = write.output;
-  return write.input.changes.filter((change) => change.type === "put" || deleted.includes(change.key));
+  // Only the first of several deletes of a key finds it.
+  const deleted = new Set(write.output.deleted);
+  return write.input.changes.filter((change) => change.type === "put" || deleted.delete(change.key));
 }

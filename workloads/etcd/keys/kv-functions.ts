@@ -10,12 +10,16 @@ export function kvFunctions(): Functions<EtcdSignature> {
   const flag = z.boolean().optional();
   const keys = z.strictObject({ key: word, end: z.string().optional() });
   const lease = z.union([z.literal(""), leaseId], 'expected the id of a lease, such as "7"');
-  const range = keys.extend({
+  const fields = keys.extend({
     ...{ limit: natural.optional(), revision: natural.optional() },
     ...{ serializable: flag, keysOnly: flag, countOnly: flag },
     sortOrder: z.enum(["ascend", "descend"]).optional(),
     sortTarget: z.enum(["key", "version", "create", "mod", "value"]).optional(),
   });
+  // Without an order, etcd's versions differ in which keys they sort, and the checker expects the order of the keys.
+  const hasOrder = ({ sortOrder, sortTarget = "key" }: z.infer<typeof fields>): boolean =>
+    sortOrder !== undefined || sortTarget === "key";
+  const unordered = { path: ["sortTarget"], error: "needs an order; add sortOrder: ascend" };
   const put = z.strictObject({ key: word, value: z.string(), lease: lease.optional(), previous: flag });
   const remove = keys.extend({ previous: flag });
   const operator = z.enum(["=", "!=", "<", ">"]);
@@ -27,14 +31,14 @@ export function kvFunctions(): Functions<EtcdSignature> {
   const branch = z.lazy(() => z.array(operation)).optional();
   const txn = z.strictObject({ compare: z.array(comparison).optional(), success: branch, failure: branch });
   const operation: z.ZodType = z.discriminatedUnion("kind", [
-    range.extend({ kind: z.literal("range") }),
+    fields.extend({ kind: z.literal("range") }).refine(hasOrder, unordered),
     put.extend({ kind: z.literal("put") }),
     remove.extend({ kind: z.literal("delete") }),
     txn.extend({ kind: z.literal("txn") }),
   ]);
   const key = `${PREFIX}0`;
   return {
-    range: { isRead: true, argument: range, example: { key } },
+    range: { isRead: true, argument: fields.refine(hasOrder, unordered), example: { key } },
     put: { argument: put, draw: (serial) => ({ key, value: `v${serial}` }) },
     delete: { argument: remove, example: { key } },
     txn: {

@@ -65,15 +65,8 @@ export class Draft {
     const all = (revision > 0 ? commitAt(head, revision).kvs : this.#kvs).filter(({ key }) =>
       contains(range, key),
     );
-    const found =
-      range.countOnly === true
-        ? []
-        : sorted(
-            all.filter((kv) => passes(range, kv)),
-            range,
-            seen,
-          );
-    const page = limit > 0 ? found.slice(0, limit) : found;
+    const found = range.countOnly === true ? [] : all.filter((kv) => passes(range, kv));
+    const page = limit > 0 ? pageOf(found, range, limit, seen) : sorted(found, range, seen);
     const kvs = range.keysOnly === true ? page.map((kv) => ({ ...kv, value: "" })) : page;
     return { kind: "range", kvs, more: page.length < found.length, count: all.length };
   }
@@ -124,6 +117,23 @@ const FIELDS = {
   create: "createRevision",
   mod: "modRevision",
 } as const;
+
+/**
+ * Without an order or a filter, etcd sorts only the first keys, one more than the limit. Its documentation does not say
+ * what is right, so a server may also sort them all.
+ */
+function pageOf(
+  kvs: readonly KeyValue[],
+  range: RangeRequest,
+  limit: number,
+  seen: readonly KeyValue[],
+): KeyValue[] {
+  const { sortOrder = "none", minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = range;
+  const hasFilter = [minModRevision, maxModRevision, minCreateRevision, maxCreateRevision].some(Boolean);
+  const early = sorted(kvs.slice(0, limit + 1), range, seen).slice(0, limit);
+  const isEarly = sortOrder === "none" && !hasFilter && early.every(({ key }, i) => key === seen[i]?.key);
+  return isEarly ? early : sorted(kvs, range, seen).slice(0, limit);
+}
 
 function sorted(kvs: readonly KeyValue[], range: RangeRequest, seen: readonly KeyValue[]): KeyValue[] {
   const field = FIELDS[range.sortTarget ?? "key"];
