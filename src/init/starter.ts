@@ -116,6 +116,10 @@ function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
       [WORKFLOW, workflow({ preparation: DOCKER })],
     ]);
   const version = unlessThrown(() => versionOf("etcd"));
+  const unpinned =
+    version === undefined
+      ? ""
+      : `      # suite.yaml accepts the known bugs of etcd ${version}. If this step installs another version, install ${version} instead.\n`;
   const tuning = example("timeouts.yaml")
     .replace("system: raftkv", "system: etcd")
     .replace(/raftkv\.electionTicks: .*/, "etcd.electionMs: [500, 1500, 4000]");
@@ -123,7 +127,7 @@ function clusterFiles(system: ClusterSystem): ReadonlyMap<string, string> {
     ["suite.yaml", withKnownBugs(example("etcd.yaml"), version)],
     ["tuning.yaml", tuning],
     ["throughput.yaml", example("etcd-throughput.yaml")],
-    [WORKFLOW, workflow({ preparation: servers([SERVER_PACKAGES.etcd]) + DOCKER })],
+    [WORKFLOW, workflow({ preparation: unpinned + servers([SERVER_PACKAGES.etcd]) + DOCKER })],
   ]);
 }
 

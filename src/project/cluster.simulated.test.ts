@@ -19,7 +19,7 @@ describe("init cluster", () => {
     expect(await cli("init go --system etcd")).toMatchObject({ status: 254 });
     expect(await cli("init cluster --system etcd")).toMatchObject({ status: 0 });
     const read = (path: string): string => fs.readFileSync(join(home, path), "utf8");
-    expect(read(".github/workflows/faultline.yml")).toContain("etcd-server");
+    expect(read(".github/workflows/faultline.yml")).toMatch(/known bugs of etcd \d.*\n.*etcd-server/);
     for (const [command, file] of [
       ["suite", "suite.yaml"],
       ["tune", "tuning.yaml"],

@@ -6,6 +6,7 @@ import type { EtcdOptions, EtcdServiceOptions } from "./options.ts";
 const SINCE = { watchProgressMs: "3.4.11", catchUpEntries: "3.5.14", compactionSleepMs: "3.5.16" } as const;
 /** etcd's default, and the fixed interval of the versions without that option. */
 export const WATCH_PROGRESS_MS = 600_000;
+const LEAST_WATCH_PROGRESS_MS = 100;
 const UNSET: Partial<EtcdOptions> = { watchProgressMs: WATCH_PROGRESS_MS };
 const STORES_CHECKPOINTS = "3.5.2";
 /** From this version on, experimental flags have lost their prefix, and switches among them are feature gates. */
@@ -35,6 +36,14 @@ export function requireOptions(options: EtcdOptions, version: string): void {
       throw new UsageError(
         `etcd.${option} needs etcd ${SINCE[option]} or later, and ${options.image ?? options.binary} is ${version}; leave it out, or name another by --set etcd.${field}`,
       );
+}
+
+/** Throws UsageError if etcd would use another interval. */
+export function checkProgressInterval({ watchProgressMs }: EtcdOptions): void {
+  if (watchProgressMs < LEAST_WATCH_PROGRESS_MS)
+    throw new UsageError(
+      `etcd.watchProgressMs: etcd would raise ${watchProgressMs} to ${LEAST_WATCH_PROGRESS_MS}; set ${LEAST_WATCH_PROGRESS_MS} or more`,
+    );
 }
 
 export function flagsOf(options: EtcdServiceOptions, version: string | undefined): string[] {

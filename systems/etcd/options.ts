@@ -38,7 +38,7 @@ export const EtcdOptions = z.strictObject({
   ),
   watchProgressMs: through(
     "progress notifications",
-    int(1).default(WATCH_PROGRESS_MS).describe("interval of progress notifications"),
+    int(1).default(WATCH_PROGRESS_MS).describe("interval of progress notifications, at least 100"),
   ),
   catchUpEntries: through(
     "snapshot transfers",

@@ -139,3 +139,10 @@ it("a version without the interval of progress notifications gets no such flag, 
   expect(() => requireOptions(options, "3.4.3")).not.toThrow();
   expect(() => requireOptions({ ...options, watchProgressMs: 100 }, "3.4.3")).toThrow("needs etcd 3.4.11");
 });
+
+it("refuses an interval of progress notifications that etcd would raise", () => {
+  const checking = (watchProgressMs) => () =>
+    etcd.check({ place: "ssh", bug: "", faults: [] }, EtcdOptions.parse({ watchProgressMs }));
+  expect(checking(99)).toThrow("etcd would raise 99 to 100");
+  expect(checking(100)).not.toThrow();
+});

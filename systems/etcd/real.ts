@@ -12,7 +12,7 @@ import { backup, checkBackup } from "./backup.ts";
 import { clientEvents } from "./client/reporting.ts";
 import { checkExclusive } from "./exclusive.ts";
 import { settingsOfFlags } from "./extra-flags.ts";
-import { flagsOf, isAtLeast, requireOptions } from "./flags.ts";
+import { checkProgressInterval, flagsOf, isAtLeast, requireOptions } from "./flags.ts";
 import { logs } from "./logs.ts";
 import { clientDefaults, lapseFlags, memberFlags, PORTS } from "./members.ts";
 import type { EtcdOptions } from "./options.ts";
@@ -35,6 +35,7 @@ export function check(plan: Plan, options: EtcdOptions): void {
     throw new UsageError(
       `etcd.electionMs: ${options.electionMs} must be at least five times etcd.heartbeatMs, ${options.heartbeatMs}, or etcd does not start`,
     );
+  checkProgressInterval(options);
   checkExclusive(plan, settingsOfFlags(options.flags), "etcd.flags");
   if (workload === "lapse") checkLapse(lapseOptions(workloadOptions), options);
   if (faults.includes("restore")) checkBackup(options);

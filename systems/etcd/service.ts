@@ -6,6 +6,7 @@ import { createUsers, urlOf } from "./access.ts";
 import { checkBackup } from "./backup.ts";
 import { checkExclusive } from "./exclusive.ts";
 import { settingsOfFlags } from "./extra-flags.ts";
+import { checkProgressInterval } from "./flags.ts";
 import { EtcdServiceOptions } from "./options.ts";
 import { descriptors } from "./protocol/generated/descriptors.ts";
 import { etcd as system } from "./system.ts";
@@ -16,6 +17,7 @@ export function etcd(options: ServiceOptions<EtcdServiceOptions> = {}): SharedSe
     ...serviceOf(system as SystemDefinition<EtcdServiceOptions>, options),
     options: EtcdServiceOptions,
     check(plan, given) {
+      checkProgressInterval(given);
       checkExclusive(plan, settingsOfFlags(given.flags), "the service etcd()");
       if (plan.faults.includes("restore")) checkBackup(given);
     },

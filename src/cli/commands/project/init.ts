@@ -64,7 +64,9 @@ const nextWithCluster = (system: ClusterSystem): string => `
 
 ${
   system === "etcd"
-    ? `etcd must be installed (${installAdvice("apt-get install etcd-server")}). Other commands test it with --system etcd.`
+    ? `etcd must be installed (${installAdvice("apt-get install etcd-server")}). Other commands test it with --system etcd.
+suite.yaml accepts the known bugs of the etcd on this machine, but the workflow installs that of its
+runner's Linux. If the two versions differ, make the workflow install yours.`
     : "raftkv is the built-in Raft key-value store. Edit suite.yaml and tuning.yaml to change the tests."
 }
 `;
