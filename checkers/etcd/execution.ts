@@ -28,6 +28,7 @@ import type {
   EtcdTxn,
   EtcdTxnResult,
 } from "./signature.ts";
+import { orderedSides } from "./signature.ts";
 import type { Store, Version } from "./store.ts";
 
 /** What requests call a property of a key, in words. */
@@ -497,7 +498,8 @@ function measureOf(version: Version, target: "version" | "create" | "mod" | "val
   return target === "value" ? String(version.value) : version[FIELDS[target]];
 }
 
-function isMet({ target, operator, operand }: EtcdCompare, version: Version | undefined): boolean {
+function isMet(compare: EtcdCompare, version: Version | undefined): boolean {
+  const { target, operator, operand } = compare;
   const actual = version?.[FIELDS[target]] ?? MISSING[target];
   if (actual === null) return false;
   switch (operator) {
@@ -505,10 +507,10 @@ function isMet({ target, operator, operand }: EtcdCompare, version: Version | un
       return actual === operand;
     case "!=":
       return actual !== operand;
-    case "<":
-      return actual < operand;
-    case ">":
-      return actual > operand;
+    default: {
+      const [left, right] = orderedSides(compare, actual);
+      return operator === "<" ? left < right : left > right;
+    }
   }
 }
 

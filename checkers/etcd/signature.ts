@@ -53,6 +53,15 @@ export type EtcdCompare = EtcdKeys & {
   readonly operand: string | number;
 };
 
+/** The two sides of a comparison, in a form that `<` orders. The id of a lease is a number in a text, and "" is 0. */
+export function orderedSides<Actual>(
+  { target, operand }: EtcdCompare,
+  actual: Actual,
+): [Actual | bigint, EtcdCompare["operand"] | bigint] {
+  const areIds = target === "lease" && [actual, operand].every((each) => /^(-?\d+)?$/.test(String(each)));
+  return areIds ? [BigInt(String(actual)), BigInt(operand)] : [actual, operand];
+}
+
 /** The operations of `success` one after another if all comparisons hold, else those of `failure`. */
 export type EtcdTxn = {
   readonly compare?: readonly EtcdCompare[];

@@ -15,6 +15,7 @@ import {
   type EtcdTxnResult,
   hasChanged,
   isAmong,
+  orderedSides,
   partsOf,
 } from "../etcd/signature.ts";
 import type { Model } from "../linearizable/model.ts";
@@ -208,7 +209,8 @@ function holds(entries: Entries, compare: EtcdCompare): boolean {
   return (found.length === 0 ? [missing] : found).every((entry) => isMet(compare, entry));
 }
 
-function isMet({ target, operator, operand }: EtcdCompare, entry: Partial<EtcdEntry>): boolean {
+function isMet(compare: EtcdCompare, entry: Partial<EtcdEntry>): boolean {
+  const { target, operator, operand } = compare;
   const { value, version, createRevision, modRevision, lease } = entry;
   const actual = { value, version, create: createRevision, mod: modRevision, lease }[target];
   if (actual === undefined || actual === null) return false;
@@ -217,10 +219,10 @@ function isMet({ target, operator, operand }: EtcdCompare, entry: Partial<EtcdEn
       return actual === operand;
     case "!=":
       return actual !== operand;
-    case "<":
-      return actual < operand;
-    case ">":
-      return actual > operand;
+    default: {
+      const [left, right] = orderedSides(compare, actual);
+      return operator === "<" ? left < right : left > right;
+    }
   }
 }
 

@@ -12,6 +12,14 @@ it.each([
   ["watch", [put("watch/a", "1"), { f: "txn", value: { changes: [DELETE, DELETE] } }]],
   ["kv", [put("kv/0", "1"), { f: "compact", value: 0 }]],
   [
+    "kv",
+    [
+      { f: "grant", value: "9" },
+      { f: "put", value: { key: "kv/0", value: "1", lease: "9" } },
+      { f: "txn", value: { compare: [{ key: "kv/0", target: "lease", operator: "<", operand: "10" }] } },
+    ],
+  ],
+  [
     "api",
     [
       ...["a", "b", "c"].map((key, i) => api({ kind: "put", key, value: `${3 - i}` })),
@@ -19,7 +27,7 @@ it.each([
       api({ ...BY_VALUE, minModRevision: 1 }),
     ],
   ],
-])("passes a script of %s", async (workload, script) => {
+])("passes a script of %s (%#)", async (workload, script) => {
   const { result } = await play(resolve({ nodes: 1, workload, script }));
   expect(result).toMatchObject({ validity: "valid" });
 });
