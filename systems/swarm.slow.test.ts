@@ -37,6 +37,19 @@ describe("a swarm", () => {
     );
   });
 
+  it.each([
+    { timeout: 0.1 },
+    { network: { latencyMs: 200 } },
+    { network: { loss: 0.1 } },
+    { disk: { syncMs: 300 } },
+  ])("draws a timeout, a network and a disk that fit each other and %j", (fixed) => {
+    for (let seed = 0; seed < 20; seed++) {
+      const { timeout, network, disk } = resolvePlan({ swarm: true, seed, ...fixed });
+      expect(timeout * 1_000).toBeGreaterThan(Math.max(50 * network.latencyMs, 25 * disk.syncMs));
+      if (network.loss > 0) expect(timeout).toBe(Math.max(5, timeout));
+    }
+  });
+
   it("draws no fault that cannot take effect, unless nothing else was asked for", () => {
     const drawn = (workload: string, faults?: string[]) =>
       new Set(

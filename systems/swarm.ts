@@ -65,6 +65,10 @@ const LOCAL: readonly string[] = [
 const CLASSES = 3;
 /** From a list of this length one more class is drawn, or each would be drawn too rarely. */
 const LONG_LIST = 30;
+/** A timeout has room for this many latencies of the network, and for this many syncs of requests that queue. */
+const [LATENCIES_OF_TIMEOUT, SYNCS_OF_TIMEOUT] = [60, 30];
+/** TCP repeats the first segment of a connection only after this time. */
+const SECONDS_OF_LOST_SYN = 1;
 
 export interface SwarmOptions {
   /** Draws the settings only: every fault that may be drawn takes part. */
@@ -111,22 +115,43 @@ export function drawSwarm(
     : [...new Set([...drawn, ...causes.filter((cause) => allowed.includes(cause))])];
   const network = { ...drawNetwork(pick, fixed), codec: random.fork("codec").chance(0.1) };
   const given = settingsOf(fixed, name);
+  const slowest = { ...network, latencyMs: Math.max(network.latencyMs, fixed.network?.latencyMs ?? 0) };
   return {
     nodes: pick("nodes", sizesFor(framed, [3, 3, 3, 5, 5, 4, 7])),
     concurrency: pick("concurrency", [3, 5, 10, 10, 20]),
     rate: pick("rate", framed.services ? [10, 20, 20, 50] : [20, 50, 50, 100]),
     faultInterval: pick("fault-interval", [3, 5, 10]),
-    timeout: drawTimeout(pick, network) + timeoutForRegions(framed),
+    timeout: drawTimeout(pick, network, fixed) + timeoutForRegions(framed),
     ...(played && { nodes: framed.nodes, concurrency: framed.concurrency }),
     ...fixed,
     faults,
     network: { ...network, ...fixed.network },
-    disk: { syncMs: pick("sync", [0.2, 1, 1, 10]), ...fixed.disk },
-    [name]: { ...drawOptions(hints, { pick, given, faults, network, input }), ...given },
+    disk: { syncMs: fittingSync(pick("sync", [0.2, 1, 1, 10]), fixed), ...fixed.disk },
+    [name]: { ...drawOptions(hints, { pick, given, faults, network: slowest, input }), ...given },
   };
 }
 
-export function drawNetwork(pick: SwarmDraw["pick"], { services }: PlanInput = {}): SwarmDraw["network"] {
+/** Draws a network on which requests complete within the timeout of `fixed`, if that has one. */
+export function drawNetwork(pick: SwarmDraw["pick"], fixed: PlanInput): SwarmDraw["network"] {
+  const { latencyMs, loss, duplicate } = drawAnyNetwork(pick, fixed);
+  const { timeout = Infinity } = fixed;
+  return {
+    latencyMs: fitting(latencyMs, LATENCIES_OF_TIMEOUT, timeout),
+    loss: timeout < SECONDS_OF_LOST_SYN ? 0 : loss,
+    duplicate,
+  };
+}
+
+/** Shortens a drawn time of a sync, so that requests complete within the timeout of `fixed`. */
+export function fittingSync(syncMs: number, { timeout = Infinity }: PlanInput): number {
+  return fitting(syncMs, SYNCS_OF_TIMEOUT, timeout);
+}
+
+function fitting(ms: number, times: number, timeout: number): number {
+  return ms * times <= timeout * 1_000 ? ms : Number(((timeout * 1_000) / times).toPrecision(2));
+}
+
+function drawAnyNetwork(pick: SwarmDraw["pick"], { services }: PlanInput): SwarmDraw["network"] {
   // A service is close to its database, and makes several round trips to it for one request.
   if (services !== undefined)
     return {
@@ -143,10 +168,15 @@ export function drawNetwork(pick: SwarmDraw["pick"], { services }: PlanInput = {
 
 /**
  * With a short timeout, clients are free again while a former leader still responds, and so get stale reads. But one
- * late or lost segment must not make an operation time out.
+ * late or lost segment must not make an operation time out, and neither must the network or the disk of `fixed`.
  */
-export function drawTimeout(pick: SwarmDraw["pick"], { loss, latencyMs }: SwarmDraw["network"]): number {
-  return loss > 0 ? 5 : Math.max(pick("timeout", [5, 2, 1]), 0.06 * latencyMs);
+export function drawTimeout(pick: SwarmDraw["pick"], drawn: SwarmDraw["network"], fixed: PlanInput): number {
+  const latencyMs = Math.max(drawn.latencyMs, fixed.network?.latencyMs ?? 0);
+  return Math.max(
+    drawn.loss > 0 || fixed.network?.loss ? 5 : pick("timeout", [5, 2, 1]),
+    (LATENCIES_OF_TIMEOUT / 1_000) * latencyMs,
+    (SYNCS_OF_TIMEOUT / 1_000) * (fixed.disk?.syncMs ?? 0),
+  );
 }
 
 /** Seconds on top of a drawn timeout: twice the four round trips that a request through a follower takes. */

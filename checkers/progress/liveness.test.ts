@@ -37,6 +37,17 @@ describe("liveness", () => {
     });
   });
 
+  it("does not reject a system that served nothing even without a fault", () => {
+    const broken = healed.replace("500000000}", "null}");
+    const [failed, served] = ["info read ! timed out", "ok read 1"].map(
+      (end) => `1s 0 invoke read\n1s 0 ${end}\n`,
+    );
+    const fault = "0s nemesis invoke start-kill\n0s nemesis ok start-kill\n";
+    expect(check(failed + broken).validity).toBe("unknown");
+    expect(check(served + failed + broken).validity).toBe("invalid");
+    expect(check(fault + failed + broken).validity).toBe("invalid");
+  });
+
   it("lets a follower refuse late reads only if it has refused them all, and another node serves them", () => {
     const read = (time: string, who: string, outcome: string) =>
       `\n${time} ${who} invoke read\n${time} ${who} ${outcome}`;

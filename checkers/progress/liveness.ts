@@ -52,9 +52,20 @@ export const liveness: Checker = livenessWith({});
 export function livenessWith(allowances: Allowances): Checker {
   return {
     name: "liveness",
-    check: (history) => checkLiveness(history, allowances),
+    check: (history) => unlessNeverServed(checkLiveness(history, allowances), history),
     withRecovery: (recovery) => livenessWith({ ...allowances, ...recovery }),
   };
+}
+
+/** A system that served no operation even before the first fault has had nothing to recover, as with too short a timeout. */
+function unlessNeverServed(verdict: Verdict, history: History): Verdict {
+  if (verdict.validity !== "invalid" || history.succeeded > 0) return verdict;
+  const first = history.nemesis.find(({ f }) => faultCall(f).verb === "start" || HEALS.includes(f));
+  const failed = history.client.find(({ completeIndex }) => completeIndex < (first?.index ?? Infinity));
+  if (failed === undefined) return verdict;
+  const error = failed.error === undefined ? "" : ` (${failed.error.split("\n", 1)[0]})`;
+  const reason = `no operation succeeded, not even without a fault${error}; if the system is only slow, raise --timeout`;
+  return { checker: verdict.checker, validity: "unknown", reason, checked: 0, anomalies: [] };
 }
 
 function checkLiveness(history: History, allowances: Allowances): Verdict {

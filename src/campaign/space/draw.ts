@@ -8,7 +8,13 @@ import { NetworkOptions, type PlanInput } from "../../../core/plan.ts";
 import { MALFUNCTIONS } from "../../../core/result/error-kinds.ts";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
 import { sumOf } from "../../../core/statistics.ts";
-import { drawNetwork, drawOptions, drawTimeout, timeoutForRegions } from "../../../systems/swarm.ts";
+import {
+  drawNetwork,
+  drawOptions,
+  drawTimeout,
+  fittingSync,
+  timeoutForRegions,
+} from "../../../systems/swarm.ts";
 import { builtins } from "../../registry.ts";
 import type { Space, WorkloadChoice } from "./space.ts";
 import { drawClock, slowed } from "./time.ts";
@@ -114,7 +120,8 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
     rate: Math.min(rate, Math.ceil(mostOperations / duration)),
     faultInterval: Math.min(Math.max(interval, duration / mostFaults), duration / Math.max(2, faults.length)),
     timeout:
-      (deterministic ? drawTimeout(pick, network) : pick("timeout", [1, 2, 5])) + timeoutForRegions(fixed),
+      (deterministic ? drawTimeout(pick, network, fixed) : pick("timeout", [1, 2, 5])) +
+      timeoutForRegions(fixed),
     // A fault that misses in one trial gets its turn in another, and a longer trial would only delay that.
     maxOvertime: 0,
     ...fixed,
@@ -126,7 +133,7 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
     workloadOptions: { ...Object.fromEntries(options), ...workload.fixed },
     ...(deterministic && {
       network: { ...network, codec: pick("codec", [false, true], [9, 1]), ...fixed.network },
-      disk: { syncMs: pick("sync", [0.2, 1, 1, 10, 30]), ...fixed.disk },
+      disk: { syncMs: fittingSync(pick("sync", [0.2, 1, 1, 10, 30]), fixed), ...fixed.disk },
     }),
   };
   const given = settingsOf(fixed, system.name);
