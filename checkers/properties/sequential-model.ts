@@ -1,7 +1,6 @@
 /** A user's sequential model, as the linearizability checker needs it. */
 
 import { Budget, type Checker, type Verdict } from "../../core/checker.ts";
-import { canonical } from "../../core/history/canonical.ts";
 import { fields } from "../../core/history/fault-spans.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json, Signature } from "../../core/history/op.ts";
@@ -11,6 +10,7 @@ import { linearizable, type Translation } from "../linearizable/checker.ts";
 import type { Model } from "../linearizable/model.ts";
 import { type NondeterministicModel, powerSet } from "../linearizable/power-set.ts";
 import type { Functions } from "./final-state.ts";
+import { reversed, sortedText } from "./key-order.ts";
 import { neverReturned } from "./missing-result.ts";
 import { called, mistake, shown, unexpected } from "./property.ts";
 import { withoutRetries } from "./retries.ts";
@@ -23,6 +23,7 @@ import {
   missingMaker,
   recordable,
   restored,
+  typeOf,
   withoutOrigins,
 } from "./values.ts";
 
@@ -59,6 +60,16 @@ type Outcome = { readonly state?: unknown; readonly result?: unknown };
 /** Ends a check that took the model for deterministic, when a write lists several outcomes. */
 class Branching extends Error {}
 
+/** Ends a check that took the order of keys for meaningless, when a step may depend on it. */
+class OrderMatters extends Error {}
+
+/**
+ * How a search treats states that differ only in the order of their keys. Merging them keeps the search small, and an
+ * order of operations that it finds is right for any model. If it finds none, "probed" merges too, but tests whether a
+ * step depends on the order of keys. Only then are the states kept apart.
+ */
+type KeyOrder = "merged" | "probed" | "kept";
+
 export function modelChecker(definition: SequentialModel, functions: Functions): Checker {
   const { where, key, step } = definition;
   const compared: Compared = {
@@ -83,7 +94,7 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
   const model = modelOf(definition, functions, compared);
   const deterministic = linearizable(asDeterministic(model), translation);
   const general = linearizable(powerSet(model), translation);
-  const verdictOf = (history: History, budget: Budget): Verdict => {
+  const searched = (history: History, budget: Budget): Verdict => {
     const first = new Budget(budget.left);
     try {
       const verdict = deterministic.check(history, first);
@@ -91,6 +102,25 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
       return verdict;
     } catch (error) {
       if (error instanceof Branching) return general.check(history, budget);
+      throw error;
+    }
+  };
+  const verdictOf = (history: History, budget: Budget): Verdict => {
+    const { left } = budget;
+    const searchedWith = (order: KeyOrder, own: Budget): Verdict => {
+      Object.assign(model, { order, hasBranched: false });
+      return searched(history, own);
+    };
+    Object.assign(model, { hasUnsortedKeys: false, hasReorderingRead: false });
+    const verdict = searchedWith("merged", budget);
+    if (!model.hasReorderingRead && !(verdict.validity === "invalid" && model.hasUnsortedKeys))
+      return verdict;
+    try {
+      searchedWith("probed", new Budget(left));
+      model.order = "merged";
+      return verdict;
+    } catch (error) {
+      if (error instanceof OrderMatters) return searchedWith("kept", budget);
       throw error;
     }
   };
@@ -102,7 +132,6 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
       ) ?? [],
     check(history, budget) {
       for (const seen of Object.values(compared)) seen.clear();
-      model.hasBranched = false;
       const checked = withoutRetries(history, functions.retried);
       for (const { f, type } of checked.operations()) if (type === "info") compared.indefinite.add(f);
       const verdict = verdictOf(checked, budget);
@@ -138,8 +167,15 @@ function doubtOf(
     : "the model compared no result; an operation must succeed whose step returns { result }";
 }
 
-/** A model that notes whether a write has listed several outcomes. */
-type OwnModel = NondeterministicModel<string, Input, Json> & { hasBranched: boolean };
+type OwnModel = NondeterministicModel<string, Input, Json> & {
+  order: KeyOrder;
+  /** Whether a write has listed several outcomes. */
+  hasBranched: boolean;
+  /** Whether the search may have merged states whose keys have different orders. */
+  hasUnsortedKeys: boolean;
+  /** Whether a read has changed the order of keys, which the search has ignored. */
+  hasReorderingRead: boolean;
+};
 
 /** The model for as long as no write lists several outcomes. Its search is faster, since reads can be placed at once. */
 function asDeterministic(model: OwnModel): Model<string, Input, Json> {
@@ -154,38 +190,64 @@ function asDeterministic(model: OwnModel): Model<string, Input, Json> {
   };
 }
 
-/** States are canonical JSON, so equal states have the same key, and each step gets a copy that it may change. */
+/** States are JSON texts, so each step gets a copy that it may change. */
 function modelOf(
   { where, init, key, step }: SequentialModel,
   { writes }: Functions,
   compared: Compared,
 ): OwnModel {
+  /** The first state that had methods, which its copies lack. */
+  let stripped: string | undefined;
+  const textOf = (place: string, state: unknown): string =>
+    stateText(place, state, (part) => {
+      if (stripped === undefined && hasOwnMethods(part)) stripped = place;
+    });
+  const outcomesOf = (state: Json, { f, args }: Input, result: unknown): readonly Outcome[] => {
+    const own = step[f];
+    const [copy, given] = restored([state, args], AS_ARGUMENTS) as unknown[];
+    const isBlind = (own?.length ?? 0) > 2 && result === undefined;
+    const place = `${where}.step.${f}${isBlind ? ", given undefined for an unknown result," : ""}`;
+    return stepped(place, copy, () => own?.(copy, given, result), stripped).map((next) => ({
+      state: copy,
+      ...next,
+    }));
+  };
+  const dependsOnOrder = (before: string, input: Input): boolean => {
+    const state = JSON.parse(before) as Json;
+    const other = reversed(state);
+    if (JSON.stringify(other) === before) return false;
+    // A step that sees the result may reject both orders, and yet accept a third.
+    if ((step[input.f]?.length ?? 0) > 2) return true;
+    const endsOf = (from: Json): string =>
+      outcomesOf(from, input, undefined)
+        .map((next) => sortedText(stateText(`${where}.step.${input.f}`, next)))
+        .sort()
+        .join();
+    return endsOf(state) !== endsOf(other);
+  };
   const steps = (before: string, { f, args }: Input, output: Json | undefined): readonly string[] => {
     const place = `${where}.step.${f}`;
-    const own = step[f];
-    const [copy, given] = restored([JSON.parse(before) as Json, args], AS_ARGUMENTS) as unknown[];
     const isShown = output !== undefined;
     const result = isShown ? (restored(output, AS_ARGUMENTS) ?? null) : undefined;
-    const seesResult = (own?.length ?? 0) > 2;
-    const outcomes = stepped(
-      seesResult && !isShown ? `${place}, given undefined for an unknown result,` : place,
-      copy,
-      () => own?.(copy, given, result),
-    );
+    const seesResult = (step[f]?.length ?? 0) > 2;
+    const outcomes = outcomesOf(JSON.parse(before) as Json, { f, args }, result);
+    if (model.order === "probed" && dependsOnOrder(before, { f, args })) throw new OrderMatters();
     if (seesResult && isShown) compared.any.add(f);
     if (outcomes.length > 1 && writes.includes(f)) model.hasBranched = true;
+    const isChange = (after: string): boolean => after !== before && keyOf(after) !== keyOf(before);
     const states: string[] = [];
     for (const next of outcomes) {
       const fits = output === undefined || !("result" in next) || matches(f, next.result, output);
       // A single outcome is examined even if it does not fit, so that a mistake in its state is not taken for a violation.
       if (!fits && outcomes.length > 1) continue;
-      const after = stateText(`the state of ${place}`, "state" in next ? next.state : copy);
-      if (after !== before && !writes.includes(f))
+      const after = textOf(`the state of ${place}`, next.state);
+      const isRead = !writes.includes(f);
+      if (isRead && isChange(after))
         throw new UsageError(`${place} changes the state, but ${f} is a read; declare it with write()`);
-      if (fits) states.push(after);
+      if (isRead && after !== before) model.hasReorderingRead = true;
+      if (fits) states.push(isRead ? before : after);
     }
     if (seesResult && result !== undefined && result !== null) compared.valued.add(f);
-    const isChange = (after: string): boolean => after !== before;
     if (
       seesResult &&
       isShown &&
@@ -202,12 +264,20 @@ function modelOf(
     if (expected !== null) compared.valued.add(f);
     return isEqual(expected, output);
   };
+  const keyOf = (state: string): string => {
+    const own = model.order === "kept" ? state : sortedText(state);
+    if (own !== state) model.hasUnsortedKeys = true;
+    return own;
+  };
   const model: OwnModel = {
     name: "model",
     summary: "the workload's own sequential model",
-    init: [stateText(`${where}.init`, init)],
+    init: [textOf(`${where}.init`, init)],
+    order: "merged",
     hasBranched: false,
-    key: (state) => state,
+    hasUnsortedKeys: false,
+    hasReorderingRead: false,
+    key: keyOf,
     steps,
     observes: ({ f }) => !writes.includes(f),
     describe({ f, args }, output) {
@@ -224,20 +294,34 @@ function modelOf(
   return model;
 }
 
-/** A value as canonical JSON. `where` names the value in errors. Throws UsageError. */
-export function stateText(where: string, value: unknown): string {
-  const written = JSON.stringify(canonical(recordable(where, value ?? null)));
+/** A value as JSON, with its keys in their order. `where` names the value in errors. Throws UsageError. */
+export function stateText(where: string, value: unknown, meter?: (part: unknown) => void): string {
+  const written = JSON.stringify(recordable(where, value ?? null, meter));
   if (hasNaN(written)) throw new UsageError(`${where} has NaN; look for a field that is missing or misspelt`);
   return written;
 }
 
-/** There is no outcome if the step fails an assertion: its operation cannot have taken effect in this state. */
-function stepped(where: string, state: unknown, step: () => unknown): readonly Outcome[] {
+/** Whether a part of a state is a function, or an instance of a class that a copy does not restore. */
+function hasOwnMethods(part: unknown): boolean {
+  if (typeof part !== "object" || part === null) return typeof part === "function";
+  const name: unknown = Object.getPrototypeOf(part)?.constructor?.name;
+  return name !== undefined && name !== typeOf(part) && !Buffer.isBuffer(part);
+}
+
+/**
+ * There is no outcome if the step fails an assertion: its operation cannot have taken effect in this state. `stripped`
+ * names a state that has lost its methods.
+ */
+function stepped(where: string, state: unknown, step: () => unknown, stripped?: string): readonly Outcome[] {
   let next: unknown;
   try {
     next = step();
   } catch (error) {
     if (assertionMessage(error) !== undefined) return [];
+    if (stripped !== undefined && /^TypeError: .* is not (a function|iterable)/.test(String(error)))
+      throw new UsageError(
+        `${stripped} has methods, but each step gets a copy that has only the data (${(error as Error).message}); make the state of plain objects, arrays, Maps and Sets`,
+      );
     throw mistake(where, error);
   }
   const outcomes: readonly unknown[] = Array.isArray(next) ? next : [next];
