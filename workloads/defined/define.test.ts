@@ -316,3 +316,27 @@ describe("polling", () => {
     expect(reads((second) => -second).length).toBeLessThan(40);
   });
 });
+
+it("names the reads that neither the model nor another property examines", () => {
+  const unexamined = (final?: object) => {
+    const factory = define({
+      name: "wallet",
+      operations: ({ read, write }) => ({
+        deposit: write({ run }),
+        balance: read({ run }),
+        limit: read({ run, invariant: () => true }),
+        statement: read({ run }),
+      }),
+      model: { init: 0, step: { deposit: (sum) => ({ state: sum + 1 }), balance: (result) => ({ result }) } },
+      ...(final && { final }),
+    });
+    return create(factory)
+      .omissions?.()
+      .notCompared?.map(({ what }) => what);
+  };
+  expect(unexamined()).toEqual(["the results of statement"]);
+  expect(unexamined({ read: run, check: (state) => state === 0 })).toEqual(["the results of statement"]);
+  expect(unexamined({ read: run, check: (_, { statement }) => statement.acknowledged.length > 0 })).toEqual(
+    [],
+  );
+});

@@ -11,6 +11,7 @@ import { FINAL, FINAL_TIMEOUT } from "../../checkers/properties/settling.ts";
 import type { Json, Nanos, Signature } from "../../core/history/op.ts";
 import { EFFECTS } from "../../core/plan/case.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
+import type { Omission } from "../../core/scope.ts";
 import type { ClientContext, ServiceContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Probe, Workload, WorkloadFactory, WorkloadOptions } from "../../core/workload.ts";
@@ -143,6 +144,7 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
     omissions: () => ({
       notCompared: [
         ...(reads?.unread() ?? []),
+        ...unexaminedReads({ ...parsed, operations }),
         ...shared.guesses.values(),
         ...presumptionsOf([
           ...operations.flatMap(({ invariants }) => invariants),
@@ -193,6 +195,19 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
     },
     open: (context) => new DefinedClient(shared, context),
   };
+}
+
+/** The reads that a model leaves out, and whose results no other property gets. A final check gets them after the state. */
+function unexaminedReads({ model, final, operations }: ParsedWorkload): Omission[] {
+  if (model === undefined || final?.properties.some(({ check }) => check.length !== 1)) return [];
+  return operations
+    .filter(({ writes, weight, invariants }) => !writes && weight > 0 && invariants.length === 0)
+    .filter(({ f }) => !Object.hasOwn(model.step, f))
+    .map(({ f }) => ({
+      what: `the results of ${f}`,
+      why: "no step of the model and no other property compares them with anything",
+      remedy: "Give the read a step in `model`, or an `invariant`.",
+    }));
 }
 
 /** Makers come first, so that the others find new objects. */
