@@ -38,6 +38,7 @@ import {
   scopeOfUnsuccessful,
   scopeOfVerdicts,
   withRoutineFailures,
+  withUnexposedSyncErrors,
   withUntestedDurability,
 } from "./run-scope.ts";
 import type { RunStage } from "./stage.ts";
@@ -138,7 +139,13 @@ export function checkedRun(
     { notTried: [...lateHeals(history.nemesis, plan), ...unskewedIn(observed.trace)] },
     { notTried: unusedIn(run.runtime, plan, test.omissions?.notTried) },
   ]);
-  const scope = hasFailed ? parts : withUntestedDurability(parts, history, classifierOf(test));
+  const scope = hasFailed
+    ? parts
+    : withUntestedDurability(
+        withUnexposedSyncErrors(parts, history, observed.trace),
+        history,
+        classifierOf(test),
+      );
   const play = playOf(plan);
   const result: RunResult = {
     ...overall,

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseHistory } from "../history/notation.ts";
 import { mergeScopes, type Scope } from "../scope.ts";
-import { withUntestedDurability } from "./run-scope.ts";
+import { withUnexposedSyncErrors, withUntestedDurability } from "./run-scope.ts";
 
 const KILL = `nemesis invoke start-kill
 nemesis ok start-kill {"nodes": ["n1"]}
@@ -34,4 +34,12 @@ it("takes no function for a write that the workload declares as a read", () => {
   const get = "0 invoke get\n0 ok get 1";
   expect(scopeOf(get, KILL, WRITE).notTried).toHaveLength(1);
   expect(scopeOf(KILL, get).notTried).toEqual([]);
+});
+
+it("says that a failed sync was not exposed unless its node lost power afterwards", () => {
+  const history = parseHistory(KILL.replaceAll("kill", "sync-error").replace(/^/gm, "1s "));
+  const scope = mergeScopes([{ checked: [{ kind: "fault", what: "sync-error", count: 1 }] }]);
+  const after = (node: string, time: number) =>
+    withUnexposedSyncErrors(scope, history, [{ node, time, kind: "power-lost", detail: {} }]).notTried.length;
+  expect([after("n1", 2e9), after("n2", 2e9), after("n1", 0)]).toEqual([0, 1, 1]);
 });

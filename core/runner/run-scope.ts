@@ -1,6 +1,7 @@
 /** The scope of one run, from its verdicts, its operations and its faults. */
 
 import type { Verdict } from "../checker.ts";
+import type { ClusterEvent } from "../cluster.ts";
 import { TYPES } from "../history/columns.ts";
 import { faultSpans, tookEffect } from "../history/fault-spans.ts";
 import type { History } from "../history/history.ts";
@@ -9,6 +10,7 @@ import { partsOf } from "../result/excused.ts";
 import { mostTelling, type Unsuccessful } from "../result/unsuccessful.ts";
 import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
 import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
+import { isPowerCut } from "../timeline/node-outages.ts";
 import { NO_SIGN } from "./overall-verdict.ts";
 import type { IsWrite } from "./stages/unwritten.ts";
 
@@ -16,6 +18,7 @@ import type { IsWrite } from "./stages/unwritten.ts";
 export const SOME_INJECTIONS = "some injections of ";
 /** A fault that needed so many attempts for each injection has hardly been tested. */
 const TOO_MANY_ATTEMPTS = 10;
+const SYNC_ERROR = "sync-error";
 
 /** The scope of a result of any release. An earlier one has stored only a part of it. */
 export function scopeOfResult(result: RunResult): Scope {
@@ -141,6 +144,26 @@ export function withUntestedDurability(scope: Scope, history: History, isWrite: 
     why: `no write was acknowledged before the last ${last.fault}`,
     remedy: "Inject the fault later.",
     ofFault: last.fault,
+  };
+  return { ...scope, notTried: [...scope.notTried, omission] };
+}
+
+/** The data of a failed sync stays in the page cache, so only a later power loss of that node shows that it was lost. */
+export function withUnexposedSyncErrors(
+  scope: Scope,
+  history: History,
+  trace: readonly ClusterEvent[],
+): Scope {
+  if (!scope.checked.some(({ kind, what }) => kind === "fault" && what === SYNC_ERROR)) return scope;
+  const spans = faultSpans(history).filter((span) => span.fault === SYNC_ERROR && tookEffect(span));
+  const exposes = ({ node, kind, time }: ClusterEvent): boolean =>
+    isPowerCut(kind) && spans.some(({ nodes, from }) => nodes.includes(node) && from <= time);
+  if (trace.some(exposes)) return scope;
+  const omission = {
+    what: "writes that a failed fsync has lost",
+    why: `they stay readable until the node loses power, and no power loss followed a ${SYNC_ERROR}`,
+    remedy: "Add the fault `power`.",
+    ofFault: SYNC_ERROR,
   };
   return { ...scope, notTried: [...scope.notTried, omission] };
 }

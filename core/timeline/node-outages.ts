@@ -41,6 +41,11 @@ export const CAUSES: { readonly [cause in Outage["cause"]]: string } = {
   paused: "is paused",
 };
 
+/** Whether a trace event of this kind is a power loss. It may also hit a node that is down, and then begins no outage. */
+export function isPowerCut(kind: string): boolean {
+  return TRACED.get(kind) === "power lost";
+}
+
 export function returnOf({ kind }: Outage): string {
   return kind === "paused" ? "resumes" : "restarts";
 }
