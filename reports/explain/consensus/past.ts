@@ -201,7 +201,9 @@ function outageMilestones(incident: Incident<Recording>, node: NodeId): Mileston
 /** The faults that hit the node without taking it down, and the changes of members that it was asked for. */
 function faultMilestones({ scene, until }: Incident<Recording>, node: NodeId): Milestone[] {
   const wordsOf = (span: FaultSpan): string | undefined => {
-    const { on, victim = null, removed, file, ...rest } = fields(span.did);
+    const { on, victim = null, removed, file: named, ...rest } = fields(span.did);
+    // A fault that damages any file records for each node which file that was.
+    const file = fields(fields(rest.effects ?? null)[node] ?? null).file ?? named;
     if (on === node && removed !== undefined) return `was asked to remove ${victim}`;
     const away = awayIn(span, scene.nodes);
     const peers = new Set(

@@ -82,6 +82,15 @@ it("keeps the restarts, truncations and snapshots of the stuck node, in order", 
   ]);
 });
 
+it("keeps the damage for which a fault has restarted the stuck node", () => {
+  const damage = `1s nemesis invoke start-bit-flip
+    2s nemesis ok start-bit-flip {"nodes":["n2"],"effects":{"n2":{"file":"wal","hits":1}}}
+    3s nemesis invoke heal-bit-flip
+    3s nemesis ok heal-bit-flip {"bites":1}`;
+  const trace = [event(1, "n2", "process-ended"), event(1, "n2", "process-started")];
+  expect(told(`${damage}\n${SERVED_WITHOUT_N2}`, { trace })?.pasts[0]?.text).toMatch(/bit-flip in wal/);
+});
+
 it("goes by the files if the store declares no events", () => {
   const files = [
     { time: 1e9, node: "n2", call: "open", path: "snapshot.tmp" },
