@@ -324,6 +324,35 @@ describe.each(subjects)("a %s disk", (_name, make) => {
   });
 });
 
+describe("the disk of a real node", () => {
+  it.each([
+    [3, 6, 3],
+    [PAGE - 2, 10, 2],
+    [0, 3 * PAGE, PAGE],
+    [0, 10, 0],
+    [SECTOR, SECTOR, 0],
+  ])("takes of one append at %i with %i bytes only %i when it is full", (size, length, taken) => {
+    const disk = new ServedSubject(1);
+    create(disk, "f", pattern(0, size));
+    disk.inject({ kind: "full" });
+    expect(disk.append("f", pattern(0, length))).toBe(taken > 0 ? "ok" : "ENOSPC");
+    expect(disk.append("f", pattern(0, length))).toBe("ENOSPC");
+    expect(disk.read("f")).toHaveLength(size + taken);
+  });
+
+  it.each([false, true])("may lose a change of a mode unless that was synced: %s", (isSynced) => {
+    const modes = Array.from({ length: 10 }, (_, seed) => {
+      const disk = new ServedSubject(seed, true);
+      create(disk, "f");
+      disk.change("f", { mode: 0o600 });
+      if (isSynced) disk.sync("f");
+      disk.powerOff();
+      return disk.files.attributesOf(disk.files.names.get("f") as Inode).mode & 0o777;
+    });
+    expect(new Set(modes)).toEqual(new Set(isSynced ? [0o600] : [0o600, 0o644]));
+  });
+});
+
 describe("a journal", () => {
   const lie = (disk: ServedSubject) => disk.inject({ kind: "lying-sync" });
   const wait = (ms: number) => (disk: ServedSubject) => (disk.now += ms);

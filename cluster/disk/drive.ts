@@ -9,7 +9,9 @@ import { isLasting } from "../../core/cluster/lasting-faults.ts";
 import type { DiskFault } from "../../core/cluster.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import type { Random } from "../../core/runtime/random.ts";
+import { Attributes } from "./attributes.ts";
 import { codeCacheOf } from "./code-caches.ts";
+import { PAGE } from "./contents.ts";
 import { type Damage, damageOne } from "./damage.ts";
 import { DiskFaults } from "./faults.ts";
 import type { Inode } from "./inode.ts";
@@ -53,16 +55,24 @@ export class Drive {
   readonly #now: () => Nanos;
   #isPowered = true;
   #damages: Damage[] = [];
+  readonly #attributes: Attributes;
 
   constructor(random: Random, now: () => Nanos) {
     this.#random = random.fork("chaos");
     this.#now = now;
     this.faults = new DiskFaults(this.#random);
+    this.#attributes = new Attributes(random.fork("attributes"));
   }
 
   /** Makes it an ext4, unless it is one. */
   useJournal(): void {
     this.journal ??= this.#newJournal();
+  }
+
+  /** Notes that a program has set the mode or the times of a file. A power loss may call `undo` until that is synced. */
+  changeAttributes(inode: Inode, undo: () => void): void {
+    this.journal?.touch(inode);
+    this.#attributes.note({ inode, undo, namesBefore: this.names.changeCount });
   }
 
   /**
@@ -76,7 +86,16 @@ export class Drive {
         ? journal.beginCommit()
         : undefined;
     const changes = inodes.flatMap(({ key }) => (key === undefined ? [] : names.pending(key)));
-    return changes.length > 0 ? () => names.commit(changes) : undefined;
+    // Whatever writes an inode also writes its attributes.
+    const written = inodes.filter(
+      (each) => waitsFor === "attributes" || each.key !== undefined || each.isReshaped,
+    );
+    const attributes = this.#attributes.pending(written);
+    if (changes.length + attributes.length === 0) return undefined;
+    return () => {
+      if (changes.length > 0) names.commit(changes);
+      this.#attributes.commit(attributes);
+    };
   }
 
   /**
@@ -90,6 +109,20 @@ export class Drive {
       inode.forgetDirty({ forGood });
     }
     return caller?.file.writeErrors.report(caller.cursor) || failsNow || this.faults.fails();
+  }
+
+  /**
+   * Ask this for a write that needs room. A disk becomes full in the middle of one write, which is then short. Returns the
+   * number of bytes that it takes, or undefined for any other write.
+   *
+   * Linux stops at the end of a page. Few small appends cross one, so any append that could do so elsewhere in its file
+   * stops in its middle.
+   */
+  shortWrite({ size }: Inode, start: number, length: number): number | undefined {
+    const inPage = PAGE - (start % PAGE);
+    const isAligned = inPage === PAGE || (PAGE % length === 0 && start % length === 0);
+    if (inPage >= length && (isAligned || start < size)) return undefined;
+    return this.faults.cutsWrite() ? (inPage < length ? inPage : length >> 1) : undefined;
   }
 
   /** Injects any fault, and returns its evidence. */
@@ -170,12 +203,14 @@ export class Drive {
   writeBack(): void {
     for (const inode of this.names.inodes()) inode.endSync(inode.beginSync());
     this.names.commit(this.names.pending(undefined));
+    this.#attributes.commit(this.#attributes.pending());
     this.journal &&= this.#newJournal();
   }
 
   /** Removes every file, durably: a new disk. */
   wipe(): void {
     this.#damages = [];
+    this.#attributes.commit(this.#attributes.pending());
     this.names = this.#newNames();
     this.journal &&= this.#newJournal();
   }
@@ -188,6 +223,7 @@ export class Drive {
     this.journal?.catchUp();
     this.#isPowered = false;
     const { lostNames, gone } = this.names.powerOff(this.#random, this.journal !== undefined);
+    this.#attributes.powerOff(this.journal && this.names.changeCount - lostNames);
     let [lostPages, tornPages] = [0, 0];
     const files: string[] = [];
     const spared = new Set<string>();
@@ -221,6 +257,7 @@ export class Drive {
     this.#isPowered = true;
     this.journal &&= this.#newJournal();
     this.writeErrors = new WriteErrors();
+    this.#attributes.restart();
     this.names.restart();
     for (const inode of this.names.inodes()) {
       inode.unreported = undefined;
@@ -235,6 +272,6 @@ export class Drive {
 
   #newJournal(): Journal {
     const persists = (): boolean => this.#isPowered && !this.faults.isLying;
-    return new Journal({ names: this.names, now: this.#now, persists });
+    return new Journal({ names: this.names, attributes: this.#attributes, now: this.#now, persists });
   }
 }

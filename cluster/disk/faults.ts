@@ -50,6 +50,8 @@ export class DiskFaults {
   readonly #random: Random;
   #inForce: LastingFault[] = [];
   #effects = new Map<Effect, number>();
+  /** Whether the disk has become full, and no write has taken its last bytes yet. */
+  #hasLastBytes = false;
 
   constructor(random: Random) {
     this.#random = random;
@@ -70,6 +72,7 @@ export class DiskFaults {
   }
 
   add(fault: LastingFault): void {
+    if (fault.kind === "full") this.#hasLastBytes = true;
     this.#inForce.push(fault);
   }
 
@@ -116,6 +119,13 @@ export class DiskFaults {
 
   isFull(): boolean {
     return this.#has("full", "full");
+  }
+
+  /** True for one write after the disk has become full. */
+  cutsWrite(): boolean {
+    const cuts = this.#hasLastBytes && this.isFull();
+    this.#hasLastBytes = false;
+    return cuts;
   }
 
   /** A sync fails, and what it was to write is taken for written. */

@@ -4,6 +4,7 @@
  */
 import type { Nanos } from "../../core/history/op.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
+import type { Attributes } from "./attributes.ts";
 import type { Inode } from "./inode.ts";
 import type { Names } from "./names.ts";
 
@@ -23,6 +24,7 @@ export function syncOfWrites(flags: number): Metadata | undefined {
 
 interface Device {
   readonly names: Names;
+  readonly attributes: Attributes;
   now(): Nanos;
   /** Whether what is written to it now is durable. */
   persists(): boolean;
@@ -66,13 +68,15 @@ export class Journal {
 
   /** Begins to commit the changes so far. Returns the function that completes it. */
   beginCommit(): () => void {
-    const { names } = this.#device;
+    const { names, attributes } = this.#device;
+    const ofAttributes = attributes.pending();
     const [changes, allocated, last] = [names.pending(undefined), [...this.#allocated], this.#last];
     const next = this.#device.now() + COMMIT_INTERVAL;
     return () => {
       if (last < this.#committed) return;
       for (const inode of allocated) if (this.#allocated.delete(inode)) inode.endSync(inode.beginSync(0, 0));
       if (changes.length > 0) names.commit(changes);
+      attributes.commit(ofAttributes);
       this.#committed = last;
       this.#due = last === this.#last ? Infinity : next;
     };

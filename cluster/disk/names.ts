@@ -20,6 +20,8 @@ export interface NameChange {
 }
 
 export class Names {
+  /** How many changes there have been, durable or not. */
+  changeCount = 0;
   /** Directories without an inode. */
   readonly #plain = new Set<string>([""]);
   /** The others, by key. */
@@ -128,6 +130,7 @@ export class Names {
       inode.links++;
     }
     this.#changes.push(change);
+    this.changeCount++;
   }
 
   /**

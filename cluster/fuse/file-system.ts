@@ -170,8 +170,12 @@ export class FileSystem extends Drive {
     if (request.kind === "readlink") return answer(Buffer.from(this.attributesOf(file).target ?? ""));
     if (request.kind === "allocate") return this.#allocate(file, request);
     if (request.kind !== "write") return this.#answerOfAny(file, request);
-    const { offset, bytes, waitsFor, isDirect } = request;
-    if (this.#needsRoom(file, offset, bytes.length) && this.faults.isFull()) return refusal(ENOSPC);
+    const { offset, bytes: given, waitsFor, isDirect, isWriteBack } = request;
+    const grows = this.#needsRoom(file, offset, given.length);
+    const short =
+      grows && !isDirect && !isWriteBack ? this.shortWrite(file, offset, given.length) : undefined;
+    if (grows && short === undefined && this.faults.isFull()) return refusal(ENOSPC);
+    const bytes = given.subarray(0, short);
     if (this.faults.fails()) return refusal(EIO);
     file.write(offset, bytes);
     this.journal?.touch(file);
@@ -199,8 +203,10 @@ export class FileSystem extends Drive {
             );
           item.truncate(size);
         }
-        this.journal?.touch(item);
         const own = this.attributesOf(item);
+        const before = mode === undefined ? { modified: own.modified } : { mode: own.mode };
+        if ((size ?? uid ?? gid) === undefined) this.changeAttributes(item, () => Object.assign(own, before));
+        else this.journal?.touch(item);
         if (mode !== undefined) own.mode = typeOf(own.mode) | (mode & 0o7777);
         own.uid = uid ?? own.uid;
         own.gid = gid ?? own.gid;

@@ -75,6 +75,8 @@ export type Request =
       readonly waitsFor?: Metadata | undefined;
       /** Set if the write bypasses the page cache. */
       readonly isDirect?: boolean;
+      /** Set if the kernel writes back the pages of a mapping. No program gets the count of such a write. */
+      readonly isWriteBack?: boolean;
     }
   /** `file` is the open file description, by the number that the reply to "open" has given it. */
   | { readonly kind: "sync"; readonly node: Handle; readonly file: Handle; readonly waitsFor: Metadata }
@@ -194,6 +196,7 @@ function requestOf(
         file: long(0),
         waitsFor: syncOfWrites(short(32)),
         isDirect: (short(32) & constants.O_DIRECT) !== 0,
+        isWriteBack: (short(20) & 1) !== 0,
       };
     }
     case 17:

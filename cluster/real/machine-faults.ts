@@ -2,21 +2,10 @@
 
 import { normalize } from "node:path";
 import { type DiskControl, type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
-import { isLasting } from "../../core/cluster/lasting-faults.ts";
-import type {
-  Abilities,
-  Ability,
-  Clients,
-  Clocks,
-  Cpus,
-  DiskFault,
-  Power,
-  Processes,
-} from "../../core/cluster.ts";
+import type { Abilities, Ability, Clients, Clocks, Cpus, Power, Processes } from "../../core/cluster.ts";
 import { LINKS_BROKEN, LINKS_HEALED } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { percentOf } from "../../core/plan/quantities.ts";
-import { without } from "../disk/faults.ts";
 import { SPARED } from "../services/admin/nodes.ts";
 import { tracedClocks } from "./clock/traced.ts";
 import type { NodeDisks, Outage, RealLinks } from "./machines.ts";
@@ -143,40 +132,28 @@ function clientsOf({ core, linkFaults }: Nodes, clients: Clients): Clients {
 }
 
 function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
-  /** The faults of each node that last, and have not been healed. */
-  const lasting = new Map<NodeId, DiskFault[]>();
   return {
     inject: (node, fault) =>
-      nodes.inject(node, "disk fault", async () => {
-        // A node cannot notice a lying disk, so that is no excuse for an exit.
-        if (fault.kind !== "lying-sync") {
-          const own = nodes.get(node);
-          if (!isLasting(fault)) own.disk = "corrupt";
-          else if (own.disk === "sound") own.disk = "faulty";
-          if (isLasting(fault)) lasting.set(node, [...(lasting.get(node) ?? []), fault]);
-          nodes.excuse(node);
-        }
+      nodes.inject(node, "disk fault", async (member) => {
+        const { disk } = nodes.get(node);
+        disk.injecting(fault);
         if (fault.kind === "loss") await nodes.wipe(node);
-        if (fault.kind !== "damage") return disks.inject(node, fault);
-        return disks.inject(node, { ...fault, spared: Object.keys(nodes.launch(node).files).map(normalize) });
+        const evidence = await disks.inject(
+          node,
+          fault.kind === "damage"
+            ? { ...fault, spared: Object.keys(nodes.launch(node).files).map(normalize) }
+            : fault,
+        );
+        disk.injected(fault, evidence, member.state !== "dead");
+        return evidence;
       }),
+    // A node that has got an error may live on. If it exits later, the recovery starts it (`core/runner/faults/revival.ts`).
     async heal(node, only) {
       const effects = await disks.heal(node, only);
-      const left = only === undefined ? [] : without(lasting.get(node) ?? [], only);
-      lasting.set(node, left);
-      if (left.length === 0) diskHealed(nodes, node);
+      nodes.get(node).disk.healed(effects, only);
       return effects;
     },
   };
-}
-
-/**
- * The node's next incarnation has no excuse for an exit. The present one is left alone, even if it has met an error: it
- * may live on, and if it exits later, the recovery starts it (`core/runner/faults/revival.ts`).
- */
-export function diskHealed(nodes: Nodes, node: NodeId): void {
-  const own = nodes.get(node);
-  if (own.disk === "faulty") own.disk = "sound";
 }
 
 function powerOf(nodes: Nodes, outage: Outage, disks: NodeDisks): Power {

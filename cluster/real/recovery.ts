@@ -6,7 +6,6 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import type { Administration } from "../services/admin/abilities.ts";
 import { Caretaker } from "../services/admin/recovery.ts";
 import { tracedClocks } from "./clock/traced.ts";
-import { diskHealed } from "./machine-faults.ts";
 import type { Nodes } from "./nodes/nodes.ts";
 
 export interface RealRecovery extends Recovery {
@@ -30,8 +29,7 @@ export function recoveryOf(nodes: Nodes, admin: Administration): RealRecovery {
       for (const node of core) {
         await nodes.resume(node);
         await tracedClocks(nodes.clocks, nodes.runtime).reset(node);
-        await machines.disks?.endFaults(node);
-        diskHealed(nodes, node);
+        await nodes.endDiskFaults(node);
         await nodes.start(node);
       }
       const outside = names.filter((node) => !nodes.core.has(node));

@@ -150,7 +150,10 @@ class RealStage<Api> implements Stage<Api> {
     const isExcused = this.#fullDisk() || (soFar.handicap && soFar.hindrance === soFar.handicap.reason);
     return {
       verdicts: [...(isExcused ? [] : verdictsOf(this.#nodes)), ...states, ...search.verdicts()],
-      omissions: { notTried: [...search.notTried(this.#nodes.plan), ...this.#alterations()] },
+      omissions: {
+        notCompared: this.#nodes.names.flatMap((node) => this.#nodes.get(node).disk.omissions(node)),
+        notTried: [...search.notTried(this.#nodes.plan), ...this.#alterations()],
+      },
       ...soFar,
       messages: [],
       reached: this.#nodes.events.counts,

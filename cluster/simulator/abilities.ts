@@ -144,7 +144,10 @@ class Injector {
             const { hooks } = machines.service(node);
             hooks.onDiskFault?.(node, fault);
             const spared = hooks.givenFiles?.(node) ?? [];
-            return host.disk.apply(fault.kind === "damage" ? { ...fault, spared } : fault);
+            host.disk.health.injecting(fault);
+            const evidence = host.disk.apply(fault.kind === "damage" ? { ...fault, spared } : fault);
+            host.disk.health.injected(fault, evidence, machines.state(node) !== "dead");
+            return evidence;
           }),
         effects: (node, only) => machines.disk(node).effects(only),
         heal: async (node, only) => {

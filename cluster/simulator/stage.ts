@@ -130,6 +130,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       coverage: machines.hooks.coverage?.() ?? [],
       omissions: mergeScopes([
         { notTried: search.notTried(machines.plan), notCompared: machines.raft?.notCompared() ?? [] },
+        { notCompared: machines.nodes.flatMap((node) => machines.disk(node).health.omissions(node)) },
         { notTried: [...machines.substitutions.values()] },
         machines.hooks.omissions?.(),
         { notTried: [...machines.brake.omissions(), ...sparedCaches(machines), ...movedDate(machines)] },

@@ -77,7 +77,7 @@ export const diskFaults: readonly Fault[] = [
   ),
   diskFault(
     "disk-full",
-    "writes fail with ENOSPC",
+    "one write is short, and the others fail with ENOSPC",
     "#3a5a40",
     ["one", "minority", "leaders"],
     () => ({}),

@@ -39,7 +39,7 @@ export function attachGuests(
     abandonBoot: () => undefined,
     node(incarnation) {
       const { node } = incarnation;
-      const life = logs.begin(node, false);
+      const life = logs.begin(node);
       const guest = guests.start(
         incarnation,
         { command },

@@ -27,7 +27,7 @@ export function backupStoreOf(nodes: Nodes): BackupStore {
         fs.writeFileSync(join(directory, path), text);
       }
       await execute(command(saved(), directory));
-      await machines.disks?.endFaults(node);
+      await nodes.endDiskFaults(node);
       await machines.storage(node).replace(directory);
       fs.rmSync(directory, { recursive: true, force: true });
     },

@@ -7,6 +7,7 @@ import type { Stack } from "../../../core/cluster/logged-stacks.ts";
 import { isPanic } from "../../../core/cluster/shutdown.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { timesFileOf } from "../../../core/result/finished-run.ts";
+import type { DiskExcuse } from "../../disk/health.ts";
 import { unlessDiskFull } from "../../full-disk.ts";
 import { type CheckedLog, FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
@@ -18,11 +19,9 @@ const NEWLINE = 10;
 interface Life {
   /** Where its part of the log begins. */
   readonly from: number;
-  /**
-   * Whether the node may have exited for a good reason: its disk was faulty, it was removed, or it found none of its
-   * peers.
-   */
+  /** Whether the node may have exited for a good reason: it was removed, or it found none of its peers. */
   excused: boolean;
+  readonly diskExcuse: DiskExcuse | undefined;
 }
 
 export class NodeLog {
@@ -42,8 +41,8 @@ export class NodeLog {
   }
 
   /** Called when the node starts. */
-  begin(excused: boolean): void {
-    this.#lives.push({ from: this.size, excused });
+  begin(excused: boolean, diskExcuse?: DiskExcuse): void {
+    this.#lives.push({ from: this.size, excused, diskExcuse });
   }
 
   /** In bytes. */
@@ -62,11 +61,15 @@ export class NodeLog {
     if (life !== undefined) life.excused = true;
   }
 
-  /** The node has ended by itself. Returns whether it had an excuse. */
-  end(): boolean {
+  /** The node has ended by itself. Returns whether it had an excuse, and calls `onlyByDisk` if that was its disk alone. */
+  end(onlyByDisk?: () => void): boolean {
     const life = this.#lives.at(-1);
     const { expectedExit } = this.patterns;
     if (this.#lines(life?.from).some((line) => match(expectedExit, line) !== undefined)) this.excuse();
+    if (life?.diskExcuse?.isValid && !life.excused) {
+      this.excuse();
+      onlyByDisk?.();
+    }
     return life?.excused === true;
   }
 
@@ -99,9 +102,9 @@ export class NodeLog {
     const offsets: number[] = [];
     const log = fs.existsSync(this.file) ? fs.readFileSync(this.file) : Buffer.alloc(0);
     let excusedFatal = 0;
-    for (const [i, { from, excused }] of this.#lives.entries()) {
+    for (const [i, { from, excused, diskExcuse }] of this.#lives.entries()) {
       const own = log.subarray(0, this.#lives[i + 1]?.from);
-      if (excused) {
+      if (excused || diskExcuse?.isValid) {
         excusedFatal += this.#fatal(
           own
             .toString("utf8", from)

@@ -24,6 +24,7 @@ import { AssertionLog } from "../../../core/runtime/assertions.ts";
 import { wait } from "../../../core/runtime/wait.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { optionsOf } from "../../../core/system.ts";
+import { DiskHealth } from "../../disk/health.ts";
 import { withDescendants } from "../../proc.ts";
 import type { Trace } from "../../services/admin/events.ts";
 import {
@@ -144,9 +145,11 @@ export class Nodes implements ManagedNodes {
         // A process may end before its start has completed.
         this.get(name).traceStart?.();
         // A faulty disk explains a refusal, and a supervisor does not.
-        if (refusal !== undefined && !log.end()) this.refusal ??= `${name} ${refusal}`;
-        if (this.#supervise(name)) log.excuse();
-        const isExcused = log.end();
+        const hasReason = this.#hasReasonToEnd(name);
+        if (refusal !== undefined && !hasReason) this.refusal ??= `${name} ${refusal}`;
+        const isSupervised = this.#supervise(name);
+        if (isSupervised) log.excuse();
+        const isExcused = hasReason || isSupervised;
         const reason =
           refusal ??
           (how === 0
@@ -170,7 +173,7 @@ export class Nodes implements ManagedNodes {
         learning: false,
         vacant: false,
         silence: undefined,
-        disk: "sound",
+        disk: new DiskHealth(),
       });
     }
   }
@@ -220,7 +223,7 @@ export class Nodes implements ManagedNodes {
     if (this.#stopped) throw new Error("the cluster has been stopped");
     if (own.member.state === "dead") {
       if (this.events.elected === node) this.events.elected = undefined;
-      own.log.begin(own.disk !== "sound" || mayBeRemoved(own));
+      own.log.begin(mayBeRemoved(own), own.disk.begin());
       own.restartedAt = this.hasReached("load") && !this.hasReached("final") ? this.now() : undefined;
     }
     const started = await this.runtime.traceEffect(node, "start", (tookEffect) => {
@@ -264,6 +267,10 @@ export class Nodes implements ManagedNodes {
     });
   }
 
+  async endDiskFaults(node: NodeId): Promise<void> {
+    this.get(node).disk.healed((await this.machines.disks?.endFaults(node)) ?? {});
+  }
+
   /** If the node ends before its next start, that is no crash. */
   excuse(node: NodeId): void {
     const { member, log } = this.get(node);
@@ -294,12 +301,17 @@ export class Nodes implements ManagedNodes {
     return last(phase) > (phase === "load" ? -1 : last("round"));
   }
 
+  #hasReasonToEnd(node: NodeId): boolean {
+    const { log, disk } = this.get(node);
+    return log.end(() => disk.exited(log.lastWords()));
+  }
+
   #checkShutdown(node: NodeId, ends: readonly Ending[], hasPanicked: boolean): void {
     const { log } = this.get(node);
     const [crash, unusual] = ["crash", "unusual"].map((kind) =>
       ends.find((how) => kindOfShutdown(how, hasPanicked) === kind),
     );
-    if ((crash ?? unusual) === undefined || log.end()) return;
+    if ((crash ?? unusual) === undefined || this.#hasReasonToEnd(node)) return;
     if (crash !== undefined)
       this.#noteCrash(node, `${failedShutdown(crash)}: ${log.lastWords()}`, failedShutdown(crash));
     else this.unusualShutdowns.set(node, unusualShutdown(node, unusual as Ending, log.lastWords()));

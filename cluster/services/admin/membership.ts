@@ -107,7 +107,7 @@ export class Membership implements Members {
       await own.member.kill();
       await this.#nodes.wipe(node);
       // A disk that is full or failing stays so.
-      if (own.disk === "corrupt") own.disk = "sound";
+      own.disk.renew();
       const cluster = this.#nodes.peers(members.map((member) => member.node));
       own.spec = { ...own.spec, cluster, founding: false };
       own.vacant = false;

@@ -60,7 +60,7 @@ export function namedMembers(
       if (canJoinEmpty(nodes, node)) {
         await nodes.wipe(node);
         // A disk that is full or failing stays so.
-        if (own.disk === "corrupt") own.disk = "sound";
+        own.disk.renew();
         own.spec = { ...own.spec, founding: false };
       }
       own.vacant = own.leaving = false;

@@ -1,10 +1,12 @@
 /** What administration needs of a cluster of programs, real or simulated. */
+
 import type { Json, Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Regions } from "../../../core/plan/regions.ts";
 import { nodesOf } from "../../../core/plan/services.ts";
 import type { Plan } from "../../../core/plan.ts";
 import { MILLISECOND, type Runtime } from "../../../core/runtime/runtime.ts";
 import { optionsOf } from "../../../core/system.ts";
+import type { DiskHealth } from "../../disk/health.ts";
 import type { MemberSpec } from "../launch.ts";
 import type { NodeContext, Peer, RealSystem } from "../program.ts";
 import type { Service } from "../services.ts";
@@ -33,8 +35,7 @@ export interface ManagedNode {
   addedAt?: Nanos;
   /** Whether its next start is as a new member, with an empty disk. */
   vacant: boolean;
-  /** Whether it can have met a disk fault: until that is healed ("faulty"), or until it gets another disk. */
-  disk: "sound" | "faulty" | "corrupt";
+  readonly disk: DiskHealth;
 }
 
 /** Whether the store may remove the node at any moment, upon which the node may exit. */

@@ -48,7 +48,7 @@ export class Caretaker {
     if (nodes.names.some((node) => (nodes.get(node).addedAt ?? settled) > settled)) return [];
     const chosen = await chooseQuorum(nodes, this.#admin.can.members);
     // A pending removal may commit at any moment, and a damaged node may refuse to start.
-    return chosen.some((node) => mayBeRemoved(nodes.get(node)) || nodes.get(node).disk === "corrupt")
+    return chosen.some((node) => mayBeRemoved(nodes.get(node)) || nodes.get(node).disk.isDamaged)
       ? []
       : chosen;
   }

@@ -83,7 +83,7 @@ async function replace({ nodes, backup, store }: Restoring): Promise<void> {
     own.leaving = false;
     own.learning = false;
     own.vacant = false;
-    own.disk = "sound";
+    own.disk.renew();
   });
   await Promise.all(restored);
   await Promise.all(names.map((node) => nodes.start(node)));

@@ -106,15 +106,20 @@ export class Descriptors {
     return found.length;
   }
 
-  write(file: OpenFile, { bytes, position }: Transfer): number {
+  /** Returns how many bytes it has written, which may be fewer on a full disk. */
+  write(file: OpenFile, { bytes: given, position }: Transfer): number {
     if (!writes(file.flags)) throw new Errno("EBADF");
-    file.device?.write(bytes);
+    file.device?.write(given);
     const inode = file.contents;
-    if (inode === undefined || bytes.length === 0) return bytes.length;
+    if (inode === undefined || given.length === 0) return given.length;
     const at = (file.flags & O_APPEND) !== 0 ? inode.size : (position ?? file.position);
+    this.#requireRoom(at + given.length);
+    const { disk } = this.#caller;
+    const grows = at + given.length > inode.size;
+    const short = grows ? disk.shortWrite(inode, at, given.length) : undefined;
+    disk.mayFail(grows && short === undefined ? "grow" : "change");
+    const bytes = short === undefined ? given : given.subarray(0, short);
     const end = at + bytes.length;
-    this.#requireRoom(end);
-    this.#caller.disk.mayFail(end > inode.size ? "grow" : "change");
     if (position === undefined) file.position = end;
     this.#modified(file);
     // Linux copies page by page, and gives up between two if the process is killed.

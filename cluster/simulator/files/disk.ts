@@ -12,6 +12,7 @@ import {
 } from "../../../core/runtime/runtime.ts";
 import type { PendingSync } from "../../disk/contents.ts";
 import { callerOf, type DiskLoss, Drive, type SyncCaller } from "../../disk/drive.ts";
+import { DiskHealth } from "../../disk/health.ts";
 import { Inode } from "../../disk/inode.ts";
 import type { Metadata } from "../../disk/journal.ts";
 import { drawSyncLatency, type SyncLatency, USUAL_STALLS } from "../../disk/latency.ts";
@@ -48,6 +49,7 @@ export interface SyncRequest {
 }
 
 export class SimulatedDisk extends Drive {
+  readonly health = new DiskHealth();
   copy: DiskCopy | undefined;
   /** Is called before a fault is injected, and with "loss" before the disk is wiped. */
   onFault: ((kind: DiskFault["kind"]) => void) | undefined;
@@ -94,6 +96,18 @@ export class SimulatedDisk extends Drive {
   override apply(fault: DiskFault): Json {
     if (fault.kind !== "loss") this.onFault?.(fault.kind);
     return super.apply(fault);
+  }
+
+  override endFaults(): { readonly [effect: string]: number } {
+    const effects = super.endFaults();
+    this.health.healed(effects);
+    return effects;
+  }
+
+  override heal(only?: readonly DiskFault[]): { readonly [effect: string]: number } {
+    const effects = super.heal(only);
+    this.health.healed(effects, only);
+    return effects;
   }
 
   override wipe(): void {

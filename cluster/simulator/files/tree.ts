@@ -136,7 +136,9 @@ export class FileTree {
 
   change(syscall: string, node: Vnode, { dentry }: Named, attributes: Attributes): void {
     this.#caller.disk.mayFail("change");
-    this.#caller.disk.journal?.touch(node.inode);
+    const fields = [...Object.keys(attributes), "ctimeMs"] as (keyof Vnode)[];
+    const before = Object.fromEntries(fields.map((field) => [field, node[field]]));
+    this.#caller.disk.changeAttributes(node.inode, () => Object.assign(node, before));
     Object.assign(node, attributes, { ctimeMs: this.nowMs() });
     this.volume.notify("attrib", dentry.name, node);
     this.#caller.called(syscall, dentry.path);

@@ -14,7 +14,7 @@ import { guestPath, hostPath } from "./host-paths.ts";
 
 export type Kind = "file" | "directory" | "symlink" | "socket" | "device";
 
-/** A file of any kind, with what the disk does not store. A power loss does not undo changes of these fields. */
+/** A file of any kind, with what the disk does not store. */
 export interface Vnode {
   readonly inode: Inode;
   readonly kind: Kind;

@@ -129,11 +129,22 @@ describe("a power loss", () => {
   });
 });
 
+it("a power loss may undo a change of a mode or a time, unless that was synced", () => {
+  const left = (sync: string) => {
+    const script = `test -e f && stat -c "left %a %Y" f; touch -d @1 f; chmod 600 f; sync; chmod 640 f; touch -d @2 f; ${sync}; echo off; sleep 9`;
+    const lines = cycled(["sh", "-c", script], 12, { syncsDirectories: true });
+    return [...new Set(lines.filter((line) => line.startsWith("left")))].sort();
+  };
+  expect(left("true")).toEqual(["left 600 1", "left 640 1", "left 640 2"]);
+  expect(left("sync f")).toEqual(["left 640 2"]);
+});
+
 describe("a disk fault", () => {
   it.each<[DiskFault, string, string, string?]>([
     [{ kind: "full" }, "fsync", "ENOSPC"],
     [{ kind: "full" }, "fallocate", "kept"],
     [{ kind: "full" }, "unchecked write", "lost"],
+    [{ kind: "full" }, "unchecked count", "lost"],
     [{ kind: "error", probability: 1 }, "fsync", "EIO"],
     [{ kind: "sync-error" }, "fsync", "EIO"],
     [{ kind: "full" }, "AIO", "ENOSPC"],

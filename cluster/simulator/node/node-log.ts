@@ -7,6 +7,7 @@ import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { heapLimit } from "../../../core/runtime/heap.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import type { DiskExcuse } from "../../disk/health.ts";
 import { unlessDiskFull } from "../../full-disk.ts";
 import { type CheckedLog, FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
@@ -27,6 +28,7 @@ const SHUTDOWN: Nanos = 5 * SECOND;
 export interface Life {
   /** Whether the node may have exited for a good reason. */
   excused: boolean;
+  readonly diskExcuse: DiskExcuse | undefined;
   /** Whether the node has logged that it is about to exit. */
   expectsExit: boolean;
   lines: number;
@@ -90,8 +92,17 @@ export class NodeLogs {
   }
 
   /** The node starts. */
-  begin(node: NodeId, excused: boolean): Life {
-    const life = { excused, expectsExit: false, lines: 0, fatal: [], times: [], tail: [], recent: [] };
+  begin(node: NodeId, diskExcuse?: DiskExcuse): Life {
+    const life = {
+      excused: false,
+      diskExcuse,
+      expectsExit: false,
+      lines: 0,
+      fatal: [],
+      times: [],
+      tail: [],
+      recent: [],
+    };
     this.#lives.get(node)?.push(life);
     // These lines only explain why an incarnation has just ended.
     const past = this.#lives.get(node)?.at(-3);
@@ -129,7 +140,9 @@ export class NodeLogs {
     if ([...this.#patterns.values()].every(({ fatal }) => fatal === undefined)) return undefined;
     return [...this.#lives].flatMap(([node, lives]) =>
       lives.map((life) =>
-        life.excused ? { node, lines: 0, fatal: [], excusedFatal: life.fatal.length } : { node, ...life },
+        life.excused || life.diskExcuse?.isValid
+          ? { node, lines: 0, fatal: [], excusedFatal: life.fatal.length }
+          : { node, ...life },
       ),
     );
   }

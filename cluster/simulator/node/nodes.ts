@@ -1,6 +1,5 @@
 /** The nodes of a cluster of programs: starts and stops them, and says what their ends mean, as on real machines. */
 import { dirname, normalize } from "node:path/posix";
-import { isLasting } from "../../../core/cluster/lasting-faults.ts";
 import {
   failedShutdown,
   forcedShutdown,
@@ -8,7 +7,6 @@ import {
   kindOfShutdown,
   unusualShutdown,
 } from "../../../core/cluster/shutdown.ts";
-import type { DiskFault } from "../../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { reasonOfCleanExit } from "../../../core/result/clean-exit.ts";
 import { type NodeRuntime, SECOND } from "../../../core/runtime/runtime.ts";
@@ -49,8 +47,6 @@ interface GuestNode {
   stopped: (() => void) | undefined;
   /** When it was last asked to stop. */
   stoppedAt?: Nanos;
-  /** Whether it can have met a disk fault: until that is healed ("faulty"), or for good. */
-  disk: "sound" | "faulty" | "corrupt";
 }
 
 export class GuestNodes {
@@ -94,7 +90,6 @@ export class GuestNodes {
         initialised: false,
         guests: [],
         stopped: undefined,
-        disk: "sound",
       });
     const { addresses, watches } = this.guests.surroundings;
     watches.isExpected = mayStall;
@@ -115,7 +110,9 @@ export class GuestNodes {
     this.hooks = {
       node: (runtime) => this.#startInTurn(runtime),
       stop: (node) => this.#stop(node),
-      onDiskFault: (node, fault) => this.#onDiskFault(node, fault),
+      onDiskFault: (node, fault) => {
+        if (fault?.kind === "loss") (this.launcher?.runs(node) ? this.launcher : this).wipe(node);
+      },
       givenFiles: (node) => Object.keys(this.launch(node).files).map((name) => normalize(guestPath(name))),
     };
   }
@@ -139,11 +136,6 @@ export class GuestNodes {
     this.#node(node).initialised = false;
   }
 
-  /** What its disk has met, which a new disk resets. */
-  health(node: NodeId): Pick<GuestNode, "disk"> {
-    return this.#node(node);
-  }
-
   /** At the boot, a node waits for those that it joins. */
   #startInTurn(runtime: NodeRuntime): void {
     const { startsAfter = [] } = this.launch(runtime.node);
@@ -162,7 +154,7 @@ export class GuestNodes {
     const own = this.#node(node);
     const { launch } = own;
     own.restartedAt = this.#isUp && !this.#hasRecovered ? this.#machines.world.now : undefined;
-    const life = this.logs.begin(node, own.disk !== "sound");
+    const life = this.logs.begin(node, this.#machines.disk(node).health.begin());
     const log = (line: string): void => this.logs.add(node, life, line);
     const { project } = launch;
     const home = launch.createDirectory ? undefined : process.cwd();
@@ -196,11 +188,18 @@ export class GuestNodes {
     if (!this.#isUp && own.stopped === undefined)
       return void this.guests.abort(this.#bootFailure(node, life, end));
     life.excused ||= life.expectsExit;
+    const how = end.signal ?? end.code ?? 0;
+    const hasPanicked = life.recent.some(({ time, line }) => time >= (own.stoppedAt ?? 0) && isPanic(line));
+    const words = end.crash?.message ?? lastWords(life);
+    const isShutdown =
+      own.stopped !== undefined && !end.crash && kindOfShutdown(how, hasPanicked) === "usual";
+    if (!life.excused && !isShutdown && life.diskExcuse?.isValid) {
+      host.disk.health.exited(words);
+      life.excused = true;
+    }
     if (own.stopped === undefined && this.#supervise(node)) life.excused = true;
     if (end.crash !== undefined && !life.excused) return void host.crash(end.crash);
     if (own.stopped !== undefined) {
-      const how = end.signal ?? end.code ?? 0;
-      const hasPanicked = life.recent.some(({ time, line }) => time >= (own.stoppedAt ?? 0) && isPanic(line));
       const kind = life.excused ? "usual" : kindOfShutdown(how, hasPanicked);
       if (kind === "crash")
         return void host.crash(
@@ -213,7 +212,6 @@ export class GuestNodes {
         own.guests[0]?.processes.drain(own.guests, own.launch.stopSignal, () => host.kill());
       return;
     }
-    const words = end.crash?.message ?? lastWords(life);
     if (end.code === 0) runtime.exit(reasonOfCleanExit(life.excused));
     else if (life.excused) runtime.exit(`ended by itself (${describeEnd(end)}): ${words}`);
     else
@@ -309,17 +307,6 @@ export class GuestNodes {
         for (const guest of leader.processes.find(leader, -leader.process.pid))
           guest.signal(own.launch.stopSignal);
     });
-  }
-
-  /** A node may give up over a faulty disk. */
-  #onDiskFault(node: NodeId, fault: DiskFault | undefined): void {
-    const own = this.#node(node);
-    if (fault?.kind === "loss") (this.launcher?.runs(node) ? this.launcher : this).wipe(node);
-    if (fault !== undefined && !isLasting(fault)) own.disk = "corrupt";
-    else if (own.disk !== "corrupt") own.disk = fault === undefined ? "sound" : "faulty";
-    const life = this.logs.latest(node);
-    if (life !== undefined && fault !== undefined && this.#machines.state(node) !== "dead")
-      life.excused = true;
   }
 
   #node(node: NodeId): GuestNode {

@@ -136,7 +136,6 @@ export class SimulatedNodes implements ManagedNodes {
     const { machines, system, plan } = this;
     const programs = this.#programs;
     const { hooks } = programs;
-    const health = this.#programs.health(node);
     let spec = specOf(plan, node);
     return {
       service: serviceAt(this.services, node),
@@ -163,10 +162,7 @@ export class SimulatedNodes implements ManagedNodes {
         if (launches.has(node)) launches.set(node, launch);
       },
       get disk() {
-        return health.disk;
-      },
-      set disk(next) {
-        health.disk = next;
+        return machines.disk(node).health;
       },
       leaving: false,
       learning: false,

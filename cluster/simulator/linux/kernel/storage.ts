@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { dirname } from "node:path";
 import type { SimulatedDisk } from "../../files/disk.ts";
 import { type Image, make, permitted } from "./disk/copying.ts";
-import { type Layout, Mirror } from "./disk/mirror.ts";
+import { type Layout, Mirror, type Vnode } from "./disk/mirror.ts";
 import { resolved, statOf } from "./disk/paths.ts";
 import { FIRST_TIMES, type Times } from "./disk/times.ts";
 import type { OpenFile } from "./disk/writes.ts";
@@ -66,6 +66,13 @@ export class Storage {
         fs.rmSync(`${memory}/${name}`, { recursive: true, force: true });
     });
     this.#restore = undefined;
+  }
+
+  /** Undoes a change of a file's mode. */
+  restoreMode(node: Vnode, mode: number): void {
+    node.mode = mode;
+    const isGone = node.inode.links === 0 && node.inode.key !== "";
+    if (!isGone) this.#guarded(() => fs.chmodSync(this.#root + this.mirror.pathOf(node), mode));
   }
 
   /** Whether a real time lies before the node was made. */

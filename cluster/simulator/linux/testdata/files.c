@@ -144,7 +144,9 @@ static int store(const char *way) {
     if (request(IOCB_CMD_PWRITE, fd, 8192, IS("AIO, RWF_DSYNC") ? RWF_DSYNC : 0) < 0) return 0;
     return !IS("AIO, fsync") || !request(IOCB_CMD_FSYNC, fd, 0, 0);
   }
-  if (write(fd, bytes, 8192) < 0 && !IS("unchecked write")) return 0;
+  int written = write(fd, bytes, 8192);
+  if (written > 0 && written < 8192 && !IS("unchecked count")) written = write(fd, bytes + written, 8192 - written);
+  if (written < 0 && !IS("unchecked write")) return 0;
   if (IS("retried fsync")) fsync(fd);
   if (IS("sync_file_range")) return !sync_file_range(fd, 0, 0, 7);
   if (IS("syncfs")) return !syncfs(here);

@@ -94,7 +94,8 @@ export function fileOperations({ tree, descriptors, path, barrier }: FileContext
         if (chunk.done === true) break;
         abortBy(options);
         const bytes = bytesOf(chunk.value, options.encoding);
-        if (bytes.length > 0) yield* put(fd, { bytes, position: undefined });
+        for (let at = 0; at < bytes.length; )
+          at += yield* put(fd, { bytes: bytes.subarray(at), position: undefined });
       }
       if (options.flush === true) yield* fsync(fd);
     });

@@ -163,6 +163,45 @@ it("fails calls while the disk is faulty", () => {
   expect(() => fs.fsyncSync(fd)).toThrow("EIO: i/o error, fsync");
 });
 
+it("cuts one write short on a full disk, which writeFile reports", () => {
+  const { fs, disk } = machine(1);
+  const fd = fs.openSync("f", "a");
+  fs.writeSync(fd, "old");
+  disk.inject({ kind: "full" });
+  expect(fs.writeSync(fd, "record")).toBe(3);
+  expect(() => fs.writeSync(fd, "ord")).toThrow("ENOSPC");
+  disk.heal();
+  disk.inject({ kind: "full" });
+  expect(() => fs.writeFileSync(fd, "second one")).toThrow("ENOSPC");
+  expect(fs.readFileSync("f", "utf8")).toBe("oldrecsecon");
+});
+
+it.each([false, true])(
+  "a loss of power may undo unsynced modes and times (syncsDirectories: %s)",
+  (posix) => {
+    const left = (then) => {
+      const seen = Array.from({ length: 20 }, (_, seed) => {
+        const { fs, disk } = machine(seed, posix);
+        const fd = fs.openSync("f", "w", 0o600);
+        fs.futimesSync(fd, 1, 1);
+        for (const each of [fd, fs.openSync(".")]) fs.fsyncSync(each);
+        fs.fchmodSync(fd, 0o640);
+        fs.futimesSync(fd, 2, 2);
+        then(fs, fd);
+        disk.powerOff();
+        const [name] = fs.readdirSync(".");
+        const { mode, mtimeMs } = fs.statSync(name);
+        return `${name} ${(mode & 0o777).toString(8)} ${mtimeMs}`;
+      });
+      return [...new Set(seen)].sort();
+    };
+    expect(left((fs, fd) => fs.fdatasyncSync(fd))).toEqual(["f 600 1000", "f 640 1000", "f 640 2000"]);
+    expect(left((fs, fd) => fs.fsyncSync(fd))).toEqual(["f 640 2000"]);
+    // Only a journal keeps them in order with a later rename.
+    expect(left((fs) => fs.renameSync("f", "g")).some((each) => /^g .* 1000/.test(each))).toBe(posix);
+  },
+);
+
 it("returns a write error once through each descriptor that was open", () => {
   const { fs, disk } = machine(1);
   const [writer, reader] = [fs.openSync("f", "w"), fs.openSync("f", "r")];

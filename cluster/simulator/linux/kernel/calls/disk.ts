@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { statsOf } from "../../../../files.ts";
 import { AT_FDCWD, longAt, longs } from "../abi.ts";
-import { absolute, pathAt } from "../disk/paths.ts";
+import { absolute, pathAt, statOf } from "../disk/paths.ts";
 import { ACCESSED, CHANGED, FIRST_TIMES, MODIFIED, present, type Times, touch } from "../disk/times.ts";
 import type { CallName } from "../numbers.ts";
 import { type Handlers, PASS, type Thread } from "../thread.ts";
@@ -44,29 +44,35 @@ function stat(thread: Thread, out: number): number {
 }
 
 /** Performs a call that changes attributes. Returns the file's times, or an error. */
-function change(thread: Thread, fd: number, address: number, flags = 0): Times | number {
+function change(thread: Thread, setsMode: boolean, fd: number, address: number, flags = 0): Times | number {
   const { storage } = thread.kernel.computer;
+  const path = address ? pathAt(thread, fd, address, !(flags & AT_SYMLINK_NOFOLLOW)) : absolute(thread, fd);
+  const mode = statOf(thread.kernel.machine.root + path)?.mode;
   const result = thread.perform();
   if (result < 0) return result;
-  const path = address ? pathAt(thread, fd, address, !(flags & AT_SYMLINK_NOFOLLOW)) : absolute(thread, fd);
   // The model lists the files that have changed.
   const node = storage.mirror.at(path);
-  if (node) storage.mirror.disk.journal?.touch(node.inode);
   const times = address
     ? storage.timesAt(path)
     : storage.timesOf(statsOf(`${thread.task.proc}/fd/${fd | 0}`));
+  const before = Buffer.from(times);
+  if (node)
+    storage.mirror.disk.changeAttributes(node.inode, () => {
+      if (!setsMode) before.copy(times);
+      else if (mode !== undefined) storage.restoreMode(node, mode);
+    });
   touch(times, thread.kernel, CHANGED);
   return times;
 }
 
 function setMode(thread: Thread, fd: number, path: number): number {
-  const times = change(thread, fd, path);
+  const times = change(thread, true, fd, path);
   return typeof times === "number" ? times : 0;
 }
 
 /** `unit` is that of the fractions, in nanoseconds; 0 if there are none. */
 function setTimes(thread: Thread, fd: number, path: number, given: number, unit: number, flags = 0): number {
-  const times = change(thread, fd, path, flags);
+  const times = change(thread, false, fd, path, flags);
   if (typeof times === "number") return times;
   const bytes = given === 0 ? undefined : thread.read(given, unit ? 32 : 16);
   for (const at of [ACCESSED, MODIFIED]) {

@@ -95,7 +95,11 @@ function* write(
   const waitsFor = syncOfWrites(flags);
   if (!waitsFor) thread.process.sure.kinds[fd] = PLAIN_FILE;
   const start = flags & O_APPEND ? inode.size : (position ?? task.positionOf(fd));
-  mayFail(thread, start + length > node.reserved && inode.grows(start, length));
+  const grows = start + length > node.reserved && inode.grows(start, length);
+  // Direct writes have to stay aligned.
+  const short =
+    grows && !(flags & O_DIRECT) && !request ? mirror.disk.shortWrite(inode, start, length) : undefined;
+  mayFail(thread, grows && short === undefined);
   let end = start;
   const note = (parts: readonly Span[], count: number): number => {
     const limit = end + count;
@@ -118,9 +122,18 @@ function* write(
   // Linux copies page by page, and gives up between two if the process is killed.
   const cut = length - 1 - ((start + length - 1) % PAGE);
   const [address] = spans[0] as Span;
-  const isSplit = cut > 0 && spans.length === 1 && kernel.computer.isAimedAt();
-  const whole = (): number =>
-    request ? thread.perform("pwritev", fd, spans.flat(), spans.length, start) : thread.perform();
+  const isSplit = short === undefined && cut > 0 && spans.length === 1 && kernel.computer.isAimedAt();
+  const whole = (): number => {
+    if (request === undefined && short === undefined) return thread.perform();
+    const parts = short === undefined ? spans : firstBytes(spans, short);
+    return thread.perform(
+      position === undefined ? "writev" : "pwritev",
+      fd,
+      parts.flat(),
+      parts.length,
+      start,
+    );
+  };
   const result = isSplit ? writePart(address, cut) : note(spans, whole());
   if (result <= 0) return result;
   if (isSplit && result === cut) {
@@ -131,6 +144,15 @@ function* write(
   yield* changed(thread, "write", path, !waitsFor && (flags & O_DIRECT) !== 0);
   const range = { caller: file.caller, from: start, to: end };
   return (waitsFor && (yield* sync(thread, [inode], path, { waitsFor, ...range }))) || end - start;
+}
+
+function firstBytes(spans: readonly Span[], count: number): Span[] {
+  let left = count;
+  return spans.map(([address, length]) => {
+    const taken = Math.min(length, left);
+    left -= taken;
+    return [address, taken];
+  });
 }
 
 /** A write that the present call asks for. `flags` are added to those that the file was opened with. */
