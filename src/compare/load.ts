@@ -6,8 +6,10 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
 import { rankOf } from "../../core/statistics/rank.ts";
 import { type Interval, meanOf, median, resampled, sumOf } from "../../core/statistics.ts";
+import { deadConnectionsIn } from "../../core/timeline/dead-connections.ts";
 import { handshakesIn, ranked, timesOf } from "../../core/timeline/latency.ts";
 import { hasResult, isAcceptedWait, isRequest, timedAmong } from "../../core/timeline/requests.ts";
+import { timelineOf } from "../../core/timeline/timeline.ts";
 import { Measured } from "../metrics/measured.ts";
 import { outagesOfFaults } from "../metrics/measurements.ts";
 import { isMuchHigher } from "../metrics/metric.ts";
@@ -62,8 +64,37 @@ export function compareLoad(a: FinishedRun, b: FinishedRun): readonly Difference
       return typeof latency === "object" && reachesTimeout(latency.value, plan.timeout);
     };
     if (figure.percentile) return { ...row, ...timedOutIn((side) => Number(hasTimedOut(side))) };
-    return figure.name === "unserved" ? { ...row, name: SUCCEEDED, a: restOf(row.a), b: restOf(row.b) } : row;
+    if (figure.name !== "unserved") return row;
+    return {
+      ...withoutDeadConnections(row, figure, a, b),
+      name: SUCCEEDED,
+      a: restOf(row.a),
+      b: restOf(row.b),
+    };
   });
+}
+
+/** Idle clients that find their connections dead have failed, but that makes neither system worse. */
+function withoutDeadConnections(
+  row: Difference,
+  figure: ComparedMetric,
+  a: FinishedRun,
+  b: FinishedRun,
+): Difference {
+  const deadIn = ({ history }: FinishedRun): ReadonlyMap<number, unknown> => {
+    const { tracks, faults } = timelineOf(history);
+    return deadConnectionsIn(tracks, history, faults);
+  };
+  const [ofA, ofB] = [deadIn(a), deadIn(b)];
+  if (ofA.size + ofB.size === 0) return row;
+  const { standing } = compareObserved(figure, unservedIn(loadOf(a, ofA)), unservedIn(loadOf(b, ofB)));
+  if (standing === row.standing) return row;
+  const doubt = `the share of operations that succeeded depends on idle clients that found their connections dead after a power loss (${ofA.size} in A, ${ofB.size} in B)`;
+  return { ...row, standing: "same", doubt };
+}
+
+function unservedIn(load: Load): Observed {
+  return { blocks: all, figureOf: (stretches) => 100 - availability(load, stretches) };
 }
 
 export function compareObserved(figure: ComparedMetric, a: Observed, b: Observed): Difference {
@@ -127,8 +158,7 @@ function observedIn(run: FinishedRun): (metric: ComparedMetric) => Observed {
         lacksRequests: load.latencies.length < fewestRequests(percentile),
         figureOf: (stretches) => latencyIn(load, stretches, percentile),
       };
-    if (name === "unserved")
-      return { blocks: all, figureOf: (stretches) => 100 - availability(load, stretches) };
+    if (name === "unserved") return unservedIn(load);
     const sample = measured?.samples([name])[name];
     return {
       ...(inBlocks[name] ?? { blocks: sample ? [sample.value] : [], figureOf: median }),
@@ -144,11 +174,13 @@ function restOf(share: Difference["a"]): Difference["a"] {
 }
 
 /** Of the time in which clients worked and faults were injected; what comes after is the same in all runs. */
-function loadOf(run: FinishedRun): Load {
+function loadOf(run: FinishedRun, leftOut?: ReadonlyMap<number, unknown>): Load {
   const { history } = run;
   const end = endOfLoad(run) ?? (history.events.at(-1)?.time ?? 0) + 1;
   const stretchAt = (time: Nanos): number => Math.floor((STRETCHES * time) / end);
-  const operations = history.client.filter(({ invokeTime }) => invokeTime < end);
+  const operations = history.client.filter(
+    ({ invokeTime, invokeIndex }) => invokeTime < end && !leftOut?.has(invokeIndex),
+  );
   const [succeeded, asked] = [all.map(() => 0), all.map(() => 0)];
   for (const request of operations.filter((each) => isRequest(each) || isAcceptedWait(each))) {
     (asked[stretchAt(request.invokeTime)] as number)++;
