@@ -82,6 +82,12 @@ export interface Stage<Api> {
    */
   noteEvent?(event: Op): void;
   /**
+   * Whether no connection reaches the node, on a backend that does not see its process.
+   *
+   * @hidden
+   */
+  isLost?(node: NodeId): boolean;
+  /**
    * What the backend has seen so far of the clocks of the user's programs.
    *
    * @hidden

@@ -8,16 +8,19 @@ import { ENDPOINT_BACK, ENDPOINT_LOST } from "../../core/runner/attached/lost-en
 import { SECOND, seconds } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import { isPlain, symptomOf as symptomOfError } from "../../core/timeline/symptoms.ts";
+import { patternOf } from "../../core/timeline/tracks.ts";
 import type { RealRuntime } from "../real/runtime.ts";
 import type { Attached } from "./attachment.ts";
 import { adviceOnLoss, FOR_KUBERNETES, type Obstacle, obstacleAt, symptomOf } from "./obstacles.ts";
 import { shown, type Target } from "./targets.ts";
 
-/** A node is not examined again so soon, nor for an unclear error so soon after a success. */
+/** A node is not examined again so soon, nor for a familiar unclear error so soon after a success. */
 const RECENT: Nanos = SECOND;
 /** The pause between two examinations of a lost endpoint. */
 const PAUSE: Nanos = SECOND / 4;
 export const CONNECT_MS = 2_000;
+/** Errors that quote their data may all differ, so only this many get an examination of their own. */
+const MOST_FAMILIAR = 10;
 /** A message gives the lengths of so many earlier losses. */
 const SHOWN = 5;
 
@@ -31,6 +34,8 @@ interface Watch {
   loss?: { readonly since: Nanos; readonly kind: Obstacle["kind"] } | undefined;
   /** How long each earlier loss has lasted. */
   readonly lengths: Nanos[];
+  /** The patterns of the unclear errors for which it was examined since its last loss. */
+  readonly familiar: Set<string>;
 }
 
 export class Reachability {
@@ -45,7 +50,7 @@ export class Reachability {
     this.#watches = new Map(
       [...targets].map(([node, target]) => [
         node,
-        { target, servedAt: -Infinity, reachedAt: -Infinity, lengths: [] },
+        { target, servedAt: -Infinity, reachedAt: -Infinity, lengths: [], familiar: new Set<string>() },
       ]),
     );
     this.#runtime = runtime;
@@ -70,11 +75,27 @@ export class Reachability {
       watch.servedAt = this.#now;
       // A server may close idle connections at once. Any other loss outlasts a success, which another node may have served.
       if (watch.loss?.kind === "dropped") this.#reached(node, this.#now);
-    } else if (
-      isPlain(symptomOfError(event.type, event.error) ?? "unclear") ||
-      this.#now - watch.servedAt >= RECENT
-    )
-      this.noteFailure(node);
+      return;
+    }
+    const symptom = symptomOfError(event.type, event.error);
+    if (isPlain(symptom ?? "unclear") || this.#now - watch.servedAt >= RECENT) this.noteFailure(node);
+    else if (symptom === "unclear") this.#noteUnclear(node, patternOf(event.error));
+  }
+
+  /** Whether the endpoint is lost, and no request to its node has succeeded since. Clients may ask other nodes too. */
+  isLost(node: NodeId): boolean {
+    const watch = this.#watches.get(node);
+    return watch?.loss !== undefined && watch.servedAt < watch.loss.since;
+  }
+
+  /** A client may have words of its own for a refused connection. A node that has just served may close idle connections. */
+  #noteUnclear(node: NodeId, pattern: string): void {
+    const { target, familiar, loss } = this.#watches.get(node) as Watch;
+    if (loss !== undefined || familiar.has(pattern) || familiar.size >= MOST_FAMILIAR) return;
+    familiar.add(pattern);
+    void obstacleAt(target, CONNECT_MS).then((obstacle) => {
+      if (obstacle !== undefined && obstacle.kind !== "dropped") this.noteFailure(node);
+    });
   }
 
   noteFailure(node: NodeId): void {
@@ -115,6 +136,7 @@ export class Reachability {
     if (watch.loss === undefined) return;
     watch.lengths.push(at - watch.loss.since);
     watch.loss = undefined;
+    watch.familiar.clear();
     this.#runtime.traceAt(node, ENDPOINT_BACK, { since: at });
   }
 

@@ -178,6 +178,7 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     close,
     redact: (event) => redactor.event(event),
     noteEvent: (event) => reachability.noteEvent(event),
+    isLost: (node) => reachability.isLost(node),
     observedSoFar: () => ({ trace: runtime.events, nodeEnds: [] }),
     async drive(work, limit) {
       const late = wait(runtime, limit + PATIENCES * (can.recovery?.bound ?? 0));

@@ -76,7 +76,11 @@ export class Recording<Api> {
     const isRace = plan.exploredCase !== undefined && isFaultlessRace(plan.exploredCase);
     const marked = traffic && plan.failOn?.length ? markingContention(traffic, isRace) : (event: Op) => event;
     this.ownership = new Ownership(stage.cluster, stage.runtime);
-    this.#exited = new ExitedNodes(stage.cluster.can.processes, this.ownership);
+    this.#exited = new ExitedNodes(
+      stage.cluster.can.processes,
+      this.ownership,
+      (node) => stage.isLost?.(node) ?? false,
+    );
     this.lookups = new Lookups(stage.cluster, () => this.now());
     const leaders = (): Promise<readonly NodeId[]> => this.lookups.leadersForFault();
     const open = (fault: Fault): Injector =>
