@@ -33,6 +33,20 @@ it.each([
   expect(of(atOnce("a", "b", "c") + inTurn("d") + taken("d"))).toBe("invalid");
 });
 
+it("does not take a state for an earlier one with the same keys", () => {
+  const before = inTurn("a", "b") + taken("a", "b") + inTurn("b", "a");
+  expect(validity({}, { put, take }, before + taken("b"))).toBe("valid");
+  expect(validity({}, { put, take }, before + taken("a"))).toBe("invalid");
+});
+
+it("keeps an order of keys on which a step depends in the same way as on its reverse", () => {
+  const middle = (state) => ({ result: Object.keys(state)[1] });
+  for (const id of "abcd")
+    expect(validity({}, { put, middle }, atOnce("a", "b", "c") + call("middle", "null", `"${id}"`))).toBe(
+      id === "d" ? "invalid" : "valid",
+    );
+});
+
 it("does not search all orders of keys if no step depends on them", () => {
   const size = (state) => ({ result: Object.keys(state).length });
   const puts = Array.from({ length: 12 }, (_, i) => atOnce(`a${i}`, `b${i}`)).join("");

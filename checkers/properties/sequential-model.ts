@@ -7,6 +7,7 @@ import type { Json, Signature } from "../../core/history/op.ts";
 import { assertionMessage } from "../../core/result/assertions/thrown.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { linearizable, type Translation } from "../linearizable/checker.ts";
+import { Disagreement } from "../linearizable/decision.ts";
 import type { Model } from "../linearizable/model.ts";
 import { type NondeterministicModel, powerSet } from "../linearizable/power-set.ts";
 import type { Functions } from "./final-state.ts";
@@ -65,10 +66,13 @@ class OrderMatters extends Error {}
 
 /**
  * How a search treats states that differ only in the order of their keys. Merging them keeps the search small, and an
- * order of operations that it finds is right for any model. If it finds none, "probed" merges too, but tests whether a
- * step depends on the order of keys. Only then are the states kept apart.
+ * order of operations that it finds is replayed without merging. If it finds none, "probed" merges too, but tests whether
+ * a step depends on the order of keys. If the replay fails or a step does, the states are kept apart.
  */
 type KeyOrder = "merged" | "probed" | "kept";
+
+/** The probe tries only one other order of keys, so a search that keeps all apart gets these steps to refute a violation. */
+const EXACT_STEPS = 20_000;
 
 export function modelChecker(definition: SequentialModel, functions: Functions): Checker {
   const { where, key, step } = definition;
@@ -112,15 +116,22 @@ export function modelChecker(definition: SequentialModel, functions: Functions):
       return searched(history, own);
     };
     Object.assign(model, { hasUnsortedKeys: false, hasReorderingRead: false });
-    const verdict = searchedWith("merged", budget);
-    if (!model.hasReorderingRead && !(verdict.validity === "invalid" && model.hasUnsortedKeys))
-      return verdict;
     try {
+      const verdict = searchedWith("merged", budget);
+      if (!model.hasReorderingRead && !(verdict.validity === "invalid" && model.hasUnsortedKeys))
+        return verdict;
       searchedWith("probed", new Budget(left));
+      if (!model.hasReorderingRead) {
+        const exact = searchedWith("kept", new Budget(Math.min(left, EXACT_STEPS)));
+        if (exact.validity === "valid") return exact;
+      }
       model.order = "merged";
       return verdict;
     } catch (error) {
-      if (error instanceof OrderMatters) return searchedWith("kept", budget);
+      const isOfOrder =
+        error instanceof OrderMatters ||
+        (error instanceof Disagreement && model.order !== "kept" && model.hasUnsortedKeys);
+      if (isOfOrder) return searchedWith("kept", budget);
       throw error;
     }
   };
