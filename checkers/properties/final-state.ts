@@ -1,4 +1,5 @@
 /** Runs a user's check of the final state, which must hold once the system has had time to settle. */
+import { unlessThrown } from "../../core/attempt.ts";
 import type { Checker } from "../../core/checker.ts";
 import type { Json, Nanos } from "../../core/history/op.ts";
 import { Findings } from "../findings.ts";
@@ -7,6 +8,7 @@ import { type Property, shown, violation } from "./property.ts";
 import { attemptsOf, type Outcomes, outcomesOf } from "./retries.ts";
 import { mayBeRolledBack, rollbacksIn } from "./rollbacks.ts";
 import { lastRead, seconds, tooEarly } from "./settling.ts";
+import { restored } from "./values.ts";
 
 export type FinalProperty = Property<[state: Json, operations: { readonly [f: string]: Outcomes }]>;
 
@@ -80,6 +82,25 @@ export function finalStateChecker(property: FinalProperty, functions: Functions,
       return verdict(1);
     },
   };
+}
+
+/** Whether a check asks for the calls of `f` when it is given this state. */
+export function looksAt(
+  property: FinalProperty,
+  f: string,
+  ...subject: Parameters<FinalProperty["check"]>
+): boolean {
+  const [state, operations] = restored(subject as unknown as Json) as typeof subject;
+  const own = operations[f];
+  let isAsked = false;
+  Object.defineProperty(operations, f, {
+    get() {
+      isAsked = true;
+      return own;
+    },
+  });
+  unlessThrown(() => property.check(state, operations));
+  return isAsked;
 }
 
 /** "add: 3 acknowledged, 1 unknown" */

@@ -330,12 +330,16 @@ it("names the reads that neither the model nor another property examines", () =>
       model: { init: 0, step: { deposit: (sum) => ({ state: sum + 1 }), balance: (result) => ({ result }) } },
       ...(final && { final }),
     });
-    return create(factory)
-      .omissions?.()
-      .notCompared?.map(({ what }) => what);
+    const workload = create(factory);
+    const context = { time: 0, threads: [0] } as never;
+    workload.final?.update(context, { f: "final", type: "ok", value: 0, time: 0 } as never);
+    return workload.omissions?.().notCompared?.map(({ what }) => what);
   };
   expect(unexamined()).toEqual(["the results of statement"]);
   expect(unexamined({ read: run, check: (state) => state === 0 })).toEqual(["the results of statement"]);
+  expect(unexamined({ read: run, check: (sum, { deposit }) => sum >= deposit.acknowledged.length })).toEqual([
+    "the results of statement",
+  ]);
   expect(unexamined({ read: run, check: (_, { statement }) => statement.acknowledged.length > 0 })).toEqual(
     [],
   );

@@ -1,7 +1,7 @@
 /** Builds a workload from a user's definition. */
 
 import { z } from "zod";
-import { finalStateChecker } from "../../checkers/properties/final-state.ts";
+import { type FinalProperty, finalStateChecker, looksAt } from "../../checkers/properties/final-state.ts";
 import { invariantCheckers } from "../../checkers/properties/invariant.ts";
 import { needingResults } from "../../checkers/properties/missing-result.ts";
 import { presumptionsOf, violation } from "../../checkers/properties/property.ts";
@@ -117,8 +117,14 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
     shared.hasEffects = effectsServices((context as ServiceContext).services ?? {}).length > 0;
     addGenerated(await setUp(shared, context));
   };
+  let lastChecked: Parameters<FinalProperty["check"]> | undefined;
+  const isInFinal = (f: string): boolean =>
+    (final?.properties ?? []).some((property) =>
+      lastChecked === undefined ? property.check.length !== 1 : looksAt(property, f, ...lastChecked),
+    );
   const holds = (state: Json): boolean => {
     const outcomes = outcomesOf(shared.log.attempts, functions.all, functions.retried);
+    lastChecked = [state, outcomes];
     return (final?.properties ?? []).every((property) => violation(property, state, outcomes) === undefined);
   };
   // A final check reads for itself, and must come last.
@@ -144,7 +150,7 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
     omissions: () => ({
       notCompared: [
         ...(reads?.unread() ?? []),
-        ...unexaminedReads({ ...parsed, operations }),
+        ...unexaminedReads({ ...parsed, operations }, isInFinal),
         ...shared.guesses.values(),
         ...presumptionsOf([
           ...operations.flatMap(({ invariants }) => invariants),
@@ -197,12 +203,15 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
   };
 }
 
-/** The reads that a model leaves out, and whose results no other property gets. A final check gets them after the state. */
-function unexaminedReads({ model, final, operations }: ParsedWorkload): Omission[] {
-  if (model === undefined || final?.properties.some(({ check }) => check.length !== 1)) return [];
+/** The reads that a model leaves out, and whose results no other property gets. `isInFinal` says which a final check gets. */
+function unexaminedReads(
+  { model, operations }: ParsedWorkload,
+  isInFinal: (f: string) => boolean,
+): Omission[] {
+  if (model === undefined) return [];
   return operations
     .filter(({ writes, weight, invariants }) => !writes && weight > 0 && invariants.length === 0)
-    .filter(({ f }) => !Object.hasOwn(model.step, f))
+    .filter(({ f }) => !Object.hasOwn(model.step, f) && !isInFinal(f))
     .map(({ f }) => ({
       what: `the results of ${f}`,
       why: "no step of the model and no other property compares them with anything",
