@@ -1,4 +1,4 @@
-/** What builds and earlier installations have left in the node_modules of a checkout. */
+/** What builds and earlier installations have left in a checkout. */
 import fs from "node:fs";
 import { join } from "node:path";
 import { isVirtualEnvironment } from "./python.ts";
@@ -22,4 +22,16 @@ export function removeCaches(modules: string): void {
   for (const entry of fs.readdirSync(modules, { withFileTypes: true }))
     if ((entry.name.startsWith(".") || entry.isFile()) && !OF_MANAGER.test(entry.name))
       fs.rmSync(join(modules, entry.name), { recursive: true });
+}
+
+/**
+ * Empties the files in which TypeScript notes what it has built. Such a file may be committed or untracked while Git
+ * ignores the outputs, and the compiler then writes none. Each file stays, since it may be mounted over the user's.
+ */
+export function forgetBuilds(folder: string): void {
+  for (const entry of fs.readdirSync(folder, { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (entry.isFile() && entry.name.endsWith(".tsbuildinfo")) fs.truncateSync(path);
+    else if (entry.isDirectory() && ![".git", MODULES].includes(entry.name)) forgetBuilds(path);
+  }
 }

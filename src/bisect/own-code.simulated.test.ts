@@ -492,6 +492,15 @@ describe("Git", () => {
   });
 });
 
+it.each(["committed", "untracked"])("builds despite a %s state of an incremental build", async (kind) => {
+  const { history, top } = project();
+  const state = { "lib/tsconfig.tsbuildinfo": "built" };
+  history.commit("Begin", { ".gitignore": "out", word: "old", ...(kind === "committed" && state) });
+  history.write({ word: "new", ...state });
+  const build = "test -s lib/tsconfig.tsbuildinfo || cp word out";
+  expect(await outputs(top, "HEAD", "cat out", build)).toEqual(OWN);
+});
+
 it("refuses a process that computes a path into the working tree", async () => {
   const { top, home, history } = project();
   history.commit("Begin", { "serve.sh": "sleep 2" });

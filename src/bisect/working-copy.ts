@@ -21,6 +21,7 @@ import { isOfSystemPackage } from "../run/outside/system-packages.ts";
 import { Changes, ForeignCode } from "./changes.ts";
 import { checkOut } from "./checkout.ts";
 import type { Layout } from "./layout.ts";
+import { forgetBuilds } from "./leftovers.ts";
 import { Outside } from "./outside.ts";
 import { buildScriptIn, manifestIn, Packages } from "./packages.ts";
 import { Python } from "./python.ts";
@@ -101,6 +102,7 @@ export class WorkingCopy {
     this.#differences = sibling ? sibling.#changes : changes;
     for (const warning of copyVariables(this.#repository, commit, this.top, folder)) this.#warn(warning);
     const checkout = new Repository(this.top);
+    forgetBuilds(this.top);
     await this.#python.copyEnvironments(folder, this.#config, signal);
     redirectPaths(this.#relocation, ownFiles);
     // A project that commits its packages has got them with its files.
