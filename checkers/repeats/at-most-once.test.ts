@@ -4,6 +4,7 @@ import { History } from "../../core/history/history.ts";
 import type { Json, Op } from "../../core/history/op.ts";
 import { type Random, seededRandom } from "../../core/runtime/random.ts";
 import { draws } from "../../core/testing/thorough.ts";
+import { totalQueue } from "../collections/total-queue.ts";
 import { asCalled, linearizable } from "../linearizable/checker.ts";
 import { type CounterCall, counter } from "../models/counter.ts";
 import { atMostOnce } from "./at-most-once.ts";
@@ -86,4 +87,46 @@ it("lets an attempt of unknown outcome arrive after its id is forgotten, but not
       new Budget(1_000),
     ).validity;
   expect([4, 6].map(validityWith)).toEqual(["valid", "invalid"]);
+});
+
+/** "+1" enqueues 1, "=1" repeats that, "-1" dequeues it and "-" nothing. "d12" drains 1 and 2, and "b12" browses them. */
+function queueHistory(words: string): History {
+  const events = words.split(" ").flatMap(([sign = "", ...digits]) => {
+    const items = digits.map(Number);
+    const [item = null] = items;
+    const calls: Record<string, Json[]> = {
+      "+": ["enqueue", item, null],
+      "=": ["repeat", { f: "enqueue", value: item }, null],
+      "-": ["dequeue", null, item],
+      d: ["drain", null, items],
+      b: ["browse", null, items],
+    };
+    const [f, input, output] = calls[sign] ?? [];
+    return [
+      { type: "invoke", f, value: input },
+      { type: "ok", f, value: output },
+    ];
+  });
+  return new History(events.map((event, index) => ({ ...event, index, time: index, process: 0 }) as Op));
+}
+
+it.each([
+  ["+1 =1 -1 -1", true],
+  ["+1 =1 -1 - -1", false],
+  ["+1 -1 - =1 -1", true],
+  ["+1 =1 -1 d -1", false],
+  ["+1 =1 -1 b1 -1", true],
+  ["+1 =1 -1 b -1", false],
+  ["+1 =1 +2 -1 -1 -2", true],
+  ["+1 =1 +2 -1 -2 -1", false],
+  ["+1 =1 +2 -1 d21", false],
+  ["+1 +2 =1 -1 d21", true],
+  ["+1 +2 =1 -1 -1 -2", false],
+  ["+1 +2 =1 -1 d12", false],
+])("blames a repetition only if the queue may have had its second copy: %s", (words, isBlamed) => {
+  const checker = atMostOnce(totalQueue as Checker, Infinity);
+  const { anomalies } = checker.check(queueHistory(words), new Budget(1_000));
+  expect(anomalies.map(({ name, explanation }) => [name, explanation.includes("applied twice")])).toEqual([
+    ["duplicated element", isBlamed],
+  ]);
 });

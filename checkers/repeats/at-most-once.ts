@@ -17,6 +17,7 @@ import {
   type Reading,
   type Request,
 } from "./requests.ts";
+import { lacksSecondCopy } from "./second-copy.ts";
 
 /** How many of the latest repetitions are tried as the cause of an anomaly, and the steps for each. */
 const SUSPECTS = 12;
@@ -96,8 +97,11 @@ function causeOf(
     const other = checker.check(new History({ columns, nemesis }, relevant), new Budget(STEPS));
     return other.validity !== "unknown" && other.anomalies.every((each) => endOf(each) > end);
   };
+  const isPossible = (suspect: Further): boolean =>
+    !lacksSecondCopy(suspect, asRequests(history, reading).client, end);
   return (
-    suspects.find(({ request }) => duplicates(anomaly, request)) ?? suspects.slice(0, SUSPECTS).find(explains)
+    suspects.find((each) => duplicates(anomaly, each.request) && isPossible(each)) ??
+    suspects.slice(0, SUSPECTS).find((each) => explains(each) && isPossible(each))
   );
 }
 

@@ -7,7 +7,7 @@ import { type Narrator, operationStep } from "./narrative.ts";
 const STEP_LENGTH = 44;
 
 /** The checker has found that the history fits up to the culprit if the two `attempts` were separate requests. */
-export const appliedTwice: Narrator = ({ run, anomaly, window }, culprit) => {
+export const appliedTwice: Narrator = ({ run, anomaly, scene, window }, culprit) => {
   const { facts = {} } = anomaly;
   const [first, again] = (Array.isArray(facts.attempts) ? facts.attempts : []).map((index) =>
     run.history.client.find(({ invokeIndex }) => invokeIndex === index),
@@ -26,6 +26,10 @@ export const appliedTwice: Narrator = ({ run, anomaly, window }, culprit) => {
     window.against && ![first, again, culprit].includes(window.against) ? [window.against] : [];
   const request = callOf(firstAttemptOf(again), [], STEP_LENGTH);
   const delay = lasting(again.invokeTime - first.invokeTime);
+  const repeated = again.completeTime === Infinity ? culprit.invokeTime : again.completeTime;
+  // A fault after the repetition may be the real cause, so the steps must not pass over it.
+  const hasLaterFault = scene.spans.some(({ from }) => from > repeated && from < culprit.completeTime);
+  const hasOwnFault = scene.spans.some(({ from, until }) => from <= repeated && until >= first.invokeTime);
   return {
     title: "Request applied twice",
     clause: `${request} was repeated with the same id after ${delay}, and the results fit if it took effect again`,
@@ -39,6 +43,6 @@ export const appliedTwice: Narrator = ({ run, anomaly, window }, culprit) => {
       [first, again, "same id"],
       [again, culprit, "applied again"],
     ],
-    period: [first.invokeTime, again.completeTime === Infinity ? culprit.invokeTime : again.completeTime],
+    period: [first.invokeTime, hasLaterFault && !hasOwnFault ? culprit.completeTime : repeated],
   };
 };
