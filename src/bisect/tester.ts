@@ -125,8 +125,7 @@ export class Tester {
       string,
     ];
     for (const path of [store, file]) rmSync(path, { recursive: true, force: true });
-    const suite = record.suite && { ...record.suite, isApproximate: true };
-    new FindingRecords(store).write({ ...record, suite, reproducers: [...reproducers], skipsHunt: true });
+    new FindingRecords(store).write({ ...record, reproducers: [...reproducers], skipsHunt: true });
     const words = [
       ...["repro", record.id, "--store", relative(this.#copy.cwd, store), `--json=${file}`],
       ...["--seed", `${seed + this.#asked++}`, ...(trials === undefined ? [] : ["--trials", `${trials}`])],
@@ -138,7 +137,7 @@ export class Tester {
     // The failure says nothing of this commit if the record's settings have caused it.
     if (state === "there" && origin === undefined && settings.length > 0)
       throw new Untestable(
-        `it fails with ${settings.join(", ")}, but no test of ${suite?.file} gives its own settings; --set gives some to every commit`,
+        `it fails with ${settings.join(", ")}, but no test of ${record.suite?.file} gives its own settings; --set gives some to every commit`,
       );
     return { state, ...rest, ...(explored !== undefined && { explored }) };
   }

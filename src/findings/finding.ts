@@ -111,6 +111,8 @@ const OnOneBackend = z.object({
   otherSettings: z.string().exactOptional(),
   /** If only its stored steps still fail: the settings, as "path=value", that it was found with and this campaign does not set. */
   formerSettings: z.array(z.string()).readonly().exactOptional(),
+  /** Says that its script has failed with the options of a test that the suite lacks, and how to retire the bug. */
+  keptOptions: z.string().exactOptional(),
   /** For a store, the lines of a plan file that shows it, with a script by roles if one fails. */
   script: z.array(z.string()).readonly().exactOptional(),
   patterns: z.array(StoredPattern).readonly(),

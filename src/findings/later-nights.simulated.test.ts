@@ -2,7 +2,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from "vitest";
 import { CommandLine } from "../cli/testing/command-line.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "faultline-nights-"));
@@ -62,6 +62,18 @@ it("keeps the cause of an ongoing finding, also if its run has changed", async (
   const record = join(cwd, "store/findings", `${first.id}.json`);
   writeFileSync(record, readFileSync(record, "utf8").replace('"traceHash":"', "$&other"));
   expect(await night(0)).toEqual({ ...first, state: "ongoing" });
+});
+
+it.each(["kept", "lost"])("saves an accepted finding whose store is %s", async (store) => {
+  const remove = (path: string): void => rmSync(join(cwd, path), { recursive: true, force: true });
+  onTestFinished(() => ["faultline.accepted.yaml", "faultline.bugs"].forEach(remove));
+  const run = (line: string) => commandLine.run(line.split(" "), { cwd });
+  change();
+  await run(`accept ${first.id} --reason later`);
+  if (store === "lost") remove("store/findings");
+  expect((await run("save")).out).toContain(first.id);
+  ["faultline.accepted.yaml", "store/findings"].forEach(remove);
+  expect(await repro()).toMatchObject({ code: 1, presence: "there" });
 });
 
 it.each([12, 15])("finds the bug again with an election timeout of %i ticks", async (electionTicks) => {

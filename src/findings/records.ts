@@ -43,17 +43,13 @@ const FindingRecord = z.object({
   skipsHunt: z.boolean().optional(),
   /** The start time of the last campaign that ran its script in vain. */
   checked: z.string().optional(),
-  /**
-   * The suite file and the cell that have its settings, what `--set` added, and the other cells that had its workload. If it
-   * `isApproximate`, as for the commits of a bisection, one of those may stand in for a missing cell.
-   */
+  /** The suite file and the cell that have its settings, what `--set` added, and the other cells that had its workload. */
   suite: z
     .object({
       file: z.string(),
       cell: z.string(),
       set: z.array(z.string()),
       beside: z.array(z.string()).optional(),
-      isApproximate: z.boolean().optional(),
     })
     .optional(),
   severity: Severity.optional(),

@@ -175,6 +175,7 @@ export function changesOf(finding: TrackedFinding): string[] {
     finding.formerSettings
       ? `an earlier command found it with ${listed(finding.formerSettings)}, which this command does not set`
       : [],
+    finding.keptOptions ?? [],
     finding.acceptanceGaps ?? [],
     raisedLimit ?? [],
     changedOptions ?? [],

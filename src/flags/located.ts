@@ -2,16 +2,27 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join, sep } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
+import { merged } from "../../core/plan/layers.ts";
 import { type PlanInput, parse } from "../../core/plan.ts";
-import { homeOf, mayShow, withPlantedBug } from "../campaign/suite/bugs/home.ts";
+import {
+  homeOf,
+  keptBy,
+  keptInWords,
+  mayShow,
+  settingsFor,
+  type Written,
+  wasDeclaredIn,
+  withPlantedBug,
+} from "../campaign/suite/bugs/home.ts";
 import { suiteOf } from "../campaign/suite/named.ts";
-import { cellsOf } from "../campaign/suite/suite.ts";
+import { cellsOf, type Suite } from "../campaign/suite/suite.ts";
 import { limitsOf, withoutGroups } from "../findings/found-by.ts";
 import type { Terms } from "../findings/recheck.ts";
 import type { FindingRecord } from "../findings/records.ts";
-import { isOnlyInStore, type KnownBug, requireBug } from "../findings/set/bug-set.ts";
+import { isUnsaved, type KnownBug, requireBug } from "../findings/set/bug-set.ts";
 import { underPresentName } from "../findings/set/definition.ts";
-import { settingsIn } from "../findings/settings.ts";
+import { retirementOf } from "../findings/set/save.ts";
+import { isCondition, planWith, settingsIn, settingsOf } from "../findings/settings.ts";
 import { systemOf } from "../registry.ts";
 import { withOverrides } from "../settings/spellings.ts";
 import { overridesOf, suiteWith } from "./overrides.ts";
@@ -21,9 +32,11 @@ import { suiteFileOf } from "./suite-file.ts";
 export interface Located
   extends Pick<Terms, "given">,
     Pick<KnownBug, "record" | "source" | "further" | "saved"> {
-  readonly isOnlyInStore: boolean;
+  readonly isUnsaved: boolean;
   /** The suite file whose cell gave the settings. Without one, they are those that the finding was seen with. */
   readonly suite?: string | undefined;
+  /** Says that the script keeps the options of a test that the suite lacks, and how to retire the bug. */
+  readonly keptOptions?: string | undefined;
 }
 
 /** `set` are the texts of `--set`. Throws UsageError. */
@@ -37,12 +50,23 @@ export function locate(name: string, store: string, set: readonly string[], cont
     context.warn(
       `${record.suite.file}, the suite that found ${record.id}, is gone, and it is unclear which file has its test "${record.suite.cell}" now. The bug's script keeps the settings that it was seen with, so give any setting that your fix changes with --set`,
     );
-  const ofSuite = file === undefined ? undefined : cellOf(record, file, source, context);
+  const tests = file === undefined ? undefined : testsIn(file, record, context);
+  const ofSuite = tests && cellOf(record, tests, source, context);
+  // The script of a deleted test gets the same settings as in a night.
+  const isOrphan = tests !== undefined && !ofSuite && wasDeclaredIn(record, record.suite?.file);
+  const kept = isOrphan ? keptBy(record, tests.suite, tests.own) : [];
+  const ofNight = isOrphan
+    ? withPlantedBug(
+        merged(planWith(kept, isCondition), settingsFor(record, undefined, tests.own, kept)),
+        record,
+        tests.own,
+      )
+    : undefined;
   const recorded = (ofSuite ? record.suite?.set : record.patterns[0]?.settings) ?? [];
   const seen = withOverrides({ system }, overridesOf({ set: recorded }, system, context));
-  const { place: _, ...stated } = { ...(ofSuite ?? seen), system };
+  const { place: _, ...stated } = { ...(ofSuite ?? ofNight ?? seen), system };
   // A record is data, and so is a suite file that may have come with it.
-  context.gate.require([ofSuite && !isOwn(file ?? "", store) ? stated : seen], source);
+  context.gate.require([(ofSuite ?? ofNight) && !isOwn(file ?? "", store) ? stated : seen], source);
   const overrides = overridesOf({ set }, system, context);
   const given = withOverrides(stated, overrides);
   for (const warning of unappliedIn(withOverrides({}, overrides), record)) context.warn(warning);
@@ -51,9 +75,17 @@ export function locate(name: string, store: string, set: readonly string[], cont
     source,
     further,
     saved,
-    isOnlyInStore: isOnlyInStore(bug),
+    isUnsaved: isUnsaved(bug),
     given,
     suite: ofSuite && file,
+    keptOptions:
+      tests &&
+      keptInWords(
+        record,
+        kept.filter((each) => settingsOf(given).includes(each)),
+        tests.own,
+        retirementOf(bug, store),
+      ),
   };
 }
 
@@ -73,23 +105,34 @@ function isOwn(file: string, store: string): boolean {
   return isIn(".") && !(existsSync(store) && isIn(store));
 }
 
-function cellOf(
-  record: FindingRecord,
-  file: string,
-  source: string,
-  context: FlagContext,
-): PlanInput | undefined {
-  const { cell, set = [] } = record.suite ?? {};
+interface Tests {
+  readonly suite: Suite;
+  readonly cells: readonly Written[];
+  /** The cells of the bug's system. */
+  readonly own: readonly Written[];
+}
+
+function testsIn(file: string, record: FindingRecord, context: FlagContext): Tests {
+  const { set = [] } = record.suite ?? {};
   const written = suiteOf(file, { system: record.system }, context.project);
   const suite = suiteWith(written, set.length > 0 ? { set } : {}, context);
   const cells = cellsOf(suite, () => {}).map((each) => ({ ...each, given: each.plan }));
   const own = cells.filter(
     ({ plan }) => unlessThrown(() => systemOf(plan, context.project).name) === record.system,
   );
+  return { suite, cells, own };
+}
+
+function cellOf(
+  record: FindingRecord,
+  { cells, own }: Tests,
+  source: string,
+  context: FlagContext,
+): PlanInput | undefined {
   const home = homeOf(record, own, cells);
   if (home === undefined) return undefined;
   const given = withPlantedBug(home.given, record, own);
-  if (home.id === cell && mayShow(home, record)) return given;
+  if (home.id === record.suite?.cell && mayShow(home, record)) return given;
   // Any other test lends only its settings, since a hunt within its limits might never meet the bug.
   const limits = limitsOf(given);
   const rest = Object.entries(given).filter(([field]) => !(field in withoutGroups(limits)));

@@ -360,8 +360,11 @@ it("a deleted test is no fix, even if the test beside it gets a new name", () =>
     const careful = { base: { toy: { isCareful: true } } };
     const id = await savedBug(project, { toy: { isCareful: false } }, [{ name: "careful", ...careful }]);
     project.writeSuite({ matrices: [{ name: "renamed", ...careful }] });
-    expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
-    await project.command(`repro ${id} --no-hunt`, 1);
+    const night = await project.night("whole", { first: LUCKY });
+    const { out } = await project.command(`repro ${id} --no-hunt`, 1);
+    expect(night.cells.map(({ state }) => state)).toEqual(["valid"]);
+    for (const printed of [expectVerdict(night, "invalid"), out])
+      expect(printed.replace(/\s+/g, " ")).toMatch(/no test .* toy.isCareful=false.*"retired: true"/);
   }));
 
 it("a saved bug is neither hunted nor tolerated by a test that has not found it, nor missed in another folder", () =>

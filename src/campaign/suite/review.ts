@@ -15,16 +15,26 @@ import type { FindingRecord } from "../../findings/records.ts";
 import { hasSettingsOf } from "../../findings/review/recall.ts";
 import { reviewFindings, type Scope } from "../../findings/review.ts";
 import { type KnownBug, readBugs } from "../../findings/set/bug-set.ts";
+import { retirementOf } from "../../findings/set/save.ts";
 import { hashOf, planWith, settingsOf } from "../../findings/settings.ts";
 import { isNamed, violationsOf } from "../../findings/violation.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { hasOwnTimings } from "../../scenarios/scenario.ts";
-import { byPath } from "../../settings/spellings.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { withCommits } from "./bugs/appeared.ts";
-import { homeOf, plantedIn, settingsFor, standInsFor, type Written, withPlantedBug } from "./bugs/home.ts";
+import {
+  homeOf,
+  keptBy,
+  keptInWords,
+  plantedIn,
+  settingsFor,
+  standInsFor,
+  type Written,
+  wasDeclaredIn,
+  withPlantedBug,
+} from "./bugs/home.ts";
 import { knownElsewhere, otherSuites } from "./bugs/other-suites.ts";
 import { type ScriptPasses, stepFor } from "./bugs/results.ts";
 import { ScriptRuns } from "./bugs/script-runs.ts";
@@ -226,18 +236,13 @@ class SuiteReview {
   }
 
   #retest(record: FindingRecord): Retest | string {
-    const { suite, origin, overrides = [], stale } = this.#directory;
+    const { origin, overrides = [], stale } = this.#directory;
     const home = this.#homeOf(record);
-    const wasDeclared = record.by === "suite" && record.suite?.file === origin && !record.suite?.set.length;
+    const wasDeclared = wasDeclaredIn(record, origin);
     const cells = this.#cellsOf(record.system);
     if (this.#session.project.systems.every(({ name }) => name !== record.system))
       return `the project has no system ${record.system} any more`;
-    // What the user sets for all tests may be a fix.
-    const general = [...Object.keys(byPath([suite.base])), ...this.#assignments()];
-    const isGeneral = (setting: string): boolean =>
-      general.some((each) => each.split("=")[0] === setting.split("=")[0]);
-    const kept = wasDeclared ? (record.patterns[0]?.settings ?? []).filter((each) => !isGeneral(each)) : [];
-    const given = withPlantedBug(settingsFor(record, home, cells, kept), record, cells);
+    const given = withPlantedBug(settingsFor(record, home, cells, this.#keptBy(record)), record, cells);
     const declared = cells.flatMap((cell) => Object.entries(cell.given));
     // Without a home, some options come from the record, which is data.
     const gate = this.#session.gate.allowing(declared);
@@ -251,6 +256,12 @@ class SuiteReview {
       settingsOf(planWith(this.#assignments(), () => true)).length > 0;
     const closes = stale === undefined && ((wasDeclared && !isExperiment) || hasSettingsOf(record, given));
     return { given, counts: true, closes, suite: home && this.#whereIs(home.id) };
+  }
+
+  #keptBy(record: FindingRecord): readonly string[] {
+    const { suite, origin } = this.#directory;
+    const cells = this.#cellsOf(record.system);
+    return wasDeclaredIn(record, origin) ? keptBy(record, suite, cells, this.#assignments()) : [];
   }
 
   /** Another test may have the same options as the test that found the bug, and yet lack the faults that the bug needs. */
@@ -336,7 +347,15 @@ class SuiteReview {
     const standIns = bug && standInsFor(bug.record, cells, this.#directory.origin);
     const isListed = standIns ? allList(standIns, lists) : (home ? [home] : cells).some(lists);
     const isKnown = isListed || (!home && this.#isKnownElsewhere(bug, finding, lists));
-    const placed = inCells(finding, standIns ?? (home ? [home] : []), isKnown);
+    const keptOptions =
+      bug &&
+      !home &&
+      finding.fails &&
+      !isKnown &&
+      keptInWords(bug.record, this.#keptBy(bug.record), cells, retirementOf(bug, this.#session.store));
+    // A script without a home has run with the settings of no test, so it fails none.
+    const where = home || isListed ? (standIns ?? [home ?? []].flat()) : [];
+    const placed = inCells({ ...finding, ...(keptOptions && { keptOptions }) }, where, isKnown);
     if (bug === undefined || finding.state !== "unconfirmed" || finding.accepted !== undefined) return placed;
     if (isKnown) return { ...placed, known: true };
     const step = stepFor(finding, bug, this.#terms.passes !== undefined, this.#session);

@@ -82,10 +82,10 @@ export function requireBug(name: string, store: string): KnownBug {
   );
 }
 
-/** Whether a script of the bug is in no file of the working tree. */
-export function isOnlyInStore({ record, further, saved, acceptance }: KnownBug): boolean {
+/** Whether a script of the bug is in no saved file. An acceptance does not count, since its entry is deleted after the fix. */
+export function isUnsaved({ record, further, saved }: KnownBug): boolean {
   if (saved !== undefined) return saved.isRemoved ?? without(further, saved.further).length > 0;
-  return acceptance === undefined && record.plans.length > 0;
+  return record.plans.length > 0;
 }
 
 /** Writes a bug's record. The script that the store had is kept as a further one, unless the record has it too. */

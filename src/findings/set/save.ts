@@ -2,15 +2,16 @@
 import { UsageError } from "../../../core/usage-error.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { variablesOf } from "../../store/masks.ts";
+import { ACCEPTED } from "../accepted.ts";
 import { withoutGroups } from "../found-by.ts";
 import { reproducersIn } from "../records.ts";
-import { isOnlyInStore, type KnownBug, readBugs, requireBug } from "./bug-set.ts";
+import { isUnsaved, type KnownBug, readBugs, requireBug } from "./bug-set.ts";
 import { type SavedBug, savedFileOf, writeSaved } from "./saved.ts";
 
-/** Without `names`, it saves every bug that only the store has. Throws UsageError before anything is written. */
+/** Without `names`, it saves every bug that is not saved yet. Throws UsageError before anything is written. */
 export function saveBugs(names: readonly string[], store: string): readonly SavedBug[] {
   const named = new Map(names.map((name) => requireBug(name, store)).map((bug) => [bug.record.id, bug]));
-  const bugs = names.length > 0 ? [...named.values()] : readBugs(store).bugs.filter(isOnlyInStore);
+  const bugs = names.length > 0 ? [...named.values()] : readBugs(store).bugs.filter(isUnsaved);
   const files = bugs.map(fileFor);
   for (const file of files) writeSaved(file);
   return files;
@@ -18,6 +19,18 @@ export function saveBugs(names: readonly string[], store: string): readonly Save
 
 export function saveCommand(ids: readonly string[], store: string): string {
   return ["npx faultline save", ...ids, ...(store === "store" ? [] : ["--store", quote(store)])].join(" ");
+}
+
+/** How to retire a bug, as the end of a sentence. */
+export function retirementOf(bug: KnownBug, store: string): string {
+  const { record, saved, stored, source, acceptance } = bug;
+  if (acceptance !== undefined) {
+    const rest = saved || stored ? `, and ${retirementOf({ ...bug, acceptance: undefined }, store)}` : "";
+    return `delete its entry in ${ACCEPTED}${rest}`;
+  }
+  if (saved === undefined) return `retire it with: rm ${quote(source)}`;
+  const restore = saved.isRemoved ? `run ${saveCommand([record.id], store)}, and ` : "";
+  return `${restore}retire it with the line "retired: true" in ${quote(source)}`;
 }
 
 /** What the command achieves for bugs that were all saved before. It is undefined if any of them never was. */

@@ -4,12 +4,14 @@ import { isDeepStrictEqual } from "node:util";
 import { isFile } from "../../../../cluster/files.ts";
 import { merged } from "../../../../core/plan/layers.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
+import { listed } from "../../../../reports/html/format.ts";
 import { limitsOf } from "../../../findings/found-by.ts";
 import { isSubset } from "../../../findings/pattern.ts";
 import { type FindingRecord, reproducersIn } from "../../../findings/records.ts";
 import { isCondition, isOfSystem, planWith, settingsOf } from "../../../findings/settings.ts";
 import { isNamed } from "../../../findings/violation.ts";
-import type { Cell } from "../suite.ts";
+import { byPath } from "../../../settings/spellings.ts";
+import type { Cell, Suite } from "../suite.ts";
 
 /** A cell with its plan as the user wrote it. */
 export type Written = Cell & { readonly given: PlanInput };
@@ -55,7 +57,6 @@ export function homeOf(
       (hasSpareName && (!foundBy || isDeepStrictEqual(limitsOf(given).faults, foundBy.limits.faults))));
   const isRival = (cell: Written): boolean =>
     suite !== undefined &&
-    !suite.isApproximate &&
     !suite.set.length &&
     !isSubset(options, settingsOf(cell.given)) &&
     !mayBeFinder(cell);
@@ -110,6 +111,42 @@ export function settingsFor(
   const [first = [], ...others] = cells.map(({ given }) => settingsOf(given));
   const shared = first.filter((setting) => others.every((each) => each.includes(setting)));
   return { ...merged(planWith(shared, isOfSystem), optionsAmong(kept)), system, place };
+}
+
+/** Whether a test of the suite in the file `origin` has found the bug, with the settings that this file declared. */
+export function wasDeclaredIn({ by, suite }: FindingRecord, origin: string | undefined): boolean {
+  return by === "suite" && suite?.file === origin && !suite?.set.length;
+}
+
+/** The settings that a bug keeps from a deleted test. A new value for all tests, in `base` or by `--set`, may be a fix. */
+export function keptBy(
+  { patterns }: FindingRecord,
+  { base }: Suite,
+  cells: readonly Written[],
+  assignments: readonly string[] = [],
+): string[] {
+  const general = [...Object.keys(byPath([base])), ...assignments].map((each) => each.split("=")[0]);
+  return (patterns[0]?.settings ?? []).filter(
+    (setting) => !general.includes(setting.split("=")[0]) || isInAll(setting, cells),
+  );
+}
+
+/** Says so if a script without a home runs with `kept` options that the `cells` lack. `retirement` retires its bug. */
+export function keptInWords(
+  record: FindingRecord,
+  kept: readonly string[],
+  cells: readonly Written[],
+  retirement: string,
+): string | undefined {
+  const options = settingsOf(optionsAmong(kept)).filter((each) => !isInAll(each, cells));
+  const isTested = (cell: Written): boolean =>
+    hasWorkloadOf(cell, record) && isSubset(options, settingsOf(cell.given));
+  if (options.length === 0 || cells.some(isTested)) return undefined;
+  return `no test of this suite runs the bug's workload with ${listed(options)}, which the script keeps from the test "${record.suite?.cell}" that found it. If the bug no longer matters, ${retirement}`;
+}
+
+function isInAll(setting: string, cells: readonly Written[]): boolean {
+  return cells.length > 0 && cells.every(({ given }) => settingsOf(given).includes(setting));
 }
 
 /** The planted bug that a finding was seen with. */

@@ -6,7 +6,7 @@ import { counted, listed } from "../../../../reports/html/format.ts";
 import { acceptCommand } from "../../../findings/accept.ts";
 import type { TrackedFinding } from "../../../findings/finding.ts";
 import type { KnownBug } from "../../../findings/set/bug-set.ts";
-import { saveCommand } from "../../../findings/set/save.ts";
+import { retirementOf, saveCommand } from "../../../findings/set/save.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import type { Session } from "../../../run/session.ts";
@@ -48,12 +48,8 @@ export function stepFor(
 ): string {
   const { backend, suite } = bug.record;
   const isShort = !isDeterministic({ place: backend }) && /^(too few runs|the budget)/.test(why ?? "");
-  const restore = bug.saved?.isRemoved ? `run ${saveCommand([id], session.store)}, and ` : "";
-  const retire = bug.saved
-    ? `${restore}retire it with the line "retired: true" in ${quote(bug.source)}`
-    : `retire it with: rm ${quote(bug.source)}`;
   if (!isShort)
-    return `If the bug is fixed, ${retire}. Otherwise restore what its script needs, or run ${acceptCommand(id, session.store)}`;
+    return `If the bug is fixed, ${retirementOf(bug, session.store)}. Otherwise restore what its script needs, or run ${acceptCommand(id, session.store)}`;
   const runs = counted(evidence?.needed ?? 0, "run");
   if (isMerge && !evidence?.counted)
     return `Only the shards run real scripts, so give them the folder store/findings, or run ${saveCommand([id], session.store)}`;

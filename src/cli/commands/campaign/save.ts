@@ -12,7 +12,7 @@ Every night runs the script of every known bug. A script lives in the store unti
 the folder ${SAVED}; commit that folder. To retire a bug, add "retired: true" to its file.
 
 Examples:
-  npx faultline save            save every bug that only the store has
+  npx faultline save            save every bug that is not saved yet
   npx faultline save F-3fa9c1   save one bug`;
 
 export function saveCommand(): Command {

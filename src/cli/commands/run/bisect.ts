@@ -89,7 +89,7 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
   const timeoutSeconds = seconds("--timeout", timeout);
   if (timeoutSeconds === 0) throw new UsageError("--timeout: must be more than 0; write 60s, 5m or 1h");
   const jobs = threads === undefined ? undefined : jobsOf({ jobs: threads });
-  const { record, given } = locate(name, store, set, context());
+  const { record, given, keptOptions } = locate(name, store, set, context());
   const { id, headline } = record;
   const repository = Repository.around(".");
   const steps: Step[] = [];
@@ -117,7 +117,9 @@ async function bisectFinding(name: string, command: Command): Promise<number> {
     return signal.reason;
   }
   const state = result === undefined ? "unknown" : namesCommit(result.bisection) ? "commit" : "range";
-  const [title, ...details] = result ? resultLines(result, repository) : absenceLines(steps, repository);
+  const [title, ...details] = result
+    ? resultLines(result, repository)
+    : absenceLines(steps, repository, keptOptions);
   // An experiment with other settings says nothing of the nights.
   const [page] =
     (result &&
@@ -191,7 +193,7 @@ function resultLines({ bisection, bounds }: Bisected, repository: Repository): T
   ];
 }
 
-function absenceLines(steps: readonly Step[], { isDirty }: Repository): Text[] {
+function absenceLines(steps: readonly Step[], { isDirty }: Repository, keptOptions?: string): Text[] {
   const gone = steps.filter(({ state }) => state === "gone").map(({ commit }) => shortHash(commit));
   const skipped = steps.filter(({ state }) => state === "unknown");
   const fails = (start: string): boolean => skipped.some(({ why }) => why?.startsWith(start));
@@ -206,6 +208,7 @@ function absenceLines(steps: readonly Step[], { isDirty }: Repository): Text[] {
       : "was not bisected: no commit could be tested",
     ...skipped.map((step) => `at ${shortHash(step.commit)}, ${answerInWords(step)}`),
     ...(isDirty ? ["only commits are tested, and your working tree has uncommitted changes"] : []),
+    ...(keptOptions && fails("it fails with") ? [keptOptions] : []),
     advice,
   ];
 }

@@ -207,7 +207,7 @@ function todaysHeadline(shown: StoredRun, { sighting, foundIn, newFailure }: Ans
 }
 
 function blocksOf(
-  { record, suite, given, saved, isOnlyInStore }: Located,
+  { record, suite, given, saved, isUnsaved, keptOptions }: Located,
   presence: Answer,
   shown: StoredRun | undefined,
   command: Command,
@@ -227,11 +227,11 @@ function blocksOf(
   const next = {
     there: [
       `report: ${shown?.report}`,
-      rate.commit && !record.bisection && !foundIn
+      rate.commit && !record.bisection && !foundIn && !keptOptions
         ? `to find the commit: ${line(`bisect ${id}`)}`
         : `repeat: ${shown?.repeat}`,
     ],
-    gone: isOnlyInStore
+    gone: isUnsaved
       ? [`${whySaveAgain([{ saved }]) ?? "keep it as a test"}: ${saveCommand([id], store)}`]
       : [],
     unknown: newFailure ? [`report: ${shown?.report}`, `repeat: ${shown?.repeat}`] : [],
@@ -258,6 +258,7 @@ function blocksOf(
         painted([labelOf(presence), newFailure ? `  ${title}` : `  ${id} ${title}`]),
         ...(raised ? [painted(["  ", raised])] : []),
         ...(evidence?.lines ?? []),
+        ...(state === "there" && keptOptions ? [painted(["  ", keptOptions])] : []),
         ...(dropped ? [painted(["  ", dropped])] : []),
       ],
     },
