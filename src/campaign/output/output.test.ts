@@ -172,6 +172,11 @@ it("fits many findings into half a screen, and keeps the end of the first failin
   expect(terminal(summary).match(/step 0/g)).toHaveLength(29);
 });
 
+it("names each of a few failing findings, however little room is left", () => {
+  const findings = [1, 2].map((i) => ({ ...finding, id: `F-${i}`, caveat: many((row) => `caveat ${row}`) }));
+  expect(briefly({ ...found, findings, sections: [] }).join("\n")).toMatch(/F-1 new.*F-2 new/s);
+});
+
 it("fits a long account into half a screen, without its least important steps", () => {
   const explanation = ["! fault", ...many((i) => `step ${i}.`), "✗ wrong"];
   const findings = [{ ...finding, fails: true, explanation, lesserSteps: many((i) => 30 - i) }];

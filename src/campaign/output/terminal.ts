@@ -41,7 +41,6 @@ interface Reader {
 const LONGEST = { sentence: 400, value: 60 };
 /** What gets room, in this order. The steps of the first finding have ranks from 0 to 1. */
 const RANKS = {
-  firstHeadlines: -2,
   name: -1,
   settings: 0.5,
   errors: 1,
@@ -51,7 +50,7 @@ const RANKS = {
   otherFindings: 5,
   notes: 6,
 };
-/** So many findings have their headlines shown even if that shortens the steps of the first one. */
+/** So many failing findings always have their headlines shown, and so has the first that is undecided. */
 const FEW_FINDINGS = 3;
 
 /** A search for findings takes half a screen, besides its tables. */
@@ -59,6 +58,10 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
   const { verdict, label = verdict, headline, facts, findings = [], scope = {} } = summary;
   const failing = findings.find(({ fails }) => fails);
   const first = failing ?? findings.find(({ isUndecided }) => isUndecided) ?? findings[0];
+  const named = [
+    ...findings.filter(({ fails }) => fails).slice(0, FEW_FINDINGS),
+    ...findings.filter(({ isUndecided }) => isUndecided).slice(0, 1),
+  ];
   const sections = isVerbose ? sectionsOf(summary, "terminal", "markdown") : sectionsOf(summary, "terminal");
   const stated = spansOf([headline, ...facts]).map(({ text }) => text);
   const unstated: Partial<Scope> = isVerbose ? scope : { ...scope, ...withoutStated(scope, stated.join("")) };
@@ -87,7 +90,7 @@ export function terminalLines(summary: Summary, { isVerbose, isRemote, rest }: R
           : scopeText(unstated, { isVerbose, rest }),
       ),
     },
-    ...findings.flatMap((finding, i) => findingBlocks(finding, i, finding === first, isVerbose)),
+    ...findings.flatMap((each) => findingBlocks(each, named.includes(each), each === first, isVerbose)),
     { lines: indented(failing && isRemote ? [NEEDS_STORE] : []) },
     ...sections.flatMap((each) => sectionBlocks(isVerbose ? each : withShortValues(each))),
   ];
@@ -114,7 +117,7 @@ export function marked(line: string): Text {
 }
 
 /** What failed, its script, its report and one next command. The page has the other commands. */
-function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVerbose: boolean): Block[] {
+function findingBlocks(finding: Shown, isNamed: boolean, isFirst: boolean, isVerbose: boolean): Block[] {
   const { id, headline, fails, stored, shrunk: run = stored } = finding;
   const brief = (sentence: string): string => (isVerbose ? sentence : abridged(sentence, LONGEST.sentence));
   // An explanation says itself what the finding needs. One that fails nothing is left to the page.
@@ -159,7 +162,7 @@ function findingBlocks(finding: Shown, position: number, isFirst: boolean, isVer
   if (isFirst) return [{ lines: title }, ...body];
   const needs = {
     lines: title,
-    rank: fails && position < FEW_FINDINGS ? RANKS.firstHeadlines : RANKS.headlines,
+    rank: isNamed ? undefined : RANKS.headlines,
   };
   return [needs, { lines: body.flatMap(({ lines }) => lines), rank: RANKS.otherFindings, needs }];
 }

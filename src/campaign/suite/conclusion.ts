@@ -3,7 +3,7 @@
 import { mergeScopes, type Omission } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
 import type { FindingRecord } from "../../findings/records.ts";
-import { isOnlyInStore, readBugs } from "../../findings/set/bug-set.ts";
+import { isUnsaved, readBugs } from "../../findings/set/bug-set.ts";
 import { unreadHistory } from "../../findings/set/removed.ts";
 import { saveCommand, whySaveAgain } from "../../findings/set/save.ts";
 import { builtins, systemOf } from "../../registry.ts";
@@ -148,7 +148,7 @@ function unsavedIn(
     gone === undefined &&
     tracked.flatMap((each) => [each, ...(each.onRealBackends ?? [])]).every((each) => each.id !== id);
   const bugs = readBugs(store).bugs.filter(
-    (bug) => isOnlyInStore(bug) && !isExperiment(bug.record) && isOfNight(bug.record.id),
+    (bug) => isUnsaved(bug) && !isExperiment(bug.record) && isOfNight(bug.record.id),
   );
   if (bugs.length === 0) return {};
   const [ids, purpose] = [bugs.map(({ record }) => record.id), whySaveAgain(bugs)];

@@ -172,6 +172,17 @@ describe("a night that has become slower", () => {
     expect(html).not.toContain("more finding");
   });
 
+  it.each([
+    [{}, true],
+    [{ unchecked: ["failover"] }, false],
+    [{ uncompared: [{ cell: "test 1", figure: "latency", why: "too few runs" }] }, false],
+  ])("is ruled out only if everything was compared: %j", async (open, isRuledOut) => {
+    const compared = [{ cell: "test 0", figure: "latency" }];
+    const trend = { nights: 2, compared, uncompared: [], unchecked: [], slowdowns: [], ...open };
+    const html = renderPage(await pageOfNight(withLimits(third, { trend, declarations: [] }), ""), String);
+    expect(html.includes("No slowdown")).toBe(isRuledOut);
+  });
+
   it("is unknown, and says why, if a limit was not checked", () => {
     const trend = { nights: 2, compared: [], uncompared: [], unchecked: ["failover"], slowdowns: [] };
     const limit = notChecked({ kind: "limit", name: "failover" }, "no run has measured it", "Add a test.");

@@ -172,8 +172,15 @@ function totalsOf({ cells, trend }: SuiteSummary): Tile[] {
   ];
   if (trend === undefined || trend.slowdowns.length > 0) return counts;
   const [compared, all] = [trend.compared.length, trend.compared.length + trend.uncompared.length];
-  const label = html`<a href="#slowdowns">${compared} of ${counted(all, "timing")} compared</a>`;
-  return compared === 0 ? counts : [...counts, { value: "No slowdown", label }];
+  if (compared === 0) return counts;
+  const [value, label] =
+    compared === all && trend.unchecked.length === 0
+      ? ["No slowdown", `in ${counted(all, "timing")}`]
+      : [
+          `${compared} of ${all}`,
+          `timings compared${compared === all ? ", but a limit was not checked" : ""}`,
+        ];
+  return [...counts, { value, label: html`<a href="#slowdowns">${label}</a>` }];
 }
 
 function testOf(
