@@ -39,10 +39,10 @@ type Definition = Omit<Metric, "name" | "margin"> &
 /** Every workload with leases or sessions has one of these operations. */
 const LEASING = ["keepalive", "acquire", "resume"];
 
-const CALM = `a time without faults that lasts over ${AFTERMATH / SECOND} s or precedes the first fault`;
+const CALM = `time before the faults or ${AFTERMATH / SECOND} s after them`;
 const NEEDS_FAULT = "a fault after which requests succeed or fail; inject faults earlier, or raise the rate";
 const NEEDS_REQUESTS =
-  "such requests under load, and a watch, a read of a cache or a wait for a lock is no request; raise the rate or the duration, or name another operation";
+  "such requests under load; raise the rate or the duration, or name another operation, since a watch, a read of a cache or a wait for a lock is no request";
 const NEEDS_WATCH = "watches that deliver events; use the workload watch";
 
 function withoutCalm(remedy: string): (planned: Planned) => string | undefined {
@@ -92,7 +92,7 @@ const TABLE = {
     summary: "times that a node suspected a peer without a fault",
     restsOn: "events",
     better: "less",
-    needs: `a system that reports the events suspect and trust, and ${CALM}; use fewer faults or longer runs`,
+    needs: `the events suspect and trust, and ${CALM}; use fewer faults or longer runs`,
     method: 1,
     obstacle: withoutCalm("start the faults later"),
     measure(measured) {
@@ -107,8 +107,7 @@ const TABLE = {
     heading: "mean failover",
     restsOn: "leaders",
     better: "less",
-    needs:
-      "an outage that ends with an election while a majority is up, and a graceful handover may cause none; kill the leader, or measure outage",
+    needs: "an election that ends an outage with a majority up; kill the leader, or measure outage",
     method: 3,
     awaits: "outage",
     compared: {

@@ -1,0 +1,14 @@
+import { expect, it } from "vitest";
+import { metrics } from "../../../metrics/table.ts";
+import { scopeText } from "../../output/scope.ts";
+import { plain } from "../../output/table.ts";
+import { measuringGaps } from "./measuring-gaps.ts";
+
+it("says in whole sentences what each metric without data needs", () => {
+  const lines = metrics.flatMap(({ name }) => {
+    const notCompared = measuringGaps({ metrics: [name] } as never, [{ samples: {} }] as never);
+    return scopeText({ notCompared }, { isVerbose: false, rest: "the page" }).map(plain);
+  });
+  expect(lines).toHaveLength(metrics.length);
+  expect(lines.filter((line) => line.includes("…"))).toEqual([]);
+});
