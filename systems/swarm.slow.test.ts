@@ -42,9 +42,14 @@ describe("a swarm", () => {
     { network: { latencyMs: 200 } },
     { network: { loss: 0.1 } },
     { disk: { syncMs: 300 } },
-  ])("draws a timeout, a network and a disk that fit each other and %j", (fixed) => {
+    { raftkv: { tickMs: 2 } },
+    { raftkv: { electionTicks: 2 } },
+    { raftkv: { requestTimeoutMs: 50 } },
+  ])("draws timeouts, a network and a disk that fit each other and %j", (fixed) => {
     for (let seed = 0; seed < 20; seed++) {
-      const { timeout, network, disk } = resolvePlan({ swarm: true, seed, ...fixed });
+      const { timeout, network, disk, raftkv } = resolvePlan({ swarm: true, seed, ...fixed });
+      for (const ms of [raftkv.tickMs * raftkv.electionTicks, raftkv.requestTimeoutMs])
+        expect(ms).toBeGreaterThan(Math.max(15 * network.latencyMs, 5 * disk.syncMs));
       expect(timeout * 1_000).toBeGreaterThan(Math.max(50 * network.latencyMs, 25 * disk.syncMs));
       if (network.loss > 0) expect(timeout).toBe(Math.max(5, timeout));
     }

@@ -113,7 +113,7 @@ export function drawSwarm(
   const faults = played
     ? (fixed.faults ?? played)
     : [...new Set([...drawn, ...causes.filter((cause) => allowed.includes(cause))])];
-  const network = { ...drawNetwork(pick, fixed), codec: random.fork("codec").chance(0.1) };
+  const network = { ...drawNetwork(pick, fixed, system), codec: random.fork("codec").chance(0.1) };
   const given = settingsOf(fixed, name);
   const slowest = { ...network, latencyMs: Math.max(network.latencyMs, fixed.network?.latencyMs ?? 0) };
   return {
@@ -126,29 +126,43 @@ export function drawSwarm(
     ...fixed,
     faults,
     network: { ...network, ...fixed.network },
-    disk: { syncMs: fittingSync(pick("sync", [0.2, 1, 1, 10]), fixed), ...fixed.disk },
+    disk: { syncMs: fittingSync(pick("sync", [0.2, 1, 1, 10]), fixed, system), ...fixed.disk },
     [name]: { ...drawOptions(hints, { pick, given, faults, network: slowest, input }), ...given },
   };
 }
 
-/** Draws a network on which requests complete within the timeout of `fixed`, if that has one. */
-export function drawNetwork(pick: SwarmDraw["pick"], fixed: PlanInput): SwarmDraw["network"] {
+/** Draws a network on which the timeouts of `fixed` suffice, both those of the clients and those of the system. */
+export function drawNetwork(
+  pick: SwarmDraw["pick"],
+  fixed: PlanInput,
+  system: SearchableSystem,
+): SwarmDraw["network"] {
   const { latencyMs, loss, duplicate } = drawAnyNetwork(pick, fixed);
+  const most = bearableBy(fixed, system);
+  return { latencyMs: atMost(latencyMs, most.latencyMs), loss: most.loss ? loss : 0, duplicate };
+}
+
+/** Shortens a drawn time of a sync, so that the timeouts of `fixed` suffice. */
+export function fittingSync(syncMs: number, fixed: PlanInput, system: SearchableSystem): number {
+  return atMost(syncMs, bearableBy(fixed, system).syncMs);
+}
+
+function bearableBy(
+  fixed: PlanInput,
+  { name, swarm }: SearchableSystem,
+): ReturnType<NonNullable<SwarmHints["bearable"]>> {
   const { timeout = Infinity } = fixed;
+  const own = swarm?.bearable?.(settingsOf(fixed, name));
   return {
-    latencyMs: fitting(latencyMs, LATENCIES_OF_TIMEOUT, timeout),
-    loss: timeout < SECONDS_OF_LOST_SYN ? 0 : loss,
-    duplicate,
+    latencyMs: Math.min((timeout * 1_000) / LATENCIES_OF_TIMEOUT, own?.latencyMs ?? Infinity),
+    syncMs: Math.min((timeout * 1_000) / SYNCS_OF_TIMEOUT, own?.syncMs ?? Infinity),
+    loss: timeout >= SECONDS_OF_LOST_SYN && own?.loss !== false,
   };
 }
 
-/** Shortens a drawn time of a sync, so that requests complete within the timeout of `fixed`. */
-export function fittingSync(syncMs: number, { timeout = Infinity }: PlanInput): number {
-  return fitting(syncMs, SYNCS_OF_TIMEOUT, timeout);
-}
-
-function fitting(ms: number, times: number, timeout: number): number {
-  return ms * times <= timeout * 1_000 ? ms : Number(((timeout * 1_000) / times).toPrecision(2));
+/** A bound that is not positive comes from an invalid option, which gets its own error later. */
+function atMost(ms: number, most: number): number {
+  return most > 0 && ms > most ? Number(most.toPrecision(2)) : ms;
 }
 
 function drawAnyNetwork(pick: SwarmDraw["pick"], { services }: PlanInput): SwarmDraw["network"] {

@@ -41,6 +41,16 @@ export interface SwarmHints<Options = unknown> {
   readonly options?: { readonly [Name in keyof Options]?: readonly Options[Name][] };
   /** Draws options that depend on each other, or on the rest of the plan. */
   draw?(swarm: SwarmDraw<Options>): Partial<Options>;
+  /**
+   * The worst conditions that may be drawn for the options that the plan sets, such as a short election timeout.
+   *
+   * @hidden
+   */
+  bearable?(given: Partial<Options>): {
+    readonly latencyMs: number;
+    readonly syncMs: number;
+    readonly loss: boolean;
+  };
 }
 
 /** What a system's `swarm.draw` knows of the run whose options it draws. */

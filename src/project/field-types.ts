@@ -128,6 +128,7 @@ const OF_SYSTEM: Rules<SystemDefinition> = {
       replicas: byName(z.array(z.int())),
       options: byName(z.array(z.unknown())),
       draw: Callback,
+      bearable: Callback,
     }),
     '{ faults: ["kill"], nodes: [3, 5], options: { size: [1, 2] } }',
   ],

@@ -30,12 +30,18 @@ export const swarm: SwarmHints<EtcdOptions> = {
     authToken: ["simple", "jwt"],
   },
   draw,
+  bearable: ({ electionMs = Infinity }) => ({
+    latencyMs: electionMs / 20,
+    syncMs: electionMs / 10,
+    loss: electionMs >= 300,
+  }),
 };
 
 function draw({ pick, given, faults, input, network }: SwarmDraw<EtcdOptions>): Partial<EtcdOptions> {
   const version = input.place === "ssh" ? undefined : expectedVersion(EtcdOptions.parse(given));
-  // etcd's manual asks for at least ten round trips.
-  const least = Math.max(10 * (given.heartbeatMs ?? 0), Math.ceil(20 * network.latencyMs));
+  // etcd's manual asks for at least ten round trips, and a vote needs a sync.
+  const slowest = Math.max(given.heartbeatMs ?? 0, 2 * network.latencyMs, input.disk?.syncMs ?? 0);
+  const least = Math.ceil(10 * slowest);
   const electionMs = given.electionMs ?? Math.max(pick("election", [300, 500, 1_000]), least);
   const needsSnapshots = faults.includes("outrun") || faults.includes("snapshot-hunt");
   return {

@@ -186,6 +186,7 @@ export const OF_SYSTEM: Group = {
     notFor: "data",
     options: "data",
     draw: "setting",
+    bearable: "setting",
   } satisfies Fields<SwarmHints>,
   shrinking: {
     tunables: "data",

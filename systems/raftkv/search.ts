@@ -7,6 +7,11 @@ import { sites } from "./coverage-points.ts";
 import { type Limits, limitsOf } from "./node/options.ts";
 import { RaftKvOptions } from "./options.ts";
 
+/** The shortest election timeout that is drawn for the simulator, in ticks. */
+const FEWEST_TICKS = 8;
+/** With a slower disk, the smallest window carries fewer entries than the retries of clients make. */
+const USUAL_SYNC_MS = 30;
+
 export const swarm: SwarmHints<RaftKvOptions> = {
   // It survives these too. Its peers' streams carry no replies, so they would only take the turns of faults that reach Raft.
   allFaultsExcept: ["lost-request", "lost-reply", "late-reply", "slowdown", "outage", "io-hunt"],
@@ -15,19 +20,32 @@ export const swarm: SwarmHints<RaftKvOptions> = {
   // Where nothing has a lease, none ever expires.
   onlyFor: { "lease-hunt": ["lease", "lock", "election", "registry"] },
   draw,
+  // The inverse of what `draw` demands of the timeouts.
+  bearable({ tickMs = Infinity, electionTicks = FEWEST_TICKS, requestTimeoutMs = Infinity }) {
+    const tick = (tickMs * electionTicks) / FEWEST_TICKS;
+    return {
+      latencyMs: Math.min(tick / 2, requestTimeoutMs / 20),
+      syncMs: Math.min(1.5 * tick, requestTimeoutMs / 30),
+      loss: tick >= 100 && requestTimeoutMs >= 1_000,
+    };
+  },
 };
 
 function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>): Partial<RaftKvOptions> {
   const { latencyMs, loss } = network;
   const isReal = (input.place ?? "simulated") !== "simulated";
   const transport = pick("transport", ["stream", "stream", "datagram"] as const);
-  // An election has to outlast several round trips, and the time after which a lost segment is sent again (some
+  const syncMs = input.disk?.syncMs ?? 0;
+  // An election has to outlast several round trips and syncs, and the time after which a lost segment is sent again (some
   // hundred milliseconds), or no leader ever stays.
-  const tickMs = Math.max(
+  const tick = Math.max(
     pick("tick", [20, 50, 100]),
-    Math.ceil(latencyMs * 2),
+    latencyMs * 2,
+    syncMs / 1.5,
     loss > 0 || isReal ? 100 : 0,
   );
+  const stretch = isReal ? 1 : Math.max(1, FEWEST_TICKS / (given.electionTicks || FEWEST_TICKS));
+  const tickMs = Math.ceil(tick * stretch);
   const checkQuorum = given.checkQuorum ?? pick("check-quorum", [true, true, false]);
   // A leader's lease holds as long as clocks are true and nobody votes who still hears of that leader.
   const leases = checkQuorum && !faults.includes("clock");
@@ -43,6 +61,7 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
   const hasty =
     isSlow && ((snapshotEvery === 20 && catchUpEntries < 200) || limits.catchUpBytes <= TIGHT.catchUpBytes);
   const perMessage = limits.maxBytesPerMessage <= TIGHT.maxBytesPerMessage ? 1 : maxEntriesPerMessage;
+  const roundTripMs = 2 * latencyMs + (syncMs > USUAL_SYNC_MS ? syncMs : 0);
   const needsDatagrams = faults.some((fault) => datagramFaults.includes(fault));
   return {
     ...(isTight && limits),
@@ -50,7 +69,9 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
     // Real ticks are long, and waiting for an election costs real time.
     electionTicks: pick(
       "election",
-      isReal && (given.tickMs ?? given.heartbeatTicks) === undefined ? [5, 8, 10, 20] : [8, 10, 20],
+      isReal && (given.tickMs ?? given.heartbeatTicks) === undefined
+        ? [5, 8, 10, 20]
+        : [FEWEST_TICKS, 10, 20],
     ),
     preVote: pick("pre-vote", [true, true, false]),
     checkQuorum,
@@ -60,10 +81,16 @@ function draw({ pick, given, faults, network, input }: SwarmDraw<RaftKvOptions>)
     catchUpEntries,
     maxEntriesPerMessage,
     // A window has to carry a thousand entries per second, or the load piles up behind it forever.
-    maxInflightMessages: Math.max(pick("inflight", [1, 4, 64]), Math.ceil((2 * latencyMs) / perMessage)),
+    maxInflightMessages: Math.max(pick("inflight", [1, 4, 64]), Math.ceil(roundTripMs / perMessage)),
     // Whose patience ends first, the member's or the client's?
     requestTimeoutMs:
-      pick("request-timeout", [5_000, 5_000, 1_000]) + Math.ceil(6 * longestRoundTripMs(input)),
+      Math.ceil(
+        Math.max(
+          pick("request-timeout", [5_000, 5_000, 1_000]),
+          20 * (input.network?.latencyMs ?? 0),
+          30 * syncMs,
+        ),
+      ) + Math.ceil(6 * longestRoundTripMs(input)),
     segmentBytes: pick("segment", [4_096, 65_536, 1_048_576]),
     peerTransport: isReal ? "stream" : needsDatagrams ? "datagram" : transport,
     watchMaxEvents: pick("watch-events", [1, 8, 1_000]),

@@ -55,6 +55,7 @@ const FLAGS: { readonly [hook: string]: string } = {
   "simulation.quorum": "--faults pause",
   "simulation.eventsPerSecond": "",
   "swarm.draw": "--swarm",
+  "swarm.bearable": "--swarm",
   "services.db.url": "",
   "services.db.simulatedAs": "",
   "services.db.observesIn": "",

@@ -110,7 +110,7 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
   const stretch = deterministic ? stretchAt(rate) : 1;
   const duration = fixed.duration ?? stretch * drawDuration(space, chooser);
   const calm = { latencyMs: 0, loss: 0, duplicate: 0 };
-  const network = deterministic ? drawNetwork(pick, fixed) : calm;
+  const network = deterministic ? drawNetwork(pick, fixed, system) : calm;
   const options = Object.entries(workload.options)
     .filter(([name, values]) => values.length > 0 && !(name in workload.fixed))
     .map(([name, values]) => [name, pick(`${workload.name}.${name}`, values)]);
@@ -133,7 +133,7 @@ export function drawPlan(space: Space, workload: WorkloadChoice, seed: number, c
     workloadOptions: { ...Object.fromEntries(options), ...workload.fixed },
     ...(deterministic && {
       network: { ...network, codec: pick("codec", [false, true], [9, 1]), ...fixed.network },
-      disk: { syncMs: fittingSync(pick("sync", [0.2, 1, 1, 10, 30]), fixed), ...fixed.disk },
+      disk: { syncMs: fittingSync(pick("sync", [0.2, 1, 1, 10, 30]), fixed, system), ...fixed.disk },
     }),
   };
   const given = settingsOf(fixed, system.name);
