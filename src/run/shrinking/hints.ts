@@ -1,5 +1,6 @@
 /** What the shrinker knows about a plan's system. */
 
+import { classOf } from "../../../checkers/classes.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import type { Leadership } from "../../../reports/explain/leadership.ts";
@@ -45,6 +46,7 @@ export function shrinkHintsOf(resolved: Resolved, failed?: Run): Omit<ShrinkOpti
     workload,
     costly,
     faults: registry.faults,
+    classOf,
     guesses: guessesFor(plan, style, failed),
     defaults: unlessThrown(() => resolve({ ...bare, swarm: false }, registry)),
     ...(plan.services === undefined && { nameOf }),

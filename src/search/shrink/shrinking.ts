@@ -1,5 +1,4 @@
 /** What all stages of shrinking share: the best run so far, the budget, and the test that a candidate has to pass. */
-import { classOf } from "../../../checkers/classes.ts";
 import type { Fault } from "../../../core/fault.ts";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { SearchableSystem } from "../../../core/plan/hints.ts";
@@ -58,6 +57,12 @@ export interface ShrinkOptions {
    * another name gets small.
    */
   readonly nameOf?: (plan: Plan, run: Run) => string | undefined;
+  /**
+   * Returns the standard name of an anomaly that several checkers report under names of their own.
+   *
+   * @hidden
+   */
+  readonly classOf?: (anomaly: string) => string;
   /** Called with each smaller plan that still fails. */
   readonly progress?: (plan: Plan) => void;
 }
@@ -123,7 +128,7 @@ export class Shrinking {
     this.hints = options.workload ?? {};
     this.space = new PlanSpace(first.plan, options.system, options.defaults);
     const kept = failures.filter(
-      (failure) => failure === first.failure || mayReplace(failure, first.failure),
+      (failure) => failure === first.failure || mayReplace(failure, first.failure, options),
     );
     this.failures = [
       ...kept.filter(({ checker }) => isSeen(checker)),
@@ -265,7 +270,11 @@ export class Shrinking {
  * Whether another failure of the original run may take the place of the reported one. Two kinds of wrong response may be
  * two bugs, and the easier one would win. A broken rule explains wrong responses, and a lost write is also a wrong read.
  */
-function mayReplace(other: Failure, reported: Failure): boolean {
+function mayReplace(
+  other: Failure,
+  reported: Failure,
+  { classOf = (anomaly) => anomaly }: ShrinkOptions,
+): boolean {
   if (LIVENESS.has(other.checker)) return false;
   const isResponse = ({ checker }: Failure): boolean =>
     isSeen(checker) && checker !== DURABILITY && !LIVENESS.has(checker);
