@@ -146,6 +146,15 @@ it("says in the headline that a new test fails on both sides", async () => {
   );
 });
 
+it("does not call a test unchecked that has only not been compared", async () => {
+  const [before, after] = [10, 20].map((electionTicks) => {
+    const renamed = { name: `ticks-${electionTicks}`, base: { raftkv: { electionTicks } } };
+    return parseSuite({ name: "s", matrices: [renamed] }, "test");
+  });
+  const { compared } = await compareDrawn(after, () => ({ cpuSeconds: 0.2 }), 1, before);
+  expect(compared.scope.notCompared.map(({ what }) => what)).toContain('a change in the test "ticks-20"');
+});
+
 it("names a test that never measures a metric which has a limit", async () => {
   const matrices = [{ name: "elects" }, { name: "never", base: { nodes: 1 } }];
   const suite = parseSuite({ name: "s", maxSlowdown: { failover: 20 }, matrices }, "test");

@@ -54,6 +54,8 @@ export interface Assessment {
   readonly subject?: Subject;
   readonly row?: Difference;
   readonly omission?: Omission;
+  /** What ends the doubt of the row, if further runs do not. */
+  readonly remedy?: string;
   readonly needs?: readonly Need[];
 }
 

@@ -277,6 +277,7 @@ function assessed(series: Series, rivals: number, rules: Rules, isSettled: boole
         },
       }),
     ...(omission && { omission }),
+    ...(decision?.result === "open" && decision.remedy && { remedy: decision.remedy }),
     // Real time is scarce, so only a doubt gets more of it.
     needs: (isOpen && (!series.isReal || doubt) ? tests : []).map(({ id, a, b }) => ({
       test: id,

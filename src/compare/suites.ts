@@ -79,6 +79,11 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
     why: "no run has passed on one side",
   }));
   const scope = scopeOfBoth("cell", [...ran(a)], [...ran(b)], sides);
+  // Such a test has been run and checked. Only its comparison is missing.
+  const oneSided = scope.notCompared.map(({ what, why }) => ({
+    what: `a change in the test "${what}"`,
+    why: `it has run ${why}`,
+  }));
   return {
     sections: [
       ...Object.entries(parts).map(([title, each]) => ({ title, differences: rowsOf(each) })),
@@ -86,7 +91,7 @@ export function compareSuites(a: ComparedSuite, b: ComparedSuite, rules: Rules):
     ],
     scope: {
       ...scope,
-      notCompared: [...scope.notCompared, ...unmeasured, ...all.flatMap(({ omission }) => omission ?? [])],
+      notCompared: [...oneSided, ...unmeasured, ...all.flatMap(({ omission }) => omission ?? [])],
     },
     assessments: all,
     needs: all.flatMap(({ needs = [] }) => needs),

@@ -71,9 +71,15 @@ export interface Open {
   /** The side that the obstacle lies with, if it lies with one. */
   readonly side?: "a" | "b";
   readonly why: string;
+  /** What to change in the test, if the runs alone tell that. */
+  readonly remedy?: string;
   /** Whether further runs may decide. */
   readonly wantsRuns: boolean;
 }
+
+/** A limit applies to every test, so it cannot be moved to a test with better bounds. */
+const FOR_ROUGH_BOUNDS =
+  "Give the test a shorter `timeout`, such as 0.5, since a waiting client cannot see when the service returns. If the bounds stay rough, raise its `rate`, give it another workload, or remove the limit.";
 
 /** The level of significance for counts of runs. It is a tenth of the usual level, since they are tested after each round. */
 export const RARE = 0.005;
@@ -232,7 +238,7 @@ export function decide(
     const why = `the requests gave only rough bounds for it ${inRuns(count[side].bounds, side)}`;
     const isHopeless = most.likely.low > bound && least.likely.high < bound;
     // Equal runs show that nothing has changed, once there are enough of them.
-    return open("lower bound", why, alike > 0 || !isHopeless, side);
+    return { ...open("lower bound", why, alike > 0 || !isHopeless, side), remedy: FOR_ROUGH_BOUNDS };
   }
   if (isSeldom) return open("not measured", `it was measured in only ${measured}`, true, "b");
   const change = Math.round(100 * (ratio.value - 1));

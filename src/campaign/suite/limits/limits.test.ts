@@ -217,4 +217,5 @@ it.each([
   });
   expect(decision.result).toBe(result);
   if (decision.result === "broken") expect(decision.isAtLeast === true).toBe(b.length > 1);
+  if (decision.result === "open" && b[1] < Infinity) expect(decision.remedy).toContain("shorter `timeout`");
 });

@@ -20,7 +20,7 @@ import { nameOfTest } from "../scope.ts";
 import { type Cell, isSimulated, NIGHTS } from "../suite.ts";
 import type { Trial } from "../trial.ts";
 import { Unavailable } from "./commits.ts";
-import { countIn, type Decision, decide, type Open } from "./decision.ts";
+import { type Decision, decide, type Open } from "./decision.ts";
 import { type Limit, limitsOn, namedReference } from "./declared.ts";
 import { Evidence } from "./evidence.ts";
 import { outlinesOf } from "./matching.ts";
@@ -246,13 +246,12 @@ function resultOf(check: Check, limit: Limit, references: References, measuring:
     wantsRuns: false,
     why: failure?.message ?? "the night was interrupted",
   };
-  const stepFor = ({ obstacle, side }: Open): string => {
+  const stepFor = ({ obstacle, side, remedy }: Open): string => {
     const renewal = `To take tonight as the reference, ${references.renewalFor(cell)}.`;
     if (failure) return failure.step ?? renewal;
     if (isOutOfTime) return "Give a larger `--budget`, since the limits get a quarter of that time on top.";
     if (side === "a") return renewal;
-    if (obstacle === "lower bound" && countIn(metric, measuring.runsOf(cell)).unbounded === 0)
-      return "Lower the test's `timeout`, or set the limit on a test whose clients do not wait, such as one of `register`.";
+    if (remedy !== undefined) return remedy;
     if (obstacle === "lower bound")
       return metric.percentile === undefined
         ? "Raise the test's `duration`, or let its faults end sooner."
