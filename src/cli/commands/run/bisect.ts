@@ -199,7 +199,7 @@ function absenceLines(steps: readonly Step[], { isDirty }: Repository, keptOptio
   const fails = (start: string): boolean => skipped.some(({ why }) => why?.startsWith(start));
   const advice = fails("its packages")
     ? "make that command work in a fresh clone, and commit the lock file"
-    : fails("it does not")
+    : fails("it does not") && !(keptOptions && fails("it does not run: plan:"))
       ? "a checkout has only tracked files, their packages and .env; name a command that makes the rest with --build"
       : "name another commit that has it with --bad";
   return [
@@ -208,7 +208,7 @@ function absenceLines(steps: readonly Step[], { isDirty }: Repository, keptOptio
       : "was not bisected: no commit could be tested",
     ...skipped.map((step) => `at ${shortHash(step.commit)}, ${answerInWords(step)}`),
     ...(isDirty ? ["only commits are tested, and your working tree has uncommitted changes"] : []),
-    ...(keptOptions && fails("it fails with") ? [keptOptions] : []),
+    ...(keptOptions && skipped.length > 0 ? [keptOptions] : []),
     advice,
   ];
 }

@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
+import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import type { Block } from "../../../campaign/output/half-screen.ts";
 import { changedOptionsOf, droppedSettingsOf, raisedLimitOf } from "../../../findings/changed-checks.ts";
@@ -69,10 +70,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   const isElsewhere = place !== record.backend;
   const { trials = isElsewhere ? ELSEWHERE_TRIALS : undefined, ...rest } = allowanceOf(command);
   const allowance = { ...rest, trials };
-  const plans = reproducersIn(record).map(({ plan }) => readPlan(plan, located, context()));
-  // A finding's plans take only some of the settings, so a misspelt one would go unnoticed.
-  for (const plan of plans.slice(0, 1)) resolve({ ...plan, ...given }, project());
-  await confirmFaults(plans, project());
+  await confirmFaults(plansOf(located), project());
   const cutoff = deferSignals();
   let stored: StoredRun | undefined;
   // A real run cannot be made again, so it is stored at once.
@@ -141,6 +139,21 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     report: shown?.report,
   });
   return exitCodeOf(presence);
+}
+
+/** Throws UsageError, as for an option that only another branch has. */
+function plansOf(located: Located): PlanInput[] {
+  const { record, given, keptOptions } = located;
+  try {
+    const plans = reproducersIn(record).map(({ plan }) => readPlan(plan, located, context()));
+    // A finding's plans take only some of the settings, so a misspelt one would go unnoticed.
+    for (const plan of plans.slice(0, 1)) resolve({ ...plan, ...given }, project());
+    return plans;
+  } catch (error) {
+    // A bisection has only a copy of the record, so it says itself how to retire the bug.
+    if (!(error instanceof UsageError) || keptOptions === undefined || record.skipsHunt) throw error;
+    throw new UsageError(`the script of ${record.id} cannot be run (${error.message}); ${keptOptions}`);
+  }
 }
 
 /**
