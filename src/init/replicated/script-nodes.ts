@@ -258,12 +258,16 @@ function preparationOf(
   return { hides: [...hides], files: Object.fromEntries(files), init };
 }
 
-/** The requests that never succeeded, such as one to join the cluster. */
+/** The requests that never succeeded, such as one to join the cluster, and the servers without a TCP port. */
 function unfinished(steps: readonly TracedCommand[]): Note[] {
-  return lastOfEach(steps.filter(({ calls }) => calls.size > 0))
+  return lastOfEach(
+    steps.filter(({ calls, sockets, code }) => calls.size > 0 || (sockets.size > 0 && code === undefined)),
+  )
     .filter(({ code }) => code !== 0)
     .map(({ words, code }) => [
       "unsure",
-      `${shellLine([...words])} ${code ? "failed" : "did not end"} in the simulator, and was left out; if the cluster needs it, add it to a node's setup`,
+      code
+        ? `${shellLine([...words])} failed in the simulator, and was left out; if the cluster needs it, add it to a node's setup`
+        : `${shellLine([...words])} did not end in the simulator, and was left out; if a node needs it to keep running, replace that node's command with commands, a list of both commands`,
     ]);
 }

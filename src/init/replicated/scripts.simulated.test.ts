@@ -331,3 +331,11 @@ const branching = projectWith({
 it("says that the definition repeats one branch of a request's exit code", async () => {
   expect(await branching.run("init store")).toMatch(/Unsure:.*branches on the exit code of idd ask/s);
 });
+
+const companion = projectWith({
+  "start.sh": `idd 7001 & idd 7002 & sleep 1
+perl -MIO::Socket::INET -e 'IO::Socket::INET->new("127.0.0.1:7001"); sleep' & wait`,
+});
+it("advises commands for a program that keeps running without a port", async () => {
+  expect(await companion.run("init store")).toMatch(/did not end .* with commands/);
+});
