@@ -101,6 +101,8 @@ export class Findings {
     unit: string,
     options: {
       readonly doubt?: string | undefined;
+      /** Like `doubt`, if the reason is only that the history has too few operations to show a violation. */
+      readonly unexercised?: string | undefined;
       readonly reads?: readonly Operation[];
       readonly excused?: readonly Excused[];
       readonly evidence?: { readonly [field: string]: Json };
@@ -122,9 +124,16 @@ export class Findings {
         evidence,
       };
     }
-    if (checked === 0)
-      return { ...base, validity: "unknown", reason: `there were no ${unit} to check`, evidence };
-    if (options.doubt !== undefined) return { ...base, validity: "unknown", reason: options.doubt, evidence };
+    const { doubt, unexercised } = options;
+    const reason = checked === 0 ? `there were no ${unit} to check` : (doubt ?? unexercised);
+    if (reason !== undefined)
+      return {
+        ...base,
+        validity: "unknown",
+        reason,
+        ...(doubt === undefined && { isUnexercised: true }),
+        evidence,
+      };
     return { ...base, validity: "valid", reason: `nothing wrong; ${unit} checked: ${checked}`, evidence };
   }
 

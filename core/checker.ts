@@ -119,6 +119,12 @@ export interface Verdict {
   readonly excused?: readonly Excused[];
   /** The rules or guarantees that the checker has checked in this run, by the names that `notCompared` has for them in other runs. */
   readonly parts?: readonly string[];
+  /**
+   * True if it is unknown only because the history has too few operations to show a violation.
+   *
+   * @hidden
+   */
+  readonly isUnexercised?: boolean;
   /** Further data for the report: counts, distributions, verdicts by key. */
   readonly evidence?: Json;
 }

@@ -35,7 +35,7 @@ export const uniqueIds: Checker<UniqueIdsSignature> = {
       );
     }
     return findings.verdict("unique-ids", generated, "ids", {
-      doubt: generated === 1 ? "a single id cannot be anything but unique" : undefined,
+      unexercised: generated === 1 ? "a single id cannot be anything but unique" : undefined,
       evidence: { attempts: attempts.length, duplicated: repeated.size },
     });
   },

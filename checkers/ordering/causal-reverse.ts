@@ -55,7 +55,8 @@ export const causalReverse: Checker<SetSignature> = {
       }
     }
     return findings.verdict("causal-reverse", checked, "reads", {
-      doubt: acknowledged.length < 2 ? "fewer than two adds succeeded, so no order could show" : undefined,
+      unexercised:
+        acknowledged.length < 2 ? "fewer than two adds succeeded, so no order could show" : undefined,
     });
   },
 };

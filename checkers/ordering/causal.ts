@@ -51,7 +51,7 @@ export const causal: Checker<VersionedSignature> = {
         remember(past, { by, through: { write: source.write, read: operation } });
     }
     return findings.verdict("causal", reads, "reads", {
-      doubt:
+      unexercised:
         learnt === 0 ? "no session learnt of another's past, so there were no causes to miss" : undefined,
       evidence: { sessions: pasts.size, learnt },
     });

@@ -46,7 +46,7 @@ export function monotonic({ linearizable, initial }: MonotonicOptions): Checker<
       );
       if (initial !== undefined) checkBound(seen, history.byFunction("inc"), initial, findings);
       return findings.verdict("monotonic", seen.length, "operations", {
-        doubt: increments.length === 0 ? "no increment succeeded, so nothing could go back" : undefined,
+        unexercised: increments.length === 0 ? "no increment succeeded, so nothing could go back" : undefined,
         evidence: { increments: increments.length, reads: seen.length - increments.length },
       });
     },

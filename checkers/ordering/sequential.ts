@@ -61,7 +61,7 @@ export const sequential: Checker<SequentialSignature> = {
     }
     const reads = counts.sawNothing + counts.sawSome + counts.sawAll;
     return findings.verdict("sequential", reads, "reads", {
-      doubt: reads === counts.sawNothing ? "no read found anything, so no order could show" : undefined,
+      unexercised: reads === counts.sawNothing ? "no read found anything, so no order could show" : undefined,
       evidence: counts,
     });
   },

@@ -104,7 +104,7 @@ export const sessionGuarantees: Checker<VersionedSignature> = {
     checkVersions(history, findings);
     if (findings.none) checkOrigins(history, findings);
     return findings.verdict("session-guarantees", checked, "operations", {
-      doubt:
+      unexercised:
         checked === sessions.size
           ? "no session had two operations, so nothing could be out of order"
           : undefined,

@@ -43,7 +43,7 @@ export const g2: Checker<G2Signature> = {
     }
     const contested = [...attempts.values()].filter((count) => count > 1).length;
     return findings.verdict("g2", contested, "keys", {
-      doubt: first.size === 0 ? "no insert succeeded, so no two could" : undefined,
+      unexercised: first.size === 0 ? "no insert succeeded, so no two could" : undefined,
       evidence: { keys: attempts.size, inserted: first.size },
     });
   },

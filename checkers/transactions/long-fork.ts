@@ -55,7 +55,7 @@ export const longFork: Checker<LongForkSignature> = {
     for (const group of groups.values()) checkChain(group, findings);
     const partial = counts.reads - counts.sawNothing - counts.sawAll;
     return findings.verdict("long-fork", counts.reads, "reads", {
-      doubt:
+      unexercised:
         partial === 0 ? "no read saw a part of the writes of its group, so no fork could show" : undefined,
       evidence: { ...counts, groups: groups.size },
     });

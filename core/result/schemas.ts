@@ -122,6 +122,7 @@ export const VerdictSchema = schemaOf<Verdict>()({
   notCompared: z.array(OmissionSchema).readonly().exactOptional(),
   excused: z.array(ExcusedSchema).readonly().exactOptional(),
   parts: z.array(z.string()).readonly().exactOptional(),
+  isUnexercised: z.boolean().exactOptional(),
   evidence: AnyJson.exactOptional(),
 });
 

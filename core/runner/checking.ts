@@ -15,6 +15,7 @@ import { unrecovered, withCut, withoutSignalled } from "../result/cut-short.ts";
 import { faultStarts } from "../result/error-kinds.ts";
 import { hindranceOf, withHindrance } from "../result/hindered.ts";
 import { livelocksIn } from "../result/livelock/find.ts";
+import { withinScript } from "../result/unexercised.ts";
 import { unsuccessfulIn } from "../result/unsuccessful.ts";
 import { cameToItsEnd, type RunResult, withSignature } from "../result.ts";
 import { AssertionLog } from "../runtime/assertions.ts";
@@ -71,7 +72,8 @@ export function checkedRun(
   const checkers = [...workload.checkers, ...test.checkers].map((each) =>
     run.cut ? afterCut(each, run) : each,
   );
-  const checked = run.early.addedTo(checkAll(checkers, history, new Budget(plan.budget)));
+  const all = run.early.addedTo(checkAll(checkers, history, new Budget(plan.budget)));
+  const checked = withinScript(all, plan, workload.checkers);
   const reached = withoutLostEndpoints(checked, history, observed.trace);
   const found = [
     ...withoutExited(withoutStarved(reached, history, observed.trace), {

@@ -255,6 +255,9 @@ function whyNoPass(
     return "the messages of its runs cannot be checked for the rule that it broke";
   if (checkers.length > 0 && result.verdicts.every(({ checker }) => !checkers.includes(checker)))
     return `the checker "${checkers[0]}", which caught it, no longer runs`;
+  const own = checkers.flatMap((name) => result.verdicts.filter(({ checker }) => checker === name));
+  if (own[0] && own.every(({ isUnexercised }) => isUnexercised))
+    return `its run gives no verdict: ${own[0].checker}: ${own[0].reason}`;
   if (!result.vacuous) return whyUnobserved(result);
   if (result.missedSteps) return `a step of its script does not happen any more: ${result.summary}`;
   return result.faults.some(({ starts }) => starts > 0)
