@@ -1,7 +1,7 @@
 /** How often each function succeeded. A run in which something never worked has not tested it. */
 import type { Checker, Verdict } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
-import { namesDefect } from "../../core/result/error-kinds.ts";
+import { classify, namesDefect } from "../../core/result/error-kinds.ts";
 import { OFTEN } from "../../core/result/unsuccessful.ts";
 
 type Counts = { ok: number; fail: number; info: number };
@@ -74,18 +74,24 @@ export function statsExcusing(isGenerated: (f: string) => boolean): Checker {
   };
 }
 
-/** The most frequent error in a verdict of `stats`, if most operations did not succeed, or some function never did. */
-export function commonestError({
+/**
+ * The most frequent error in a verdict of `stats`, if most operations did not succeed, or some function never did. Faults
+ * cause lost connections and timeouts, so the most frequent other error follows such a one.
+ */
+export function commonestErrors({
   checker,
   validity,
   checked,
   evidence,
-}: Verdict): { readonly error: string; readonly count: number } | undefined {
-  if (checker !== stats.name) return undefined;
+}: Verdict): { readonly error: string; readonly count: number }[] {
+  if (checker !== stats.name) return [];
   const { errors = {} } = Object(evidence) as { readonly errors?: { readonly [line: string]: number } };
   const all = Object.entries(errors).map(([error, count]) => ({ error, count }));
   const failed = all.reduce((sum, { count }) => sum + count, 0);
-  return 2 * failed > checked || validity === "unknown"
-    ? all.sort((a, b) => b.count - a.count)[0]
-    : undefined;
+  if (2 * failed <= checked && validity !== "unknown") return [];
+  all.sort((a, b) => b.count - a.count);
+  const other = all.find(
+    ({ error }) => !["connection", "timeout"].includes(classify({ type: "info", error }, true).kind),
+  );
+  return all.filter((each, i) => i === 0 || each === other);
 }

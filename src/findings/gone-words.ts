@@ -16,7 +16,7 @@ export function passesSentence(answer: Answer): string {
   const { failed, runs, commit } = rate;
   const before =
     failed === 0
-      ? `How often they failed was never measured, so 1 run in ${1 / ASSUMED_SHARE} is assumed.`
+      ? `Their rate with other seeds and timings is not recorded, so 1 failure in ${1 / ASSUMED_SHARE} runs is assumed.`
       : `${commit ? `At commit ${commitName(commit)}` : "When the bug was last seen"}, they failed in ${failed} of ${runs}.`;
   const subject = isFallback
     ? `The bug's ${undecidedSteps(answer)}. Other steps that showed the bug`
@@ -30,7 +30,7 @@ export function failureSentences(answer: Answer): string[] {
   return [
     isFallback
       ? `the bug's ${undecidedSteps(answer)}, but another of its plans broke the same guarantee in run ${runs}`
-      : `the bug's steps broke the same guarantee again in run ${runs}; ${rateInWords(rate)}`,
+      : `the bug's steps broke the same guarantee again in run ${runs}${rate.failed > 0 ? `; ${rateInWords(rate)}` : ""}`,
     "if you have fixed the bug, either the fix is partial, or these steps also show another bug",
   ];
 }
@@ -47,7 +47,7 @@ export function huntSentences(answer: Answer): string[] {
       ...others,
     ];
   if (foundIn === "an earlier hunt")
-    return ["The steps that an earlier repro found still break the same guarantee.", ...others];
+    return ["Further steps that are stored with this finding still break the same guarantee.", ...others];
   if (foundIn !== undefined && hunt !== undefined)
     return [
       `The steps that showed the bug passed ${counted(passes, "run")}, but a hunt broke the same guarantee within ${counted(hunt.cases + hunt.trials, "run")}.`,

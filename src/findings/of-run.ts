@@ -6,12 +6,13 @@ import type { Session } from "../run/session.ts";
 import type { ShrunkRun } from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { WHOLE } from "../settings/shard.ts";
+import type { TrackedFinding } from "./finding.ts";
 import { reviewFindings, scopeOf } from "./review.ts";
 import { locationOf, Sightings, seenIn } from "./sightings.ts";
 
 /**
  * `given` is what the user has set. A script or a schedule is left out: the user already has it as a test, and may have
- * chosen faults or expected results that the system was never meant to meet.
+ * chosen faults or expected results that the system was never meant to meet. Resolves to the findings that the run shows.
  */
 export async function recordFailure(
   run: StoredRun,
@@ -19,16 +20,17 @@ export async function recordFailure(
   given: PlanInput,
   started: string,
   session: Session,
-): Promise<void> {
+): Promise<readonly TrackedFinding[]> {
   const [{ plan }, seen, play] = [run, seenIn(run), playOf(run.plan)];
-  if (seen === undefined || play.kind !== "load" || play.schedule) return;
+  if (seen === undefined || play.kind !== "load" || play.schedule) return [];
   const sightings = new Sightings();
   sightings.add(0, plan.workload, plan, { ...seen, stored: locationOf(run), shrunk });
   const origin = { started, shard: WHOLE };
-  await bestEffort("the finding", async () =>
+  const review = await bestEffort("the finding", async () =>
     reviewFindings(sightings.all, scopeOf(plan.system, plan.place, given, origin), {
       ...session,
       shrinkBudget: 0,
     }),
   );
+  return review?.findings ?? [];
 }

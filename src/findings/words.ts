@@ -106,7 +106,7 @@ export function passesInWords({ counted: passes, needed, rate }: Evidence): stri
 
 export function rateInWords({ failed, runs, commit }: Rate): string {
   if (failed === 0)
-    return `how often it fails was never measured, so 1 run in ${1 / ASSUMED_SHARE} is assumed`;
+    return `its rate with other seeds and timings is not recorded, so 1 failure in ${1 / ASSUMED_SHARE} runs is assumed`;
   return `${commit ? `at commit ${commitName(commit)}` : "when it was last seen"}, ${failed} of ${runs} runs failed`;
 }
 

@@ -512,7 +512,7 @@ it.each([
     const [{ id }] = (await project.night("whole", { first: UNLUCKY })).tracked;
     project.writeCode({ bugs: { counter: 1, set: 0 }, isOnlyReal });
     await project.command(`repro ${id} --jobs 1 --trials 40`, 1);
-    expect((await project.command(`repro ${id} --jobs 1`, 1)).out).toContain("an earlier repro found");
+    expect((await project.command(`repro ${id} --jobs 1`, 1)).out).toContain("Further steps that are stored");
     expectVerdict(await project.night("whole", { first: LUCKY }), "invalid");
     project.writeCode({ isOnlyReal });
     expectVerdict(await project.night("whole", { first: LUCKY }), "valid");

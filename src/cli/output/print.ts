@@ -5,7 +5,7 @@ import { stdout } from "node:process";
 import pc from "picocolors";
 import { overstayIn } from "../../../checkers/coordination/expiry.ts";
 import { failedWithoutFault } from "../../../checkers/progress/errors.ts";
-import { commonestError } from "../../../checkers/progress/stats.ts";
+import { commonestErrors } from "../../../checkers/progress/stats.ts";
 import { lostWrite } from "../../../cluster/full-disk.ts";
 import { familyOf, type Verdict } from "../../../core/checker.ts";
 import type { PlanInput } from "../../../core/plan.ts";
@@ -168,7 +168,7 @@ export function printResult(
   const whole =
     error ||
     (crash ? `${named(crash.node, result)} crashed: ${reasonOf(crash)}${explain(run)?.loss ?? ""}` : "");
-  const [common] = result.verdicts.flatMap((verdict) => commonestError(verdict) ?? []);
+  const common = result.verdicts.flatMap(commonestErrors);
   const faults = result.faults.filter((each) => injectionsOf(each) > 0);
   const explanation = explanationOf(run);
   const isPreface = isShrunkNext && explanation === undefined && !isVerbose();
@@ -177,9 +177,10 @@ export function printResult(
   const symptoms = [
     ...(isVerbose() ? verdictLines(run, headline) : failedLine(result.verdicts)),
     ...result.verdicts.flatMap((verdict) => failedWithoutFault(verdict) ?? []).map((line) => printable(line)),
-    ...(common
-      ? [`most common error, ${counted(common.count, "time")}: ${printable(named(common.error))}`]
-      : []),
+    ...common.map(({ error: text, count }, i) => {
+      const which = i === 0 ? "" : " besides lost connections and timeouts";
+      return `most common error${which}, ${counted(count, "time")}: ${printable(named(text))}`;
+    }),
   ];
   const always = (lines: readonly string[]): Block<string> => ({ lines: indented(lines) });
   const remarks = remarksBeside(result)

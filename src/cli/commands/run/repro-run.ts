@@ -7,15 +7,16 @@ import type { PlanInput } from "../../../../core/plan.ts";
 import { failureOf } from "../../../../core/result/failure.ts";
 import { exitCode } from "../../../../core/result.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
-import { counted } from "../../../../reports/html/format.ts";
+import { counted, listed } from "../../../../reports/html/format.ts";
 import { type Allowance, exitCodeOf, isGone } from "../../../findings/gone.ts";
 import { huntJson } from "../../../findings/gone-words.ts";
 import { evidenceOf } from "../../../findings/presence.ts";
 import type { Rechecked } from "../../../findings/recheck.ts";
-import { withoutSettings } from "../../../findings/settings.ts";
+import { defaultSettings, settingsOf, withoutSettings } from "../../../findings/settings.ts";
 import { signatureOf } from "../../../findings/violation.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { isDeterministic } from "../../../registry.ts";
+import { quote } from "../../../run/repeat-line.ts";
 import { storedRun } from "../../../run/replay.ts";
 import { resolve } from "../../../run/resolve.ts";
 import { runRegression } from "../../../scenarios/runner.ts";
@@ -102,11 +103,26 @@ async function replay(path: string, failed: Failed | undefined, command: Command
   if (difference !== undefined && failed !== undefined && !fails)
     return printJson({ ...json, ...(await testFix(run.plan, failed, command)) });
   if (json !== undefined) printJson(json);
-  if (difference === undefined) return;
+  if (difference === undefined) return printLines(fails ? storedOptionLines(run.plan) : []);
   printLines([
     fails ? `It fails: ${result.summary}` : "It shows no violation, but one run cannot prove a fix.",
   ]);
   process.exitCode = fails ? 1 : 2;
+}
+
+/** A replay keeps the options of its run, so it does not test a fix that has changed a default of the system. */
+function storedOptionLines(plan: PlanInput): string[] {
+  const stored = settingsOf(plan);
+  const pathOf = (setting: string): string => setting.slice(0, setting.indexOf("=") + 1);
+  const today = defaultSettings(plan, project()).filter(
+    (each) => each.startsWith(`${plan.system}.`) && !stored.includes(each),
+  );
+  const kept = stored.filter((each) => today.some((other) => pathOf(other) === pathOf(each)));
+  if (kept.length === 0) return [];
+  const flags = today.flatMap((each) =>
+    kept.map(pathOf).includes(pathOf(each)) ? `--set ${quote(each)}` : [],
+  );
+  return [`The run kept its stored ${listed(kept)}. To test the present defaults, add ${flags.join(" ")}`];
 }
 
 /** Undefined unless the stored run is invalid. */

@@ -15,6 +15,7 @@ import { addTrialOptions } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions, printReport } from "../../output/page.ts";
 import { printResult, runJson } from "../../output/print.ts";
+import { printLines } from "../../output/summary.ts";
 import { context, project } from "../../project.ts";
 import { addAttachOptions, confirmFaults } from "./attach.ts";
 import { coverageOption, printCoverage } from "./debugging.ts";
@@ -70,10 +71,15 @@ export function runCommand(): Command {
         const { recordFailure } = await import("../../../findings/of-run.ts");
         const { reproSession } = await import("./repro-gone.ts");
         const simulated = isDeterministic(executed.plan) ? (shrunk as ShrunkRun | undefined) : undefined;
-        await recordFailure(executed, simulated, asked, new Date().toISOString(), {
+        const findings = await recordFailure(executed, simulated, asked, new Date().toISOString(), {
           ...reproSession(command),
           notify() {},
         });
+        printLines(
+          findings.map(
+            ({ id, repro }) => `  finding ${id}${repro ? `; to test a fix: ${repro}` : " is accepted"}`,
+          ),
+        );
       }
       await printReport(shrunk ?? executed);
       printJson({ ...runJson(executed), shrunk: shrunk && runJson(shrunk), ...crossCheckJson(reduced) });
