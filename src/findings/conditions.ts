@@ -2,7 +2,7 @@
 import type { Comparison } from "../../core/result/cause.ts";
 import { listed } from "../../reports/html/format.ts";
 import type { Conditions } from "./finding.ts";
-import { faultInWords, needsInWords } from "./pattern.ts";
+import { faultInWords, lacksFault, needsInWords } from "./pattern.ts";
 import type { FindingRecord } from "./records.ts";
 import { settingsOf } from "./settings.ts";
 import type { Sighting } from "./sightings.ts";
@@ -16,12 +16,13 @@ export function conditionsOf(
 ): Conditions {
   const { faults = [], settings = [], ending } = experiments?.cause ?? {};
   const { faults: effects = [], services = [] } = patterns[0] ?? {};
-  // Grouping has tried a kill in place of a power loss.
+  // Releases before 0.9 kept a power loss in the script even if a kill had proved enough.
   const plain = (fault: string): string =>
     fault === "power" && effects.includes("kill") && !effects.includes(fault) ? "kill" : fault;
   // A trial that failed without a thing outweighs the runs of one script.
   const isInAll = (fault: string): boolean => {
     const effect = traitOf(fault);
+    if (effect && effects.includes(effect) && patterns.some((each) => lacksFault(each, effect))) return false;
     return !effect || cases.every(({ traits }) => traits === NO_TRAITS || faultsIn(traits).includes(effect));
   };
   // The user has given it, or the search has drawn it for each trial.

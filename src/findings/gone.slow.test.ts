@@ -10,6 +10,9 @@ import { hunt } from "../campaign/from-code.ts";
 import { rechecking } from "../campaign/recheck/rechecking.ts";
 import { projectOf } from "../project/config.ts";
 import { Gate } from "../run/gate/gate.ts";
+import { resolve } from "../run/resolve.ts";
+import { shrinkAndStore } from "../run/shrunk-run.ts";
+import { runInMemory } from "../run/stored-run.ts";
 import { type Allowance, exitCodeOf, isGone } from "./gone.ts";
 import { huntSentences } from "./gone-words.ts";
 import { questionOf } from "./question.ts";
@@ -204,4 +207,15 @@ describe("after a fix that breaks another guarantee", () => {
     const { ask } = await found();
     expect(await ask("always asserting", TRIALS, "--no-hunt was given")).toMatchObject({ newFailure });
   });
+});
+
+it("a power loss that need only be a kill leaves a script with a kill, which passes after the fix", async () => {
+  const projectWith = (code: Code) => projectOf({ systems: [systemWith(code, BOTH)] }, "test");
+  const [store, project] = [mkdtempSync(join(home, "store-")), projectWith("unwritten")];
+  const run = resolve({ ...LOAD, workload: "set", faults: ["power"], seed: 1 }, project);
+  const { plan, result } = await shrinkAndStore(run, project, { store, budget: 20 });
+  expect(result.cause?.faults).toMatchObject([{ fault: "kill", isNeeded: true }]);
+  const fixed = await runInMemory(plan, projectWith("right"));
+  expect(fixed.result).toMatchObject({ validity: "valid", vacuous: false });
+  expect(fixed.result.scope?.notCompared).toContainEqual(expect.objectContaining({ what: "causal-reverse" }));
 });

@@ -42,6 +42,10 @@ async function grouped(
     shrink: async ({ plans: [{ seed }] }) =>
       shrinks ? { shows: minimal(seed), isMinimal: true, isProven, shrunk: { result: {} } } : undefined,
     without: async () => [],
+    withKills: async ({ plans: [{ seed }] }) =>
+      shrinks && !minimal(seed)[0].traits.faults.includes("power")
+        ? [{ ...minimal(seed)[0], plans: [{ seed }] }]
+        : [],
     withOnly: async ({ plans: [{ seed }] }, effects) =>
       minimal(seed)[0].traits.faults.every((fault) => effects.includes(fault)) ? minimal(seed) : [],
     hasOwnFunctions: () => false,
@@ -156,6 +160,10 @@ describe("outages that were not shrunk", () => {
   const lab: Lab = {
     shrink: async () => undefined,
     without: async () => [],
+    withKills: async ({ plans: [{ seed }] }) =>
+      shrinks && !minimal(seed)[0].traits.faults.includes("power")
+        ? [{ ...minimal(seed)[0], plans: [{ seed }] }]
+        : [],
     withOnly: async () => [],
     hasOwnFunctions: () => false,
   };
@@ -273,6 +281,47 @@ describe("two bugs are two findings", () => {
   ])("%s", async (_, rows, trials) =>
     expect(await grouped(rows)).toEqual(trials.map((each) => `new ${each}`)),
   );
+});
+
+describe("a power loss and a kill", () => {
+  const power: Row = ["set: lost", "kill power", "kill power", [1]];
+  const kill: Row = ["set: lost", "kill", "kill", [2]];
+  const open = (faults: string): Bug[] =>
+    accepted("set: lost", faults).map((each) => ({ ...each, acceptance: undefined }));
+
+  it.each([true, false])("keep their own findings (shrunk: %s)", async (shrinks) => {
+    expect(await grouped([power, kill], open("kill power"), shrinks, false)).toEqual(["old 1", "new 2"]);
+    expect(await grouped([power], open("kill"), shrinks, false)).toEqual(["new 1"]);
+    expect(await grouped([power], accepted("set: lost", "kill"), shrinks, false)).toEqual(["new 1"]);
+  });
+
+  it("are one finding while the kill still fails", async () => {
+    expect(await grouped([power, kill], open("kill"), false)).toEqual(["old 1,2"]);
+  });
+
+  it.each([true, false])(
+    "have separate acceptances, even if every trial cuts the power (rough: %s)",
+    async (isRough) => {
+      const known = accepted("set: lost", "kill power").map((each) => ({ ...each, isRough }));
+      expect(await grouped([power], known)).toEqual(["old 1"]);
+      expect(await grouped([["set: lost", "kill power", "kill", [1]]], known)).toContain("new 1");
+    },
+  );
+});
+
+it("an acceptance covers a graceful stop only if its finding was seen with one", async () => {
+  const [kill] = accepted("set: lost", "kill") as [Bug];
+  const seen = evidence("set: lost", "kill");
+  const stop = { ...seen, traits: { ...seen.traits, isGraceful: true }, trials: [1], plans: [{}] };
+  const lab = { shrink: async () => undefined, without: async () => [], hasOwnFunctions: () => false };
+  const counts = async (patterns: Pattern[]) => {
+    const acceptance = { ...kill.acceptance, plan: { faults: ["kill"] } };
+    const bugs = await group([stop], [{ ...kill, patterns, acceptance, cases: [] }], lab);
+    return bugs.map(({ cases }) => cases.length);
+  };
+  expect(await counts(kill.patterns)).toEqual([0, 1]);
+  const [found] = await group([stop], [{ ...kill, acceptance: undefined, cases: [] }], lab);
+  expect(await counts(found?.patterns ?? [])).toEqual([1]);
 });
 
 describe("an accepted finding", () => {

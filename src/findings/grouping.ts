@@ -23,10 +23,11 @@ import {
 } from "./pattern.ts";
 import type { Sighting } from "./sightings.ts";
 import type { Simulator } from "./simulator.ts";
+import { cutsPower, isBeyond, mayJoin, onlyKills, withGraceful } from "./strength.ts";
 import { NO_TRAITS } from "./traits.ts";
 import { areSynonyms, isInvariant, kindOf, namesSite } from "./violation.ts";
 
-export type Lab = Pick<Simulator, "shrink" | "without" | "withOnly" | "hasOwnFunctions">;
+export type Lab = Pick<Simulator, "shrink" | "without" | "withOnly" | "withKills" | "hasOwnFunctions">;
 
 /** How many cases of each kind are shrunk. Later ones are grouped as on real backends. */
 const MOST_SHRUNK = 4;
@@ -41,11 +42,14 @@ export async function group(cases: readonly Sighting[], known: readonly Bug[], l
   for (const each of [...grouping.bugs]) {
     await grouping.tryOtherFunctions(each);
     if (each.acceptance) await grouping.tryMoreFaults(each);
+    if (each.acceptance) await grouping.tryKills(each);
   }
-  // A real run cannot be made again, so one that was stored is the example.
-  for (const { cases, reduction } of grouping.bugs)
-    if (reduction === undefined)
-      cases.sort((a, b) => Number(b.stored !== undefined) - Number(a.stored !== undefined));
+  // The example needs no more than the others. A real run cannot be made again, so one that was stored comes next.
+  const rank = ({ traits, stored }: Sighting): number => (cutsPower(traits) ? 2 : 0) + (stored ? 0 : 1);
+  for (const bug of grouping.bugs) {
+    if (bug.reduction === undefined) bug.cases.sort((a, b) => rank(a) - rank(b));
+    bug.patterns = withGraceful(bug);
+  }
   return grouping.bugs;
 }
 
@@ -88,10 +92,22 @@ class Grouping {
 
   /** A rough finding stands for the bug of its first case. */
   async #refine(rough: Bug, failing: Sighting): Promise<void> {
-    rough.reduction = await this.#shrink(failing);
-    if (rough.reduction?.isMinimal !== true) return;
+    const reduction = await this.#shrink(failing);
+    const isMinimal = reduction?.isMinimal === true;
+    // The acceptance of a power loss does not grow into that of a kill.
+    if (
+      rough.acceptance &&
+      isMinimal &&
+      onlyKills(reduction.shows[0].traits) &&
+      rough.patterns.every(cutsPower)
+    ) {
+      rough.cases.pop();
+      return this.#add(failing, reduction);
+    }
+    rough.reduction = reduction;
+    if (!isMinimal) return;
     const others = rough.patterns.filter((each) => !isOfKind(each, failing.violation));
-    rough.patterns = [...this.#learnable(rough, this.#patternsOf(failing, rough.reduction)), ...others];
+    rough.patterns = [...this.#learnable(rough, this.#patternsOf(failing, reduction)), ...others];
   }
 
   /** An accepted finding gains no symptoms. */
@@ -145,16 +161,29 @@ class Grouping {
     }
   }
 
+  /** A power loss also shows every bug that needs only a kill, so the pattern of one explains the trials of the other. */
+  async tryKills({ cases, failing, patterns }: Bug): Promise<void> {
+    if (!patterns.every(cutsPower)) return;
+    for (const source of [cases[0], failing].flatMap((each) => each ?? []))
+      for (const evidence of await this.#lab.withKills(source)) {
+        if (kindOf(evidence.violation) !== kindOf(source.violation) || cutsPower(evidence.traits)) continue;
+        const other = { ...evidence, workload: source.workload, trials: source.trials.slice(0, 1) };
+        if (this.#explaining(other) === undefined) this.#add(other, await this.#shrink(other));
+      }
+  }
+
   /**
    * A finding whose plans pass may be fixed, so a case that looks like it is examined again, unless its signature
    * names the place in the code.
    */
   #explaining(evidence: Sighting): Bug | undefined {
-    const explaining = this.bugs.filter(
-      ({ passes, acceptance, patterns, cases }) =>
+    const explaining = this.bugs.filter((bug) => {
+      const { passes, acceptance, patterns, cases } = bug;
+      return (
         (!passes || namesSite(evidence.violation.failure) || (!acceptance && cases.length > 0)) &&
-        patterns.some((pattern) => explains(pattern, evidence)),
-    );
+        patterns.some((its) => explains(its, evidence) && !isBeyond(bug, its, evidence, this.#cases))
+      );
+    });
     const rank = ({ isRough, acceptance }: Bug): number => (isRough ? 2 : 0) + (acceptance ? 1 : 0);
     return explaining.sort((a, b) => rank(a) - rank(b))[0];
   }
@@ -181,9 +210,12 @@ class Grouping {
       ? this.#patternsOf(failing, reduction)
       : [this.#commonPattern(failing)];
     // An acceptance covers only what its own patterns explain.
+    const isCovered = (bug: Bug): boolean =>
+      bug.record?.patterns.some(
+        (its) => explains(its, failing) && !isBeyond(bug, its, failing, this.#cases),
+      ) === true;
     const open = this.bugs.filter(
-      ({ acceptance, isRough, record }) =>
-        !acceptance || (isRough && record?.patterns.some((each) => explains(each, failing))),
+      (bug) => (!bug.acceptance || (bug.isRough && isCovered(bug))) && mayJoin(bug, pattern),
     );
     const besides = (isMinimal && !isExact(failing) ? reduction.shows : []).filter(
       (each) => kindOf(each.violation) !== kindOf(pattern) && !isExact(each),

@@ -37,6 +37,8 @@ export const Pattern = z.strictObject({
   unserved: z.array(z.string()).readonly().optional(),
   /** Likewise, the operations that kept failing, unless all of them did. */
   stalled: z.array(z.string()).readonly().optional(),
+  /** Set if the bug was also seen after graceful stops alone. Only then does its acceptance cover such a run. */
+  graceful: z.boolean().optional(),
 });
 export type Pattern = z.infer<typeof Pattern>;
 
@@ -45,7 +47,9 @@ export const StoredPattern: z.ZodType<Pattern> = z.object(Pattern.shape);
 
 /** The pattern without its empty lists, for a file that people read. */
 export function briefly(pattern: Pattern): Partial<Pattern> {
-  return Object.fromEntries(Object.entries(pattern).filter(([, value = ""]) => value.length > 0));
+  return Object.fromEntries(
+    Object.entries(pattern).filter(([, value = ""]) => value === true || Object(value).length > 0),
+  );
 }
 
 const NEEDS = ["faults", "services", "functions", "settings"] as const;
@@ -194,6 +198,13 @@ export function seemsApart(pattern: Pattern, { violation, traits }: Sighting): b
 export function needsAlike(a: Pattern, b: Pattern): boolean {
   const isOpen = a.services.length === 0 || b.services.length === 0;
   return NEEDS.every((kind) => (kind === "services" && isOpen) || isEqual(a[kind], b[kind]));
+}
+
+/** Whether a run was seen to fail without a fault of this effect. The patterns of crashes and invariants omit faults. */
+export function lacksFault(pattern: Pattern, effect: string): boolean {
+  const checker = pattern.signature.split(": ")[0] as string;
+  const isOmitted = isOfSite(pattern) || (isInvariant({ checker, anomaly: "" }) && TIMING.includes(effect));
+  return !isOmitted && !pattern.faults.includes(effect);
 }
 
 /** Whether shrinking the run of `loose` could have left what `minimal` needs. */

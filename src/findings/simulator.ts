@@ -16,6 +16,7 @@ import { resolve, resolveAll } from "../run/resolve.ts";
 import { isInterrupted, type Session, shrinkIn } from "../run/session.ts";
 import { runAndStore, runInMemory, type StoredRun, storeCallSites } from "../run/stored-run.ts";
 import { compare } from "../search/shrink/comparison.ts";
+import { cutsPower, withKills } from "../search/shrink/kills.ts";
 import { commitOf } from "../store/commit.ts";
 import { ACCEPTED, type Acceptance } from "./accepted.ts";
 import { Attribution } from "./attribution.ts";
@@ -110,14 +111,8 @@ export class Simulator {
         shrinkIn(this.#session, plan, { budget: this.#budget, ignored, original, failed, isReviewed: true }),
       ));
     if (shrunk === undefined) return undefined;
-    let shows = evidenceIn(shrunk, shrunk.plan, given);
+    const shows = evidenceIn(shrunk, shrunk.plan, given);
     if (shows.every((each) => !own(each) && areApart(failing, each))) return undefined;
-    // A power loss is also a kill, and the kill alone may be enough.
-    if (shows[0]?.traits.faults.includes("power") && shrunk.plan.scriptSteps === undefined) {
-      const killed = await this.#experiment(shrunk.plan, {}, given, false);
-      const wanted = kindOf((shows.find(own) ?? shows[0]).violation);
-      if (killed.some(({ violation }) => kindOf(violation) === wanted)) shows = killed;
-    }
     const [first = failing, ...others] = [...shows.filter(own), ...shows.filter((each) => !own(each))];
     const isMinimal = ((shrunk.plan.scriptSteps ?? shrunk.plan.script)?.length ?? Infinity) <= FEW;
     const isProven = isMinimal && shrunk.result.cause?.faults.every(({ isNeeded }) => isNeeded) === true;
@@ -163,6 +158,13 @@ export class Simulator {
     };
     const change = { faults: whole.faults?.filter(isKept) };
     return this.#budget === 0 ? [] : this.#experiment(whole, change, given, effects.includes("power"));
+  }
+
+  /** What its plan shows with a kill in place of each power loss. */
+  async withKills({ plans: [plan], given }: Sighting): Promise<Sighting[]> {
+    if (this.#budget === 0) return [];
+    const whole = { ...resolve(plan, this.#session.project), swarm: false };
+    return cutsPower(whole) ? this.#experiment(whole, withKills(whole), given) : [];
   }
 
   /** What the plan shows if it never calls `f`. Only a defined workload takes the weight of an operation as an option. */

@@ -20,6 +20,8 @@ export const Traits = z
     faults: z.array(z.string()).readonly(),
     /** The names of the project's own faults that count by their effect. The patterns of earlier releases have these names. */
     aliases: z.array(z.string()).readonly().exactOptional(),
+    /** Set if every `kill` of the run was a graceful stop. */
+    isGraceful: z.literal(true).exactOptional(),
     /** The services whose nodes were killed or paused. */
     services: z.array(z.string()).readonly(),
     functions: z.array(z.string()).readonly(),
@@ -28,6 +30,9 @@ export const Traits = z
 export type Traits = z.infer<typeof Traits>;
 
 export const NO_TRAITS: Traits = { faults: [], services: [], functions: [] };
+
+/** The faults that stop a node gracefully. */
+export const STOPS: readonly unknown[] = ["stop", "rolling-restart"];
 
 const EFFECTS: { readonly [cause in Outage["cause"]]: readonly string[] } = {
   down: ["kill"],
@@ -55,7 +60,12 @@ export function traitsOf(run: Pick<Run, "history" | "trace" | "result">): Traits
   const aliases = sorted(
     spans.flatMap(({ fault }, i) => (builtin(fault) || traits[i] === fault ? [] : fault)),
   );
+  const mayKill = spans.filter(
+    (span) =>
+      span.effect !== "paused" && (takesDown(span) || builtin(span.fault)?.needs.includes("processes")),
+  );
   return {
+    ...(mayKill.length > 0 && mayKill.every(({ fault }) => STOPS.includes(fault)) && { isGraceful: true }),
     ...(aliases.length > 0 && { aliases }),
     faults: sorted([
       ...traits.flatMap((trait) => trait ?? []),

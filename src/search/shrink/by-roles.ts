@@ -15,6 +15,7 @@ import { type Step, wordsOf } from "../../../core/script/steps.ts";
 import { withoutSteps } from "../../../core/script/without-steps.ts";
 import { ddmin } from "./ddmin.ts";
 import { endingFault, shownAt } from "./ending.ts";
+import { withKills } from "./kills.ts";
 import { keepingCause, ownOptions } from "./own-options.ts";
 import { changedSettings, withValue } from "./settings.ts";
 import { type Found, SEEDS, type Shrinking } from "./shrinking.ts";
@@ -76,7 +77,7 @@ class Thinning {
     await this.#simplifyStalls();
     await this.#remove(({ fault }) => fault !== undefined);
     if (this.#isLong) await this.#repeatLess();
-    if (this.#isLong) return;
+    if (this.#isLong) return this.#apply([withKills]);
     await this.#remove(({ f, load }) => (f ?? load) !== undefined);
     await this.#remove(({ f, load, fault }) => (f ?? load ?? fault) === undefined, true);
     for (const edit of [withKills, withThreeNodes]) await this.#apply([edit]);
@@ -252,16 +253,6 @@ function withThreeNodes(plan: Plan): Plan {
   const smaller = withFewerNodes(plan, 3);
   const essentialNodes = plan.essentialNodes?.filter((node) => nodeNames(smaller.nodes).includes(node));
   return essentialNodes === undefined ? smaller : { ...smaller, essentialNodes };
-}
-
-/** A power loss is also a kill, and the kill alone may be enough. */
-function withKills(plan: Plan): Plan {
-  const plain = (name: string): string => (name === "power" ? "kill" : name);
-  return mapped({ ...plan, faults: [...new Set(plan.faults.map(plain))] }, (step) => ({
-    ...step,
-    ...(step.fault && { fault: plain(step.fault) }),
-    ...(step.heal && { heal: plain(step.heal) }),
-  }));
 }
 
 function withoutUnusedNames(plan: Plan): Plan {

@@ -12,10 +12,10 @@ import { sameFailure } from "../../../core/result/failure.ts";
 import { FEWEST } from "../../../core/result/futures.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
-import { withoutFault } from "../../../core/script/play.ts";
 import { injectedBy, injectedIn, joined, withoutInjections } from "../../../core/script/recorded.ts";
 import { compare, remembering, type Source } from "./comparison.ts";
 import { Curve, provedAt } from "./futures.ts";
+import { lacking } from "./kills.ts";
 import { onsetsIn } from "./onsets.ts";
 import type { Found } from "./shrinking.ts";
 
@@ -62,7 +62,7 @@ export async function experimentOn(
         const first = injections.find((call) => injectedBy(call) === fault);
         const at = (varied: Plan): number => (first ? first.at + (varied === plan ? INSTANT : 0) : 0);
         const futures: Source = (varied, n) => fails({ ...varied, future: { at: at(varied), seed: n + 1 } });
-        const change = { from: plan, to: withoutFault(plan, fault) };
+        const change = { from: plan, to: lacking(plan, fault) };
         faults[i] = { fault, ...(await compare(change, futures, { with: { runs }, without: { runs } })) };
       }
   };

@@ -3,12 +3,12 @@
 import type { Plan } from "../../../core/plan.ts";
 import type { Cause, Comparison } from "../../../core/result/cause.ts";
 import { sameFailure } from "../../../core/result/failure.ts";
-import { withoutFault } from "../../../core/script/play.ts";
 import { injectedIn } from "../../../core/script/recorded.ts";
 import type { Experiment } from "./cause.ts";
 import { compare, type Outcome, remembering, type Source, tally } from "./comparison.ts";
 import { isPassed } from "./contrast.ts";
 import { endingFault } from "./ending.ts";
+import { lacking } from "./kills.ts";
 import { changedSettings } from "./settings.ts";
 import type { Found } from "./shrinking.ts";
 
@@ -45,7 +45,7 @@ export async function testNeeds(
   };
   const faults = [];
   for (const fault of injectedIn(plan, run.result))
-    faults.push({ fault, ...(await test(withoutFault(plan, fault), PASSES[cost].fault, fault)) });
+    faults.push({ fault, ...(await test(lacking(plan, fault), PASSES[cost].fault, fault)) });
   const settings = [];
   for (const { text, reset } of changedSettings(plan, defaults))
     settings.push({ setting: text, ...(await test(reset(plan), PASSES[cost].setting)) });

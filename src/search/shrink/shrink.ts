@@ -18,11 +18,13 @@ import { castInRoles } from "./casting.ts";
 import { endingFault } from "./ending.ts";
 import { finish, minimize } from "./finish.ts";
 import { firstFailingGuess } from "./guesses.ts";
+import { cutsPower, withKills } from "./kills.ts";
 import { Rounds } from "./rounds.ts";
 import {
   callsOf,
   type Found,
   READABLE,
+  SEEDS,
   Shrinking,
   type ShrinkOptions,
   THINNED,
@@ -105,7 +107,19 @@ async function search(shrinking: Shrinking): Promise<Plan | undefined> {
     await thinSteps(shrinking);
     return shrinking.plan;
   }
-  return options.costly === true ? searchCostly(shrinking) : searchCheap(shrinking);
+  const byRoles = await (options.costly === true ? searchCostly(shrinking) : searchCheap(shrinking));
+  await preferKills(shrinking, byRoles);
+  return byRoles;
+}
+
+/** A script by roles has had its kills tried while it was thinned. */
+async function preferKills(shrinking: Shrinking, byRoles: Plan | undefined): Promise<void> {
+  const { plan, options } = shrinking;
+  if (plan.scriptSteps !== undefined || !cutsPower(plan)) return;
+  shrinking.allowed = 1;
+  shrinking.renewPatience();
+  if (await shrinking.acceptAny(withKills(plan), options.costly === true ? 1 : SEEDS)) return;
+  if (byRoles && !cutsPower(byRoles)) await shrinking.accept(byRoles);
 }
 
 async function searchCheap(shrinking: Shrinking): Promise<Plan | undefined> {
