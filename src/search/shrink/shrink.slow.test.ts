@@ -239,26 +239,25 @@ describe("shrink", () => {
   });
 
   it.each([
-    [
-      "another promise that the run broke, where the first breaks in no short run",
-      "linearizable: stale read",
-    ],
-    ["the first, where a short run breaks it", "linearizable: lost update"],
-    ["what another checker found", "revisions: wrong revision"],
-  ])("keeps to %s", async (_, simple) => {
+    ["the first, where a short run breaks it", "linearizable: lost update", true],
+    ["the first, where a short run breaks only another promise", "linearizable: stale read", false],
+    ["the first, where another checker finds another anomaly", "revisions: wrong revision", false],
+    ["the same anomaly that another checker found", "revisions: lost update", true],
+  ])("keeps to %s", async (_, simple, isTaken) => {
     const all = [
       "linearizable: lost update",
       "linearizable: stale read",
       "raft-invariants: log-matching",
       "revisions: wrong revision",
+      "revisions: lost update",
       "liveness: no recovery",
     ];
     const shrunk = await shrink(
       start,
       failing((plan) => (plan === start ? all : [simple, "liveness: no recovery"])),
     );
-    expect(`${shrunk.failure.checker}: ${shrunk.failure.anomaly}`).toBe(simple);
-    expect(shrunk.plan).toMatchObject({ nodes: 3, faults: [] });
+    expect(`${shrunk.failure.checker}: ${shrunk.failure.anomaly}`).toBe(isTaken ? simple : all[0]);
+    if (isTaken) expect(shrunk.plan).toMatchObject({ nodes: 3, faults: [] });
   });
 
   it("prefers what clients saw to what shows more often inside the cluster", async () => {
