@@ -176,7 +176,7 @@ describe.skipIf(lacksKubernetes() !== undefined)("a StatefulSet under test", () 
   });
 
   it("meets no back-off after repeated kills, and starts once after each", async () => {
-    // A kill spares a node that is still starting.
+    // A kill spares a node whose pod does not run yet.
     const kill = (_, i) => ({ at: 1 + 4 * i, fault: "kill", target: "n1", duration: 0.5, optional: true });
     const run = await store.pass({ duration: 40, faultSchedule: Array.from({ length: 10 }, kill) });
     const [{ hits }] = run.result.faults;

@@ -35,3 +35,22 @@ it("ends a stop without the agent when the replacement serves, and not at the he
   ];
   expect(faultSpans({ nemesis, end: 20 * SECOND } as never)[0].until).toBe(3_000 * MILLISECOND);
 });
+
+it("counts a replacement as running before it serves, but not the pod that it replaces", async () => {
+  const [old, next] = ["1", "2"].map((uid) => ({ name: "a", uid, running: uid }));
+  let pod = old;
+  const lifecycle = new PodLifecycle({
+    pods: { get: () => pod, until: async () => next },
+    runtime: { traceAt: () => {} },
+    nameOf: () => "a",
+    ready: () => new Promise(() => {}),
+    obstacle: () => undefined,
+    beforeDeletion: async () => {},
+    admit: (_: unknown, release: () => Promise<void>) => release(),
+  } as never);
+  await lifecycle.stop("n1");
+  await lifecycle.start("n1");
+  expect(lifecycle.state("n1")).toBe("dead");
+  pod = next;
+  expect([lifecycle.state("n1"), [...lifecycle.starting]]).toEqual(["running", ["n1"]]);
+});

@@ -47,7 +47,7 @@ interface Replacement {
 export class PodLifecycle implements Processes {
   /** The `uid` of each pod that a fault has deleted. */
   readonly takenDown = new Set<string>();
-  /** The nodes that have been released, and do not serve yet. No fault hits them, as they count as dead. */
+  /** The nodes that have been released, and do not serve yet. Faults hit them as soon as their pods run. */
   readonly starting = new Set<NodeId>();
   /** The names of the pods that did not run yet when their fault counted as healed. */
   readonly late = new Set<string>();
@@ -172,7 +172,7 @@ export class PodLifecycle implements Processes {
 
   state(node: NodeId): ReturnType<Processes["state"]> {
     const pod = this.#parts.pods.get(this.#parts.nameOf(node));
-    if (this.#down.has(node) || this.starting.has(node) || pod?.running === undefined || pod.isDeleted)
+    if (this.#down.has(node) || pod?.running === undefined || pod.isDeleted || this.takenDown.has(pod.uid))
       return "dead";
     return this.#paused.get(node)?.running === pod.running ? "paused" : "running";
   }
