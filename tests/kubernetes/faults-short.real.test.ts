@@ -9,17 +9,30 @@ it.skipIf(lacksKubernetes() !== undefined)(
     const cluster = await bootKubernetes();
     const store = new WitnessedStore(cluster);
     onTestFinished(() => cluster.close().finally(() => store.remove()));
-    await store.deploy();
+    await store.deploy({ hasServices: true });
     await store.healthy();
     const run = await store.pass({
-      duration: 12,
-      faultSchedule: [
-        { at: 1, fault: "partition", target: "n1", duration: 3 },
-        { at: 6, fault: "kill", target: "n2", duration: 3 },
+      script: [
+        { load: true },
+        { fault: "partition", target: "n1" },
+        { wait: "2s" },
+        { fault: "kill", target: "n1" },
+        { wait: "2s" },
+        { heal: "kill" },
+        { wait: "1s" },
+        // The replacement runs, but cannot serve.
+        { fault: "pause", target: "n1" },
+        { wait: "2s" },
+        { heal: "pause" },
+        { heal: "partition" },
       ],
     });
-    expect(store.links(run.spans("partition")[0])).toEqual(["1>2", "2>1"]);
-    expect(store.states("etcd-1", run.spans("kill")[0])).toEqual(["absent"]);
+    const [[partition], [pause]] = [run.spans("partition"), run.spans("pause")];
+    // On a busy machine, the replacement may start before it has its rules.
+    const isLate = /reached\s+it\s+late/.test(run.output);
+    expect(store.links(isLate ? pause : partition)).toEqual(["1>2", "2>1"]);
+    expect(store.states("etcd-0", run.spans("kill")[0])).toEqual(["absent"]);
+    expect(store.states("etcd-0", pause)).toEqual(["stopped"]);
     expect(await cluster.kubectl("get", "jobs", "--all-namespaces", "-o=name")).toBe("");
     await store.healthy();
   },

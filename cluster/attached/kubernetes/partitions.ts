@@ -147,8 +147,12 @@ export class Partitions {
 
   async #filter(pod: Pod, rules: readonly Rule[]): Promise<void> {
     const { channel } = await this.#agents.of(pod);
-    for (const [id, packets] of Object.entries(await channel.call("filter", pod, rules)))
-      (this.#cuts[Number(id)] as Cut).dropped += packets;
+    const { drops, isLate } = await channel.call("filter", pod, rules);
+    for (const [id, packets] of Object.entries(drops)) (this.#cuts[Number(id)] as Cut).dropped += packets;
+    if (isLate)
+      this.leaks.add(
+        `The replacement of pod ${pod.name} started before it had its rules, so a partition may have reached it late.`,
+      );
   }
 
   /** The pods from which the pod of this name is cut off, in either direction. */

@@ -61,11 +61,20 @@ interface RunOptions {
 }
 
 /** The store's container comes second, and has a preStop hook that calls the collector. */
-function witnessed(name: string, replicas: number, added: object = {}): string {
+function witnessed(name: string, replicas: number, added: object = {}, hasServices = false): string {
   const [service, set] = parseAllDocuments(manifest("etcd", { name, replicas })).map((each) => each.toJS());
   const { metadata, spec } = set.spec.template;
   const [store] = spec.containers;
-  const peers = Array.from({ length: replicas }, (_, n) => `${name}-${n}.${name}.default.svc.cluster.local`);
+  const pods = Array.from({ length: replicas }, (_, n) => `${name}-${n}`);
+  const peers = pods.map((pod) => `${hasServices ? pod : `${pod}.${name}`}.default.svc.cluster.local`);
+  const ofPods = (hasServices ? pods : []).map((pod) => ({
+    ...{ apiVersion: "v1", kind: "Service", metadata: { name: pod } },
+    spec: {
+      publishNotReadyAddresses: true,
+      selector: { "statefulset.kubernetes.io/pod-name": pod },
+      ports: [{ port: 7000, protocol: "UDP" }],
+    },
+  }));
   const command = ["etcdctl", "--endpoints=10.240.0.1:7000", "--command-timeout=1s", "get", "hook"];
   metadata.labels["app.kubernetes.io/name"] = "etcd";
   // All machines share this folder, so a pod can move with its data, as with a network disk.
@@ -79,7 +88,9 @@ function witnessed(name: string, replicas: number, added: object = {}): string {
     args: ["node", "-e", fs.readFileSync(WITNESS, "utf8")],
     env: [store.env[0], { name: "PEERS", value: peers.join() }],
   });
-  return [service, set].map((object) => stringify(object, { aliasDuplicateObjects: false })).join("---\n");
+  return [service, ...ofPods, set]
+    .map((object) => stringify(object, { aliasDuplicateObjects: false }))
+    .join("---\n");
 }
 
 export class WitnessedStore {
@@ -91,8 +102,8 @@ export class WitnessedStore {
     this.#cluster = cluster;
   }
 
-  /** `container` has further fields for the store's container. */
-  async deploy({ container = {}, hasBystander = false } = {}): Promise<void> {
+  /** `container` has further fields for the store's container. With `hasServices`, the witnesses use a Service for each pod. */
+  async deploy({ container = {}, hasBystander = false, hasServices = false } = {}): Promise<void> {
     const cluster = this.#cluster;
     const binding = (role: string, namespace: string, ...subjects: object[]): string =>
       stringify({
@@ -108,7 +119,7 @@ export class WitnessedStore {
         binding("faultline-agent", "default", agent),
         binding("faultline-tester", "default", user("tester"), user("stopper")),
         binding("faultline-agent-starter", "faultline", user("tester")),
-        witnessed("etcd", 3, container),
+        witnessed("etcd", 3, container, hasServices),
         ...(hasBystander ? [witnessed("etcd-1", 1)] : []),
       ].join("---\n"),
     );

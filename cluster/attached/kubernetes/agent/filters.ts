@@ -3,15 +3,25 @@ import { execFile } from "node:child_process";
 import { isIPv4, isIPv6 } from "node:net";
 import { promisify } from "node:util";
 import { targetOf } from "../../../files.ts";
+import { readProc } from "../../../proc.ts";
 import { turns } from "../../../turns.ts";
 import { processesOf } from "./processes.ts";
-import type { Drops, Rule } from "./protocol.ts";
+import type { Drops, Filtered, Rule } from "./protocol.ts";
 
 const TABLE = "inet faultline";
 /** Deleting a table that does not exist is an error. */
 const REMOVAL = [`add table ${TABLE}`, `delete table ${TABLE}`];
 /** How often a pod without a network is looked for. Its sandbox starts well before its containers. */
 const POLL_MS = 20;
+/** The rules of a pod that is unknown to its peers. They have no counter, as what they drop may be for anybody. */
+const QUARANTINE = [
+  "oif lo accept",
+  "meta l4proto { tcp, udp } th dport 53 accept",
+  "tcp flags & (syn | ack) == syn drop",
+  "meta l4proto { udp, sctp } drop",
+];
+/** The counters of /proc/net/snmp and snmp6 that stay at 0 until a program uses the network. */
+const USES = /^(Tcp(Active|Passive)Opens|Udp6?(In|Out)Datagrams)$/;
 
 /** Pods are named by their `uid`. */
 export class Filters {
@@ -19,6 +29,8 @@ export class Filters {
   readonly #filtered = new Set<string>();
   /** The rules of pods that have no network yet. */
   readonly #pending = new Map<string, readonly Rule[]>();
+  /** The pods that may have reached a peer before they had a table. */
+  readonly #late = new Set<string>();
   readonly #inTurn = turns();
   #timer: NodeJS.Timeout | undefined;
 
@@ -28,9 +40,9 @@ export class Filters {
     if (pid !== undefined) await nft(pid, REMOVAL.join("\n"));
   }
 
-  /** Replaces the rules in one transaction, and returns the counts of the rules before. */
-  set(pod: string, rules: readonly Rule[]): Promise<Drops> {
-    return this.#inTurn(() => this.#set(pod, rules));
+  /** Replaces the rules in one transaction. */
+  set(pod: string, rules: readonly Rule[]): Promise<Filtered> {
+    return this.#inTurn(async () => ({ drops: await this.#set(pod, rules), isLate: this.#late.delete(pod) }));
   }
 
   async close(): Promise<void> {
@@ -46,6 +58,8 @@ export class Filters {
       if (pid !== undefined) {
         const drops = this.#filtered.has(pod) ? await dropsIn(pid) : {};
         await nft(pid, [...REMOVAL, ...(rules.length > 0 ? tableOf(rules) : [])].join("\n"));
+        const isNew = !this.#filtered.has(pod) && rules.some((rule) => rule.isUnknownToPeers);
+        if (isNew && hasUsedNetwork(pid)) this.#late.add(pod);
         if (rules.length > 0) this.#filtered.add(pod);
         else this.#filtered.delete(pod);
         return drops;
@@ -73,6 +87,18 @@ function memberOf(pod: string): number | undefined {
   return processesOf(pod).find((pid) => (targetOf(`/proc/${pid}/ns/net`) ?? machine) !== machine);
 }
 
+function hasUsedNetwork(pid: number): boolean {
+  // In snmp, a line of names is followed by a line of counts. In snmp6, each line has a name and its count.
+  const rowsOf = (file: string): string[][] =>
+    readProc(pid, `net/${file}`)
+      .split("\n")
+      .map((line) => line.split(/:?\s+/));
+  const counts = rowsOf("snmp").flatMap(([protocol, ...names], row, rows) =>
+    names.map((name, column) => [protocol + name, rows[row + 1]?.[column + 1]]),
+  );
+  return [...counts, ...rowsOf("snmp6")].some(([name = "", count]) => USES.test(name) && Number(count) > 0);
+}
+
 function tableOf(rules: readonly Rule[]): string[] {
   const drop = (id: number, chain: string, match: string, addresses: readonly string[]): string[] =>
     Object.entries({ ip: addresses.filter(isIPv4), ip6: addresses.filter(isIPv6) })
@@ -92,6 +118,9 @@ function tableOf(rules: readonly Rule[]): string[] {
       // A program that sends UDP gets an error from such a rule, which a true partition would not give it.
       ...drop(id, "output", isUnknownToPeers ? "daddr %" : "daddr % meta l4proto tcp", to),
     ]),
+    ...(rules.some((rule) => rule.isUnknownToPeers) ? QUARANTINE : []).map(
+      (rule) => `add rule ${TABLE} output ${rule}`,
+    ),
   ];
 }
 

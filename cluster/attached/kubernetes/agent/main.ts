@@ -14,7 +14,7 @@ import { RealRuntime } from "../../../real/runtime.ts";
 import { Filters } from "./filters.ts";
 import { Holds } from "./holds.ts";
 import { kill, pause, preventRestarts, processesOf, programsOf, resume } from "./processes.ts";
-import type { AgentCalls, ClockMethod, Drops, PodId, Rule, RunningPod } from "./protocol.ts";
+import type { AgentCalls, ClockMethod, Filtered, PodId, Rule, RunningPod } from "./protocol.ts";
 
 /** The grace period of a killed pod. Its sidecars would otherwise keep its replacement away long after the heal. */
 const SIDECAR_SECONDS = 1;
@@ -130,7 +130,7 @@ class Agent implements AgentCalls {
     return paused === undefined ? [] : this.#clocks.exclusively(name, async () => resume(...paused));
   }
 
-  filter({ uid }: PodId, rules: readonly Rule[]): Promise<Drops> {
+  filter({ uid }: PodId, rules: readonly Rule[]): Promise<Filtered> {
     return this.#filters.set(uid, rules);
   }
 

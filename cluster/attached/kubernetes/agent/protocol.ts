@@ -22,12 +22,22 @@ export interface Rule {
   readonly from: readonly string[];
   /** No TCP leaves for these addresses. The reply to a Service's address has another sender, so its receiver cannot tell. */
   readonly to: readonly string[];
-  /** True if no other packet leaves for them either, because their pods do not know this pod's address yet. */
+  /**
+   * True while the rules of the other pods lack this pod's address. Any address, such as a Service's, may lead to them, so
+   * the pod opens no connection and sends no datagram meanwhile, except to itself and for DNS.
+   */
   readonly isUnknownToPeers: boolean;
 }
 
 /** How many packets each rule has dropped, by `id`. */
 export type Drops = { readonly [id: number]: number };
+
+export interface Filtered {
+  /** The counts of the rules before. */
+  readonly drops: Drops;
+  /** True if the pod was unknown to its peers, and may have used its network before it had rules. */
+  readonly isLate: boolean;
+}
 
 export type ClockMethod = "jump" | "drift" | "reset" | "offset";
 
@@ -44,8 +54,8 @@ export interface AgentCalls {
   release(name: string): Promise<void>;
   pause(pod: PodId, container: string): Promise<Json>;
   resume(name: string): Promise<Json>;
-  /** Replaces the pod's rules, or sets them as soon as it has a network. Returns the counts of the rules before. */
-  filter(pod: PodId, rules: readonly Rule[]): Promise<Drops>;
+  /** Replaces the pod's rules, or sets them as soon as it has a network. */
+  filter(pod: PodId, rules: readonly Rule[]): Promise<Filtered>;
   clock(method: ClockMethod, pod: PodId, value: Nanos): Promise<Json>;
   /** Heals everything for good, and then removes its annotations. Returns what it could not heal. */
   close(): Promise<readonly string[]>;
