@@ -165,7 +165,7 @@ describe.skipIf(lacksKubernetes() !== undefined)("a cluster that others share", 
     child.kill("SIGCONT");
     const run = await ended;
     expect(run.status, run.output).toBe(2);
-    expect(run.output).toMatch(/agent\s+on\s+machine\s+node-1\s+was\s+lost/);
+    expect(run.output).toMatch(/Faultline\s+itself\s+was\s+suspended/);
     await expectAsBefore();
   });
 

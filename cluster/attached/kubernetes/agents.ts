@@ -11,6 +11,7 @@ import { LastingKubectl } from "./kubectl.ts";
 import { hasRival, rivalError } from "./leftovers.ts";
 import type { Pod, Pods } from "./pods.ts";
 import type { AgentSetting, StatefulSet } from "./stateful-set.ts";
+import { whyLost } from "./suspension.ts";
 
 export interface Agent {
   readonly channel: Channel<AgentCalls>;
@@ -64,7 +65,7 @@ export class Agents {
       this.#agents.set(machine, agent);
       void agent
         .then(
-          async ({ channel }) => `the agent on machine ${machine} was lost, since ${await channel.lost}`,
+          ({ channel }) => whyLost(machine, channel.lost),
           ({ message }: Error) => message,
         )
         .then((why) => this.#isClosed || this.#fail(why));
