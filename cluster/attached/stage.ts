@@ -216,10 +216,12 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
       const each = [...layout.targets].map(([node, target], i) => `${node} ${set?.pods[i] ?? shown(target)}`);
       const where = set === undefined ? each.join(", ") : `${describeSet(set)} (${each.join(", ")})`;
       const isRemoved = system.tenancy !== undefined || attached.commands[CLEANUP] !== undefined;
-      // A brief verdict shows only the first remark.
+      const warnings = [...left, ...commands.failures].map((text) => `Warning: ${text}.`);
+      // Only the first remark is always shown, and a warning must not hide what may explain the failure.
+      const first = [...risks, ...warnings.slice(0, 1)].join(" ");
       return [
-        ...[...left, ...commands.failures].map((text) => `Warning: ${text}.`),
-        ...risks,
+        ...(first === "" ? [] : [first]),
+        ...warnings.slice(1),
         plan.faults.length === 0 ? `Checked the cluster without faults: ${where}.` : `Attached to ${where}.`,
         ...(isRemoved
           ? []
