@@ -143,6 +143,8 @@ export interface Tenancy<Options = unknown> extends Pick<SystemBase<Options>, "s
   readonly name: string;
   /** The schemes of the system's URLs, the usual one first. */
   readonly schemes: readonly string[];
+  /** If so, a start that fails examines the handshake, since gRPC reports every failure to connect alike. */
+  readonly speaksGrpc?: boolean;
   readonly port: number;
   /** What the system stores, for messages: "keys", "tables". */
   readonly holds: string;

@@ -145,6 +145,12 @@ export async function attachStage<Api>(options: StageOptions<Api>): Promise<Stag
     redactor,
     setups,
     targets,
+    ofGrpc: new Map(
+      [...(tenancy?.speaksGrpc ? layout.targets : [])].map(([node, target]) => [
+        node,
+        [target, addresses.get(node) as Address],
+      ]),
+    ),
     whyUnreached: () => kubernetes?.whyUnreached(),
   });
   const onEach = (what: string, attempt: (node: NodeId) => Promise<void>): Promise<unknown> =>

@@ -8,10 +8,11 @@ import type { RealRuntime } from "../real/runtime.ts";
 import type { Setups } from "../services/boot.ts";
 import { described, Mistakes } from "../services/mistakes.ts";
 import { retried } from "./cluster.ts";
+import { refusalIn, shakeHands, type Unreachable } from "./handshake.ts";
 import { adviceAtStart, obstacleAt } from "./obstacles.ts";
 import { CONNECT_MS } from "./reachability.ts";
 import type { Redactor } from "./secrets.ts";
-import { shown, type Target } from "./targets.ts";
+import { type Address, shown, type Target } from "./targets.ts";
 
 /** How long each step is tried. The cluster is meant to be up. */
 const START: Nanos = 3 * SECOND;
@@ -22,6 +23,8 @@ interface Parts {
   readonly setups: Setups;
   /** The endpoints that are examined if a step fails. */
   readonly targets: ReadonlyMap<NodeId, Target>;
+  /** The endpoints whose clients do not say why a handshake has failed, and where their connections go. */
+  readonly ofGrpc: ReadonlyMap<NodeId, readonly [Target, Address]>;
   /** The error for a step that fails, if the backend knows the cause. */
   whyUnreached(): string | undefined;
 }
@@ -30,7 +33,7 @@ interface Parts {
 type Step = (what: string, attempt: () => Promise<void>, node?: NodeId) => Promise<void>;
 
 /** A step is retried, unless it shows a mistake of the definition. It rejects with UsageError or SetupAssertion. */
-export function startSteps({ runtime, redactor, setups, targets, whyUnreached }: Parts): Step {
+export function startSteps({ runtime, redactor, setups, targets, ofGrpc, whyUnreached }: Parts): Step {
   const mistakes = new Mistakes(true);
   return async (what, attempt, node) => {
     let mistake: string | undefined;
@@ -45,8 +48,15 @@ export function startSteps({ runtime, redactor, setups, targets, whyUnreached }:
       const violation = setups.violation();
       if (violation !== undefined) throw new SetupAssertion(redactor.text(violation.message));
       const reason = reasonOf(error);
-      const needed = [...targets].flatMap(([each, target]) => ((node ?? each) === each ? target : []));
-      const unreachable = whyUnreached() ?? (await firstUnreachable(needed, reason));
+      const needed = <Value>(all: ReadonlyMap<NodeId, Value>): Value[] =>
+        [...all].filter(([each]) => (node ?? each) === each).map(([, value]) => value);
+      // A handshake that fails may end a tunnel, so the state of the tunnels is taken first.
+      const unreached = whyUnreached();
+      const refusal = await firstRefusal(needed(ofGrpc));
+      // A certificate proves that the server was reached. Any other refusal may be that of a tunnel.
+      const unreachable = refusal?.certificate
+        ? refusal.error
+        : (unreached ?? (await firstUnreachable(needed(targets), reason)) ?? refusal?.error);
       throw new UsageError(redactor.text(unreachable ?? `${what}: ${reason}`));
     }
     if (mistake !== undefined) throw new UsageError(redactor.text(`${what}: ${mistake}`));
@@ -60,6 +70,22 @@ async function firstUnreachable(targets: readonly Target[], reason: string): Pro
     return obstacle && `${shown(target)} cannot be reached: ${reason}. ${adviceAtStart(target, obstacle)}`;
   });
   return (await Promise.all(errors)).find((error) => error !== undefined);
+}
+
+async function firstRefusal(
+  endpoints: readonly (readonly [Target, Address])[],
+): Promise<(Unreachable & { readonly error: string }) | undefined> {
+  const refusals = endpoints.map(async ([target, address]) => {
+    const failure = await shakeHands(target, address, CONNECT_MS);
+    const refusal = failure && refusalIn(failure, target);
+    return (
+      refusal && {
+        ...refusal,
+        error: `${shown(target)} cannot be used: ${refusal.problem}; ${refusal.remedy}`,
+      }
+    );
+  });
+  return (await Promise.all(refusals)).find((refusal) => refusal !== undefined);
 }
 
 /** Node reports a name with several addresses as an error without a message. */

@@ -102,6 +102,17 @@ describe("etcd, with TLS and a user who may use one prefix", () => {
     expect(output).toMatch(/\.\/server kill e2.*--yes/s);
   });
 
+  it.each([
+    ["http", "", "does not speak gRPC in plain text"],
+    ["https", " --cacert ca.crt", "refuses clients without a certificate"],
+    ["https", " --cacert client.crt --cert client.crt --key client.key", "not signed by the authority"],
+  ])("names the mistake in %s%s", async (scheme, flags, cause) => {
+    const [endpoint] = parse(fs.readFileSync(join(servers.home, "etcd.yaml"), "utf8")).endpoints;
+    const url = endpoint.replace("https", scheme);
+    const { status, output } = await start(`run --system etcd --endpoints ${url} -f none${flags}`).ended;
+    expect([status, output.replace(/\s+/g, " ")]).toEqual([254, expect.stringContaining(cause)]);
+  });
+
   it("is valid under commands and link faults, and leaves other keys alone", async () => {
     const { status, result } = await run(
       `run ${ETCD} ${LOAD} -d 8 -f kill,slowdown --target one --fault-interval 3 -y`,

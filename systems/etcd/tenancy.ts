@@ -8,6 +8,7 @@ export const etcdTenancy: Tenancy = {
   name: "etcd",
   schemes: ["http", "https"],
   port: CLIENT_PORT,
+  speaksGrpc: true,
   holds: "keys",
   clientOptions: [],
   async remove(endpoints, timeoutMs) {

@@ -100,6 +100,7 @@ async function examineDeclared(named: string | undefined): Promise<Examined[]> {
 function printKubernetes(title: string, { features }: Examined): void {
   stdout.write(`${pc.bold(title)}\n`);
   for (const [name, point] of Object.entries(features)) print(name, point);
+  stdout.write("  The store's login and TLS settings were not tried. A run tries them before any fault.\n");
 }
 
 /** Exits as for bad input if no run could use all of the hosts. */

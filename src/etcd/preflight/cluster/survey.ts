@@ -1,5 +1,7 @@
 /** Connects to the endpoints and finds out who is behind them: what all checks start from. */
+
 import { tlsFor } from "../../../../cluster/attached/certificates.ts";
+import type { Unreachable } from "../../../../cluster/attached/handshake.ts";
 import { authorityOf } from "../../../../cluster/attached/targets.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
@@ -11,7 +13,7 @@ import type { Bytes } from "../../../../workloads/etcd/client/request.ts";
 import { distinct } from "../figures.ts";
 import { isDenied, type Missing, NotChecked, remedyFor } from "../finding.ts";
 import { type Access, type Endpoint, type PreflightOptions, parseEndpoint } from "../options.ts";
-import { handshake, type TlsFacts, type Unreachable } from "./handshake.ts";
+import { handshake, type TlsFacts } from "./handshake.ts";
 import { fetchText } from "./metrics.ts";
 
 /** Ids are hexadecimal, as etcdctl prints them. */
