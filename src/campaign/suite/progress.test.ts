@@ -83,6 +83,17 @@ it("estimates the time that is left from the pace of each cell", async () => {
   expect(progress.secondsLeft(now, 1)).toBe(10 * 2 + 50);
 });
 
+it("neither counts a real cell as done nor estimates the time while its failure is repeated", async () => {
+  const { progress, cells } = progressOf([
+    { name: "real", seeds: 1, base: { place: "docker", duration: 20 } },
+  ]);
+  const followed = progress.follow(cells[0], Promise.resolve(), () => 0);
+  progress.absorb({ ...failing("real", 0), failed: { times: 1, of: 1 } });
+  expect([progress.cells(() => undefined).done, progress.secondsLeft(30, 1)]).toEqual([0, undefined]);
+  await followed;
+  expect([progress.cells(() => undefined).done, progress.secondsLeft(90, 1)]).toEqual([1, 0]);
+});
+
 function stored(cell: string, run: string, failures = [LOST]) {
   const seen = [{ violations: failures.map((failure) => ({ failure })) }];
   return { ...failing(cell, 0), run, failures, seen };

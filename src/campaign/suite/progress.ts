@@ -120,7 +120,7 @@ export class SuiteProgress {
     const running = tracks.filter((track) => track.running.length > 0);
     return {
       total: tracks.length,
-      done: tracks.filter(isDone).length,
+      done: tracks.filter((track) => isDone(track) && track.running.length === 0).length,
       running: running.map(({ cell, trials }) => ({
         id: cell.id,
         isReal: !isSimulated(cell),
@@ -133,12 +133,14 @@ export class SuiteProgress {
 
   /**
    * Each cell is expected to go on at its own pace. A cell that has not finished a trial is expected to be like the other
-   * cells of its kind. Undefined while that says nothing, and Infinity if only the budget ends the suite.
+   * cells of its kind. Undefined while that says nothing or a real failure is being repeated, and Infinity if only the
+   * budget ends the suite.
    */
   secondsLeft(now: number, machines: number): number | undefined {
     const tracks = [...this.#tracks.values()];
     const open = tracks.filter((track) => !isDone(track));
     if (open.some(({ cell }) => cell.seeds.length === Infinity)) return Infinity;
+    if (tracks.some(isRepeating)) return undefined;
     const usual = new Map(
       KINDS.map((kind) => [
         kind,
@@ -226,6 +228,12 @@ function textOf(
 
 function isDone({ cell, trials }: Track): boolean {
   return cell.impossible !== undefined || trials.size >= cell.seeds.length;
+}
+
+/** A real failure is recorded before its reruns, so its trial goes on although it has a result. */
+function isRepeating({ cell, trials, running }: Track): boolean {
+  if (isSimulated(cell) || running.length === 0) return false;
+  return [...trials.values()].some(({ failed }) => failed !== undefined && failed.of <= cell.reruns);
 }
 
 /** The kinds of cell whose trials take similar times. */

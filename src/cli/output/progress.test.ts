@@ -37,7 +37,7 @@ it("shows a real cluster in the row of its cell, and the time that is left", () 
     [
       "  ...   containers  run 1 of 2, load",
       "  ...   hunt        run 7",
-      "  1 of 3 tests is done after 1 min 5 s, and about 2 minutes are left",
+      "  1 of 3 tests is done after 1 min 5 s, and about 2 minutes are left before the review",
     ],
   );
 });

@@ -73,8 +73,10 @@ export function suiteLine(progress: Progress, cells: CellsProgress): string {
 
 function tallyOf({ secondsLeft, seconds, budget }: Progress, { done, total }: CellsProgress): string {
   const finished = `${done} of ${counted(total, "test")} ${done === 1 || total === 1 ? "is" : "are"} done after ${clock(seconds)}`;
-  if (secondsLeft !== undefined) return `${finished}, and about ${timeLeft(secondsLeft)}`;
-  return budget === undefined ? finished : `${finished}, and at most ${timeLeft(budget - seconds)}`;
+  const left = secondsLeft ?? (budget === undefined ? undefined : budget - seconds);
+  if (left === undefined) return finished;
+  // The review shrinks failures and runs the scripts of known bugs, which nothing here can foresee.
+  return `${finished}, and ${secondsLeft === undefined ? "at most" : "about"} ${timeLeft(left)} before the review`;
 }
 
 function clock(seconds: number): string {
