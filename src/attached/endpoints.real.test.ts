@@ -1,4 +1,7 @@
-/** An endpoint that cannot be reached gets a cause and a remedy, and never convicts the system. */
+/**
+ * An endpoint that cannot be reached gets a cause and a remedy, and never convicts the system. A finding belongs to the
+ * endpoints that have shown it.
+ */
 import fs from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -142,4 +145,51 @@ it("does not retry a mistake of the definition", async () => {
   const { status, output } = await run(COMMANDS);
   expect([status, fs.readFileSync(join(servers.home, "tries"), "utf8")]).toEqual([254, "x"]);
   expect(output).toMatch(/TypeError: .*fetchIt is not a function \(faultline\.config\.mjs:\d+\)/);
+});
+
+/** It forgets every write while a file says so. */
+const LOSSY_SERVER = `
+const [name, port] = process.argv.slice(2);
+const data = new Map();
+require("node:http").createServer(async (request, response) => {
+  const body = (await request.toArray()).join("");
+  if (request.method === "PUT" && !require("node:fs").existsSync("lossy-" + name)) data.set(request.url, body);
+  response.end(data.get(request.url) ?? "");
+}).listen(port, "127.0.0.1");`;
+
+const LOSSY_CONFIG = `
+import { defineConfig, defineSystem } from "faultline";
+const register = ({ http, endpoint }) => ({
+  write: (key, value) => http.put("/" + endpoint.namespace + key, value),
+  read: (key) => http.get("/" + endpoint.namespace + key).then((text) => (text ? Number(text) : null)),
+});
+export default defineConfig({ systems: [defineSystem({ name: "toy", clients: { register } })] });`;
+
+it("takes no pass on another cluster for a fix", async () => {
+  const servers = new Servers();
+  onTestFinished(() => servers.end());
+  servers.write("toy.cjs", LOSSY_SERVER);
+  servers.write("faultline.config.mjs", LOSSY_CONFIG);
+  const base = { system: "toy", workload: "register", faults: [], duration: 1, rate: 50 };
+  servers.write("night.json", JSON.stringify({ name: "night", base, matrices: [{ name: "a", seeds: 1 }] }));
+  const [own, other] = [await freePort(), await freePort()];
+  for (const [name, port] of Object.entries({ own, other }))
+    await servers.start(name, port, [process.execPath, "toy.cjs", name, String(port)]);
+  async function on(port: number, line: string): Promise<[number | null, string]> {
+    const words = [...line.split(" "), "--endpoints", `http://127.0.0.1:${port}`];
+    const { status, output } = await background(words, servers.home).ended;
+    return [status, output.replace(/\s+/g, " ")];
+  }
+  servers.write("lossy-own", "");
+  const [status, output] = await on(own, "suite night.json");
+  expect(status, output).toBe(1);
+  const [id] = /F-[\da-f]+/.exec(output) as RegExpExecArray;
+
+  const elsewhere = [2, expect.stringContaining(`found on another cluster (127.0.0.1:${own})`)];
+  expect(await on(other, `repro ${id}`)).toEqual(elsewhere);
+  expect(await on(other, "suite night.json --trials 10")).toEqual(elsewhere);
+  expect((await on(other, "hunt --system toy -w register -f none -d 1 --trials 1"))[1]).not.toContain(id);
+
+  fs.rmSync(join(servers.home, "lossy-own"));
+  expect(await on(own, "suite night.json --trials 10")).toEqual([0, expect.stringContaining(id)]);
 });

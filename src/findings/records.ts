@@ -25,6 +25,8 @@ const FindingRecord = z.object({
   /** The file that defines the system, unless that is built in. */
   definedIn: z.string().optional(),
   backend: z.string(),
+  /** The attached clusters that have shown it, each as its StatefulSet or its endpoints. Releases before 0.9 name none. */
+  clusters: z.array(z.array(z.string())).optional(),
   /** On a real backend: the simulated finding that is the same bug. */
   sameAs: FindingId.optional(),
   headline: z.string(),

@@ -8,6 +8,7 @@ import { ineffectiveFaults } from "../../../core/result.ts";
 import type { Html } from "../../../reports/html/html.ts";
 import { acceptCommand } from "../../findings/accept.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
+import { whyOtherCluster } from "../../findings/backends/clusters.ts";
 import { changedOptionsOf } from "../../findings/changed-checks.ts";
 import type { Retest, TrackedFinding } from "../../findings/finding.ts";
 import { isSubset } from "../../findings/pattern.ts";
@@ -220,7 +221,8 @@ class SuiteReview {
           bug.record.id,
           losses.map(({ signature }) => signature),
         );
-        return found;
+        const why = found.state === "unknown" ? this.#whyOtherCluster(bug.record) : undefined;
+        return why === undefined ? found : { ...found, why };
       },
       covers: (record) => {
         const home = this.#homeOf(record);
@@ -254,8 +256,15 @@ class SuiteReview {
     const isExperiment =
       overrides.length > this.#assignments().length ||
       settingsOf(planWith(this.#assignments(), () => true)).length > 0;
-    const closes = stale === undefined && ((wasDeclared && !isExperiment) || hasSettingsOf(record, given));
+    const isCurrent = stale === undefined && this.#whyOtherCluster(record) === undefined;
+    const closes = isCurrent && ((wasDeclared && !isExperiment) || hasSettingsOf(record, given));
     return { given, counts: true, closes, suite: home && this.#whereIs(home.id) };
+  }
+
+  /** A suite without a test on the bug's backend looks up no cluster. */
+  #whyOtherCluster(record: FindingRecord): string | undefined {
+    const isTested = this.#cellsOf(record.system).some(({ plan }) => plan.place === record.backend);
+    return isTested ? whyOtherCluster(record, this.#session.project) : undefined;
   }
 
   #keptBy(record: FindingRecord): readonly string[] {
@@ -266,6 +275,7 @@ class SuiteReview {
 
   /** Another test may have the same options as the test that found the bug, and yet lack the faults that the bug needs. */
   #passesFor(record: FindingRecord): number {
+    if (this.#whyOtherCluster(record) !== undefined) return 0;
     const home = this.#homeOf(record);
     const isSameTest = home?.plan.place === record.backend && record.given === hashOf(home.given);
     const ofShards = this.#terms.passes?.reduce(
@@ -358,7 +368,9 @@ class SuiteReview {
     const placed = inCells({ ...finding, ...(keptOptions && { keptOptions }) }, where, isKnown);
     if (bug === undefined || finding.state !== "unconfirmed" || finding.accepted !== undefined) return placed;
     if (isKnown) return { ...placed, known: true };
-    const step = stepFor(finding, bug, this.#terms.passes !== undefined, this.#session);
+    const step = this.#whyOtherCluster(bug.record)
+      ? `Test the fix on that cluster, or give this suite its own --store. If that cluster is gone, ${retirementOf(bug, this.#session.store)}`
+      : stepFor(finding, bug, this.#terms.passes !== undefined, this.#session);
     return { ...placed, isUndecided: true, step, accept: acceptCommand(finding.id, this.#session.store) };
   }
 

@@ -1,6 +1,7 @@
 /** The view of a bug that the store keeps. Its dates and counts are labels, which decide no verdict. */
 
 import type { Project } from "../../project/config.ts";
+import { clustersAfter } from "../backends/clusters.ts";
 import type { Bug, Reduction } from "../finding.ts";
 import { limitsOf } from "../found-by.ts";
 import { isSubset, type Pattern } from "../pattern.ts";
@@ -47,6 +48,9 @@ export function nextRecord(
     system,
     definedIn: definitionOf(system, project),
     backend,
+    clusters: cases[0]
+      ? clustersAfter({ system, backend, clusters: record?.clusters }, project)
+      : record?.clusters,
     headline,
     patterns,
     isProven: reduction === undefined ? open?.isProven === true : proves(reduction, patterns),

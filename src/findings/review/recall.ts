@@ -2,6 +2,7 @@
 import type { PlanInput } from "../../../core/plan.ts";
 import { isDeterministic } from "../../registry.ts";
 import type { Session } from "../../run/session.ts";
+import { whyOtherCluster } from "../backends/clusters.ts";
 import { whyUnchecked } from "../changed-checks.ts";
 import type { Bug, Retest } from "../finding.ts";
 import { isEqual, isOfKind, isSubset, narrowed } from "../pattern.ts";
@@ -26,7 +27,9 @@ export async function recall(
   { project }: Session,
 ): Promise<Bug> {
   const { record, acceptance, source } = known;
-  const retest = scope.retest?.(record);
+  // Like the bugs of other backends, those of other clusters concern only a night.
+  const isForeign = scope.command !== "suite" && whyOtherCluster(record, project) !== undefined;
+  const retest = isForeign ? undefined : scope.retest?.(record);
   const seen = cases.find(({ violation, settings }) =>
     record.patterns.some((each) => isOfKind(each, violation) && isSubset(each.settings, settings)),
   );

@@ -7,6 +7,7 @@ import type { Run } from "../../../../core/runner/run.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import type { Block } from "../../../campaign/output/half-screen.ts";
+import { whyOtherCluster } from "../../../findings/backends/clusters.ts";
 import { changedOptionsOf, droppedSettingsOf, raisedLimitOf } from "../../../findings/changed-checks.ts";
 import { storedHeadline } from "../../../findings/figure.ts";
 import { type Allowance, type Answer, exitCodeOf, isGone } from "../../../findings/gone.ts";
@@ -52,7 +53,7 @@ type Flags = GoneFlags & { readonly only?: string; readonly allow?: readonly str
 
 /** CPU-seconds for the simulated runs of the finding's script, unless `--trials` limits them. */
 const MOST_CPU_SECONDS = 600;
-/** How many runs are made on another backend than the finding's, where passes decide nothing. */
+/** How many runs are made on another backend or cluster than the finding's, where passes decide nothing. */
 const ELSEWHERE_TRIALS = 3;
 
 /** Also one that is cut short, so that its error names the store's findings. */
@@ -67,7 +68,8 @@ export async function reproduceFinding(name: string, command: Command): Promise<
   const located = await locatedBy(name, command);
   const { record, given } = located;
   const place = given.place ?? record.backend;
-  const isElsewhere = place !== record.backend;
+  const otherCluster = place === record.backend ? whyOtherCluster(record, project()) : undefined;
+  const isElsewhere = place !== record.backend || otherCluster !== undefined;
   const { trials = isElsewhere ? ELSEWHERE_TRIALS : undefined, ...rest } = allowanceOf(command);
   const allowance = { ...rest, trials };
   await confirmFaults(plansOf(located), project());
@@ -114,6 +116,8 @@ export async function reproduceFinding(name: string, command: Command): Promise<
       if (!isShared(place)) return simulator.withFurtherScripts(located, terms, found, runReal);
       return { ...(await simulator.withFurtherScripts(located, terms, found)), counted: found.counted };
     }
+    if (otherCluster !== undefined && !found.failing)
+      return { ...found, state: "unknown", counted: 0, why: `${otherCluster}; run it again on that cluster` };
     const why = `the bug was found on the backend ${record.backend}, so passing runs on ${place} do not prove a fix; run it again without --place`;
     return isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
   };
