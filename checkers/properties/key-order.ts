@@ -10,10 +10,26 @@ export function sortedText(text: string): string {
   return sorted === value ? text : JSON.stringify(sorted);
 }
 
-/** A copy with the keys of each object in reverse. */
-export function reversed(value: Json): Json {
+type Reordering = <T>(items: readonly T[]) => readonly T[];
+
+/** Each key changes its place in at least one of these. */
+const REORDERINGS: readonly Reordering[] = [
+  (items) => items.toReversed(),
+  (items) => [...items.slice(1), ...items.slice(0, 1)],
+  (items) => [...items.slice(0, 2).reverse(), ...items.slice(2)],
+];
+
+/** A few copies of a JSON text in which the keys of each object have another order. */
+export function otherOrders(text: string): Json[] {
+  const value = JSON.parse(text) as Json;
+  const texts = new Set(REORDERINGS.map((reorder) => JSON.stringify(reordered(value, reorder))));
+  return [...texts].filter((each) => each !== text).map((each) => JSON.parse(each) as Json);
+}
+
+function reordered(value: Json, reorder: Reordering): Json {
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map(reversed);
-  const fields = Object.entries(value).map(([name, inner]) => [name, reversed(inner)]);
-  return Object.fromEntries(fields.reverse());
+  if (Array.isArray(value)) return value.map((item) => reordered(item, reorder));
+  return Object.fromEntries(
+    reorder(Object.entries(value).map(([name, inner]) => [name, reordered(inner, reorder)])),
+  );
 }

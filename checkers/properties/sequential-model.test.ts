@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
+import { otherOrders } from "./key-order.ts";
 import { modelChecker } from "./sequential-model.ts";
 
 function validity(init, step, history: string, budget = 100_000) {
@@ -45,6 +46,12 @@ it("keeps an order of keys on which a step depends in the same way as on its rev
     expect(validity({}, { put, middle }, atOnce("a", "b", "c") + call("middle", "null", `"${id}"`))).toBe(
       id === "d" ? "invalid" : "valid",
     );
+});
+
+it.each(["ab", "abc", "abcde"])("probes a step with another key in each place of %s", (keys) => {
+  const orders = otherOrders(JSON.stringify(Object.fromEntries([...keys].map((key) => [key, true]))));
+  for (const [i, key] of [...keys].entries())
+    expect(orders.some((each) => Object.keys(each)[i] !== key)).toBe(true);
 });
 
 it("does not search all orders of keys if no step depends on them", () => {

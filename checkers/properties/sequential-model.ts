@@ -11,7 +11,7 @@ import { Disagreement } from "../linearizable/decision.ts";
 import type { Model } from "../linearizable/model.ts";
 import { type NondeterministicModel, powerSet } from "../linearizable/power-set.ts";
 import type { Functions } from "./final-state.ts";
-import { reversed, sortedText } from "./key-order.ts";
+import { otherOrders, sortedText } from "./key-order.ts";
 import { neverReturned } from "./missing-result.ts";
 import { called, mistake, shown, unexpected } from "./property.ts";
 import { withoutRetries } from "./retries.ts";
@@ -71,7 +71,7 @@ class OrderMatters extends Error {}
  */
 type KeyOrder = "merged" | "probed" | "kept";
 
-/** The probe tries only one other order of keys, so a search that keeps all apart gets these steps to refute a violation. */
+/** The probe tries only a few orders of keys, so a search that keeps all apart gets these steps to refute a violation. */
 const EXACT_STEPS = 20_000;
 
 export function modelChecker(definition: SequentialModel, functions: Functions): Checker {
@@ -224,17 +224,17 @@ function modelOf(
     }));
   };
   const dependsOnOrder = (before: string, input: Input): boolean => {
-    const state = JSON.parse(before) as Json;
-    const other = reversed(state);
-    if (JSON.stringify(other) === before) return false;
-    // A step that sees the result may reject both orders, and yet accept a third.
+    const others = otherOrders(before);
+    if (others.length === 0) return false;
+    // A step that sees the result may reject all these orders, and yet accept another.
     if ((step[input.f]?.length ?? 0) > 2) return true;
     const endsOf = (from: Json): string =>
       outcomesOf(from, input, undefined)
         .map((next) => sortedText(stateText(`${where}.step.${input.f}`, next)))
         .sort()
         .join();
-    return endsOf(state) !== endsOf(other);
+    const ends = endsOf(JSON.parse(before) as Json);
+    return others.some((other) => endsOf(other) !== ends);
   };
   const steps = (before: string, { f, args }: Input, output: Json | undefined): readonly string[] => {
     const place = `${where}.step.${f}`;
