@@ -33,6 +33,7 @@ it.skipIf(lacksKubernetes() !== undefined)(
     expect(store.links(isLate ? pause : partition)).toEqual(["1>2", "2>1"]);
     expect(store.states("etcd-0", run.spans("kill")[0])).toEqual(["absent"]);
     expect(store.states("etcd-0", pause)).toEqual(["stopped"]);
+    expect(run.read("result.json")).toContain("partitions of traffic through a NodePort");
     expect(await cluster.kubectl("get", "jobs", "--all-namespaces", "-o=name")).toBe("");
     await store.healthy();
   },

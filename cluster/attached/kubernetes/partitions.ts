@@ -78,6 +78,10 @@ export class Partitions {
     });
   }
 
+  get hasDropped(): boolean {
+    return this.#cuts.some(({ dropped }) => dropped > 0);
+  }
+
   /** True if links were cut, and no packet tried to cross them. */
   get hasDroppedNothing(): boolean {
     return (

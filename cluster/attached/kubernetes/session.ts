@@ -56,6 +56,11 @@ const NOTHING_DROPPED: Omission = altered(
   "The partitions dropped no packet, so the pods may be idle, or may reach each other through a NodePort or a load balancer.",
 );
 
+const REWRITTEN_SENDERS: Omission = {
+  what: "partitions of traffic through a NodePort, a load balancer or a proxy, and of UDP replies through a Service",
+  why: "a partition knows a packet's sender only by the address of its pod",
+};
+
 const WITHOUT_AGENT: Omission = {
   what: "kills, pauses, partitions, skewed clocks, and holding a stopped pod down",
   why: "the setting kubernetes has no agent",
@@ -255,6 +260,7 @@ export class KubernetesSession {
           ),
         ),
       ...(this.#partitions?.hasDroppedNothing ? [NOTHING_DROPPED] : []),
+      ...(this.#partitions?.hasDropped ? [REWRITTEN_SENDERS] : []),
       ...(isCut ? [] : states).map(([name, state]) =>
         warning(`the recovery of pod ${name}`, `at the end, pod ${name} ${state}`),
       ),
