@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { explains, patternOf } from "./pattern.ts";
+import { explains, Pattern, patternOf, withFaultsOf } from "./pattern.ts";
 import type { Sighting } from "./sightings.ts";
+import { NO_TRAITS, traitOf } from "./traits.ts";
 
 const NAMES = fc.subarray(["a", "b", "c"], { minLength: 1 });
 const NEEDS = ["faults", "services", "functions", "settings"] as const;
@@ -54,4 +55,39 @@ it("matches a pattern that names a project's own fault, although that fault coun
   const renamed = { ...parts, faults: ["kill"], aliases: ["freeze"] };
   expect(explains(earlier, sightingOf(renamed))).toBe(true);
   expect(explains(earlier, sightingOf({ ...parts, faults: ["kill"] }))).toBe(false);
+});
+
+const DISKS = [
+  ["disk-slow"],
+  ["disk-error", "disk-full", "sync-error"],
+  ["bit-flip"],
+  ["lying-sync", "truncate", "disk-loss"],
+];
+const LINKS = [["partition", "delay", "loss", "hold", "corrupt"], ["duplicate"]];
+
+/** The faults under which one of the patterns explains a lost write. */
+function coveredBy(patterns: readonly Pattern[], faults = [...DISKS, ...LINKS].flat()): string[] {
+  return faults.filter((fault) => {
+    const traits = { ...NO_TRAITS, faults: [traitOf(fault)] };
+    const seen = { violation: { signature: "set: lost" }, traits, settings: [] };
+    return patterns.some((each) => explains(each, seen));
+  });
+}
+
+const needing = (fault: string): Pattern => Pattern.parse({ signature: "set: lost", faults: [fault] });
+
+it.each([
+  ["disk", DISKS],
+  ["network", LINKS],
+])("a pattern covers one kind of %s fault, even if an earlier release wrote it", (word, kinds) => {
+  for (const kind of kinds)
+    for (const fault of kind)
+      for (const plan of [{ faults: [fault] }, { faults: kinds.flat(), script: [{ f: "add" }, { fault }] }])
+        for (const written of [word, traitOf(fault)])
+          expect(coveredBy(withFaultsOf(plan, [needing(written)]))).toEqual(kind);
+});
+
+it("a pattern or a trial that says only disk fits every fault of a disk", () => {
+  expect(coveredBy(withFaultsOf(undefined, [needing("disk")]))).toEqual(DISKS.flat());
+  expect(coveredBy([needing("disk-damage")], ["disk"])).toEqual(["disk"]);
 });

@@ -11,8 +11,9 @@ import { hashLabel } from "../../core/runtime/random.ts";
 import { playOf } from "../../core/script/play.ts";
 import { listed } from "../../reports/html/format.ts";
 import { crashMessage, isInstance, logMessage, quoteIn } from "./last-words.ts";
+import type { StoredPlan } from "./reproducer.ts";
 import type { Sighting } from "./sightings.ts";
-import { faultsIn, sorted } from "./traits.ts";
+import { DISK_TRAITS, faultsIn, sorted, traitOf } from "./traits.ts";
 import { isInvariant, kindOf, namesSite, stalledIn, type Violation } from "./violation.ts";
 
 export const FindingId = z.string().regex(/^F-[0-9a-f]{6}$/, "is not the id of a finding, such as F-3fa9c1");
@@ -142,6 +143,32 @@ export function withQuote(pattern: Pattern, headline = ""): Pattern {
 }
 
 /**
+ * Releases before 0.9 wrote "disk" for every fault of a disk, and "network" for `duplicate` too. Such a pattern stands for
+ * one pattern for each kind of fault that the bug's plan has, or for each kind of disk fault if that plan has none.
+ */
+export function withFaultsOf(plan: StoredPlan | undefined, patterns: readonly Pattern[]): Pattern[] {
+  const scripted = [plan?.script].flat().flatMap((step): unknown => Object(step).fault ?? []);
+  const had = (scripted.length > 0 ? scripted : [plan?.faults ?? []].flat()).map(String).map(traitOf);
+  const ofDisks = DISK_TRAITS.filter((each) => had.includes(each));
+  const meansDuplicate =
+    had.includes("duplicate") &&
+    !had.includes("network") &&
+    patterns.every(({ faults }) => !faults.includes("duplicate"));
+  const split = (pattern: Pattern, word: string, kinds: readonly string[]): Pattern[] =>
+    pattern.faults.includes(word)
+      ? kinds.map((kind) => ({
+          ...pattern,
+          faults: sorted(pattern.faults.map((f) => (f === word ? kind : f))),
+        }))
+      : [pattern];
+  // A fault without a trait of its own may have isolated a node.
+  const ofLinks = had.includes(undefined) ? ["network", "duplicate"] : ["duplicate"];
+  return patterns
+    .flatMap((each) => split(each, "disk", ofDisks.length > 0 ? ofDisks : DISK_TRAITS))
+    .flatMap((each) => (meansDuplicate ? split(each, "network", ofLinks) : each));
+}
+
+/**
  * The narrowest pattern that explains all of the evidence, which is of one kind. Only a project's own functions
  * count: each of them runs other code, while those of a built-in workload are interchangeable.
  */
@@ -258,6 +285,9 @@ const FAULT_WORDS: ReadonlyMap<string, string> = new Map([
   ["partition", "a partition"],
   ["network", "a network fault"],
   ["disk", "a disk fault"],
+  ["disk-refusal", "a failed write or sync"],
+  ["disk-damage", "damaged data on a disk"],
+  ["synced-data-loss", "a loss of synced data"],
   ["clock", "clock skew"],
 ]);
 

@@ -15,7 +15,7 @@ export const Traits = z
   .object({
     /**
      * The faults by their effect, so that a kill counts the same whichever fault made it: kill, power, pause, network,
-     * disk, clock, …
+     * disk-damage, clock, …
      */
     faults: z.array(z.string()).readonly(),
     /** The names of the project's own faults that count by their effect. The patterns of earlier releases have these names. */
@@ -88,6 +88,21 @@ const OF_ABILITIES: { readonly [ability in Ability]?: string } = {
   admin: "compact",
 };
 
+/** The traits of the faults of a disk. A correct system may lose writes to the last three, but not to `bit-flip`. */
+const OF_DISKS: ReadonlyMap<string, string> = new Map([
+  ["disk-slow", "disk-slow"],
+  ["disk-error", "disk-refusal"],
+  ["disk-full", "disk-refusal"],
+  ["sync-error", "disk-refusal"],
+  ["bit-flip", "disk-damage"],
+  ["lying-sync", "synced-data-loss"],
+  ["truncate", "synced-data-loss"],
+  ["disk-loss", "synced-data-loss"],
+]);
+
+/** Releases before 0.9 had the one trait "disk" for all of these. */
+export const DISK_TRAITS: readonly string[] = sorted([...OF_DISKS.values()]);
+
 /**
  * Undefined for a fault that may kill, pause or isolate a node: the trace says what it did. A fault whose declaration says
  * nothing of its kind is a kind of its own.
@@ -97,8 +112,10 @@ export function effectOf({
   effect,
   needs,
 }: Pick<Fault, "name" | "effect" | "needs">): string | undefined {
-  if (needs.includes("disks")) return "disk";
+  if (needs.includes("disks")) return OF_DISKS.get(name) ?? name;
   if (haltsNodes(effect) || needs.includes("processes")) return undefined;
+  // Every other fault of links only delays or drops messages. Even a corrupted message is never delivered.
+  if (name === "duplicate") return name;
   if (takesShape(effect) || needs.includes("links")) return "network";
   if (effect === "stalled") return "stall";
   const [only, ...others] = needs;
@@ -115,7 +132,7 @@ export function traitOf(name: string): string | undefined {
 
 /** Every word by which a pattern may refer to the faults of a run. */
 export function faultsIn({ faults, aliases = [] }: Traits): string[] {
-  return [...faults, ...aliases];
+  return [...faults, ...aliases, ...(faults.includes("disk") ? DISK_TRAITS : [])];
 }
 
 function builtin(name: string): Fault | undefined {

@@ -5,7 +5,7 @@ import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { ACCEPTED, type Acceptance, readAccepted } from "../accepted.ts";
-import { withQuote } from "../pattern.ts";
+import { withFaultsOf, withQuote } from "../pattern.ts";
 import { type FindingRecord, FindingRecords, reproducersIn } from "../records.ts";
 import type { StoredPlan } from "../reproducer.ts";
 import { sorted } from "../traits.ts";
@@ -53,7 +53,9 @@ export function readBugs(store: string, accepted = readAccepted(), retires = tru
     if (retires && saved?.retired && !acceptance) return [];
     const kept = saved ? recordOfSaved(saved, stored) : stored;
     const read = acceptance ? recordOfAccepted(acceptance, kept) : (kept as FindingRecord);
-    const patterns = read.patterns.map((each) => withQuote(each, (acceptance ?? read).headline));
+    const patterns = withFaultsOf(acceptance?.plan ?? read.plans[0], read.patterns).map((each) =>
+      withQuote(each, (acceptance ?? read).headline),
+    );
     const later = unlessThrown(() => records.readLater(id), []);
     const further = without([...later, ...scriptOf(stored), ...(saved?.further ?? [])], scriptsIn(read));
     const source = saved?.file ?? (stored ? records.fileOf(id) : ACCEPTED);
