@@ -8,7 +8,8 @@ const FOUNDERS = NAMES.map((address) => ({ id: `old-${address}`, address, learne
 function store() {
   const state = { members: FOUNDERS, isBehind: false, refusals: 1 };
   const member = { kill: async () => {} };
-  const own = new Map(NAMES.map((address) => [address, { spec: { address }, member }]));
+  const disk = { renew() {} };
+  const own = new Map(NAMES.map((address) => [address, { spec: { address }, member, disk }]));
   const nodes = {
     names: NAMES,
     get: (node) => own.get(node),

@@ -350,7 +350,7 @@ describe("figures that may mislead", () => {
   it("gives a limit without data its reason and a remedy", () => {
     const none = () => ({ outage: 1 });
     expect(having({ limits: { "false-elections": 0 } }, none, none).answer).toMatch(
-      /no data for false-elections, which needs .*time without faults.*leader-changes/,
+      /no data for false-elections, which needs .*time before the faults.*leader-changes/,
     );
   });
 
