@@ -1,7 +1,7 @@
 /**
  * The table of metrics, which nights, studies and comparisons read. To add a metric, add its record here: every study can
  * then ask for the metric, and with `compared.isWatched` a suite's `maxSlowdown` can limit it. Each metric also
- * needs a calibration in tests/laws/testing/known-answers, and its stories in tests/laws/unfinished.test.ts.
+ * needs a calibration in tests/laws/testing/known-answers, and its stories in tests/laws/unfinished.slow.test.ts.
  */
 
 import { overstayIn } from "../../checkers/coordination/expiry.ts";
