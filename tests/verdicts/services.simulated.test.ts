@@ -53,6 +53,8 @@ testCases(open, {
   "refusal-after-write": { ...checks("refusal-after-write"), code: 0 },
   "two-queries": { ...checks("two-queries"), code: 0 },
   "final-in-pages": { ...checks("final-in-pages"), code: 0 },
+  "timer-arguments": { ...checks("timer-arguments"), code: 0 },
+  "keep-alive": { ...mode("relay.mjs", "keep-alive"), code: 0 },
   "numbered-in-a-batch": {
     args: run("batch.mjs", "-w jobs"),
     env: { WRAPPED: "1" },

@@ -5,7 +5,7 @@
  */
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { asGuest, NODES, plain, testdata } from "./testing/conformance.ts";
+import { asGuest, plain, testdata } from "./testing/conformance.ts";
 
 /** `LOOP_SEED=N` explores further. */
 const SEED = Number(process.env.LOOP_SEED ?? 1);
@@ -34,9 +34,9 @@ const program = fc.oneof(
   fc.record({ source, blocks: fc.constant(true), root: call(["lastData"], TIMED, 2) }),
 );
 
-it.each(NODES)("orders callbacks as %s does", async (node) => {
+it("orders callbacks as plain Node does", async () => {
   const play = async (run: typeof plain, ms: number, programs: object[]): Promise<string[]> =>
-    (await run(node, [testdata("loop-calls.cjs"), String(ms), JSON.stringify(programs)])).trim().split("\n");
+    (await run([testdata("loop-calls.cjs"), String(ms), JSON.stringify(programs)])).trim().split("\n");
   const programs = fc.sample(program, { seed: SEED, numRuns: 150, unbiased: true });
   const real = await play(plain, BLOCKS.plain, programs);
   const guest = await play(asGuest, BLOCKS.guest, programs);

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { projectOf } from "../../../src/project/config.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
 import { defineSystem } from "../../../systems/define.ts";
-import { asGuest, NODES, plain, testdata } from "./testing/conformance.ts";
+import { asGuest, plain, testdata } from "./testing/conformance.ts";
 
 /** A loopback address that no other test has. */
 const HOST = `127.83.${(process.pid >> 7) % 256}.${1 + (process.pid % 128)}`;
@@ -57,18 +57,8 @@ const sequenceOf = (first: fc.Arbitrary<object>[], then: fc.Arbitrary<object>): 
     .map(([start, rest]) => [...start, ...rest]);
 
 /** For each sequence, what was seen after each of its steps. */
-async function play(
-  run: typeof plain,
-  node: string,
-  settleMs: number,
-  sequences: object[][],
-): Promise<unknown[][]> {
-  const stdout = await run(node, [
-    testdata("socket-calls.mjs"),
-    HOST,
-    String(settleMs),
-    JSON.stringify(sequences),
-  ]);
+async function play(run: typeof plain, settleMs: number, sequences: object[][]): Promise<unknown[][]> {
+  const stdout = await run([testdata("socket-calls.mjs"), HOST, String(settleMs), JSON.stringify(sequences)]);
   const lines = stdout.trim().split("\n");
   expect(lines).toHaveLength(sequences.length);
   return lines.map((line) => JSON.parse(line));
@@ -79,36 +69,28 @@ const kinds = [
   { kind: "dgram", sequence: sequenceOf([bind, step("bind")], datagramStep), numRuns: 80 },
 ];
 
-it.each(NODES.flatMap((node) => kinds.map((kind) => ({ ...kind, node }))))(
-  "$kind under $node",
-  async ({ node, sequence, numRuns }) => {
-    const sequences = fc.sample(sequence, { seed: SEED, numRuns, unbiased: true });
-    const real = await play(plain, node, 0, sequences);
-    const guest = await play(asGuest, node, SETTLED.guest, sequences);
-    for (const [i, steps] of sequences.entries()) {
-      if (JSON.stringify(guest[i]) === JSON.stringify(real[i])) continue;
-      // The kernel may not have been done when plain Node looked.
-      const [settled] = await play(plain, node, SETTLED.plain, [steps]);
-      const told = (looks: unknown[] = []) => steps.map((step, j) => ({ step, seen: looks[j] }));
-      expect(told(guest[i])).toEqual(told(settled));
-    }
-  },
-);
+it.each(kinds)("$kind behaves as under plain Node", async ({ sequence, numRuns }) => {
+  const sequences = fc.sample(sequence, { seed: SEED, numRuns, unbiased: true });
+  const real = await play(plain, 0, sequences);
+  const guest = await play(asGuest, SETTLED.guest, sequences);
+  for (const [i, steps] of sequences.entries()) {
+    if (JSON.stringify(guest[i]) === JSON.stringify(real[i])) continue;
+    // The kernel may not have been done when plain Node looked.
+    const [settled] = await play(plain, SETTLED.plain, [steps]);
+    const told = (looks: unknown[] = []) => steps.map((step, j) => ({ step, seen: looks[j] }));
+    expect(told(guest[i])).toEqual(told(settled));
+  }
+});
 
-it.each(NODES)("a socket is reached only where it is bound, under %s", async (node) => {
+it("a socket is reached only where it is bound", async () => {
   const words = [testdata("bound-addresses.mjs"), "203.0.113.1"];
   const interfaces = 'ip link set lo up && ip address add 203.0.113.1 dev lo && exec "$@"';
-  const real = await plain("/usr/bin/unshare", [
-    "-rn",
-    "/bin/sh",
-    "-c",
-    `PATH=/usr/sbin:/usr/bin; ${interfaces}`,
-    "sh",
-    node,
-    ...words,
-  ]);
+  const real = await plain(
+    ["-rn", "/bin/sh", "-c", `PATH=/usr/sbin:/usr/bin; ${interfaces}`, "sh", process.execPath, ...words],
+    "/usr/bin/unshare",
+  );
   expect(real).toContain("tcp 127.0.0.1 at 203.0.113.1: ECONNREFUSED");
-  expect(await asGuest(node, words)).toBe(real);
+  expect(await asGuest(words)).toBe(real);
 });
 
 it("says why a node that listens on localhost does not come up", async () => {

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
-import { asGuest, NODES, plain, testdata } from "../testing/conformance.ts";
+import { asGuest, plain, testdata } from "../testing/conformance.ts";
 
 const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC, O_DIRECTORY, O_NOFOLLOW, COPYFILE_EXCL } = fs.constants;
 const one = fc.constantFrom;
@@ -90,7 +90,7 @@ function describe(before, node, guest) {
   return JSON.stringify({ sequence: node.sequence, call: node.call, before, ...parts });
 }
 
-it.each(NODES)("%s", async (node) => {
+it("answers calls of fs as plain Node does", async () => {
   const { FS_SEED = 1, FS_SEQUENCES = 60 } = process.env;
   const options = { seed: Number(FS_SEED), numRuns: Number(FS_SEQUENCES), unbiased: true };
   const sequences = fc.sample(fc.array(call, { minLength: 30, maxLength: 30 }), options);
@@ -98,7 +98,7 @@ it.each(NODES)("%s", async (node) => {
   onTestFinished(() => fs.rmSync(home, { recursive: true }));
   fs.writeFileSync(join(home, "calls.json"), JSON.stringify(sequences));
   const command = [testdata("fs-calls.cjs"), join(home, "calls.json")];
-  const [expected, found] = [await plain(node, command), await asGuest(node, command)].map((output) =>
+  const [expected, found] = [await plain(command), await asGuest(command)].map((output) =>
     output
       .trim()
       .split("\n")

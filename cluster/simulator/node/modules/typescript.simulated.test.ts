@@ -1,9 +1,9 @@
-/** TypeScript programs as guests, on each supported version of Node. */
+/** TypeScript programs as guests. */
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
-import { asGuest, NODES, plain } from "../testing/conformance.ts";
+import { afterAll, expect, it } from "vitest";
+import { asGuest, plain } from "../testing/conformance.ts";
 
 const REPORT = `function report(body: () => void): void {
   try {
@@ -86,37 +86,33 @@ for (const [name, text] of Object.entries(FILES)) {
   fs.writeFileSync(join(home, name), text);
 }
 
-describe.each(NODES)("%s", (node) => {
-  it("runs a file as Node would, with the lines of its source in stacks", async () => {
-    expect(await asGuest(node, [join(home, "plain.mts")])).toBe("loaded\nundefined\nplain.ts:5:11\n");
-  });
+it("runs a file as Node would, with the lines of its source in stacks", async () => {
+  expect(await asGuest([join(home, "plain.mts")])).toBe("loaded\nundefined\nplain.ts:5:11\n");
+});
 
-  it("loads a module whose import is not used", async () => {
-    expect(await asGuest(node, [join(home, "unused.mts")])).toBe("loaded\n");
-  });
+it("loads a module whose import is not used", async () => {
+  expect(await asGuest([join(home, "unused.mts")])).toBe("loaded\n");
+});
 
-  it("refuses what this Node refuses, if it strips types itself", async () => {
-    const strips = (await plain(node, ["-p", "process.features.typescript"])) === "strip\n";
-    if (!strips) return expect(await asGuest(node, [join(home, "enum.mts")])).toBe("0\n");
-    const outcome = (run: Promise<string>): Promise<string> => run.catch(() => "does not start");
-    for (const [flag, file] of [
-      ["--no-warnings", "cases.mjs"],
-      ["--no-experimental-strip-types", "unused.mts"],
-      ["--experimental-transform-types", "cases.mjs"],
-    ] as const) {
-      const words = ["--no-warnings", flag, join(home, file)];
-      expect(await outcome(asGuest(node, words)), flag).toBe(await outcome(plain(node, words)));
-    }
-  });
+it("refuses what Node refuses", async () => {
+  const outcome = (run: Promise<string>): Promise<string> => run.catch(() => "does not start");
+  for (const [flag, file] of [
+    ["--no-warnings", "cases.mjs"],
+    ["--no-experimental-strip-types", "unused.mts"],
+    ["--experimental-transform-types", "cases.mjs"],
+  ] as const) {
+    const words = ["--no-warnings", flag, join(home, file)];
+    expect(await outcome(asGuest(words)), flag).toBe(await outcome(plain(words)));
+  }
+});
 
-  it("runs a file as tsx would", async () => {
-    const output = await asGuest(node, ["--import", "tsx", join(home, "runner.ts")]);
-    expect(output).toBe("1 true string\nindex.ts:9:11\n");
-  });
+it("runs a file as tsx would", async () => {
+  const output = await asGuest(["--import", "tsx", join(home, "runner.ts")]);
+  expect(output).toBe("1 true string\nindex.ts:9:11\n");
 });
 
 it("leaves import * to the project's compiler if ts-node has no esModuleInterop", async () => {
-  const outputOf = (file: string) => asGuest(NODES[0], ["--require", "ts-node/register", join(home, file)]);
+  const outputOf = (file: string) => asGuest(["--require", "ts-node/register", join(home, file)]);
   expect(await outputOf("old/main.ts")).toBe("by tsc\n");
   expect(await outputOf("old/interop/main.ts")).toBe("object\n");
 });

@@ -6,10 +6,7 @@ import { completePlan } from "../../../../dist/core/system.js";
 
 async function run(words) {
   const lines = [];
-  const { promise: ended, resolve } = (() => {
-    let resolve;
-    return { promise: new Promise((settle) => (resolve = settle)), resolve };
-  })();
+  const { promise: ended, resolve } = Promise.withResolvers();
   const system = {
     name: "conformance",
     simulation: {

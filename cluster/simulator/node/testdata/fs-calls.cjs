@@ -8,7 +8,7 @@ const sequences = JSON.parse(fs.readFileSync(process.argv[2], "utf8"));
 const USER = 1000;
 /** All times are set back to this after each call, so a time that has changed is seen without waiting. */
 const OLD = 5;
-/** Node's versions make these of different system calls, and report different errors. */
+/** Node makes these of other system calls than the simulator does, and may report other errors. */
 const COMPOSITE = ["rm", "cp", "realpath"];
 const METHODS = { fstat: "stat", ftruncate: "truncate", fchmod: "chmod", futimes: "utimes", fsync: "sync" };
 
@@ -101,10 +101,10 @@ async function main() {
     const files = [];
     for (const call of calls) {
       const isComposite = COMPOSITE.includes(call.name) || call.given.at(-1)?.recursive === true;
-      // Node 26 names the path of a failed read, but only in some forms of `readFile`.
+      // Node names the path of a failed read, but only in some forms of `readFile`.
       const failure = ({ code, syscall, path, dest }) => (isComposite ? (call.given.at(-1).force ? undefined : "failed") : [code, syscall, syscall === "read" ? undefined : path, dest]);
       const [result, events] = await watched(() => perform(call, files).then(shown, failure));
-      // Newer versions give the copy of an empty file the old time.
+      // Node gives the copy of an empty file the old time.
       if (call.name === "copyFile") setBack(snapshot("."));
       const found = snapshot(".");
       console.log(JSON.stringify({ sequence: i, call, result, events: isComposite ? [] : events, files: found.map((line) => line.join(" ")) }));

@@ -1,4 +1,4 @@
-// Disposes of all that `using` takes in this version of Node, and prints the effects.
+// Disposes of all that `using` takes, and prints the effects.
 import { spawn } from "node:child_process";
 import dgram from "node:dgram";
 import { once } from "node:events";
@@ -8,7 +8,6 @@ import net from "node:net";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { Worker } from "node:worker_threads";
 
-const major = Number.parseInt(process.versions.node, 10);
 const dispose = (resource) => (resource[Symbol.asyncDispose] ?? resource[Symbol.dispose]).call(resource);
 const listening = async (server) => (await once(server.listen(0), "listening"), server);
 
@@ -24,17 +23,15 @@ console.log(await dispose(stream), stream.destroyed);
 const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)"]);
 console.log(dispose(child), await once(child, "exit"));
 
-if (major >= 24) {
-  const worker = new Worker("setInterval(() => {}, 1000)", { eval: true });
-  console.log(await dispose(worker), worker.threadId);
-  const monitor = monitorEventLoopDelay();
-  console.log(monitor.enable(), dispose(monitor), monitor.disable());
-  for (const symbol of [Symbol.dispose, Symbol.asyncDispose]) {
-    const folder = fs.opendirSync(".");
-    console.log(await folder[symbol](), await folder[symbol](), await folder.read().catch((error) => error.code));
-  }
-  for (const temporary of [fs.mkdtempDisposableSync("a"), await fs.promises.mkdtempDisposable("b")]) {
-    fs.writeFileSync(`${temporary.path}/file`, "");
-    console.log(await dispose(temporary), fs.existsSync(temporary.path), await temporary.remove());
-  }
+const worker = new Worker("setInterval(() => {}, 1000)", { eval: true });
+console.log(await dispose(worker), worker.threadId);
+const monitor = monitorEventLoopDelay();
+console.log(monitor.enable(), dispose(monitor), monitor.disable());
+for (const symbol of [Symbol.dispose, Symbol.asyncDispose]) {
+  const folder = fs.opendirSync(".");
+  console.log(await folder[symbol](), await folder[symbol](), await folder.read().catch((error) => error.code));
+}
+for (const temporary of [fs.mkdtempDisposableSync("a"), await fs.promises.mkdtempDisposable("b")]) {
+  fs.writeFileSync(`${temporary.path}/file`, "");
+  console.log(await dispose(temporary), fs.existsSync(temporary.path), await temporary.remove());
 }

@@ -74,7 +74,7 @@ fs.rmSync(temporary, { recursive: true });
 show("devices", () => [fs.writeFileSync("/dev/null", "x"), fs.readSync(fs.openSync("/dev/urandom"), buffer)]);
 fs.writeSync(1, "by descriptor\n");
 
-// Since Node 26 the times of a file are also instants.
+// The times of a file are also instants.
 fs.writeFileSync("timed", "");
 fs.utimesSync("timed", 1, 2.5);
 for (const bigint of [false, true]) {

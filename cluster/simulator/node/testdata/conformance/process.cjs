@@ -9,8 +9,8 @@ console.log(typeof process.memoryUsage().heapUsed, typeof process.cpuUsage().use
 console.log(process.report.getReport().header.glibcVersionRuntime, process.setuid(process.getuid()));
 console.log(typeof performance.nodeTiming.nodeStart, console.timeStamp("nothing is printed"));
 const idle = setTimeout(() => {}, 1);
-process.unref?.(idle);
-console.log(idle.hasRef(), typeof process.threadCpuUsage?.().user, typeof process.finalization?.register);
+process.unref(idle);
+console.log(idle.hasRef(), typeof process.threadCpuUsage().user, typeof process.finalization.register);
 process.env.NUMBER = 5;
 console.log([process.env.NUMBER], "%s and %d");
 console.log("%s and %j", "text", { a: [1] }, new Map([[1, { b: 2 }]]), new Set("x"), [, 1n], util.inspect(/r/));
