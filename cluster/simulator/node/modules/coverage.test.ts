@@ -12,14 +12,14 @@ const home = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), "faultline-coverage-"
 afterAll(() => fs.rmSync(home, { recursive: true }));
 
 /** Runs the first of `files` on each node. Blocks are given as "file line-endLine name ×count". */
-async function play(files: { readonly [name: string]: string }, nodes = 1) {
+async function play(files: { readonly [name: string]: string }, nodes = 1, runner = "node") {
   for (const [name, text] of Object.entries(files)) {
     fs.mkdirSync(dirname(join(home, name)), { recursive: true });
     fs.writeFileSync(join(home, name), text);
   }
   const printed: string[] = [];
   const output = { stdout: (line: string) => printed.push(line), stderr() {} };
-  const program = { command: ["node", join(home, Object.keys(files)[0] as string)] };
+  const program = { command: [runner, join(home, Object.keys(files)[0] as string)] };
   const system: Parameters<typeof simulatedBackend.place>[0] = {
     name: "probe",
     simulation: {
@@ -62,7 +62,7 @@ it("counts the blocks of the user's modules on all nodes, anew in each run", asy
 });
 
 it("gives the lines of TypeScript, and nothing of what the compiler adds", async () => {
-  const { blocks } = await play({
+  const files = {
     "typed.cts": `interface Shape {
         sides: number;
       }
@@ -70,7 +70,8 @@ it("gives the lines of TypeScript, and nothing of what the compiler adds", async
 
         return sides;
       }`,
-  });
+  };
+  const { blocks } = await play(files, 1, "tsx");
   expect(blocks).toEqual(["typed.cts 1-7 ×1", "typed.cts 4-7 unused ×0"]);
 });
 

@@ -81,7 +81,7 @@ export abstract class Linker {
     }
   }
 
-  /** `require` of an ES module, as Node 22 does it. */
+  /** `require` of an ES module, as Node does it. */
   #requireModule(file: string, code: CompiledModule): unknown {
     const module = this.#imported.get(file) ?? this.#link(file, code);
     if (module.evaluate() !== undefined) {

@@ -1,4 +1,4 @@
-/** TypeScript as Node and its runners take it, on every version of Node. Types are not checked. */
+/** TypeScript as Node and its runners take it. Types are not checked. */
 
 import { createRequire } from "node:module";
 import { dirname, isAbsolute, resolve } from "node:path";
@@ -15,10 +15,10 @@ import { pathToFileURL } from "../paths.ts";
 import { cached } from "./cache.ts";
 
 /**
- * What Node itself does with a TypeScript file: it removes the types, also compiles enums and the like, or does nothing.
- * A Node without type stripping cannot say what it would refuse, so there the simulator is "lenient".
+ * What Node itself does with a TypeScript file: it removes the types, or does nothing.
+ * With a replacement, which a real Node never loads, the simulator is "lenient" and compiles the file.
  */
-export type Stripping = "strip" | "transform" | "off" | "lenient";
+export type Stripping = "strip" | "off" | "lenient";
 
 /** Without a runner, no tsconfig.json is read. */
 export type Dialect = Pick<NodeCommand, "runner" | "tsconfig"> & {
@@ -45,13 +45,11 @@ export function isTypeScript(file: string): boolean {
 
 /** What a Node with these flags does. Throws UsageError. */
 export function strippingOf(flags: NodeCommand["flags"]): Stripping {
-  if (!Reflect.get(process.features, "typescript")) return "lenient";
   const last = (pattern: RegExp): string => flags.findLast(([name]) => pattern.test(name))?.[0] ?? "";
   if (!last(/transform-types$/).startsWith("experimental"))
     return last(/strip-types$/).startsWith("no-") ? "off" : "strip";
-  if (process.allowedNodeEnvironmentFlags.has("--experimental-transform-types")) return "transform";
   throw new UsageError(
-    `Node ${process.versions.node} has no option --experimental-transform-types; start the program with tsx, or use Node 24`,
+    `Node ${process.versions.node} has no option --experimental-transform-types; start the program with tsx, or compile it beforehand`,
   );
 }
 
@@ -71,11 +69,7 @@ export function transpile(file: string, source: string, dialect: Dialect, format
     const loadsAll = dialect.runner === undefined && dialect.stripping !== undefined;
     return compiled(file, source, dialect, loadsAll ? { importsNotUsedAsValues: "preserve" } : {}, format);
   }
-  if (dialect.stripping === "off" || file.endsWith("x")) return source;
-  // Node refuses the files of packages in either mode.
-  return dialect.stripping === "strip" || file.includes("/node_modules/")
-    ? stripped(file, source)
-    : compiled(file, source, dialect, { verbatimModuleSyntax: true });
+  return dialect.stripping === "off" || file.endsWith("x") ? source : stripped(file, source);
 }
 
 /** By Node's own code, which puts blanks in the place of types. */
@@ -124,8 +118,6 @@ function compiled(
     sourcefile: file,
     sourcemap: "inline",
     sourcesContent: false,
-    // Node leaves decorators to its engine, which refuses them.
-    ...(isNative(dialect) && { supported: { decorators: true } }),
     tsconfigRaw: JSON.stringify({ compilerOptions }),
     ...(format && { format, define: Object.fromEntries(define) }),
   };
