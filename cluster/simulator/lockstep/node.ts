@@ -39,7 +39,7 @@ interface Output {
   isLast: boolean;
 }
 
-/** A socket of Node 20 takes no interval, count or user timeout, but the simulated one behind it does. */
+/** Node's socket takes no user timeout, but the simulated one behind it does. */
 function setKeepAlive(
   socket: Socket,
   { idle, interval, count, userTimeout = 0 }: ReturnType<NonNullable<Filter["keepAlive"]>>,

@@ -9,7 +9,6 @@ import type { Guest } from "./guest.ts";
 
 /** Sets the variables of a file that are not set yet. Throws as `fs` does. */
 export function loadEnvFile(guest: Guest, file: unknown): void {
-  if (!("parseEnv" in util)) guest.refuse("a file of environment variables", "use Node 20.12 or later");
   const read = guest.local(createFs).fs.readFileSync as (file: unknown, encoding: string) => string;
   for (const [name, value] of Object.entries(util.parseEnv(read(file, "utf8"))))
     guest.process.env[name] ??= value;

@@ -59,7 +59,7 @@ it("draws other random numbers from the moment of a plan's future on", async () 
   expect(other.lines[1]).not.toBe(usual.lines[1]);
 });
 
-it("hands a guest's own variables to newer versions of Node, for its children", async () => {
+it("hands a guest's own variables to Node, for its children", async () => {
   let pairs: string[] = [];
   await play("process.env.ADDED = 'a=b'; setInterval(() => {}, 1e6)", {
     async during({ guests }) {
@@ -819,16 +819,11 @@ describe("what is not simulated", () => {
     ["--no-warnings", 'process.env.TZ = "Asia/Nowhere"; process.env.LANG = "C.UTF-8"', "the variable TZ"],
     ["--no-warnings", 'require("dns").setServers(["203.0.113.9"])', "dns.setServers"],
     ["--no-warnings", 'new PerformanceObserver(() => {}).observe({ entryTypes: ["gc", "http"] })', '"http"'],
-    // Node 24 has no priorities.
-    ...(Number.parseInt(process.versions.node, 10) >= 24
-      ? []
-      : [
-          [
-            "--no-warnings",
-            'require("http2").createServer().listen(80); require("http2").connect("http://n1").request({}, { weight: 1 })',
-            "priorities of HTTP/2",
-          ],
-        ]),
+    [
+      "--no-warnings",
+      'require("http2").createServer().listen(80); require("http2").connect("http://n1").request({}, { exclusive: true })',
+      "priorities of HTTP/2",
+    ],
   ])("is named in a remark if the program runs without it: %s %s", async (option, source, remark) => {
     const files = { env: 'NODE_OPTIONS="--heapsnapshot-signal SIGUSR2"' };
     const { lines, remarks } = await play(`${source}; console.log("ran")`, { options: [option], files });

@@ -55,14 +55,12 @@ export function createProcess(
   const refusal = (name: string) => () => guest.refuse(`process.${name}`, REPLACE);
   for (const name of REFUSED) Reflect.set(own, name, refusal(name));
   for (const name of ["getuid", "geteuid", "getgid", "getegid"]) Reflect.set(own, name, () => USER);
-  // Programs test for these before they use them, and Node 20 has neither.
-  if ("threadCpuUsage" in process)
-    Reflect.set(own, "threadCpuUsage", () => guest.adopt({ user: 0, system: 0 }));
-  if ("finalization" in process) {
-    const names = ["register", "registerBeforeExit", "unregister"];
-    const refusals = names.map((name) => [name, refusal(`finalization.${name}`)]);
-    Reflect.set(own, "finalization", guest.adopt(Object.fromEntries(refusals)));
-  }
+  Reflect.set(own, "threadCpuUsage", () => guest.adopt({ user: 0, system: 0 }));
+  const finalization = ["register", "registerBeforeExit", "unregister"].map((name) => [
+    name,
+    refusal(`finalization.${name}`),
+  ]);
+  Reflect.set(own, "finalization", guest.adopt(Object.fromEntries(finalization)));
   for (const name of ["setuid", "seteuid", "setgid", "setegid", "setgroups", "initgroups"])
     Reflect.set(own, name, (id: unknown) => {
       // A user who is not root can only stay who it is.

@@ -54,8 +54,6 @@ const awaiter = new vm.Script(
 }`,
   { filename: "faultline:await" },
 );
-/** Since Node 20.18: a global object without interceptors, which is much faster. */
-const PLAIN = Object(vm.constants).DONT_CONTEXTIFY as vm.Context | undefined;
 
 /** When the collector runs is not repeatable, so nothing is ever collected as far as a program can tell. */
 export class StrongRef<Target extends WeakKey> extends WeakRef<Target> {
@@ -89,7 +87,11 @@ export class Realm {
 
   constructor(random: () => number, hasOwnMicrotasks = false, onShared: (value: unknown) => void) {
     asTester(trimHeap);
-    this.context = vm.createContext(PLAIN ?? {}, hasOwnMicrotasks ? { microtaskMode: "afterEvaluate" } : {});
+    // A global object without interceptors is much faster.
+    this.context = vm.createContext(
+      vm.constants.DONT_CONTEXTIFY,
+      hasOwnMicrotasks ? { microtaskMode: "afterEvaluate" } : {},
+    );
     this.globals = globalOf.runInContext(this.context) as typeof globalThis;
     const { globals } = this;
     for (const name of TWINS) this.#pair(name);

@@ -18,7 +18,7 @@ interface StreamWrap {
   readonly kLastWriteErr: number;
 }
 
-/** Since Node 26 a write may come without a request. It then returns one if it has to wait, and otherwise its status. */
+/** A write may come without a request. It then returns one if it has to wait, and otherwise its status. */
 export type Written = StreamRequest | number;
 
 class WriteRequest implements StreamRequest {

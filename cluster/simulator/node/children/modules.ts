@@ -104,7 +104,7 @@ export function bindingsOf(guest: Guest): { readonly [name: string]: object } {
       super(guest);
     }
 
-    /** Since Node 26 the options are arguments. */
+    /** Node 26.1 passes an object of options, and Node 26.15 passes them as arguments. */
     override spawn(...given: unknown[]): number {
       if (given.length === 1) return super.spawn(given[0] as SpawnOptions);
       const [file, args, cwd, envPairs, stdio, flags, uid, gid] = given;
@@ -132,7 +132,7 @@ export function bindingsOf(guest: Guest): { readonly [name: string]: object } {
     [Symbol.hasInstance]: (value: unknown) => value instanceof Handoff || value instanceof NetworkHandle,
   };
   const constantsOf = (name: string): unknown => Reflect.get(internalBinding<object>(name), "constants");
-  // Newer versions of Node ask native code for the variables that a child inherits.
+  // Node asks native code for the variables that a child inherits.
   const getEnvPairs = (): string[] => Object.entries(guest.process.env).map((pair) => pair.join("="));
   return {
     process_wrap: { Process, constants: constantsOf("process_wrap"), getEnvPairs },

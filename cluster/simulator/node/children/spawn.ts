@@ -141,7 +141,7 @@ export class ProcessHandle extends HeldHandle {
   }
 }
 
-/** Node 26 does not pass `shell` on. */
+/** Node does not always pass `shell` on. */
 function isShell({ file, args = [], shell }: SpawnOptions): boolean {
   return Boolean(shell) || (/(^|\/)(ba|da|z)?sh$/.test(file) && args.length === 3 && args[1] === "-c");
 }

@@ -22,8 +22,6 @@ export function fetchOn(loop: EventLoop, args: readonly unknown[]): unknown {
   const request = simpleRequest(args[0], args[1]);
   if (request === undefined || parts.requestBadPort({ urlList: [request.url] }) === "blocked")
     return exports.fetch(...args);
-  // Node has `addAbortListener` only since 20.5.
-  if (request.signal !== undefined && events.addAbortListener === undefined) return exports.fetch(...args);
   const { globals } = loop;
   return new globals.Promise((resolve, reject) => {
     const exchange = new Exchange(request, { exports, parts, agent, globals, resolve, reject });

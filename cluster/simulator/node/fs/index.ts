@@ -109,13 +109,11 @@ export function modulesOn(
     const remove = (): unknown => run("rm", [whole, { recursive: true, force: true }]);
     return guest.adopt({ path, remove, [dispose]: remove });
   }
-  if ("mkdtempDisposableSync" in real) {
-    fs.mkdtempDisposableSync = (...given: unknown[]) => temporary(now("mkdtemp", given), Symbol.dispose, now);
-    promises.mkdtempDisposable = async (...given: unknown[]) =>
-      temporary(await perform("mkdtemp", ...given), Symbol.asyncDispose, (name, rest) =>
-        perform(name, ...rest),
-      );
-  }
+  fs.mkdtempDisposableSync = (...given: unknown[]) => temporary(now("mkdtemp", given), Symbol.dispose, now);
+  promises.mkdtempDisposable = async (...given: unknown[]) =>
+    temporary(await perform("mkdtemp", ...given), Symbol.asyncDispose, (name, rest) =>
+      perform(name, ...rest),
+    );
 
   function existsSync(path: unknown): boolean {
     try {

@@ -11,7 +11,7 @@ const ENTRY_TYPES = { file: 1, directory: 2, symlink: 3, socket: 5, device: 6 };
 const BLOCK = 4_096;
 export const OWNER = 1000;
 
-/** Since Node 26 each time is also a `Temporal.Instant`. Node's own getters read fields that only its constructor sets. */
+/** Each time is also a `Temporal.Instant`, though not yet in Node 26.1. Node's own getters read fields that only its constructor sets. */
 const PROTOTYPE: object = Object.create(fs.Stats.prototype);
 for (const name of ["atime", "mtime", "ctime", "birthtime"].filter((each) => `${each}Instant` in PROTOTYPE))
   Object.defineProperty(PROTOTYPE, `${name}Instant`, {

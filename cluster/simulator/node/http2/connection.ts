@@ -208,7 +208,7 @@ export class Connection {
     return payload.length;
   }
 
-  /** RFC 9113 lets a peer do so, and newer versions of Node do. */
+  /** RFC 9113 lets a peer do so, and Node does. */
   ignorePriority(): void {
     this.loop.ignore("the priorities of HTTP/2 streams", "they did not change the order of frames");
   }

@@ -82,13 +82,6 @@ export class Stream extends StreamHandle {
     return this.closed ? Failure.streamClosed : this.#connection.promise(this, fieldsOf(headers));
   }
 
-  priority(parent: number, weight: number, exclusive: boolean, silent: boolean): void {
-    const payload = Buffer.of(0, 0, 0, 0, Math.min(Math.max(weight, 1), 256) - 1);
-    payload.writeUInt32BE(parent + (exclusive ? 0x8000_0000 : 0));
-    this.#connection.ignorePriority();
-    if (!silent) this.#connection.send(FrameType.priority, 0, this.number, payload);
-  }
-
   rstStream(code: number): void {
     this.#connection.frameStreams();
     this.#connection.reset(this, code);
@@ -105,7 +98,7 @@ export class Stream extends StreamHandle {
     return 0;
   }
 
-  /** Node 26 reports what the program has read. The window here follows `readStart` and `readStop`. */
+  /** Node reports what the program has read. The window here follows `readStart` and `readStop`. */
   consumeInbound(): void {}
 
   /** 1 tells Node that it is done. */

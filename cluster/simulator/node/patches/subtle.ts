@@ -90,7 +90,7 @@ function immediate(real: Binding, name: string): object {
     /** Set by Node, unless the job is to be synchronous or to return a promise. */
     ondone: ((...outcome: Outcome) => void) | undefined;
     readonly #job: InstanceType<NativeJob>;
-    /** Since Node 26, the jobs of `crypto.subtle` return promises, and make keys by themselves. */
+    /** The jobs of `crypto.subtle` return promises and make keys by themselves, though not yet in Node 26.1. */
     readonly #promises: boolean;
 
     constructor(mode: number, ...args: unknown[]) {

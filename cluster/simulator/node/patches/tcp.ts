@@ -12,9 +12,6 @@ import { ConnectionPoints } from "../stalls/connection.ts";
 import { deliver, readSizeOf } from "./reads.ts";
 import { unixPort } from "./unix.ts";
 
-/** Node 20 reports success for the writes that are pending when a socket is destroyed. */
-const HIDES_LATE_ERRORS = process.versions.node.startsWith("20.");
-
 interface ConnectRequest {
   oncomplete(status: number, handle: unknown, request: unknown, readable: boolean, writable: boolean): void;
 }
@@ -268,9 +265,7 @@ export class TcpHandle extends NetworkHandle {
   }
 
   #failWrites(code: Code): void {
-    const isHidden = this.kernel.isClosed && HIDES_LATE_ERRORS;
-    for (const { done } of this.#writes.splice(0))
-      done(isHidden ? undefined : this.loop.adopt(systemError(code, "write")));
+    for (const { done } of this.#writes.splice(0)) done(this.loop.adopt(systemError(code, "write")));
   }
 
   /** Returns whether it has filled the buffer. */

@@ -8,7 +8,6 @@ import { MILLISECOND, type Timer } from "../../../../core/runtime/runtime.ts";
 import { current, intercept, type Method, wrap } from "../current.ts";
 import type { EventLoop, Handle } from "../event-loop.ts";
 import { HeldHandle } from "../held-handle.ts";
-import { reshaped } from "../hidden-classes.ts";
 import { internalBinding } from "../internals.ts";
 
 const CALLBACK = Symbol("callback");
@@ -193,8 +192,7 @@ export function patchTimers(): void {
     const controller = new AbortController();
     const abort = loop.bound(() => controller.abort(timeoutError()));
     loop.timeout(loop.now + Math.max(1, ms as number) * MILLISECOND, abort);
-    // Node 20 makes a signal by changing the prototype of an EventTarget.
-    return reshaped(controller.signal, AbortSignal.prototype);
+    return controller.signal;
   });
 }
 

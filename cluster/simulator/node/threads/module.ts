@@ -20,8 +20,8 @@ export function workerThreadsOf(guest: Guest): object {
   const refused = Object.keys(real).filter((name) => !KEPT.test(name));
   return {
     ...Object.fromEntries(refused.map((name) => [name, refuser(name)])),
-    ...("locks" in real && { locks: { request: refuser("locks"), query: refuser("locks") } }),
-    ...("threadName" in real && { threadName: data?.name ?? "" }),
+    locks: { request: refuser("locks"), query: refuser("locks") },
+    threadName: data?.name ?? "",
     ...ports,
     Worker: workerClassOf(guest, environmentData),
     isMainThread: data === undefined,

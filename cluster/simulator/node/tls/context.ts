@@ -72,17 +72,13 @@ export function credentialsOf(loop: EventLoop, context: NativeContext): Credenti
   return credentials;
 }
 
-/** Older versions of Node do not tell their level. They have OpenSSL's own, which rose with its version 3.2. */
-function usualSecurityLevel(): number {
-  const { getOpenSSLSecLevel } = internalModule<{ getOpenSSLSecLevel?(): number }>("internal/crypto/util");
-  return getOpenSSLSecLevel?.() ?? (/^3\.[01]\./.test(process.versions.openssl) ? 1 : 2);
-}
-
 export function recordContexts(): void {
   const { prototype } = internalBinding<{ readonly SecureContext: { readonly prototype: NativeContext } }>(
     "crypto",
   ).SecureContext;
-  const usualLevel = usualSecurityLevel();
+  const usualLevel = internalModule<{ getOpenSSLSecLevel(): number }>(
+    "internal/crypto/util",
+  ).getOpenSSLSecLevel();
   const after = (
     name: string,
     change: (

@@ -263,7 +263,7 @@ function versionsOf(context: NativeContext): [min: number, max: number] {
   return [context.getMinProto(), context.getMaxProto() || TLS_1_3];
 }
 
-/** Since Node 26 a certificate has no handle, and is made from its bytes. */
+/** A certificate has a handle in Node 26.1. In Node 26.15 it has none, and is made from its bytes. */
 function nativeOf(certificate: X509Certificate | undefined): unknown {
   const { kHandle } = internalModule<{ readonly kHandle: symbol }>("internal/crypto/util");
   return certificate && (Reflect.get(certificate, kHandle) ?? certificate.raw);
