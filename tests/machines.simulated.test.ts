@@ -22,7 +22,6 @@ beforeAll(() => {
   return () => fs.rmSync(cwd, { recursive: true });
 });
 
-/** A run repeats only within one major version of Node, so the control is Node 20 too. */
 type Machine = "linux" | "windows" | "arm";
 
 function node(machine: Machine, words: readonly string[]): string {

@@ -24,7 +24,7 @@ jobs:
     timeout-minutes: 45
     # The tests make namespaces, and Docker daemons whose files must not be on an overlay.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /tmp
     steps:
       - uses: actions/checkout@v6
@@ -47,7 +47,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm test
       - run: npm run test:slow
@@ -60,7 +60,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - run: npm run test:system tests/portable
 
@@ -73,25 +73,21 @@ jobs:
       - uses: actions/checkout@v6
       - run: npm audit --omit=dev
 
-  # A patch of Node can change what guests rely on, and reaches Debian and conda-forge only later.
+  # A patch of Node can change what guests rely on, so each night tests the latest one.
   latest-node:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           check-latest: true
       - run: npm ci
       - run: npm test
       - run: npm run test:slow
-      - run: OTHER_NODES=$(command -v node) npm run test:system -- node/conformance node/modules node/phases
+      - run: npm run test:system -- node/conformance node/modules node/phases
 
   # Each shard is a result of its own for the commit, and "Re-run failed jobs" repeats only the shards that failed.
   full:
@@ -103,7 +99,7 @@ jobs:
       matrix:
         shard: [1/10, 2/10, 3/10, 4/10, 5/10, 6/10, 7/10, 8/10, 9/10, 10/10]
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /tmp
     steps:
       - uses: actions/checkout@v6

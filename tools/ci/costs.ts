@@ -33,7 +33,6 @@ export const DOWNLOADS: readonly string[] = [
   "managers",
   "kubelet",
   "kubernetes",
-  "nodes",
   "raftlibraries",
 ];
 /** Besides those, a file may need idle cores, because it measures time. */

@@ -142,7 +142,7 @@ it("the gate adds the wanted files in their order, if they fit and need no downl
     first.real.test.ts full 30 70 -
     second.simulated.test.ts full 60 60 -
     unmeasured.simulated.test.ts full 0 0 -
-    fetched.simulated.test.ts full 1 1 nodes
+    fetched.simulated.test.ts full 1 1 emulators
     cheap.simulated.test.ts full 10 10 -`);
   expect(gate([own, ...wanted], wanted)).toEqual([own, wanted[1], wanted[5]]);
 });
