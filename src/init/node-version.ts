@@ -4,16 +4,15 @@ import { join, relative } from "node:path";
 import { slashed } from "../../cluster/files.ts";
 import { textOf } from "../../cluster/services/start/files.ts";
 import { fieldsOf, upwards } from "../../cluster/services/start/packages.ts";
+import { LEAST_NODE } from "../../core/least-node.ts";
 
 export type NodeVersion =
   | { readonly "node-version": string | number }
   | { readonly "node-version-file": string };
 
-const USUAL = 24;
-/** Faultline itself does not run on an older one. */
-const OLDEST = 20;
-/** The names of the releases with long-term support are in alphabetical order, and Node 20 is Iron. */
-const TOO_OLD = /^(1?\d(\.|$)|lts\/[a-h])/i;
+/** The names of the releases with long-term support are in alphabetical order, and that of Node 26 begins with L. */
+const isTooOld = (version: string): boolean =>
+  Number.parseInt(version, 10) < LEAST_NODE || /^lts\/[a-k]/i.test(version);
 
 const VERSION = String.raw`v?(\d+(?:\.\d+){0,2}|lts/[a-z*]+|lts|latest|node)`;
 const ALONE = new RegExp(String.raw`^[ \t]*${VERSION}[ \t]*(#.*)?$`, "im");
@@ -30,14 +29,14 @@ const PINS: readonly (readonly [file: string, pattern: RegExp])[] = [
 
 /**
  * Looks in the folder, and then in those above it up to the top of its repository. A version that a version manager
- * pins comes before a range in package.json. Throws UsageError.
+ * pins comes before a range in package.json. One that Faultline cannot run on is raised. Throws UsageError.
  */
 export function nodeVersion(folder: string = process.cwd()): NodeVersion {
   const above = upwards(folder);
   const top = above.findIndex((each) => existsSync(join(each, ".git")));
   const folders = above.slice(0, Math.max(top, 0) + 1);
   const [found] = [...folders.flatMap((each) => pinsIn(each, folder)), ...folders.flatMap(rangesIn)];
-  return found ?? { "node-version": USUAL };
+  return found ?? { "node-version": LEAST_NODE };
 }
 
 function pinsIn(folder: string, project: string): readonly NodeVersion[] {
@@ -45,7 +44,7 @@ function pinsIn(folder: string, project: string): readonly NodeVersion[] {
     const text = (textOf(join(folder, file)) ?? "").replaceAll("\r", "");
     const version = pattern.exec(text)?.[1]?.replace(/^lts$/, "lts/*");
     if (version === undefined) return [];
-    if (TOO_OLD.test(version)) return { "node-version": OLDEST };
+    if (isTooOld(version)) return { "node-version": LEAST_NODE };
     // The action reads such a plain file itself, so the workflow follows a later change of the version.
     const isPlain = text.trim().replace(/^v/, "") === version;
     return isPlain
@@ -61,16 +60,15 @@ function rangesIn(folder: string): readonly NodeVersion[] {
   return [Object(runtime).version, Object(engines).node].flatMap(fromRange);
 }
 
-/** Takes the newest major version that a range names. An open range gets at least the usual version. */
+/** Takes the newest major version that a range names. */
 function fromRange(given: unknown): readonly NodeVersion[] {
   const range = typeof given === "string" ? given.trim() : "";
   // A range that ends within a major version would exclude the newest release of that version.
   const narrow = /^[=~v]*(\d+\.\d+(\.\d+)?)(\.x)?$/.exec(range)?.[1];
-  if (narrow !== undefined && !TOO_OLD.test(narrow)) return [exactly(range.startsWith("~") ? range : narrow)];
+  if (narrow !== undefined && !isTooOld(narrow)) return [exactly(range.startsWith("~") ? range : narrow)];
   const majors = [...range.matchAll(/(?<![\d.<]|<=|<=? )\d+/g)].map(Number);
   if (majors.length === 0) return [];
-  const isOpen = range.includes(">") && !range.includes("<");
-  return [{ "node-version": Math.max(...majors, isOpen ? USUAL : OLDEST) }];
+  return [{ "node-version": Math.max(...majors, LEAST_NODE) }];
 }
 
 function exactly(version: string): NodeVersion {

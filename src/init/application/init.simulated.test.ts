@@ -101,9 +101,9 @@ def notes():
 it("gives the workflow the project's Node and build, and user namespaces even without a database", async () => {
   const scripts = { "start:prod": "node dist/main.js", "build:prod": "tsc" };
   const { workflow } = await initialized({
-    "package.json": { ...INSTALLED, scripts, engines: { node: ">=24" } },
+    "package.json": { ...INSTALLED, scripts, engines: { node: ">=28" } },
   });
-  expect(workflow).toMatch(/node-version: 24[\s\S]*unprivileged_userns=0[\s\S]*npm run build:prod/);
+  expect(workflow).toMatch(/node-version: 28[\s\S]*unprivileged_userns=0[\s\S]*npm run build:prod/);
 });
 
 it("writes nothing into a project that it cannot read", async () => {
