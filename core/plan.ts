@@ -73,7 +73,7 @@ const DockerOptions = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "the base image of the nodes. It needs Node.js. It also needs `nft` and `ss`, which Faultline installs if the image has `apt-get` or `apk`. The default is `node:22-slim`; if that is unavailable, Faultline builds an image from this machine's programs",
+      "the base image of the nodes. It needs Node.js 26 or newer. It also needs `nft` and `ss`, which Faultline installs if the image has `apt-get` or `apk`. The default is `node:26-slim`; if that is unavailable, Faultline builds an image from this machine's programs",
     ),
 });
 

@@ -67,7 +67,7 @@ PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 tmp=\${TMPDIR:-\${TMP:-\${TEMP:-/tmp}}}
 [ -d "$tmp" ] && [ -w "$tmp" ] || { echo "${SAYS}no-tmp"; exit; }
 for node in node ${BROUGHT}/bin/node ${BROUGHT}/node; do
-  case $("$node" -v 2>/dev/null) in v[2-9][0-9].*) exec "$node" -e ${quoted([LOADER, AGENT, mark])} "$node";; esac
+  case $("$node" -v 2>/dev/null) in v2[6-9].* | v[3-9][0-9].*) exec "$node" -e ${quoted([LOADER, AGENT, mark])} "$node";; esac
 done
 echo "${SAYS}no-node $(uname -sm)"
 part=${CACHE}/part-${mark}
@@ -143,7 +143,7 @@ export class Connection {
   }
 }
 
-/** Resolves when the agent listens. A host without Node gets this one, once. Rejects with UsageError. */
+/** Resolves when the agent listens. A host without Node 26 gets this one, once. Rejects with UsageError. */
 export async function startAgent(
   command: readonly [string, ...string[]],
   mark: string,
@@ -162,7 +162,7 @@ export async function startAgent(
     if (refusal !== undefined) throw new UsageError(refusal);
     if (hasSentNode || process.platform !== "linux" || said !== `no-node Linux ${machine()}`)
       throw new UsageError(
-        "it has no Node 20 or newer, and that of this machine does not run there; install one",
+        "it has no Node 26 or newer, and that of this machine does not run there; install one",
       );
     await connection.ask(await nodeArchive(), UPLOAD_MS);
   } catch (error) {

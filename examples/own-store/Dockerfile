@@ -1,4 +1,4 @@
-ARG NODE_IMAGE=node:22-slim
+ARG NODE_IMAGE=node:26-slim
 FROM $NODE_IMAGE
 WORKDIR /app
 COPY package.json ./

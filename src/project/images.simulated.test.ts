@@ -22,7 +22,7 @@ function test(
 ) {
   const { home } = folder("src/project/testdata/images");
   const all = {
-    Dockerfile: `FROM node:22-slim AS base\nWORKDIR /app\nCOPY register.cjs ./\nEXPOSE 7000\nCMD ["node", "register.cjs"]\n${dockerfile}`,
+    Dockerfile: `FROM node:26-slim AS base\nWORKDIR /app\nCOPY register.cjs ./\nEXPOSE 7000\nCMD ["node", "register.cjs"]\n${dockerfile}`,
     "compose.yaml": JSON.stringify({ services: { one: { build: ".", ...service } } }),
     "production.json": '{ "dropsWrites": true }',
     "start.sh": "#!/bin/sh\nset -e\nexec node /app/register.cjs\n",

@@ -76,7 +76,7 @@ const SAMPLES: { readonly [path: string]: readonly unknown[] } = {
   nodeVersions: [{ n1: "old" }],
   upgrade: [{ to: "new" }],
   regions: [{ nodes: ["us", "eu"], roundTripMs: 20 }],
-  "docker.baseImage": ["node:24"],
+  "docker.baseImage": ["node:26"],
   "ssh.hosts": [["localhost"]],
   "ssh.user": ["tester"],
   "ssh.command": ["false"],

@@ -24,7 +24,7 @@ it("reach containers", async () => {
   const [project, image] = [open(), localImage()];
   await image.make(await connect());
   plant(project.path(), [
-    ["Dockerfile", "node:22-slim", image.name],
+    ["Dockerfile", "node:26-slim", image.name],
     ["faultline.config.mjs", "operated: { ...programs,", "operated: { ...common, compose, ready,"],
   ]);
   await project.check({ args: `${RUN} --plan requests.yaml --place docker`, ...ALL_SENT });

@@ -1,6 +1,7 @@
 /** The helper image: Node and the tools for networks, so that the images under test need neither. */
 
 import type Docker from "dockerode";
+import { LEAST_NODE } from "../../../core/least-node.ts";
 import { asTask } from "../../../core/runner/tasks.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { digestOf } from "../../digest.ts";
@@ -10,9 +11,12 @@ import { foreignPlatform } from "./executables.ts";
 import { localImage } from "./local.ts";
 import { find, type Inspected, present } from "./obtain.ts";
 
-const DEFAULT_BASE = "node:22-slim";
+const DEFAULT_BASE = "node:26-slim";
+/** The exit code of the build on a base whose Node is too old. */
+const TOO_OLD = 93;
 const INSTALL = [
-  "command -v node && { { command -v nft && command -v ss; }",
+  `node -e "process.exit(parseInt(process.versions.node) < ${LEAST_NODE} ? ${TOO_OLD} : 0)"`,
+  "&& { { command -v nft && command -v ss; }",
   "|| { command -v apk && apk add --no-cache nftables iproute2; }",
   "|| { apt-get update && apt-get install -y --no-install-recommends nftables iproute2; }; }",
 ].join(" ");
@@ -45,8 +49,10 @@ async function withTools(docker: Docker, base: string): Promise<Inspected> {
       progress(docker, await docker.buildImage(context, { t, forcerm: true })),
     );
   } catch (error) {
+    const reason = reasonOf(error);
+    const cause = new RegExp(`(code:|status) ${TOO_OLD}\\b`).test(reason) ? "its Node is too old" : reason;
     throw new UsageError(
-      `the helper image cannot be built on ${base} (${reasonOf(error)}): --set docker.baseImage=IMAGE names one that has Node, nft and iproute2`,
+      `the helper image cannot be built on ${base} (${cause}): --set docker.baseImage=IMAGE names one that has Node ${LEAST_NODE} or newer, nft and iproute2`,
     );
   }
   return docker.getImage(t).inspect();

@@ -5,7 +5,7 @@ import { json } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Holder } from "../protocol.ts";
 
-/** At its full length, since some versions of Node pad a name and others do not. */
+/** At its full length, so that it is the same whether or not Node pads it. */
 const NAME = "\0faultline-host".padEnd(108, "-");
 /** A run that has just ended may still be cleaning up. */
 const PATIENCE_MS = 5_000;

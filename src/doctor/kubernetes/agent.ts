@@ -3,10 +3,10 @@ import { randomBytes } from "node:crypto";
 import { AGENT, agentPod, RUN_LABEL, runJob } from "../../../cluster/attached/kubernetes/agent-job.ts";
 import { kubectl } from "../../../cluster/attached/kubernetes/kubectl.ts";
 import type { AgentSetting, StatefulSet } from "../../../cluster/attached/kubernetes/stateful-set.ts";
+import { LEAST_NODE } from "../../../core/least-node.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { commandAt, type Point, shipped } from "./points.ts";
 
-const LEAST_NODE = 20;
 /** The pod that shows the image ends by itself, in case `doctor` is killed. */
 const LIFE_SECONDS = 25;
 const WAIT = `process.on("SIGTERM", process.exit); setTimeout(process.exit, ${LIFE_SECONDS}e3);`;
@@ -77,7 +77,7 @@ export async function imageOf(
       if (arch !== "x64") others.push(machine);
       if (missing.length > 0) return lacking(`it has no ${missing.join(" and no ")} on its PATH`);
       return Number.parseInt(node, 10) < LEAST_NODE
-        ? lacking(`it has Node ${node}, and the agent needs ${LEAST_NODE}`)
+        ? lacking(`it has Node ${node}, and the agent needs ${LEAST_NODE} or newer`)
         : undefined;
     } catch (error) {
       const { message } = error as Error;

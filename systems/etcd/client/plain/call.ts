@@ -10,7 +10,7 @@ import { OK, statusOfClosure, statusOfTrailers, valueIn } from "./status.ts";
 /** Bytes before each message: whether it is compressed, and its length. */
 const PREFIX = 5;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
-/** Bytes that are taken for a listener that does not read, as by a stream of Node 20. */
+/** Bytes that are taken for a listener that does not read. */
 const MOST_UNREAD = 16_384;
 /** The fields that grpc-js sends before and after the timeout. Their length decides where the network splits a request. */
 const ENCODINGS = encodeFields([

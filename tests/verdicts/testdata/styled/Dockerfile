@@ -1,4 +1,4 @@
-FROM node:22-slim
+FROM node:26-slim
 COPY src /app
 WORKDIR /data
 EXPOSE 4100
