@@ -11,8 +11,6 @@ import { MAIN } from "../src/cli/testing/main.ts";
 const { EMULATORS = "" } = process.env;
 /** Lines of progress, which only a slow run prints, and a warning with a path. */
 const INCIDENTAL = /^progress: |^register +seed|stale build/;
-/** The two builds of Node have different versions of OpenSSL, and a guest accepts short keys only if its host does. */
-const OF_SHORT_KEYS = /^.* with 1,024 bits: .*$/gm;
 let cwd = "";
 
 beforeAll(() => {
@@ -22,6 +20,7 @@ beforeAll(() => {
   return () => fs.rmSync(cwd, { recursive: true });
 });
 
+/** Even a patch of Node can change a run, so the control has the same release as the others. */
 type Machine = "linux" | "windows" | "arm";
 
 function node(machine: Machine, words: readonly string[]): string {
@@ -69,10 +68,7 @@ it.each([
 it("the programs of conformance print the same as guests on Windows", () => {
   const programs = fs.readdirSync(testdata("conformance")).filter((name) => /\.[cm]js$/.test(name));
   const words = programs.flatMap((name) => [";", testdata(`conformance/${name}`), "a"]).slice(1);
-  const outputs = (machine: Machine) =>
-    node(machine, [testdata("as-guest.mjs"), ...words])
-      .replace(OF_SHORT_KEYS, "")
-      .split("\0");
+  const outputs = (machine: Machine) => node(machine, [testdata("as-guest.mjs"), ...words]).split("\0");
   const [windows, linux] = [outputs("windows"), outputs("linux")];
   expect(linux).toHaveLength(programs.length);
   for (const [i, name] of programs.entries()) expect.soft(windows[i], name).toBe(linux[i]);

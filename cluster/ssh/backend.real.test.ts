@@ -48,6 +48,18 @@ describe("before anything starts", () => {
     expect(HOSTS.map((host) => hosts.on(host, "ls /var/cache"))[2]).toBe("faultline\n");
   });
 
+  it("a host with an older Node runs the agent on this one", async () => {
+    const node = fs.realpathSync(process.execPath);
+    hosts.on(
+      "h3",
+      `printf '#!/bin/sh\\necho v25.9.0' >/run/old && chmod +x /run/old && mount --bind /run/old ${node}`,
+    );
+    onTestFinished(() => void hosts.on("h3", `umount ${node} && rm /run/old`));
+    const { stdout } = await cli("doctor --hosts h3 --json");
+    const nodes = { has: `with Node ${process.versions.node}` };
+    expect(JSON.parse(stdout)).toMatchObject({ hosts: [{ features: { nodes } }] });
+  });
+
   it.each([
     [
       "run --system etcd --hosts h1,nowhere,h3",

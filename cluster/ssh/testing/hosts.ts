@@ -1,6 +1,6 @@
 /**
  * Three hosts with Debian's sshd, each in network and mount namespaces of its own, on a bridge in one more. They see
- * neither this repository nor this machine's /tmp, and the third has too old a Node. All of it goes with this process.
+ * neither this repository nor this machine's /tmp, and the third has no Node. All of it goes with this process.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -32,7 +32,6 @@ export async function testHosts({ ownPids }: { readonly ownPids: boolean }): Pro
   for (const key of ["host", "user"])
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(bin, key)]);
   write("known_hosts", [`* ${fs.readFileSync(join(bin, "host.pub"), "utf8")}`]);
-  write("old-node", ["#!/bin/sh", "echo v25.9.0"]);
   write("shadow", ["root:*:1::::::", "nobody:*:1::::::"]);
   write("sshd_config", [
     "HostKey /run/keys/host",
@@ -63,7 +62,7 @@ export async function testHosts({ ownPids }: { readonly ownPids: boolean }): Pro
     for inherited in $(findmnt -rno TARGET | grep -E '^/(run|tmp|var/tmp)/' | sort -r); do umount -nl $inherited || :; done
     mount -t tmpfs run /run && mkdir /run/sshd && cp -r ${bin} /run/keys && mount --bind /run/keys/shadow /etc/shadow
     cd / && for folder in ${hidden}; do mount -t tmpfs -o mode=1777 own "$folder"; done
-    ${host === "h3" ? `mount --bind /run/keys/old-node ${fs.realpathSync(process.execPath)}` : ""}
+    ${host === "h3" ? `mount --bind /dev/null ${fs.realpathSync(process.execPath)}` : ""}
     ip link set lo up
     /usr/sbin/sshd -D -f /run/keys/sshd_config -E /run/sshd.log </dev/null >/dev/null &
     trap "kill $!" EXIT

@@ -3,7 +3,7 @@
 machine=$1
 shift
 case $machine in
-  linux) exec node "$@" ;;
+  linux) exec "$EMULATORS/linux/bin/node" "$@" ;;
   arm) exec "$EMULATORS/qemu-aarch64-static" -cpu cortex-a72 -L "$EMULATORS/arm" "$EMULATORS/arm/usr/bin/node" "$@" ;;
   windows) exec unshare --net --mount bash "$0" wine "$@" ;;
 esac
