@@ -83,4 +83,6 @@ function patchGzipHeader(prototype: CompressionHandle): void {
     if (!begun.has(this) && Reflect.get(this, OWNER) instanceof Object(zlib).Gzip) output[offset + 9] = 3;
     begun.add(this);
   });
+  // Without options, Node makes no stream, and nothing tells that the handle is one of gzip.
+  intercept(zlib, "gzipSync", (_, [bytes, options = {}], real) => real(bytes, options));
 }
