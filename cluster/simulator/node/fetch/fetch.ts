@@ -7,8 +7,15 @@ import events from "node:events";
 import type { EventLoop } from "../event-loop.ts";
 import { noteFetch } from "../stalls/requests.ts";
 import { dispatchOptions, type SimpleRequest, simpleRequest } from "./request.ts";
-import { bufferedResponse, type Head } from "./response.ts";
-import { type Dispatcher, type Handler, type Parts, type Undici, undiciOf } from "./undici.ts";
+import { bufferedResponse, type Head, WITHOUT_BODY } from "./response.ts";
+import {
+  type Controller,
+  type Dispatcher,
+  type Handler,
+  type Parts,
+  type Undici,
+  undiciOf,
+} from "./undici.ts";
 
 /** The statuses that `fetch` acts on. */
 const SPECIAL = [301, 302, 303, 307, 308, 401, 407, 421];
@@ -50,8 +57,8 @@ class Exchange implements Handler {
   readonly #request: SimpleRequest;
   readonly #call: Call;
   readonly #listener: Disposable | undefined;
-  #abort: ((reason: unknown) => void) | undefined;
-  #head: Parameters<Handler["onHeaders"]> | undefined;
+  #controller: Controller | undefined;
+  #head: Parameters<Handler["onResponseStart"]> | undefined;
   readonly #chunks: Buffer[] = [];
   #end: "complete" | { readonly error: unknown } | undefined;
   /** The handler of undici's `fetch`, once it has taken over. */
@@ -65,48 +72,49 @@ class Exchange implements Handler {
       signal &&
       events.addAbortListener(signal, () => {
         call.reject(signal.reason);
-        this.#abort?.(signal.reason);
+        this.#controller?.abort(signal.reason);
       });
   }
 
-  onConnect(abort: (reason: unknown) => void): void {
+  onRequestStart(controller: Controller): void {
     const { signal } = this.#request;
-    if (signal?.aborted) abort(new DOMException("The operation was aborted.", "AbortError"));
-    else this.#abort = abort;
+    if (signal?.aborted) controller.abort(new DOMException("The operation was aborted.", "AbortError"));
+    else this.#controller = controller;
   }
 
-  onHeaders(...head: Parameters<Handler["onHeaders"]>): boolean {
-    if (head[0] < 200) return true;
+  onResponseStart(...head: Parameters<Handler["onResponseStart"]>): void {
+    if (head[1] < 200) return;
     this.#head = head;
     // By then the parser has read all that came with the headers.
     void settled.then(() => this.#respond(head));
-    return true;
   }
 
-  onData(chunk: Buffer): boolean | undefined {
-    if (this.#successor !== undefined) return this.#successor.onData(chunk);
-    this.#chunks.push(chunk);
-    return true;
+  onResponseData(controller: Controller, chunk: Buffer): void {
+    if (this.#successor === undefined) this.#chunks.push(chunk);
+    else this.#successor.onResponseData(controller, chunk);
   }
 
-  onComplete(): void {
+  onResponseEnd(controller: Controller): void {
     this.#end = "complete";
-    this.#successor?.onComplete();
+    this.#successor?.onResponseEnd(controller);
   }
 
-  onError(error: unknown): void {
+  onResponseError(controller: Controller, error: unknown): void {
     this.#end = { error };
-    this.#successor?.onError(error);
+    this.#successor?.onResponseError(controller, error);
     if (this.#head !== undefined || this.#request.signal?.aborted) return;
     this.#listener?.[Symbol.dispose]();
     this.#call.reject(new this.#call.globals.TypeError("fetch failed", { cause: error }));
   }
 
-  #respond([status, raw, , statusText]: Parameters<Handler["onHeaders"]>): void {
+  #respond(head: Parameters<Handler["onResponseStart"]>): void {
+    const [{ rawHeaders }, status, , statusText] = head;
     const { exports, parts, agent, resolve } = this.#call;
     if (this.#request.signal?.aborted) return;
     this.#listener?.[Symbol.dispose]();
-    const headers = this.#end === "complete" && !SPECIAL.includes(status) ? decode(raw) : undefined;
+    const isForbidden = WITHOUT_BODY.includes(status) && this.#chunks.length > 0;
+    const isPlain = this.#end === "complete" && !SPECIAL.includes(status) && !isForbidden;
+    const headers = isPlain ? decode(rawHeaders) : undefined;
     if (headers?.every(([name]) => name !== "content-encoding")) {
       resolve(bufferedResponse(parts, this.#request, { status, statusText, headers }, this.#chunks));
       return;
@@ -115,18 +123,19 @@ class Exchange implements Handler {
     const dispatcher: Dispatcher = {
       // Later requests are those of redirects.
       dispatch: (options, handler) =>
-        this.#successor === undefined ? this.#handOver(handler) : agent.dispatch(options, handler),
+        this.#successor === undefined ? this.#handOver(handler, head) : agent.dispatch(options, handler),
     };
     resolve(exports.fetch(url, { ...init, dispatcher }));
   }
 
-  #handOver(successor: Handler): true {
+  #handOver(successor: Handler, head: Parameters<Handler["onResponseStart"]>): true {
+    const [controller] = head;
     this.#successor = successor;
-    successor.onConnect((reason) => this.#abort?.(reason));
-    if (this.#head !== undefined) successor.onHeaders(...this.#head);
-    for (const chunk of this.#chunks.splice(0)) successor.onData(chunk);
-    if (this.#end === "complete") successor.onComplete();
-    else if (this.#end !== undefined) successor.onError(this.#end.error);
+    successor.onRequestStart(controller);
+    successor.onResponseStart(...head);
+    for (const chunk of this.#chunks.splice(0)) successor.onResponseData(controller, chunk);
+    if (this.#end === "complete") successor.onResponseEnd(controller);
+    else if (this.#end !== undefined) successor.onResponseError(controller, this.#end.error);
     return true;
   }
 }

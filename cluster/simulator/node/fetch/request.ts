@@ -58,7 +58,7 @@ export function dispatchOptions({ url, method, headers: given, body }: SimpleReq
     add("content-length", String(bytes?.length ?? 0));
   add("sec-fetch-mode", "cors");
   add("user-agent", "node");
-  add("accept-encoding", url.protocol === "https:" ? "br, gzip, deflate" : "gzip, deflate");
+  add("accept-encoding", url.protocol === "https:" ? "br, gzip, deflate, zstd" : "gzip, deflate");
   // A bare buffer would be written at once, but that of `fetch` is written only after the present callback.
   return { path: url.pathname + url.search, origin: url.origin, method, headers, body: bytes && [bytes] };
 }

@@ -21,7 +21,7 @@ export interface Head {
   readonly headers: readonly (readonly [name: string, value: string])[];
 }
 
-const WITHOUT_BODY = [204, 205, 304];
+export const WITHOUT_BODY = [204, 205, 304];
 /** The first byte of a byte order mark. */
 const MARK = 0xef;
 const bodies = new WeakMap<object, BufferedBody>();

@@ -21,14 +21,19 @@ export interface Dispatcher {
   dispatch(options: object, handler: Handler): boolean;
 }
 
+export interface Controller {
+  /** Of the response. Names and values alternate. */
+  readonly rawHeaders: readonly Buffer[];
+  abort(reason: unknown): void;
+}
+
 /** What a dispatcher tells about one request. */
 export interface Handler {
-  onConnect(abort: (reason: unknown) => void): void;
-  /** Names and values alternate. False asks for a pause, until `resume`. */
-  onHeaders(status: number, headers: Buffer[], resume: () => void, statusText: string): boolean | undefined;
-  onData(chunk: Buffer): boolean | undefined;
-  onComplete(): void;
-  onError(error: unknown): void;
+  onRequestStart(controller: Controller): void;
+  onResponseStart(controller: Controller, status: number, headers: object, statusText: string): void;
+  onResponseData(controller: Controller, chunk: Buffer): void;
+  onResponseEnd(controller: Controller): void;
+  onResponseError(controller: Controller, error: unknown): void;
 }
 
 /** What undici's bundle does not export. */
@@ -46,7 +51,7 @@ export const FETCH_CLASSES = ["Headers", "Request", "Response", "FormData", "Web
 
 const SOURCE = "internal/deps/undici/undici";
 /** The versions that cluster/simulator/node/testdata/conformance/fetch.mjs has been compared on. */
-const KNOWN_VERSIONS = /^[67]\./;
+const KNOWN_VERSIONS = /^8\.(1[4-9]|[2-9]\d)\./;
 /** Runs in the scope of the bundle. */
 const GET_PARTS = `try {
   const { Response, makeResponse, fromInnerResponse } = require_response();
