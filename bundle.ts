@@ -13,7 +13,7 @@ import { exportedDeclarations, writePackingRules } from "./tools/packing-rules.t
 import { restoreSchemaComments } from "./tools/schema-comments.ts";
 import { buildSupervisor } from "./tools/supervisor.ts";
 
-const common = { platform: "node", target: "node20", logLevel: "warning" } satisfies BuildOptions;
+const common = { platform: "node", target: "node26", logLevel: "warning" } satisfies BuildOptions;
 const bundled = {
   ...common,
   bundle: true,
@@ -74,6 +74,8 @@ async function bundlePackage(): Promise<Metafile> {
   chmodSync("dist/src/cli/main.js", 0o755);
   buildSync({
     ...common,
+    // Users' services load this file, on their own versions of Node.
+    target: "node20",
     entryPoints: ["cluster/real/assert.ts"],
     format: "cjs",
     outfile: "dist/assert.cjs",

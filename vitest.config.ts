@@ -24,7 +24,6 @@ const MOCKING = [
   "cluster/services/prepared/results.test.ts",
   "cluster/simulator/elsewhere.test.ts",
   "core/runner/memory.test.ts",
-  "core/runtime/crc32.test.ts",
   "core/runtime/heap.test.ts",
   "systems/etcd/downgrade.test.ts",
 ];
@@ -45,9 +44,6 @@ export const THRIFTY = ["--single-threaded-gc", "--min-semi-space-size=16", OPTI
 
 /** Simulations make much short-lived garbage; the worker threads of the command line get the same room. */
 export const execArgv = ["--max-semi-space-size=64", OPTIMIZE_LATE];
-
-/** Transforming the source takes longer than most test files, so the result is kept between runs. */
-export const experimental = { fsModuleCache: true };
 
 type Globs = Record<"all" | "except" | "patching" | "mocking", string[]>;
 
@@ -88,7 +84,8 @@ export default defineConfig({
     // One more than the default on two cores, which keeps one for whoever waits.
     maxWorkers: "100%",
     execArgv: [...execArgv, ...THRIFTY],
-    experimental,
+    // Transforming the source takes longer than most test files, so the result is kept between runs.
+    fsModuleCache: true,
     server: { deps: { external: [COMPILED] } },
     restoreMocks: true,
     unstubEnvs: true,

@@ -81,7 +81,7 @@ class Loop {
   history(): History {
     const flying: (Flying | undefined)[] = [];
     for (let i = 0; i < this.#shape.clients; i++) flying.push(this.#invoke(0, this.#processes++));
-    for (let open = flying.length; open > 0; ) {
+    for (let open = flying.length; open > 0;) {
       let slot = 0;
       let time = Number.POSITIVE_INFINITY;
       flying.forEach((operation, i) => {

@@ -256,7 +256,7 @@ function memoryOf({ pid }: ServerProcess): number {
  * on to it, where they are lost, until the next election.
  */
 async function served(server: ServerProcess, path: string, body: object): ReturnType<ServerProcess["post"]> {
-  for (const deadline = Date.now() + PATIENCE_MS; ; ) {
+  for (const deadline = Date.now() + PATIENCE_MS; ;) {
     try {
       return await server.post(path, body, deadline - Date.now());
     } catch (error) {

@@ -52,7 +52,7 @@ export class LoadConnection {
     this.#path = path;
     this.#authority = address;
     socket.setNoDelay(true);
-    socket.on("data", (chunk) => {
+    socket.on("data", (chunk: Buffer) => {
       this.#reader.push(chunk, this.#handle);
       this.#flush();
     });

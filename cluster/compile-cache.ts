@@ -1,4 +1,4 @@
-/** Node's cache of compiled modules, which exists from Node 22.8 on. */
+/** Node's cache of compiled modules. */
 import module from "node:module";
 import { join } from "node:path";
 import { unlessThrown } from "../core/attempt.ts";
@@ -10,8 +10,7 @@ import { cacheDirectory } from "./cache-directory.ts";
  * the variable NODE_COMPILE_CACHE would also reach the programs under test.
  */
 export function enableCompileCache(): void {
-  const enable: ((directory: string) => unknown) | undefined = Reflect.get(module, "enableCompileCache");
-  if (enable === undefined || process.env.NODE_DISABLE_COMPILE_CACHE) return;
+  if (process.env.NODE_DISABLE_COMPILE_CACHE) return;
   const directory = unlessThrown(cacheDirectory);
-  if (directory !== undefined) enable(join(directory, "node-compile-cache"));
+  if (directory !== undefined) module.enableCompileCache(join(directory, "node-compile-cache"));
 }

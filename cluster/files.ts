@@ -12,7 +12,7 @@ export function slashed(path: string): string {
   return path.replaceAll(sep, "/");
 }
 
-export function statsOf(path: string, stat: fs.StatSyncFn = fs.statSync): fs.Stats | undefined {
+export function statsOf(path: string, stat: typeof fs.lstatSync = fs.statSync): fs.Stats | undefined {
   return unlessThrown(() => stat(path, { throwIfNoEntry: false }));
 }
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Verdict } from "./checker.ts";
 import { scopeOfFaults, scopeOfUnsuccessful, scopeOfVerdicts } from "./runner/run-scope.ts";
@@ -45,7 +45,7 @@ it("lists an operation that ran in some run as unsuccessful, with its refusal", 
   expect(merged).toMatchObject({ notCompared: [{ what: "POST /pay", detail: "HTTP 403" }], notTried: [] });
 });
 
-it("lists nothing as both checked and left out, however the runs differ", () => {
+it("lists nothing as both checked and left out, however the runs differ", async () => {
   const [checker, part] = [fc.constantFrom("set", "raft"), fc.constantFrom("votes", "logs")];
   const why = fc.constantFrom("unread", "undecided");
   const omission = fc.oneof(
@@ -65,5 +65,5 @@ it("lists nothing as both checked and left out, however the runs differ", () => 
       expect(omitted.filter((what) => checked.includes(what))).toEqual([]);
     }
   });
-  fc.assert(law, { seed: 1, numRuns: 300 });
+  await fc.assert(law, { seed: 1, numRuns: 300 });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Random, seededRandom } from "./runtime/random.ts";
 import { estimate, type Interval, likelihood, median, resampled } from "./statistics.ts";
@@ -29,8 +29,8 @@ describe("an estimate", () => {
     expect(estimate([7])).toEqual({ median: 7, low: 7, high: 7 });
   });
 
-  it("holds its median", () => {
-    fc.assert(
+  it("holds its median", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer(), { minLength: 1, maxLength: 60 }), (values) => {
         const { median: middle, low, high } = estimate(values);
         expect(low).toBeLessThanOrEqual(middle);

@@ -1,11 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { bankHolds } from "../examples/property.ts";
 
 it("shrinks a plan that fails to one that is simple", async () => {
-  const { counterexample } = await fc.check(bankHolds({ bug: "txn-sees-own-puts" }), { seed: 1 });
-  const [plan] = counterexample ?? [];
-  expect(plan).toMatchObject({
+  const failing = [];
+  const keep = () => ({ onAllRunsComplete: ({ counterexample }) => void failing.push(...counterexample) });
+  const property = bankHolds({ bug: "txn-sees-own-puts" });
+  await expect(fc.assert(property, { seed: 1, plugins: [keep] })).rejects.toThrow("Property failed");
+  expect(failing[0]).toMatchObject({
     nodes: 3,
     concurrency: 2,
     duration: 2,

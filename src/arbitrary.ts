@@ -14,22 +14,25 @@ import { PlanSpace } from "./search/shrink/plan-space.ts";
 export type { EtcdOptions } from "../systems/etcd/options.ts";
 export type { RaftKvOptions } from "../systems/raftkv/options.ts";
 
-requireVersion("fast-check", fc.__version, "3", "fast-check@4");
+requireVersion("fast-check", fc.__version, "3", "fast-check@5");
 
 /** Seeds tried for each simplification: without one fault, the next election ends differently. */
 const SEEDS = 15;
 const seeds = fc.integer({ min: 0 });
+/** Before its version 5, fast-check needs iterators of its own class. */
+const asStream: <T>(values: Generator<T>) => IteratorObject<T> =
+  Reflect.get(fc, "stream") ?? ((values) => values);
 
 /**
  * Makes an arbitrary of fast-check that draws plans as a sweep does. The fields of `frame` are kept and the others are
  * drawn; shrinking may reduce both. The plans are for `raftkv` unless a `system` is given.
  *
  * @example
- * import fc from "fast-check";
+ * import * as fc from "fast-check";
  * import { assertValid } from "faultline";
  * import { arbitraryPlan } from "faultline/fast-check";
  *
- * await fc.assert(fc.asyncProperty(arbitraryPlan({ duration: 10 }), (plan) => assertValid(plan)));
+ * await fc.assert(fc.property(arbitraryPlan({ duration: 10 }), (plan) => assertValid(plan)));
  */
 export function arbitraryPlan(frame: PlanInput = {}, system?: SystemDefinition): fc.Arbitrary<Plan> {
   return new PlanArbitrary(frame, system === undefined ? builtins : { ...builtins, systems: [system] });
@@ -55,12 +58,12 @@ class PlanArbitrary extends fc.Arbitrary<Plan> {
   }
 
   /** `moves` are the simplifications that were not tried on the way to this plan; all if undefined. */
-  shrink(plan: Plan, moves: unknown): fc.Stream<fc.Value<Plan>> {
+  shrink(plan: Plan, moves: unknown): IteratorObject<fc.Value<Plan>> {
     const untried = (moves as readonly Move[] | undefined) ?? [
       ...shortenings,
       ...simplifications(plan, true, new PlanSpace(plan, resolveNames(plan, this.#registry).system)),
     ];
-    return fc.stream(simpler(plan, untried, this.#registry));
+    return asStream(simpler(plan, untried, this.#registry));
   }
 }
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draws } from "../core/testing/thorough.ts";
 import { resolvePlan } from "./plan.ts";
@@ -19,8 +19,8 @@ describe("a swarm", () => {
     expect(new Set(mixes).size).toBe(mixes.length);
   });
 
-  it("keeps what was set", () => {
-    fc.assert(
+  it("keeps what was set", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 9 }), fc.boolean(), (seed, nodes, preVote) => {
         const plan = resolvePlan({
           swarm: true,
@@ -67,8 +67,8 @@ describe("a swarm", () => {
     expect([...drawn("register", ["lease-hunt"])]).toEqual(["lease-hunt"]);
   });
 
-  it("gives a concrete plan, which stands for itself", () => {
-    fc.assert(
+  it("gives a concrete plan, which stands for itself", async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const plan = resolvePlan({ swarm: true, seed });
         expect(plan.swarm).toBe(false);

@@ -78,7 +78,7 @@ export function bundleDeferredLibraries(): Metafile[] {
         minifyWhitespace: true,
         lineLimit: 500,
         platform: "node",
-        target: "node20",
+        target: "node26",
         outfile: `dist/bundle/${file}`,
       }).metafile,
   );

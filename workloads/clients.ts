@@ -170,8 +170,7 @@ export interface BankClient extends Omit<BaseClient, "setup">, RequestIdClient {
  * has none.
  */
 export type ListAppendOp =
-  | [f: "append", key: string, element: number]
-  | [f: "r", key: string, list: readonly number[] | null];
+  [f: "append", key: string, element: number] | [f: "r", key: string, list: readonly number[] | null];
 
 /** A client of transactions that read lists and append to them. */
 export interface ListAppendClient extends BaseClient {

@@ -6,8 +6,7 @@ import type { Random } from "../core/runtime/random.ts";
 
 /** The next call and the memory once it has been made; or the earliest time to ask again. */
 type Drawn<S extends Signature, Memory> =
-  | { readonly call: Call<S>; readonly memory: Memory }
-  | { readonly until: Nanos };
+  { readonly call: Call<S>; readonly memory: Memory } | { readonly until: Nanos };
 
 /** The pure functions of a {@link stateful} generator. */
 export interface Behaviour<S extends Signature, Memory> {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -147,8 +147,8 @@ describe("counter checker on small histories", () => {
       return operation.type !== "ok" || operation.output === sum ? sum : undefined;
     });
 
-  it("finds nothing wrong with a counter that works", () => {
-    fc.assert(
+  it("finds nothing wrong with a counter that works", async () => {
+    await fc.assert(
       fc.property(histories(fc.array(fc.oneof(add(-2), read), { maxLength: 12 }), system), (history) => {
         expect(counter.check(history, new Budget(0)).anomalies).toEqual([]);
       }),
@@ -156,9 +156,9 @@ describe("counter checker on small histories", () => {
     );
   });
 
-  it("only rejects what no order explains", () => {
+  it("only rejects what no order explains", async () => {
     let rejected = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         histories(fc.array(fc.oneof(add(-1), read, lying), { maxLength: 7 }), system),
         (history) => {
@@ -172,10 +172,10 @@ describe("counter checker on small histories", () => {
     expect(rejected).toBeGreaterThan(30);
   });
 
-  it("misses nothing that a single read of a rising counter of ones can show", () => {
+  it("misses nothing that a single read of a rising counter of ones can show", async () => {
     const one: fc.Arbitrary<Counter> = fate.map((fate) => ({ call: { f: "add", value: 1 }, fate }));
     let wrong = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(histories(fc.array(fc.oneof(one, one, lying), { maxLength: 7 }), system), (history) => {
         fc.pre(history.byFunction("read").length === 1);
         const rejected = counter.check(history, new Budget(0)).validity === "invalid";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -124,9 +124,9 @@ describe("kafka", () => {
     return { words: words.join(" "), sent };
   }
 
-  it("is content with a log that is one, and not with one that forgets, repeats or moves messages", () => {
+  it("is content with a log that is one, and not with one that forgets, repeats or moves messages", async () => {
     const steps = fc.array(fc.tuple(fc.nat(3), fc.boolean()), { minLength: 1, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (run) => {
         const { words, sent } = record(run);
         fc.pre(sent >= 4);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -117,9 +117,9 @@ describe("queue checkers on small histories", () => {
 
   const fates: readonly Queue["fate"][] = ["ok", "ok", "ok", "fail", "late", "lost"];
 
-  it("find nothing wrong with a queue that works", () => {
+  it("find nothing wrong with a queue that works", async () => {
     const actions = numbered(fc.oneof(enqueues(fates), enqueues(fates), dequeues(fates), drain), 14);
-    fc.assert(
+    await fc.assert(
       fc.property(histories(actions, system([0])), (history) => {
         expect(queue.check(history, new Budget(0)).anomalies).toEqual([]);
         expect(totalQueue.check(history, new Budget(0)).anomalies).toEqual([]);
@@ -128,10 +128,10 @@ describe("queue checkers on small histories", () => {
     );
   });
 
-  it("decide whether complete histories of dequeues are linearizable", () => {
+  it("decide whether complete histories of dequeues are linearizable", async () => {
     const actions = numbered(fc.oneof(enqueues(["ok"]), dequeues(["ok"])), 8);
     let wrong = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(histories(actions, system([1, 0, 2])), (history) => {
         const rejected = queue.check(history, new Budget(0)).validity === "invalid";
         if (rejected) wrong++;
@@ -142,12 +142,12 @@ describe("queue checkers on small histories", () => {
     expect(wrong).toBeGreaterThan(20);
   });
 
-  it("only reject what no order explains", () => {
+  it("only reject what no order explains", async () => {
     const sure: readonly Queue["fate"][] = ["ok"];
     const either = [enqueues(sure), enqueues(sure), enqueues(fates), dequeues(sure), dequeues(fates), drain];
     const actions = numbered(fc.oneof(...either), 8);
     let wrong = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(histories(actions, system([1, 0, 2])), (history) => {
         const rejected = queue.check(history, new Budget(0)).validity === "invalid";
         if (!rejected) return;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import type { History, Operation } from "../../core/history/history.ts";
@@ -58,7 +58,7 @@ function after(elements: number[], { f, input }: Pick<Operation, "f" | "input">)
   return f === "add" ? [...others, Number(input)].sort() : others;
 }
 
-it("convicts exactly the histories that no order explains", () => {
+it("convicts exactly the histories that no order explains", async () => {
   const element = fc.nat(2);
   const write = fc.record({
     call: fc.record({ f: fc.constantFrom("add", "add", "delete"), value: element }),
@@ -78,7 +78,7 @@ it("convicts exactly the histories that no order explains", () => {
     operation.f === "read" && `${operation.output}` !== `${elements}`
       ? undefined
       : after(elements, operation);
-  fc.assert(
+  await fc.assert(
     fc.property(histories(actions as fc.Arbitrary<Action<Signature>[]>, start), (history) => {
       expect(check(history).validity !== "invalid").toBe(someOrder(history, [], step));
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
@@ -247,8 +247,8 @@ describe("set checker on a linearizable set", () => {
     .tuple(fc.array(action, { maxLength: 30 }), fc.array(fc.nat(2), { minLength: 30, maxLength: 30 }))
     .map(([actions, order]) => play(actions, order));
 
-  it("finds nothing wrong", () => {
-    fc.assert(
+  it("finds nothing wrong", async () => {
+    await fc.assert(
       fc.property(plays, (events) => {
         const verdict = setChecker({ linearizable: true }).check(new History(events), new Budget(0));
         expect(verdict.anomalies).toEqual([]);
@@ -257,8 +257,8 @@ describe("set checker on a linearizable set", () => {
     );
   });
 
-  it("notices when the last read lacks an acknowledged element", () => {
-    fc.assert(
+  it("notices when the last read lacks an acknowledged element", async () => {
+    await fc.assert(
       fc.property(plays, fc.nat(), (events, draw) => {
         const acknowledged = events.flatMap((event) =>
           event.f === "add" && event.type === "ok" ? [event] : [],

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
@@ -121,9 +121,9 @@ describe("config checker on small histories", () => {
       return seen?.version === version && seen.token === token ? part : undefined;
     });
 
-  it("only rejects what no order explains", () => {
+  it("only rejects what no order explains", async () => {
     let rejected = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         histories(
           actions(["ok", "ok", "ok", "fail", "late", "lost"], fc.oneof(fc.constant(READ), lying), 7),
@@ -140,9 +140,9 @@ describe("config checker on small histories", () => {
     expect(rejected).toBeGreaterThan(50);
   });
 
-  it("rejects all that no order explains, if every outcome is known", () => {
+  it("rejects all that no order explains, if every outcome is known", async () => {
     let wrong = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         histories(
           actions(["ok", "ok", "fail"], fc.oneof(fc.constant(READ), fc.constant(READ), lying), 7),

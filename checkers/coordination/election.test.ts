@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -184,8 +184,8 @@ describe("election checker on random histories", () => {
   }
   const draws = fc.array(fc.nat(9), { minLength: 5, maxLength: 40 });
 
-  it("finds nothing wrong with an election that works", () => {
-    fc.assert(
+  it("finds nothing wrong with an election that works", async () => {
+    await fc.assert(
       fc.property(draws, (drawn) => {
         const played = play(drawn, Number.POSITIVE_INFINITY, (leader) => leader);
         expect(names(played?.text ?? "")).toEqual([]);
@@ -200,9 +200,9 @@ describe("election checker on random histories", () => {
     ["a later term", ({ value }, revision) => led(revision + 1, value)],
     ["another value", ({ term, changed }) => led(term, 999_999, changed)],
     ["an earlier change", ({ term, value, changed }) => led(term, value, changed - 1)],
-  ])("rejects every look that shows %s", (_, lie) => {
+  ])("rejects every look that shows %s", async (_, lie) => {
     let lies = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(draws, fc.nat(30), (drawn, at) => {
         const played = play(drawn, at, (truth, revision) => (truth === null ? null : lie(truth, revision)));
         if (played?.told !== true) return;

@@ -298,7 +298,7 @@ function isHarmless({ effect, needs = [], did }: FaultSpan): boolean {
 /** The parts of the span in which the store may have committed nothing for more than `longest`. */
 function gapsIn({ from, until }: Span, nextWrite: (time: Nanos) => Act | undefined, longest: Nanos): Span[] {
   const gaps: Span[] = [];
-  for (let time = from; time <= until; ) {
+  for (let time = from; time <= until;) {
     const { invokeTime = Infinity, completeTime = Infinity } = nextWrite(time) ?? {};
     if (completeTime - time > longest) gaps.push({ from: time, until: invokeTime });
     time = invokeTime + 1;

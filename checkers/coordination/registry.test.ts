@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -141,11 +141,11 @@ describe("registry checker", () => {
     expect(check(list(0, 1, [])).validity).toBe("unknown");
   });
 
-  it("says the same as trying all lives of every entry", () => {
+  it("says the same as trying all lives of every entry", async () => {
     // Entries are registered at revisions 2, 3 and 4; nothing is known of their ends but what is seen.
     const look = fc.record({ revision: fc.integer({ min: 5, max: 7 }), ids: fc.subarray([1, 2, 3]) });
     let wrong = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(look, { minLength: 1, maxLength: 5 }), (looks) => {
         const possible = [1, 2, 3].every((id) =>
           [3, 4, 5, 6, 7, 8].some(

@@ -11,8 +11,7 @@ import { transactionLedger } from "./ledger.ts";
 
 /** A transaction of one step on key k by the client of a node, or a call of the nemesis. */
 type Step =
-  | readonly [node: number, f: "append" | "w" | "r", value: Json, type?: "fail" | "info"]
-  | keyof typeof FAULTS;
+  readonly [node: number, f: "append" | "w" | "r", value: Json, type?: "fail" | "info"] | keyof typeof FAULTS;
 
 const FAULTS = {
   "kill 1": [

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
@@ -439,8 +439,8 @@ const verdictOf = (events: readonly Op<EtcdSignature>[], budget = 200_000) =>
   etcdChecker().check(new History(events), new Budget(budget));
 
 describe("histories of one copy", () => {
-  it("are valid, however many answers were lost", () => {
-    fc.assert(
+  it("are valid, however many answers were lost", async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const { validity, anomalies } = verdictOf(honest(seededRandom(seed), 60));
         expect([validity, anomalies]).toEqual(["valid", []]);
@@ -450,8 +450,8 @@ describe("histories of one copy", () => {
     );
   });
 
-  it("are never invalid, though nothing was heard for whole stretches of them", () => {
-    fc.assert(
+  it("are never invalid, though nothing was heard for whole stretches of them", async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         const random = seededRandom(seed);
         // What happened in them may be too much to find out.
@@ -606,8 +606,8 @@ describe("histories of one copy", () => {
     }
   });
 
-  it("are invalid once a range shows what nobody can have written, or forgets a key", () => {
-    fc.assert(
+  it("are invalid once a range shows what nobody can have written, or forgets a key", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), (seed, at) => {
         const events = honest(seededRandom(seed), 60);
         const shown = events.filter(
@@ -676,9 +676,9 @@ describe("histories of one copy", () => {
       "what was there before",
       ({ deleted = 0, previous = [] }) => (deleted > 0 ? { previous: previous.slice(1) } : undefined),
     ],
-  ])("are invalid once an answer lies about %s", (_, lie) => {
+  ])("are invalid once an answer lies about %s", async (_, lie) => {
     let told = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(), fc.nat(), (seed, nth) => {
         const events = honest(seededRandom(seed), 40, 1);
         const lies = events.flatMap((event) => {

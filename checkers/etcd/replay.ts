@@ -350,7 +350,7 @@ export class Replay {
     const { low, high } = mismatch.suspects ?? mismatch.ranks;
     const preferred = high - low > WIDE ? [] : Array.from({ length: high - low }, (_, i) => low + i);
     const beginning = this.#choices[0] as Choice;
-    for (let conflict = first; conflict.size > 0; ) {
+    for (let conflict = first; conflict.size > 0;) {
       const culprit = this.#leaps > 0 ? this.#suspect(conflict, preferred) : Math.max(...conflict);
       this.#minded.set(culprit, new Set([...(this.#minded.get(culprit) ?? []), ...preferred]));
       const at = this.#choices.findLastIndex((choice) => choice.revision === culprit);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -42,14 +42,14 @@ describe("replica checker", () => {
     expect(check().validity).toBe("unknown");
   });
 
-  it("says the same as comparing all pairs", () => {
+  it("says the same as comparing all pairs", async () => {
     const hash = fc.tuple(
       fc.integer({ min: 1, max: 3 }),
       fc.integer({ min: 1, max: 4 }),
       fc.integer({ min: 0, max: 1 }),
       fc.integer({ min: 0, max: 1 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(hash, { maxLength: 8 }), (hashes) => {
         const differ = hashes.some(([, revision, value, compacted]) =>
           hashes.some(([, r, v, c]) => r === revision && c === compacted && v !== value),

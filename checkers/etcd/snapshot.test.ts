@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -73,9 +73,9 @@ describe("snapshot checker", () => {
     expect([refused(["ok", 6]), refused(["info", 6])]).toEqual([[], []]);
   });
 
-  it("says the same as comparing the two", () => {
+  it("says the same as comparing the two", async () => {
     const content = fc.dictionary(fc.constantFrom("a", "b", "c"), fc.nat(2));
-    fc.assert(
+    await fc.assert(
       fc.property(content, content, (before, after) => {
         const same = Object.keys({ ...before, ...after }).every((key) => before[key] === after[key]);
         expect(check(backup(before) + restore + verify(after)).validity).toBe(same ? "valid" : "invalid");

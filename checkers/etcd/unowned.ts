@@ -144,7 +144,7 @@ class Search {
     const note = (end: DeadEnd): void => {
       if (end.revision > (furthest?.revision ?? -Infinity)) furthest = end;
     };
-    for (let revision = this.#base; ++this.#steps < limit; ) {
+    for (let revision = this.#base; ++this.#steps < limit;) {
       const by = this.#objectionAt(revision);
       if (by === undefined) {
         if (++revision === this.#base + this.#proofs.length) return "explained";

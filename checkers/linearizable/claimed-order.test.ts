@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
@@ -109,9 +109,9 @@ function withOne(
 }
 
 describe("claimedLinearization", () => {
-  it("finds the order of every history of an honest store", () => {
+  it("finds the order of every history of an honest store", async () => {
     let pending = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(history(60, 300), (actions) => {
         const order = claimedLinearization(model, actions);
         expect(order).toBeDefined();
@@ -123,9 +123,9 @@ describe("claimedLinearization", () => {
     expect(pending).toBeGreaterThan(draws(500));
   });
 
-  it("decides by the definition when one answer is wrong, whatever the revisions say", () => {
+  it("decides by the definition when one answer is wrong, whatever the revisions say", async () => {
     const kinds = { linearizable: 0, violation: 0, exhausted: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(history(7, 60), fc.nat(), fc.nat(7), (actions, pick, value) => {
         const wrong = withOne(actions, pick, (action) => {
           if (action.output === undefined || action.input.f === "write") return action;
@@ -138,10 +138,10 @@ describe("claimedLinearization", () => {
     expect(Math.min(kinds.linearizable, kinds.violation)).toBeGreaterThan(draws(200));
   });
 
-  it("decides by the definition when revisions lie", () => {
+  it("decides by the definition when revisions lie", async () => {
     const lies = fc.array(fc.nat(8), { minLength: 7, maxLength: 7 });
     const ways = { values: 0, revisions: 0, direct: 0, search: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(history(7, 60), lies, (actions, revisions) => {
         const lying = actions.map((action, i) =>
           action.revision === undefined ? action : { ...action, revision: revisions[i] as number },
@@ -158,8 +158,8 @@ describe("claimedLinearization", () => {
     expect(Math.min(ways.values, ways.revisions, ways.search)).toBeGreaterThan(draws(50));
   });
 
-  it("decides by the definition when values are written twice", () => {
-    fc.assert(
+  it("decides by the definition when values are written twice", async () => {
+    await fc.assert(
       fc.property(history(7, 60), (actions) => {
         const few = (value: Json) => (typeof value === "number" ? value % 2 : value);
         const ambiguous = actions.map((action): RegisterAction => {
@@ -249,12 +249,12 @@ describe("isLinearization", () => {
       expect(isLinearization(model, actions, order)).toBe(false);
   });
 
-  it("agrees with the definition: some order is one exactly if the history is linearizable", () => {
+  it("agrees with the definition: some order is one exactly if the history is linearizable", async () => {
     const permutations = (left: readonly number[]): number[][] => [
       [],
       ...left.flatMap((i) => permutations(left.filter((j) => j !== i)).map((rest) => [i, ...rest])),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(history(5, 30), fc.nat(), fc.nat(5), (honest, pick, value) => {
         const history = withOne(honest, pick, (one) =>
           one.input.f === "read" ? { ...one, output: value || null } : one,

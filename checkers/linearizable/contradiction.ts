@@ -55,7 +55,7 @@ export class Contradiction {
   /** Whoever wrote a value, and if that depends on another value, its writers, too. */
   addSource(value: number): this {
     const { accesses, writer } = this.#relation;
-    for (let current = value; current !== NONE; ) {
+    for (let current = value; current !== NONE;) {
       const source = writer[current] as number;
       if (source === NOBODY || source === NONE || this.#members.has(source)) return this;
       const met = accesses.reads[source] as number;

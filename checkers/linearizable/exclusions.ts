@@ -73,7 +73,7 @@ class Persistence {
     const { accesses, writer } = this.#relation;
     const values = new Set<number>();
     let last = -1;
-    for (let value = this.#value; value !== NONE; ) {
+    for (let value = this.#value; value !== NONE;) {
       values.add(value);
       for (const operation of this.#meeting(value))
         last = Math.max(last, accesses.invoked[operation] as number);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { printEvents } from "../../core/history/notation.ts";
@@ -92,9 +92,9 @@ function shrunk(actions: readonly Action<RegisterCall, Json>[]) {
 }
 
 describe("minimalWitness", () => {
-  it("is itself without a linearization, by the definition", () => {
+  it("is itself without a linearization, by the definition", async () => {
     let violations = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(actionsOf(8, registerCall), (actions) => {
         const witness = shrunk(actions);
         if (witness === undefined) return;
@@ -117,12 +117,12 @@ describe("minimalWitness", () => {
     expect(violations).toBeGreaterThan(draws(200));
   });
 
-  it("makes no violation where there was none", () => {
+  it("makes no violation where there was none", async () => {
     const split = fc.tuple(
       actionsOf(7, registerCall),
       fc.array(fc.boolean(), { minLength: 7, maxLength: 7 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(split, ([actions, mask]) => {
         if (!isLinearizable(model, actions)) return;
         const items = actions.map((action, position) => itemOf(model, action, position));

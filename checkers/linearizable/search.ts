@@ -112,7 +112,7 @@ function searchByTurns<State, In, Out>(
 }
 
 function resume(sweeping: Sweeping, steps: number, budget: Budget): Swept | undefined {
-  for (let left = steps; left > 0; ) {
+  for (let left = steps; left > 0;) {
     const { done, value } = sweeping.next();
     if (done) return value;
     left = budget.spend(value) ? left - value : 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import type { Json } from "../../core/history/op.ts";
@@ -82,9 +82,9 @@ function byValues(actions: readonly RegisterAction[]) {
 }
 
 describe("decideByValues", () => {
-  it("agrees with the definition, and leaves hardly anything open", () => {
+  it("agrees with the definition, and leaves hardly anything open", async () => {
     const counts = { linearizable: 0, violation: 0, undecided: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(history(7), (actions) => {
         const result = byValues(actions);
         counts[result.kind]++;
@@ -106,8 +106,8 @@ describe("decideByValues", () => {
     expect(counts.undecided).toBeLessThan(30);
   });
 
-  it("decides long histories of an honest register, and gives their order", () => {
-    fc.assert(
+  it("decides long histories of an honest register, and gives their order", async () => {
+    await fc.assert(
       fc.property(
         fc.array(
           drawn.map((request) => ({ ...request, lie: 0 as const })),

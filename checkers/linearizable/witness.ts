@@ -128,7 +128,7 @@ function shrink<T>(
 ): T[] {
   let current = items;
   for (let size = current.length; size >= 1 && budget.left > 0; size = size >> 1) {
-    for (let from = 0; from < current.length && budget.left > 0; ) {
+    for (let from = 0; from < current.length && budget.left > 0;) {
       const part = current.slice(from, from + size);
       const before = current.slice(0, from);
       const after = current.slice(from + size);

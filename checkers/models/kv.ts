@@ -11,8 +11,7 @@ import { type Step, Strings, Words } from "./words.ts";
  * matters.
  */
 export type KvCall =
-  | { readonly f: "get"; readonly value: null }
-  | { readonly f: "put" | "append"; readonly value: string };
+  { readonly f: "get"; readonly value: null } | { readonly f: "put" | "append"; readonly value: string };
 
 /** The model of one key that holds a string, with `get`, `put` and `append`. A missing key is "" or null. */
 export const kv: Model<string, KvCall, Json> = {

@@ -7,12 +7,10 @@ import { decideBag, decideQueue } from "./queue-order.ts";
 import { show, showTexts, textOf } from "./value.ts";
 
 export type QueueCall =
-  | { readonly f: "enqueue"; readonly value: Json }
-  | { readonly f: "dequeue"; readonly value: null };
+  { readonly f: "enqueue"; readonly value: Json } | { readonly f: "dequeue"; readonly value: null };
 
 export type StackCall =
-  | { readonly f: "push"; readonly value: Json }
-  | { readonly f: "pop"; readonly value: null };
+  { readonly f: "push"; readonly value: Json } | { readonly f: "pop"; readonly value: null };
 
 /**
  * What is in a queue: the texts from `from` up to `to`. What comes after `to` belongs to later states: they share the list, as

@@ -168,7 +168,7 @@ export class Strings {
     if (text === this.#last) return this.#lastNumber;
     const goesOn = text.startsWith(this.#last);
     let number = goesOn ? this.#lastNumber : 0;
-    for (let from = goesOn ? this.#last.length : 0; from < text.length; ) {
+    for (let from = goesOn ? this.#last.length : 0; from < text.length;) {
       const word = this.#words.at(text, from);
       if (word === NONE) return this.#other(text);
       number = this.after(number, word);

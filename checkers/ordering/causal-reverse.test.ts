@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
@@ -49,7 +49,7 @@ describe("causal reverse checker", () => {
     expect(check(both).validity).toBe("unknown");
   });
 
-  it("finds exactly the reads that the definition rejects", () => {
+  it("finds exactly the reads that the definition rejects", async () => {
     const fate = fc.constantFrom<Action<SetSignature>["fate"]>("ok", "ok", "ok", "fail", "late", "lost");
     const add = fate.map((fate): Action<SetSignature> => ({ call: { f: "add", value: 0 }, fate }));
     const read = fc
@@ -79,7 +79,7 @@ describe("causal reverse checker", () => {
         ).length;
     };
     let wrong = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         histories(actions, () => () => null),
         (history) => {

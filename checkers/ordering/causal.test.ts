@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -60,7 +60,7 @@ describe("causal checker", () => {
     expect(check(write(0, "x", 1, 2) + read(1, "x", 1, 2)).validity).toBe("unknown");
   });
 
-  it("finds, with the session guarantees, exactly the reads that the closure of causes rejects", () => {
+  it("finds, with the session guarantees, exactly the reads that the closure of causes rejects", async () => {
     const step = fc.record({
       process: fc.nat(3),
       key: fc.constantFrom("x", "y"),
@@ -69,7 +69,7 @@ describe("causal checker", () => {
     });
     let violated = 0;
     let causally = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 12, maxLength: 16 }), (steps) => {
         const versions: { readonly [key: string]: number[] } = { x: [0], y: [0] };
         let text = "";

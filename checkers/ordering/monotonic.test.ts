@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -67,13 +67,13 @@ describe("monotonic checker", () => {
     expect(check(read(1, 0)).validity).toBe("unknown");
   });
 
-  it("rejects exactly the histories in which some two operations contradict each other", () => {
+  it("rejects exactly the histories in which some two operations contradict each other", async () => {
     const stamped = fc.tuple(fc.nat(4), fc.nat(2)) as fc.Arbitrary<Stamped>;
     const action = fc
       .tuple(fc.constantFrom("inc" as const, "read" as const, "read" as const), stamped)
       .map(([f, lie]): Action<MonotonicSignature> => ({ call: { f, value: null }, fate: "ok", lie }));
     let valid = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         histories(fc.array(action, { minLength: 1, maxLength: 4 }), () => () => null),
         fc.boolean(),

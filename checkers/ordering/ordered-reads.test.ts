@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { History, type Operation } from "../../core/history/history.ts";
@@ -66,7 +66,7 @@ function step(
   return from === value ? to : value;
 }
 
-it("refutes exactly the histories that no order explains", () => {
+it("refutes exactly the histories that no order explains", async () => {
   const value = fc.constantFrom(null, 1, 2, 3, 4);
   const change = fc.record({
     call: fc.oneof(
@@ -87,7 +87,7 @@ it("refutes exactly the histories that no order explains", () => {
     };
   };
   const played = histories(actions as fc.Arbitrary<Action<Signature>[]>, start);
-  fc.assert(
+  await fc.assert(
     fc.property(played, fc.boolean(), (history, hasSessions) => {
       // Each operation joins one of two processes, unless it overlaps the operation before it in that process.
       const client: Operation[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -57,8 +57,8 @@ describe("sequential checker", () => {
     expect(check("1 invoke read(k)\n1 fail read(k) ! down").validity).toBe("unknown");
   });
 
-  it("accepts exactly the reads whose missing parts all come before those found", () => {
-    fc.assert(
+  it("accepts exactly the reads whose missing parts all come before those found", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom("x", null), { minLength: 1, maxLength: PARTS }), (found) => {
         const ordered = found.every(
           (later, i) => later === null || found.slice(i).every((part) => part !== null),

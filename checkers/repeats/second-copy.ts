@@ -70,6 +70,6 @@ function precedes(one: Taken, other: Taken): boolean {
   return one.by === other.by ? one.position < other.position : one.by.completeIndex < other.by.invokeIndex;
 }
 
-function itemsOf(output: Json): readonly Json[] {
-  return Array.isArray(output) ? output : [output];
+function itemsOf(output: Json | undefined): readonly Json[] {
+  return output === undefined ? [] : Array.isArray(output) ? output : [output];
 }

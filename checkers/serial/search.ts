@@ -181,7 +181,7 @@ export class Search {
     const rival = others.find(({ candidate }) => !isSame(candidate.order, nearest.candidate.order));
     if (rival && (await repetitions.reseed(rival.candidate)) && this.#agrees()) return;
     // What is learned may make another run the nearest.
-    for (const studied = new Set<Candidate>(); ; ) {
+    for (const studied = new Set<Candidate>(); ;) {
       const { candidate } = this.ranked()[0] as Ranked;
       if (studied.size === studied.add(candidate).size) break;
       if ((await repetitions.reseed(candidate)) && this.#agrees()) return;

@@ -2,7 +2,7 @@
  * What property tests compare checkers with: small random histories of a system that works, or lies now and then,
  * and definitions decided by trying everything. For a handful of operations.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { History, type Operation } from "../../core/history/history.ts";
 import type { Call, Json, Op, Signature } from "../../core/history/op.ts";
 

@@ -1,5 +1,5 @@
 /** The checker against what is known by other means: brute force over all orders, and databases built to be so. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
@@ -154,9 +154,9 @@ function drawRegisters(
 }
 
 describe("brute force", () => {
-  it("agrees on lists whose order is known: serializable in three strengths, snapshot isolation in three", () => {
+  it("agrees on lists whose order is known: serializable in three strengths, snapshot isolation in three", async () => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([shapes, draws]) => {
         const all = drawLists(shapes, draws);
         const { ruledOut } = analyseLists(historyOf(all), new Budget(STEPS));
@@ -177,10 +177,10 @@ describe("brute force", () => {
     expect(seen.size).toBeGreaterThan(3);
   });
 
-  it("never refutes registers that some order explains, and refutes most of the others", () => {
+  it("never refutes registers that some order explains, and refutes most of the others", async () => {
     let refuted = 0;
     let wrong = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([shapes, draws]) => {
         const all = drawRegisters(shapes, draws);
         const { ruledOut } = analyseRegisters(historyOf(all), new Budget(STEPS));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -49,9 +49,9 @@ describe("long fork checker", () => {
     expect(check("").validity).toBe("unknown");
   });
 
-  it("finds a fork exactly if some two reads of one group are incomparable", () => {
+  it("finds a fork exactly if some two reads of one group are incomparable", async () => {
     let forks = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.subarray([0, 1, 2, 3]), { maxLength: 8 }), (reads) => {
         const text = reads.map((seen, process) => read(process, 4, ...seen)).join("");
         const within = (a: readonly number[], b: readonly number[]) => a.every((key) => b.includes(key));

@@ -76,7 +76,7 @@ function topologicalOrder(
   const pop = (): number => {
     swap(0, heap.length - 1);
     const top = heap.pop() as number;
-    for (let i = 0; ; ) {
+    for (let i = 0; ;) {
       let least = i;
       for (const child of [2 * i + 1, 2 * i + 2])
         if (child < heap.length && smaller(child, least)) least = child;

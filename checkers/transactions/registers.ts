@@ -78,7 +78,7 @@ export class Registers {
     for (let v = 0; v < table.valueCount; v++) {
       const writer = this.#happened(v);
       const end = offsets[v + 1] as number;
-      for (let i = offsets[v] as number; i < end; ) {
+      for (let i = offsets[v] as number; i < end;) {
         const k = order.keys[steps[i] as number] as number;
         const level = levelOf(order.codes[steps[i] as number] as number);
         next.length = 0;

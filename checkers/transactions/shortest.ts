@@ -215,7 +215,7 @@ class Search {
   #way(end: number): number[] {
     const { nodes, from } = this.#tangle;
     const way: number[] = [];
-    for (let place = end; ; ) {
+    for (let place = end; ;) {
       const edge = this.#edges[place] as number;
       if (edge === NONE) return way.reverse();
       way.push(edge);

@@ -379,7 +379,7 @@ class Inference {
         }
     }
     const circle: Step[] = [];
-    for (let v = start.from; v !== start.to; ) {
+    for (let v = start.from; v !== start.to;) {
       const step = arrived.get(v) as Step;
       circle.unshift(step);
       v = step.from;

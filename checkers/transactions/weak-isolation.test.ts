@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import type { History } from "../../core/history/history.ts";
@@ -60,9 +60,9 @@ describe("weak isolation", () => {
     expect(() => weakIsolationChecker({ level: "causl" })).toThrow("read-committed, read-atomic, causal");
   });
 
-  it("says what the definition says", () => {
+  it("says what the definition says", async () => {
     let broken = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(transactions, (lines) => {
         const history = scripted(lines.join("\n"));
         for (const level of levels) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget, type Verdict } from "../../core/checker.ts";
 import { History } from "../../core/history/history.ts";
@@ -780,9 +780,9 @@ function mutated(
 }
 
 describe("watch checker on random histories", () => {
-  it("says the same as the definition", () => {
+  it("says the same as the definition", async () => {
     const seen = { right: 0, wrong: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(dice, (random) => {
         const store = randomStore(random, true);
         const request = { ...drawRequest(store, random), previous: true };
@@ -798,8 +798,8 @@ describe("watch checker on random histories", () => {
     expect(Math.min(seen.right, seen.wrong)).toBeGreaterThan(100);
   });
 
-  it("finds nothing wrong with what a correct node tells", () => {
-    fc.assert(
+  it("finds nothing wrong with what a correct node tells", async () => {
+    await fc.assert(
       fc.property(dice, (random) => {
         const store = randomStore(random);
         for (let i = 0; i < 6; i++) {
@@ -900,9 +900,9 @@ describe("watch checker on random histories", () => {
     ],
   ];
 
-  it.each(corruptions)("notices when a node %s", (_, guarantees, corrupt) => {
+  it.each(corruptions)("notices when a node %s", async (_, guarantees, corrupt) => {
     let corrupted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(dice, (random) => {
         const store = randomStore(random);
         const revisions = store.changes(1, store.revision, everything);

@@ -76,7 +76,7 @@ export class Knocks {
   async #watch(arm: () => void): Promise<void> {
     let before: Outcome | undefined;
     let answeredAt = 0;
-    for (let isLast = false; !isLast && !this.#isClosed; ) {
+    for (let isLast = false; !isLast && !this.#isClosed;) {
       isLast = this.#isEnding;
       const began = performance.now();
       const wasExplained = this.#isExplained(began);

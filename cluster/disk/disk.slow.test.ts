@@ -1,5 +1,5 @@
 /** What is true of every disk that takes faults: the simulated one, and the one that real members have. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { DiskFault } from "../../core/cluster.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
@@ -170,13 +170,13 @@ describe.each(subjects)("a %s disk", (_name, make) => {
       for (const count of Object.values(kinds)) expect(count).toBeGreaterThan(50);
     });
 
-    it("changes nothing when everything is synced, whatever was done before", () => {
+    it("changes nothing when everything is synced, whatever was done before", async () => {
       const step = fc.oneof(
         fc.record({ append: fc.nat(3 * PAGE) }),
         fc.record({ truncate: fc.nat(3 * PAGE) }),
         fc.constantFrom("sync", "powerOff"),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 20 }), fc.nat(1000), (steps, seed) => {
           const disk = make(seed);
           create(disk, "f");
@@ -427,7 +427,7 @@ describe("a journal", () => {
   });
 });
 
-it("a sync keeps a file as it was at the request, whatever is written to the pages that they share", () => {
+it("a sync keeps a file as it was at the request, whatever is written to the pages that they share", async () => {
   const step = fc.tuple(
     fc.constantFrom("write", "append", "truncate", "begin", "end"),
     fc.nat(2 * PAGE),
@@ -459,5 +459,5 @@ it("a sync keeps a file as it was at the request, whatever is written to the pag
     file.truncate(file.size + PAGE);
     expect(text(file.read(0, file.size))).toBe(platter + "\0".repeat(PAGE));
   });
-  fc.assert(law, { seed: 1, numRuns: draws(300) });
+  await fc.assert(law, { seed: 1, numRuns: draws(300) });
 });

@@ -30,8 +30,7 @@ export type Command =
   | { readonly kind: "copy"; readonly name: string; readonly to: string };
 
 export type Reply =
-  | { readonly id: number; readonly result: Json }
-  | { readonly id: number; readonly error: string };
+  { readonly id: number; readonly result: Json } | { readonly id: number; readonly error: string };
 
 /** The first time that a disk has refused an operation which a real disk performs. */
 export interface Refusal {

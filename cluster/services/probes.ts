@@ -52,7 +52,7 @@ export function replies(request: Uint8Array | string, expected: RegExp): Probe {
     return new Promise<void>((resolve, reject) => {
       socket.on("error", reject).once("timeout", () => reject(new Error("it did not reply")));
       socket.once("close", () => reject(new Error("it closed the connection")));
-      socket.once("data", (bytes) => {
+      socket.once("data", (bytes: Buffer) => {
         if (expected.test(bytes.toString("latin1"))) resolve();
         else reject(new Error(`it replied ${excerpt(bytes)}`));
       });

@@ -228,8 +228,7 @@ export interface Versions<Options = unknown> {
 
 /** A function may return the text to report in place of the line. For `fatal` it gets the next lines too: a stack trace. */
 export type LogPattern =
-  | RegExp
-  | ((line: string, following: readonly string[]) => string | boolean | undefined);
+  RegExp | ((line: string, following: readonly string[]) => string | boolean | undefined);
 
 /** Patterns for the lines of a node's log that matter to a run. */
 export interface LogPatterns {

@@ -286,7 +286,7 @@ export class SimulatedCluster<Api> implements Cluster<Api> {
 
   async #retry(what: string, node: NodeId, action: (context: ServiceContext) => unknown): Promise<void> {
     const { world, system } = this.#machines;
-    for (let timeout = 0; ; ) {
+    for (let timeout = 0; ;) {
       const began = world.now;
       this.tally.probes.count(began, true);
       try {

@@ -31,7 +31,7 @@ describe("one seed", () => {
     try {
       const compiler = join(root, "node_modules/typescript/bin/tsc");
       const options =
-        "--ignoreConfig --noCheck --target ES2023 --module NodeNext --rewriteRelativeImportExtensions";
+        "--ignoreConfig --noCheck --target ES2025 --module NodeNext --rewriteRelativeImportExtensions";
       const program = "cluster/simulator/testdata/busy-world.ts";
       execFileSync(
         process.execPath,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Call, NEMESIS, type Op } from "../history/op.ts";
 import { draws } from "../testing/thorough.ts";
@@ -347,8 +347,8 @@ const { tree } = fc.letrec<{ tree: Source<Register>; leaf: Source<Register> }>((
 describe("laws", () => {
   const settings = { seed: 7, numRuns: draws(200) };
 
-  it("next is pure, and every step keeps the contract", () => {
-    fc.assert(
+  it("next is pure, and every step keeps the contract", async () => {
+    await fc.assert(
       fc.property(tree, fc.nat(), (source, seed) => {
         simulate(clients(limit(40, validate(source))), { seed, completer: imperfect });
       }),
@@ -356,8 +356,8 @@ describe("laws", () => {
     );
   });
 
-  it("the same seed gives the same events", () => {
-    fc.assert(
+  it("the same seed gives the same events", async () => {
+    await fc.assert(
       fc.property(tree, fc.nat(), (source, seed) => {
         const run = () => simulate(clients(limit(40, source)), { seed, completer: imperfect });
         expect(run()).toEqual(run());
@@ -366,8 +366,8 @@ describe("laws", () => {
     );
   });
 
-  it("a generator is a value: playing it changes nothing", () => {
-    fc.assert(
+  it("a generator is a value: playing it changes nothing", async () => {
+    await fc.assert(
       fc.property(tree, (source) => {
         const generator = limit(40, source);
         const first = simulate(clients(generator), { completer: imperfect });
@@ -378,8 +378,8 @@ describe("laws", () => {
     );
   });
 
-  it("limit n gives at most n", () => {
-    fc.assert(
+  it("limit n gives at most n", async () => {
+    await fc.assert(
       fc.property(tree, fc.nat(30), (source, count) => {
         expect(invocations(simulate(clients(limit(count, source)))).length).toBeLessThanOrEqual(count);
       }),
@@ -387,9 +387,9 @@ describe("laws", () => {
     );
   });
 
-  it("interleaving keeps each branch's order", () => {
+  it("interleaving keeps each branch's order", async () => {
     const branch = fc.array(fc.nat(9), { maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(branch, branch, fc.nat(), fc.boolean(), (a, b, seed, drawn) => {
         const [left, right] = [a.map((n) => write(n)), b.map((n) => write(100 + n))];
         const events = values(

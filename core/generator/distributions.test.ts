@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../runtime/random.ts";
 import {
@@ -64,8 +64,8 @@ describe("distributions", () => {
     expect(new Set(drawn).size).toBeGreaterThan(900);
   });
 
-  it("law: integers in range, the same for the same seed", () => {
-    fc.assert(
+  it("law: integers in range, the same for the same seed", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), fc.nat(1_000_000), fc.nat(), (low, width, seed) => {
         const high = Math.min(low + width, Number.MAX_SAFE_INTEGER);
         for (const distribution of [uniform(low, high), boundary(low, high)]) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Call, Op } from "../history/op.ts";
 import { limit, mix, onUpdate, phases, repeat, type Source, untilOk } from "./combinators.ts";
@@ -163,8 +163,8 @@ describe("rotating keys", () => {
 });
 
 describe("a last look at every key", () => {
-  it("law: every key ever used is read at the end, once, and no other", () => {
-    fc.assert(
+  it("law: every key ever used is read at the end, once, and no other", async () => {
+    await fc.assert(
       fc.property(
         fc.record({ active: fc.integer({ min: 1, max: 4 }), operations: fc.integer({ min: 1, max: 9 }) }),
         fc.nat(120),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NEMESIS } from "../history/op.ts";
 import { script, type TimedCall } from "./script.ts";
@@ -37,12 +37,12 @@ describe("a script", () => {
     ]);
   });
 
-  it("makes every call once, never early, in the order of its thread", () => {
+  it("makes every call once, never early, in the order of its thread", async () => {
     const calls = fc.array(
       fc.tuple(fc.nat(200), fc.integer({ min: NEMESIS, max: 2 })).map(([at, thread]) => ({ at, thread })),
       { maxLength: 30 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(calls, (list) => {
         const sorted = [...list].sort((a, b) => a.at - b.at);
         const made = begun(

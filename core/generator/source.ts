@@ -15,10 +15,7 @@ import type { Context, OpGenerator, Step } from "./generator.ts";
  * const adds: Source = ({ random }) => ({ f: "add", value: random.fork("amount").between(1, 5) });
  */
 export type Source<S extends Signature = Signature> =
-  | Call<S>
-  | readonly Source<S>[]
-  | ((context: Context) => Source<S> | undefined)
-  | OpGenerator<S>;
+  Call<S> | readonly Source<S>[] | ((context: Context) => Source<S> | undefined) | OpGenerator<S>;
 
 /** A generator that starts no operations, whatever the signature: it only waits, or ends. */
 export interface Idle {

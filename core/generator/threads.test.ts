@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Call, NEMESIS, type Op, type Process } from "../history/op.ts";
 import { any, concat, limit, onUpdate, phases, repeat, type Source } from "./combinators.ts";
@@ -153,8 +153,8 @@ describe("reserve", () => {
     expect(() => reserve([[0, endless(1)]], endless(2))).toThrow(RangeError);
   });
 
-  it("law: groups never share a thread", () => {
-    fc.assert(
+  it("law: groups never share a thread", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 4 }),
         fc.nat(),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Call, Op } from "../history/op.ts";
 import { any, concat, cycle, limit, repeat, type Source } from "./combinators.ts";
@@ -179,8 +179,8 @@ describe("laws", () => {
     .array(fc.tuple(fc.nat(60), fc.nat(9)), { maxLength: 6 })
     .map((items): Source<Register> => items.flatMap(([pause, value]) => [sleep(pause), write(value)]));
 
-  it("nothing starts at or after a time limit, and what follows it does", () => {
-    fc.assert(
+  it("nothing starts at or after a time limit, and what follows it does", async () => {
+    await fc.assert(
       fc.property(source, fc.nat(200), fc.nat(), (inner, bound, seed) => {
         const limited = concat(timeLimit(bound, any<Register>(cycle([sleep(1), inner]), inner)), write(99));
         const events = run(limited, { seed, completer: imperfect });
@@ -191,8 +191,8 @@ describe("laws", () => {
     );
   });
 
-  it("delay never puts two operations closer than asked", () => {
-    fc.assert(
+  it("delay never puts two operations closer than asked", async () => {
+    await fc.assert(
       fc.property(source, fc.nat(40), fc.nat(), (inner, gap, seed) => {
         const at = times(delay(gap, inner), { seed, completer: imperfect });
         for (let i = 1; i < at.length; i++)

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draws } from "../testing/thorough.ts";
 import { ColumnsBuilder } from "./columns.ts";
@@ -43,8 +43,8 @@ const wellFormed = fc
   });
 
 describe("ColumnsBuilder", () => {
-  it("gives back every event it was fed, and the same operations as the list", () => {
-    fc.assert(
+  it("gives back every event it was fed, and the same operations as the list", async () => {
+    await fc.assert(
       fc.property(wellFormed, (events) => {
         const builder = new ColumnsBuilder();
         for (const event of events) builder.add(event);

@@ -1,15 +1,9 @@
-/** Groups keep the order of the items, and come in the order of their first ones. Node 20 has no `Map.groupBy`. */
+/** Groups keep the order of the items, and come in the order of their first ones. No group is empty, as the type says. */
 export function groupBy<Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item, position: number) => Key,
 ): Map<Key, [Item, ...Item[]]> {
-  const groups = new Map<Key, [Item, ...Item[]]>();
-  let position = 0;
-  for (const item of items) {
-    const key = keyOf(item, position++);
-    if (!groups.get(key)?.push(item)) groups.set(key, [item]);
-  }
-  return groups;
+  return Map.groupBy(items, keyOf) as Map<Key, [Item, ...Item[]]>;
 }
 
 /** The list that a map has for a key; an empty one is added if it has none. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NotationError, parseEvents, parseHistory, printEvents, printHistory } from "./notation.ts";
 import { type Json, NEMESIS, type Op } from "./op.ts";
@@ -84,8 +84,8 @@ describe("printing", () => {
       ...end,
     }));
 
-  it("is undone by parsing", () => {
-    fc.assert(
+  it("is undone by parsing", async () => {
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 8 }), (list) => {
         const events = list.map((fields, index) => ({ index, ...fields })) as Op[];
         expect(parseEvents(printEvents(events))).toEqual(events);

@@ -71,8 +71,7 @@ export type Call<S extends Signature = Signature> = {
  * effect at any later time, or never.
  */
 export type Outcome<Out extends Json = Json> =
-  | { readonly type: "ok"; readonly value: Out }
-  | { readonly type: "fail" | "info"; readonly error: string };
+  { readonly type: "ok"; readonly value: Out } | { readonly type: "fail" | "info"; readonly error: string };
 
 interface EventFields {
   /** Position in the history: 0, 1, 2, … */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Json } from "./op.ts";
 import { Values } from "./values.ts";
@@ -6,7 +6,7 @@ import { Values } from "./values.ts";
 const json = fc.jsonValue().map((value) => JSON.parse(JSON.stringify(value)) as Json);
 
 describe("Values", () => {
-  it("gives back every value, and equal codes to equal scalars only", () => {
+  it("gives back every value, and equal codes to equal scalars only", async () => {
     const scalar = fc.oneof(
       fc.constantFrom(
         null,
@@ -25,7 +25,7 @@ describe("Values", () => {
       fc.double({ noNaN: true, noDefaultInfinity: true }).map((x) => x + 0),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(scalar, json), { maxLength: 20 }), (list) => {
         const values = new Values();
         const codes = list.map((value) => values.encode(value));
@@ -40,8 +40,8 @@ describe("Values", () => {
     );
   });
 
-  it("gives back lists of any length, and their items one by one", () => {
-    const short = fc.sample(fc.array(fc.nat(2 ** 31), { maxLength: 5 }), { numRuns: 500, seed: 1 });
+  it("gives back lists of any length, and their items one by one", async () => {
+    const short = await fc.sample(fc.array(fc.nat(2 ** 31), { maxLength: 5 }), { numRuns: 500, seed: 1 });
     const lists: Json[] = [...short, [short, ["a", [null, [], {}]]], ...short, [[1]]];
     const long = Array.from({ length: 1_100_000 }, (_, i) => i);
     const values = new Values();

@@ -1,4 +1,4 @@
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { crc32 } from "./crc32.ts";
 
 it("is the checksum that everybody means", () => {
@@ -15,14 +15,4 @@ it("is the same in one piece and in many, however long they are", () => {
       sum = crc32(bytes, at, Math.min(bytes.length, at + size), sum);
     expect(sum).toBe(whole);
   }
-});
-
-it("gives the same checksum on a Node whose zlib has no CRC-32", async () => {
-  vi.resetModules();
-  vi.doMock("node:zlib", () => ({ default: {} }));
-  const older = await import("./crc32.ts");
-  vi.doUnmock("node:zlib");
-  vi.resetModules();
-  const bytes = Buffer.alloc(2_001, "faultline");
-  expect(older.crc32(bytes)).toBe(crc32(bytes));
 });

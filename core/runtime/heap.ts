@@ -46,9 +46,7 @@ const SMALL = { ofLargeGuests: 128 * MEGABYTE, ofSmallGuests: Math.min(400 * MEG
 /** The characters of code from which guests count as large. */
 const LARGE_CODE = 2 * MEGABYTE;
 /** Optimized code ends with its guest, so in large ones only the hottest repays its cost. */
-const OPTIMIZE_LATE = process.versions.node.startsWith("20.")
-  ? "--interrupt-budget=3000000"
-  : "--invocation-count-for-turbofan=100000";
+const OPTIMIZE_LATE = "--invocation-count-for-turbofan=100000";
 let survived = 0;
 let guestCode = 0;
 let gc: (() => void) | undefined;

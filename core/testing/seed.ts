@@ -1,4 +1,4 @@
 /** Runs before each file of unit tests. A property that names no seed gets this one. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 fc.configureGlobal({ seed: 1 });

@@ -1,5 +1,5 @@
 /** Draws the outages of a model server, and compares them with the timeline of its history. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { seededRandom } from "../runtime/random.ts";
 import { longestOutageIn } from "./summary.ts";
@@ -62,8 +62,8 @@ function boundsOf(all: readonly Truth[], requests: readonly Request[]) {
   return matched;
 }
 
-it("bounds the true length under any load", () => {
-  fc.assert(
+it("bounds the true length under any load", async () => {
+  await fc.assert(
     fc.property(outages, clusters, fc.constantFrom(0.1, 0.3, 0.6), fc.nat(), (all, nodes, gap, seed) => {
       const random = seededRandom(seed);
       const requests: Request[] = [];
@@ -75,8 +75,8 @@ it("bounds the true length under any load", () => {
   );
 });
 
-it("finds each outage once under a steady load, with bounds that are at most two gaps between requests apart", () => {
-  fc.assert(
+it("finds each outage once under a steady load, with bounds that are at most two gaps between requests apart", async () => {
+  await fc.assert(
     fc.property(outages, clusters, fc.constantFrom(0.05, 0.11, 0.25), (all, nodes, gap) => {
       for (const { truth, own } of boundsOf(all, steady(30 * all.length + 10, gap, nodes))) {
         // Only every second request is a write. A request is served at some moment between its two events.
@@ -103,9 +103,9 @@ const closeOutages = fc
     });
   });
 
-it("bounds each outage, and names a kind that was not served, if all clients wait for lost requests", () => {
+it("bounds each outage, and names a kind that was not served, if all clients wait for lost requests", async () => {
   let proven = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(closeOutages, clusters, fc.boolean(), fc.nat(), (all, nodes, isOneWay, seed) => {
       const random = seededRandom(seed);
       const truths = isOneWay ? all.map((each) => ({ ...each, way: all[0].way })) : all;
@@ -136,9 +136,9 @@ it("bounds each outage, and names a kind that was not served, if all clients wai
   expect(proven).toBeGreaterThan(100);
 });
 
-it("names no outage as the longest while another may be clearly longer, wherever the load ends", () => {
+it("names no outage as the longest while another may be clearly longer, wherever the load ends", async () => {
   let rivals = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(closeOutages, seconds(0.5, 4.5), fc.nat(), (drawn, cut, seed) => {
       const random = seededRandom(seed);
       const last = drawn.at(-1);

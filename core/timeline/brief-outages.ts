@@ -114,7 +114,7 @@ function longGapsIn(period: Period, tracks: readonly Track[]): Period[] {
 /** The finite gaps in which none of these kinds was served. */
 function gapsIn(period: Period, tracks: readonly Track[]): Period[] {
   const gaps: Period[] = [];
-  for (let at = period.from; at < period.until; ) {
+  for (let at = period.from; at < period.until;) {
     const own = tracks.map(({ served }) => served.gapAt(at));
     const from = Math.max(...own.map((gap) => gap.from));
     at = Math.min(...own.map((gap) => gap.until));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { percentileOf, ranked } from "./latency.ts";
 
@@ -25,8 +25,8 @@ it.each(["timed out", "no answer in time", "DEADLINE_EXCEEDED", "Command timed o
   },
 );
 
-it("a percentile is the least latency that its share of the requests does not exceed", () => {
-  fc.assert(
+it("a percentile is the least latency that its share of the requests does not exceed", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.nat(50), { minLength: 1, size: "large" }),
       fc.constantFrom(0.5, 0.95, 0.99, 1),

@@ -1,5 +1,5 @@
 /** The law of silences: a time without requests is never part of the lower bound of an outage. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { seededRandom } from "../runtime/random.ts";
 import { historyOf, killed, LATENCY, type Request, type Response, steady } from "./testing/model-server.ts";
@@ -37,9 +37,9 @@ function drawn(seed: number) {
   return { history: historyOf(requests, (request) => responses.get(request) ?? {}, faults), lengths };
 }
 
-it("proves no outage that is longer than the longest time without a silence", () => {
+it("proves no outage that is longer than the longest time without a silence", async () => {
   let proven = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noShrink(fc.nat()), (seed) => {
       const { history, lengths } = drawn(seed);
       const least = Math.max(...timelineOf(history).outages.map((outage) => outage.least / 1e9));

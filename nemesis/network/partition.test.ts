@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { withAlias } from "../../core/cluster/abilities.ts";
 import type { Cluster, Links } from "../../core/cluster.ts";
@@ -36,8 +36,8 @@ describe("a grudge", () => {
     expect(cutTowards(["a"], ["b"])).toEqual([["a", "b"]]);
   });
 
-  it("of any shape names members, never a member and itself, no pair twice, and cuts something", () => {
-    fc.assert(
+  it("of any shape names members, never a member and itself, no pair twice, and cuts something", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 2, max: 9 }),
         fc.constantFrom(...partitionShapes),

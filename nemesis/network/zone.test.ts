@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { NEMESIS } from "../../core/history/op.ts";
 import { replicaNames } from "../../core/plan/services.ts";
@@ -27,7 +27,7 @@ const count = (nodes, name) => nodes.filter((node) => node.startsWith(name)).len
 it("keeps a caller with the member that it uses, a majority of the store outside, and other services out of it", async () => {
   const sizes = [fc.integer({ min: 1, max: 6 }), fc.integer({ min: 3, max: 7 })];
   await fc.assert(
-    fc.asyncProperty(...sizes, fc.nat(), async (callers, members, seed) => {
+    fc.property(...sizes, fc.nat(), async (callers, members, seed) => {
       const random = seededRandom(seed);
       const [api, store] = [service("api", callers, ["store", "mail"]), service("store", members)];
       const pairs = api.nodes.map((node) => [node, random.pick(store.nodes)]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ConnectionError } from "./frames.ts";
 import { encodeFields, HeaderDecoder } from "./hpack.ts";
@@ -73,18 +73,18 @@ describe("header fields", () => {
     expect(() => decoder().decode(Buffer.from([...big, ...Array(60_000).fill(0xbe)]))).toThrow("above 65536");
   });
 
-  it("come back as they were sent", () => {
+  it("come back as they were sent", async () => {
     const text = fc.string({ unit: "binary-ascii", maxLength: 300 });
     const names = fc.oneof(fc.constantFrom(":status", "content-type", "grpc-status", "server"), text);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(names, text), { maxLength: 20 }), (fields) => {
         expect(decoder().decode(encodeFields(fields))).toEqual(fields);
       }),
     );
   });
 
-  it("of any bytes are fields or an error of the connection", () => {
-    fc.assert(
+  it("of any bytes are fields or an error of the connection", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 5 }), (blocks) => {
         const reader = decoder();
         for (const block of blocks)

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Verdict } from "../../core/checker.ts";
 import { scopeOfVerdicts } from "../../core/runner/run-scope.ts";
@@ -22,7 +22,7 @@ const scopeOf = (run: Partial<Verdict & Omission>): Partial<Scope> =>
 const hasChecked = (run: Partial<Verdict>, name: string): boolean =>
   run.checker !== undefined && !run.notCompared?.some(({ what }) => what === name);
 
-it("no merged scope lists a rule as not checked that one of its runs has checked, or hides a gap", () => {
+it("no merged scope lists a rule as not checked that one of its runs has checked, or hides a gap", async () => {
   const law = fc.property(fc.array(fc.constantFrom(...RUNS), { minLength: 1 }), (runs) => {
     const scopes = runs.map(scopeOf);
     for (const merged of [mergeScopes(scopes), scopes.reduce((sum, each) => mergeScopes([sum, each]))]) {
@@ -37,5 +37,5 @@ it("no merged scope lists a rule as not checked that one of its runs has checked
       }
     }
   });
-  fc.assert(law, { seed: 1, numRuns: 100 });
+  await fc.assert(law, { seed: 1, numRuns: 100 });
 });

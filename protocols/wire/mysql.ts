@@ -182,7 +182,7 @@ export class MysqlParser implements Parser {
 
   *#results(request: Request, statement: Statement, isBinary: boolean): Reading {
     const statements = statementsIn(statement.sql);
-    for (let status = MORE_RESULTS; status & MORE_RESULTS; ) {
+    for (let status = MORE_RESULTS; status & MORE_RESULTS;) {
       const verb = /^(insert|update|delete|replace)\b/.exec(statements.shift() ?? "")?.[1]?.toUpperCase();
       let packet = yield;
       if (packet.rest[0] === OK) {

@@ -87,7 +87,7 @@ export class ProtoFiles {
       if (isRepeated || zero !== undefined) values.set(key, isRepeated ? [] : zero);
       else if (type === "string" || type === "bytes") values.set(key, "");
     }
-    for (const reader = new BinaryReader(bytes); reader.pos < reader.len; ) {
+    for (const reader = new BinaryReader(bytes); reader.pos < reader.len;) {
       const [number, wire] = reader.tag();
       const field = fields.get(number);
       if (field === undefined) reader.skip(wire);

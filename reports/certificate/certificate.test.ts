@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { History } from "../../core/history/history.ts";
 import { certify } from "./certificate.ts";
@@ -157,8 +157,8 @@ const correct = fc
     return { operations, chosen: drawn.map(({ chosen }) => chosen) };
   });
 
-it("never convicts a correct register, whichever part of its history is taken for a witness", () => {
-  fc.assert(
+it("never convicts a correct register, whichever part of its history is taken for a witness", async () => {
+  await fc.assert(
     fc.property(correct, ({ operations, chosen }) => {
       const history = historyOf(operations);
       const witness = history.client

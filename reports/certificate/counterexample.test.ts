@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { counterexample } from "./counterexample.ts";
 import { type Certified, contradictory } from "./verifier.ts";
@@ -17,9 +17,9 @@ const operations = fc
     }),
   );
 
-it("puts every instant between question and answer, from left to right", () => {
+it("puts every instant between question and answer, from left to right", async () => {
   let drawn = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(operations, (all) => {
       fc.pre(contradictory(all));
       const named = all.map((operation, i) => ({ ...operation, name: `operation ${i}` }));

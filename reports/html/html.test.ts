@@ -1,5 +1,5 @@
 import { inflateRawSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { embedded, escapeHtml, Html, html, shortened, shown, visible } from "./html.ts";
 
@@ -33,8 +33,8 @@ const hostile = fc.oneof(
 );
 
 describe("a template", () => {
-  it("lets no value become markup", () => {
-    fc.assert(
+  it("lets no value become markup", async () => {
+    await fc.assert(
       fc.property(hostile, (value) => {
         const { text } = html`<p title="${value}">${value}</p>`;
         const inner = text.slice('<p title="'.length, -"</p>".length);
@@ -64,8 +64,8 @@ describe("text that cannot be seen", () => {
     expect(visible(text)).toBe(text);
   });
 
-  it("leaves none behind", () => {
-    fc.assert(
+  it("leaves none behind", async () => {
+    await fc.assert(
       fc.property(hostile, (value) => {
         expect(escapeHtml(value).replace(/[\n\t]/g, "")).not.toMatch(/[\p{Cc}\p{Cs}\p{Zl}\p{Zp}]/u);
       }),
@@ -75,8 +75,8 @@ describe("text that cannot be seen", () => {
 });
 
 describe("embedded data", () => {
-  it("cannot end its element, and reads back unchanged", () => {
-    fc.assert(
+  it("cannot end its element, and reads back unchanged", async () => {
+    await fc.assert(
       fc.property(fc.array(hostile), (values) => {
         const { text } = embedded("data", values);
         const [, packed = ""] =

@@ -1,14 +1,14 @@
 import { parse } from "csv-parse/sync";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { orderOf } from "../browser/order.ts";
 import { csvOf } from "./csv.ts";
 import { html } from "./html.ts";
 import { list } from "./list.ts";
 
-it("keeps every text in its own field of a CSV file, and lets none begin a formula", () => {
+it("keeps every text in its own field of a CSV file, and lets none begin a formula", async () => {
   const text = fc.string({ unit: fc.constantFrom(...'=+-@",;\t\n a1é') });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (own) => {
       const [[first, field, last]] = parse(csvOf([[-1.5, own, undefined]]));
       expect([first, field.replaceAll("'", ""), last]).toEqual(["-1.5", own, ""]);

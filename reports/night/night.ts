@@ -35,14 +35,7 @@ export interface PastNight {
 }
 
 export type TestResult =
-  | "failed"
-  | "error"
-  | "inconclusive"
-  | "not run"
-  | "known bug"
-  | "too short"
-  | "passed"
-  | "skipped";
+  "failed" | "error" | "inconclusive" | "not run" | "known bug" | "too short" | "passed" | "skipped";
 
 export interface NightTest {
   readonly name: string;

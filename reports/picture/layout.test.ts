@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { draws } from "../../core/testing/thorough.ts";
 import type { Diagram } from "./diagram.ts";
@@ -50,8 +50,8 @@ const diagrams = fc
     return { lanes, items, links, moments: items.flatMap(({ from, until }) => [from, until]), isTimed: true };
   });
 
-it.each([800, 360])("places every text within %i pixels, and none over another", (width) => {
-  fc.assert(
+it.each([800, 360])("places every text within %i pixels, and none over another", async (width) => {
+  await fc.assert(
     fc.property(diagrams, (diagram) => {
       const { labels, left } = layOut(diagram, width);
       expect(labels).toHaveLength(diagram.items.length + diagram.links.length);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
@@ -41,8 +41,8 @@ it("goes where it is told to, and still has the witness", () => {
   expect(operations).toEqual(expect.arrayContaining(proof));
 });
 
-it("accounts for every operation once", () => {
-  fc.assert(
+it("accounts for every operation once", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 20, max: 19_999 }), fc.option(fc.nat(20_000)), (most, around) => {
       const chosen = select(run, calm, story, most, around === null ? undefined : around * 1e6);
       const left = chosen.gaps.reduce((sum, { count }) => sum + count, 0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { spanOf } from "../../core/history/fault-spans.ts";
 import { parseHistory } from "../../core/history/notation.ts";
@@ -29,7 +29,7 @@ const history = parseHistory(
 const end = 7e6;
 const service = serviceIn(history, end, true);
 
-it("plots true figures in any window, whichever operations the file holds", () => {
+it("plots true figures in any window, whichever operations the file holds", async () => {
   const run = { history, plan: {} };
   const sources = new Set();
   const law = (most: number, around: number, start: number, span: number, kind) => {
@@ -51,7 +51,7 @@ it("plots true figures in any window, whichever operations the file holds", () =
     expect(bins[0].from).toBeLessThanOrEqual(start * 1e3);
     expect(bins.at(-1).until).toBeGreaterThanOrEqual((start + span) * 1e3);
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(599),
       fc.nat(6_000),

@@ -21,7 +21,7 @@ export function namesOfSuite(
   const { top } = repository;
   const own = fieldsIn(readText(join(top, file))).name;
   const names = [file];
-  for (let [name, end]: (string | undefined)[] = [file, b]; name && end && !repository.has(a, name); ) {
+  for (let [name, end]: (string | undefined)[] = [file, b]; name && end && !repository.has(a, name);) {
     const adding: string | undefined = repository.between([a], end, [name]).at(-1);
     if (adding === undefined && name !== file) break;
     const before: string | undefined = adding ? repository.commitOf(`${adding}^`) : b;

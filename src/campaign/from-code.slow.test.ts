@@ -127,7 +127,7 @@ describe("a sweep", () => {
 
   it("is unknown if its budget allows no seed", async () => {
     const onEvent = ({ kind }: CampaignEvent) => {
-      for (const end = Date.now() + 5; kind === "started" && Date.now() < end; );
+      for (const end = Date.now() + 5; kind === "started" && Date.now() < end;);
     };
     const summary = await sweep(counter, { ...options("late"), config, budget: 0.001, onEvent });
     expect(summary).toMatchObject({ validity: "unknown", seeds: { valid: 0 } });

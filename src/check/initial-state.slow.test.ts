@@ -1,5 +1,5 @@
 /** The law of initial values, on random concurrent histories of correct registers. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { faultline, fileWith, jsonLines } from "../cli/testing/history-commands.ts";
 
@@ -51,7 +51,7 @@ it.each(["cas-register", "multi-register"])(
   "a correct history of %s is never invalid for its initial values, and a corrupted history is",
   async (model) => {
     let open = 0;
-    const law = fc.asyncProperty(initial, initial, fc.array(call, { maxLength: 10 }), async (x, y, calls) => {
+    const law = fc.property(initial, initial, fc.array(call, { maxLength: 10 }), async (x, y, calls) => {
       const check = (last: number, ...flags: string[]) =>
         faultline("check", historyOf(model, { x, y }, calls, last), "-m", model, "--nil", "empty", ...flags);
       const undeclared = await check(4);

@@ -58,7 +58,7 @@ export async function checkCase(
   // Searches count steps, not time. They restart with more steps, as long as that fits into the time and makes
   // progress.
   const [end, most] = [Date.now() + 1_000 * time, steps ?? Number.MAX_SAFE_INTEGER];
-  for (let [total, spent] = [Math.min(FIRST_STEPS, most), -1]; ; ) {
+  for (let [total, spent] = [Math.min(FIRST_STEPS, most), -1]; ;) {
     const [budget, started] = [new Budget(total), Date.now()];
     const checked = await checkWithin(given, budget, jobs, request);
     const growth = Math.min(GROWTH, most / total, (end - Date.now()) / (Date.now() - started + 1));

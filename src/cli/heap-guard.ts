@@ -25,8 +25,7 @@ const STREAMS = { stdout, stderr };
 const WRITE = { stdout: stdout.write.bind(stdout), stderr: stderr.write.bind(stderr) };
 
 type Message =
-  | { readonly stream: keyof typeof STREAMS; readonly text: string }
-  | { readonly exitCode: number };
+  { readonly stream: keyof typeof STREAMS; readonly text: string } | { readonly exitCode: number };
 
 const guard = workerData === GUARDED ? parentPort : null;
 if (guard !== null) forwardOutput();

@@ -3,5 +3,7 @@
 import { version } from "../../core/version.ts";
 import { kvCommand } from "./commands/etcd/kv.ts";
 import { runProgram } from "./entry.ts";
+import { refuseOldNode } from "./old-node.ts";
 
+refuseOldNode();
 void runProgram(kvCommand().name("faultline-kv").version(version));

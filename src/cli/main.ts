@@ -5,11 +5,13 @@ import { warnIfStale } from "../store/stale-build.ts";
 import { allowCtrlCThread } from "./ctrl-c-thread.ts";
 import { runProgram } from "./entry.ts";
 import { exitNow } from "./exit.ts";
+import { refuseOldNode } from "./old-node.ts";
 import { declareProjectSecrets, maskSecretsIn, warnOfPlainWords } from "./output/secrets.ts";
 import { startProgress } from "./output/status.ts";
 import { wrapLinesOf } from "./output/wrap.ts";
 import { printsData, programFor, titleOf } from "./program.ts";
 
+refuseOldNode();
 enableCompileCache();
 // `npm exec` passes its own flags on in these variables, where they would break the `npx` of a build or a node.
 for (const flag of ["call", "package"]) delete process.env[`npm_config_${flag}`];

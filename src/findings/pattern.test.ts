@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { explains, Pattern, patternOf, withFaultsOf } from "./pattern.ts";
 import type { Sighting } from "./sightings.ts";
@@ -24,17 +24,17 @@ function sightingOf({ signature, detail, requests, settings, ...traits }: Parts)
   return { violation, traits, settings, workload: "", given: {}, trials: [1], plans: [{}] };
 }
 
-it("a pattern explains every violation that it was made from", () => {
+it("a pattern explains every violation that it was made from", async () => {
   const sighting = PARTS.map(sightingOf);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(sighting, sighting), (all) =>
       all.every((each) => explains(patternOf(all, true), each)),
     ),
   );
 });
 
-it("a pattern explains no violation that breaks more, or that needs less", () => {
-  fc.assert(
+it("a pattern explains no violation that breaks more, or that needs less", async () => {
+  await fc.assert(
     fc.property(PARTS, (known) => {
       const pattern = patternOf([sightingOf(known)], true);
       const changes: Partial<Parts>[] = [
@@ -49,8 +49,8 @@ it("a pattern explains no violation that breaks more, or that needs less", () =>
   );
 });
 
-it("matches a pattern that names a project's own fault, although that fault counts by its effect", () => {
-  const [parts] = fc.sample(PARTS, { seed: 1, numRuns: 1 });
+it("matches a pattern that names a project's own fault, although that fault counts by its effect", async () => {
+  const [parts] = await fc.sample(PARTS, { seed: 1, numRuns: 1 });
   const earlier = patternOf([sightingOf({ ...parts, faults: ["freeze", "kill"] })], false);
   const renamed = { ...parts, faults: ["kill"], aliases: ["freeze"] };
   expect(explains(earlier, sightingOf(renamed))).toBe(true);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { seededRandom } from "../../core/runtime/random.ts";
 import "../../core/testing/seed.ts";
@@ -25,7 +25,7 @@ it.each([
   expect(excessOf(accepted, now)).toBeUndefined();
 });
 
-it("seldom takes an unchanged rate for a worse one", () => {
+it("seldom takes an unchanged rate for a worse one", async () => {
   const law = fc.property(fc.double({ min: 0.01, max: 0.5, noNaN: true }), fc.nat(), (rate, seed) => {
     const random = seededRandom(seed);
     const drawn = (runs) =>
@@ -35,7 +35,7 @@ it("seldom takes an unchanged rate for a worse one", () => {
     );
     expect(alarms.length).toBeLessThanOrEqual(2);
   });
-  fc.assert(law, { numRuns: 10 });
+  await fc.assert(law, { numRuns: 10 });
 });
 
 it("takes the size of the largest anomaly, and ignores facts that are no amounts", () => {

@@ -7,8 +7,7 @@ import { fieldsOf, upwards } from "../../cluster/services/start/packages.ts";
 import { LEAST_NODE } from "../../core/least-node.ts";
 
 export type NodeVersion =
-  | { readonly "node-version": string | number }
-  | { readonly "node-version-file": string };
+  { readonly "node-version": string | number } | { readonly "node-version-file": string };
 
 /** The names of the releases with long-term support are in alphabetical order, and that of Node 26 begins with L. */
 const isTooOld = (version: string): boolean =>

@@ -1,5 +1,5 @@
 /** What a report says of random plans, against the simulator's own state. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeAll, expect, it } from "vitest";
 import { draws } from "../../core/testing/thorough.ts";
 import { keysAt } from "../../reports/browser/viewer/keys.ts";
@@ -81,7 +81,7 @@ async function observe(plan) {
 
 const runs: Awaited<ReturnType<typeof observe>>[] = [];
 beforeAll(async () => {
-  for (const plan of fc.sample(plans, { numRuns: draws(120), unbiased: true }))
+  for (const plan of await fc.sample(plans, { numRuns: draws(120), plugins: [fc.unbiased()] }))
     runs.push(await observe(plan));
 });
 

@@ -53,7 +53,7 @@ export function peek(
   length: number,
 ): { readonly head: Buffer; readonly all: Generator<Uint8Array> } {
   const taken: Buffer[] = [];
-  for (let size = 0; size < length; ) {
+  for (let size = 0; size < length;) {
     const next = pieces.next();
     if (next.done === true) break;
     taken.push(Buffer.from(next.value));

@@ -16,7 +16,7 @@ export function* gunzipped(pieces: Iterable<Uint8Array>, size: number): Generato
   const engine = createGunzip().on("error", () => {}) as Engine;
   const output = Buffer.allocUnsafe(size);
   function* write(input: Uint8Array, flush: number): Generator<Uint8Array> {
-    for (let [room, left] = [0, input.length]; room === 0; ) {
+    for (let [room, left] = [0, input.length]; room === 0;) {
       engine._handle.writeSync(flush, input, input.length - left, left, output, 0, size);
       if (engine.errored) throw new FormatError(`is damaged gzip (${engine.errored.message}); ${PIPE_IT}`);
       [room, left] = engine._writeState;

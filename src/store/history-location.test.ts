@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { locateHistory } from "./history-location.ts";
 
@@ -19,7 +19,7 @@ const TESTS = fc.uniqueArray(
   { selector: ({ day }) => day, minLength: 1, maxLength: 4 },
 );
 
-it("a store without a working link to its latest test stands for its newest test", () => {
+it("a store without a working link to its latest test stands for its newest test", async () => {
   const property = fc.property(TESTS, fc.boolean(), (tests, hasBrokenLink) => {
     const store = mkdtempSync(join(home, "store-"));
     const byDay: string[] = [];
@@ -32,5 +32,5 @@ it("a store without a working link to its latest test stands for its newest test
     if (hasBrokenLink) symlinkSync(join(home, "deleted"), join(store, "latest"), "junction");
     expect(locateHistory(store)).toMatchObject({ path: byDay.at(-1), others: tests.length - 1 });
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

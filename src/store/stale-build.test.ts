@@ -17,7 +17,7 @@ function write(path: string, text: string): void {
 /** Waits for the next tick of the file system's clock, as any real edit does. */
 function edit(path: string, text: string): void {
   const changed = (): number => fs.statSync(join(root, path)).ctimeMs;
-  for (const before = changed(); changed() === before; ) write(path, text);
+  for (const before = changed(); changed() === before;) write(path, text);
 }
 
 beforeEach(() => {

@@ -157,6 +157,7 @@ export const OF_SYSTEM: Group = {
     holds: "data",
     prefixes: "data",
     clientOptions: "data",
+    speaksGrpc: "data",
     setup: "probe",
     ready: "probe",
     leads: "probe",

@@ -1,13 +1,11 @@
 /** Programs written against a release keep working with the sources; package.simulated.test.ts checks the packed package. */
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
 import * as faultline from "faultline";
 import * as checkers from "faultline/checkers";
 import * as arbitraries from "faultline/fast-check";
 import { describe, expect, it } from "vitest";
 import { judge, judgeHighWater } from "./testdata/0.1.0/programs/judge.ts";
 import { builtIn, input, isRefused, runAssembled, typedFields } from "./testdata/0.1.0/programs/plans.ts";
-import { bankHolds } from "./testdata/0.1.0/programs/property.ts";
 import { runTally } from "./testdata/0.1.0/programs/run-tally.ts";
 import { fieldsOf } from "./testing/fields.ts";
 import { everIn, missing, surfaces } from "./testing/surface.ts";
@@ -96,10 +94,5 @@ describe("programs", () => {
       "invalid",
     ]);
     expect([2, 1].map((seen) => judge(history("write", seen))?.validity)).toEqual(["valid", "invalid"]);
-  });
-
-  it("draw plans with fast-check", async () => {
-    const { failed, numRuns } = await fc.check(bankHolds({ nodes: 3, duration: 2 }), { seed: 1, numRuns: 2 });
-    expect({ failed, numRuns }).toEqual({ failed: false, numRuns: 2 });
   });
 });

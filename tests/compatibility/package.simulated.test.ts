@@ -17,7 +17,7 @@ import { TSC, tarball } from "./testing/installation.ts";
 import { installed } from "./testing/package.ts";
 import { releases, surfaces } from "./testing/surface.ts";
 
-const project = installed(["fast-check"]);
+const project = installed(["fast-check@4"]);
 
 /** The compiler's errors. */
 function typeCheck(include: readonly string[]): string {

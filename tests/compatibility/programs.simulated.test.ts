@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { installed } from "./testing/package.ts";
 
-const { open } = installed(["fast-check"]);
+const { open } = installed(["fast-check@4"]);
 
 it("programs run", () => {
   const ran = open(".").evaluate(`[
@@ -11,6 +11,17 @@ it("programs run", () => {
     (await load("./0.1.0-e5c02b10/programs/clients.ts")).system.name,
   ]`);
   expect(ran).toEqual(["valid", "valid", "constant"]);
+});
+
+it("a property draws and shrinks plans with fast-check 4", () => {
+  const checked = (frame: string): string =>
+    `await (await load("fast-check")).check((await load("./0.1.0/programs/property.ts")).bankHolds(${frame}), { seed: 1, numRuns: 5 })`;
+  const [clean, broken] = open(".").evaluate(`[
+    ${checked("{ nodes: 3, duration: 2 }")},
+    ${checked('{ nodes: 3, duration: 2, bug: "txn-sees-own-puts" }')},
+  ].map(({ failed, numRuns, numShrinks }) => ({ failed, numRuns, numShrinks }))`);
+  expect(clean).toMatchObject({ failed: false, numRuns: 5 });
+  expect(broken.numShrinks).toBeGreaterThan(0);
 });
 
 it("the arguments and the gallery's definitions of 0.4.0 are accepted", () => {

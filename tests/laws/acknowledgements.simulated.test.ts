@@ -2,7 +2,7 @@
  * An excuse never removes an acknowledgement. A correct store's history, with retries and deletes, is never invalid. If
  * the same store loses an acknowledged effect that a later read must show, every consistency level finds that invalid.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { hasRepeats } from "../../checkers/repeats/requests.ts";
 import { Budget } from "../../core/checker.ts";
@@ -40,7 +40,7 @@ const LEVELS = [
 const RUN = { nodes: ["n1"], concurrency: 4, timeout: SECOND, random: seededRandom(1) };
 
 for (const [factory, options, binding] of LEVELS)
-  it(`no excuse removes an acknowledgement in ${factory.name} with ${JSON.stringify(options)}`, () => {
+  it(`no excuse removes an acknowledgement in ${factory.name} with ${JSON.stringify(options)}`, async () => {
     const model = MODELS[factory.name] as Model;
     const { checkers } = factory.create({ ...RUN, options });
     const validitiesOf = (history: History) =>
@@ -64,6 +64,6 @@ for (const [factory, options, binding] of LEVELS)
         expect(validitiesOf(history), `the loss of request ${serial}`).toContain("invalid");
       }
     });
-    fc.assert(law, { numRuns });
+    await fc.assert(law, { numRuns });
     expect(Math.min(counts.passes, counts.losses)).toBeGreaterThan(numRuns / 8);
   });

@@ -1,6 +1,6 @@
 /** A campaign says at least what its runs say. */
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { PlanInput } from "../../core/plan.ts";
 import { exitCode } from "../../core/result.ts";
@@ -54,7 +54,7 @@ const toyCase = fc.record({
 it("gives the verdicts, omissions and figures of its runs, whatever the plan skips", async () => {
   const codes = new Set<number>();
   await fc.assert(
-    fc.asyncProperty(toyCase, async (drawn) => {
+    fc.property(toyCase, async (drawn) => {
       const { shared, variants, remarks, behaviours, leaderlessSeed } = JSON.parse(JSON.stringify(drawn));
       let hasLeader = true;
       const toy = toyStore(({ seed }) => {
@@ -109,7 +109,7 @@ const DISTURBED: PlanInput = {
 it("gives what the simulator and the last stages of its runs have left out", async () => {
   const flaw = fc.constantFrom("stuck", "lockless", "late");
   await fc.assert(
-    fc.asyncProperty(flaw, fc.constantFrom(0, 1), async (flaw, seed) => {
+    fc.property(flaw, fc.constantFrom(0, 1), async (flaw, seed) => {
       // Only valid runs have figures that the brake could distort.
       const habits = flaw === "late" ? ["nice", "chatty", flaw] : ["nice", flaw];
       const [part] = await expectAgreement(copies(habits, [seed]), DISTURBED, [{}]);

@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { faultSpans, fields } from "../../core/history/fault-spans.ts";
 import { settingAt } from "../../core/plan/layers.ts";
@@ -215,7 +215,7 @@ it.each(Object.entries(KINDS))(
   async (_, base) => {
     expect(warningsOfRun(base)).toEqual([]);
     await fc.assert(
-      fc.asyncProperty(seeds, async (seed) => {
+      fc.property(seeds, async (seed) => {
         const usual = await runInMemory({ ...base, seed }, project);
         const breaches: string[] = [];
         for (const { path, values } of FIELDS) {
@@ -231,7 +231,7 @@ it.each(Object.entries(KINDS))(
 
 it("each fault hits only its target, or is named", async () => {
   await fc.assert(
-    fc.asyncProperty(seeds, fc.noShrink(fc.constantFrom("n1", "n2", "n3")), async (seed, target) => {
+    fc.property(seeds, fc.noShrink(fc.constantFrom("n1", "n2", "n3")), async (seed, target) => {
       const restricted: string[] = [];
       for (const { name } of faults.filter(({ needs }) => !needs.includes("traffic"))) {
         const base = { ...SMALL, rate: 3, faults: [name], faultInterval: 0.3 };

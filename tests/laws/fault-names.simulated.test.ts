@@ -1,5 +1,5 @@
 /** A verdict goes by what a fault declares and records. So renaming every fault of a run changes no verdict and no scope. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { viewOf } from "../../core/cluster/views.ts";
 import type { Fault } from "../../core/fault.ts";
@@ -79,7 +79,7 @@ async function runWith(prefix: string, plan: PlanInput & { faults: string[]; see
 
 it("renaming every fault of a run changes no verdict and no scope", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.noShrink(fc.nat(1_000_000)), async (seed) => {
+    fc.property(fc.noShrink(fc.nat(1_000_000)), async (seed) => {
       const random = seededRandom(seed);
       const all = random.shuffle(FAULTS);
       for (const workload of random.shuffle(WORKLOADS).slice(0, all.length / 3)) {

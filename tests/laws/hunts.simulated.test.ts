@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { defineSystem, defineWorkload, hunt, merge, suite } from "../../src/index.ts";
 import { cases } from "./testing/cases.ts";
@@ -94,7 +94,7 @@ it("for a store", async () => {
   const plan = { system: "raftkv", workload: "register", nodes: 3, duration: 6, rate: 10 };
   const plans = fc.constantFrom(plan, { ...plan, faults: ["partition", "kill"] });
   await fc.assert(
-    fc.asyncProperty(drawn(plans, fc.integer({ min: 2, max: 30 })), async (given) => {
+    fc.property(drawn(plans, fc.integer({ min: 2, max: 30 })), async (given) => {
       const { alone } = await expectOneSearch(given, ["listed-scripts", "random"]);
       expect(alone.validity).not.toBe("invalid");
     }),
@@ -109,7 +109,7 @@ it("for a store", async () => {
 it("for a service", async () => {
   const plans = fc.constantFrom("wallet", "retrying").map((system) => ({ system, ...LOAD }));
   await fc.assert(
-    fc.asyncProperty(drawn(plans, fc.integer({ min: 2, max: 8 })), async (given) => {
+    fc.property(drawn(plans, fc.integer({ min: 2, max: 8 })), async (given) => {
       const { night } = await expectOneSearch(given, ["exploring"]);
       const found = night.findings.map(({ signature }) => signature);
       expect(found).toEqual(given.plan.system === "retrying" ? ["serial runs: repeated operation"] : []);

@@ -5,7 +5,7 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { reportLostWriteTo } from "../../cluster/full-disk.ts";
 import { History } from "../../core/history/history.ts";
@@ -139,7 +139,7 @@ function foldersWith(file: string, store: string): string[] {
 it.each(ROWS)("a $command on $place that meets a $end reports what it has recorded", async (row) => {
   const { command, end, place } = row;
   reportOmissionsTo(() => {});
-  const law = fc.asyncProperty(fc.option(bugs, { nil: undefined }), moments, async (drawn, moment) => {
+  const law = fc.property(fc.option(bugs, { nil: undefined }), moments, async (drawn, moment) => {
     const bug = drawn && command === "run" ? { ...drawn, fromTrial: 0 } : drawn;
     const home = mkdtempSync(join(tmpdir(), "faultline-law-"));
     const [first, copy] = [join(home, "store"), join(home, "copy")];
@@ -213,12 +213,12 @@ it.each(ROWS)("a $command on $place that meets a $end reports what it has record
     }
   });
   const numRuns = cases({ quick: 2, long: 10 }) * (command === "suite" ? 3 : 1);
-  await fc.assert(law, { numRuns, seed: ROWS.indexOf(row), unbiased: true, endOnFailure: true });
+  await fc.assert(law, { numRuns, seed: ROWS.indexOf(row), plugins: [fc.unbiased()], endOnFailure: true });
 });
 
 it("a correct store is not convicted, at whichever event its run is cut short", async () => {
   const workloads = fc.constantFrom("register", "set", "counter", "lock", "watch", "bank");
-  const law = fc.asyncProperty(workloads, fc.nat(1_000), async (workload, seed) => {
+  const law = fc.property(workloads, fc.nat(1_000), async (workload, seed) => {
     const faults = { faults: ["kill", "partition"], faultInterval: 1, availability: { recovery: 20 } };
     const plan = resolve({ workload, seed, nodes: 3, duration: 3, rate: 8, ...faults }, builtins);
     const { history, result } = await runInMemory(plan, builtins);

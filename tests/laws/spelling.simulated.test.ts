@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { stringify } from "yaml";
 import { z } from "zod";
@@ -242,23 +242,26 @@ function contextWith(defaults: Level): FlagContext {
   return { project, gate: new Gate(project), warn() {} };
 }
 
-it.each(Object.entries(ENTRANCES))("spelling does not matter in a system's defaults below %s", (_, enter) => {
-  fc.assert(
-    fc.property(allLevels, ([defaults = [], ...levels]) => {
-      const context = contextWith([...USUAL, ...defaults]);
-      const [plans, applied] = enter(levels as unknown as Levels, context);
-      const expected = parsePlan({
-        system: "toy",
-        client: "register",
-        toy: {},
-        ...asGroups([USUAL, defaults, ...applied].flat()),
-      });
-      expect(plans).not.toEqual([]);
-      for (const plan of plans) expect(resolve(plan, context.project)).toEqual(expected);
-    }),
-    { numRuns: cases({ quick: 150, long: 1_000 }) },
-  );
-});
+it.each(Object.entries(ENTRANCES))(
+  "spelling does not matter in a system's defaults below %s",
+  async (_, enter) => {
+    await fc.assert(
+      fc.property(allLevels, ([defaults = [], ...levels]) => {
+        const context = contextWith([...USUAL, ...defaults]);
+        const [plans, applied] = enter(levels as unknown as Levels, context);
+        const expected = parsePlan({
+          system: "toy",
+          client: "register",
+          toy: {},
+          ...asGroups([USUAL, defaults, ...applied].flat()),
+        });
+        expect(plans).not.toEqual([]);
+        for (const plan of plans) expect(resolve(plan, context.project)).toEqual(expected);
+      }),
+      { numRuns: cases({ quick: 150, long: 1_000 }) },
+    );
+  },
+);
 
 it.each(Object.entries(ENTRANCES))("naming the default system changes nothing in %s", (_, enter) => {
   const project = projectOf({}, "config");

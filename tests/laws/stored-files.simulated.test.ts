@@ -6,7 +6,7 @@
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, relative } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type CampaignOptions, hunt, merge, suite, sweep, tune } from "../../src/campaign/from-code.ts";
 import { plain } from "../../src/campaign/output/table.ts";
@@ -85,7 +85,7 @@ function expectWhole(store: string): void {
 
 it.each(Object.entries(COMMANDS))("every file of the command %s is read again", (_, command) =>
   fc.assert(
-    fc.asyncProperty(behaviours, fc.nat(1_000), async ({ isWrong, ms }, seed) => {
+    fc.property(behaviours, fc.nat(1_000), async ({ isWrong, ms }, seed) => {
       const store = newStore();
       // A bug arrives, or is fixed.
       for (const each of [isWrong, !isWrong]) {
@@ -104,7 +104,7 @@ it("every night of a project is read again, as the night reported it", async () 
     ms: fc.constantFrom(5, 30),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(changes, { minLength: 4, maxLength: 5 }), async (life) => {
+    fc.property(fc.array(changes, { minLength: 4, maxLength: 5 }), async (life) => {
       const store = newStore();
       for (const behaviour of life) {
         const {
@@ -190,7 +190,7 @@ describe("a store whose bug is fixed", () => {
       // An unfinished night may have ended before its first trial.
       const possible = damages.filter(({ kind }) => !(isTrials && kind === "emptied"));
       await fc.assert(
-        fc.asyncProperty(possible, fc.boolean(), async (how, isRestored) => {
+        fc.property(possible, fc.boolean(), async (how, isRestored) => {
           const store = copy();
           damage(join(store, path), how);
           const offered = await expectNamed(store, path);
@@ -217,7 +217,7 @@ describe("a store whose bug is fixed", () => {
       for (const [i, path] of dataFilesIn(original).entries())
         if (dirname(path) === places[place])
           await fc.assert(
-            fc.asyncProperty(fc.option(damages, { freq: 4 }), async (how) => {
+            fc.property(fc.option(damages, { freq: 4 }), async (how) => {
               const store = copy();
               if (how === null) fs.rmSync(join(store, path));
               else damage(join(store, path), how);
@@ -252,7 +252,7 @@ describe("a store whose bug is fixed", () => {
 
   it.each([0, 1, 2, 3, 4])("passes after a night that was killed when it had written %i files", (files) =>
     fc.assert(
-      fc.asyncProperty(fc.nat(2_000), async (bytes) => {
+      fc.property(fc.nat(2_000), async (bytes) => {
         const store = copy();
         kill(join(store, places.newest as string), files, bytes);
         await expectValid(store);

@@ -53,7 +53,7 @@ export class InitialData {
       let api = cluster.api(nodes[0] as NodeId) as Closable;
       while (next < this.batches && !isOver()) {
         const entries = this.#entriesOf(next++);
-        for (const deadline = runtime.clock.monotonic() + PATIENCE; !isOver(); ) {
+        for (const deadline = runtime.clock.monotonic() + PATIENCE; !isOver();) {
           try {
             await this.#access.write(api, entries, this.#padding !== undefined);
             break;

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Padding } from "./padding.ts";
 
 const padding = new Padding(200, "\0");
 
-it("returns each value, keeps the order of values, and notices any changed or missing byte", () => {
-  fc.assert(
+it("returns each value, keeps the order of values, and notices any changed or missing byte", async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.string(), fc.nat(199), (value, other, offset) => {
       const text = padding.pad(value);
       expect(text).toHaveLength(200);

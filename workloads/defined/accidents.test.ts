@@ -1,7 +1,7 @@
 /** Values and errors on their whole way: from `run` through the history to a verdict. */
 import assert from "node:assert";
 import { expect as jest } from "expect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { chai, describe, expect, it } from "vitest";
 import { clientAssertions } from "../../checkers/properties/client-assertions.ts";
 import { recordable, restored } from "../../checkers/properties/values.ts";
@@ -62,7 +62,7 @@ class Account {
   }
 }
 
-it("restores what it has recorded", () => {
+it("restores what it has recorded", async () => {
   const leaves = [
     fc.date(),
     fc.bigInt(),
@@ -76,7 +76,7 @@ it("restores what it has recorded", () => {
     withMap: true,
     withSet: true,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       expect(restored(JSON.parse(JSON.stringify(recordable("it", value))))).toEqual(value);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Budget } from "../../core/checker.ts";
 import { simulate } from "../../core/generator/simulate.ts";
@@ -293,7 +293,7 @@ describe("polling", () => {
   const reads = (stateAt: (second: number) => number): number[] => {
     let generator = polling({ within: 30e9, stable: 1e9, holds: (state) => Number(state) >= 100 });
     const seconds: number[] = [];
-    for (let time = 0; ; ) {
+    for (let time = 0; ;) {
       const context = { time, threads: [0], free: [0] } as never;
       const step = generator.next(context);
       if (step.kind === "done") return seconds;

@@ -40,7 +40,7 @@ export function withScan<S extends Signature>(
 async function scanned(api: KvApi, prefix: string): Promise<ScanSignature["scan"]["out"]> {
   const found: { [key: string]: string } = {};
   const { rangeEnd } = keysUnder(prefix);
-  for (let key = prefix; ; ) {
+  for (let key = prefix; ;) {
     const { kvs, more } = await api.request({ kind: "range", key, rangeEnd, limit: PAGE });
     for (const kv of kvs) found[kv.key] = kv.value;
     const last = kvs.at(-1);

@@ -185,7 +185,7 @@ async function batchOf(
   hasTime: () => boolean,
 ): Promise<Entries> {
   const batch = [...fetched];
-  for (let from = (batch.at(-1)?.[0] ?? first - 1) + 1; ; ) {
+  for (let from = (batch.at(-1)?.[0] ?? first - 1) + 1; ;) {
     for (const entry of await pollOnce(client, key, from)) batch.push(entry);
     const [last = -1] = batch.at(-1) ?? [];
     if (last < from || batch.length >= BATCH || !hasTime()) return batch;

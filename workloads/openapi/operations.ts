@@ -98,7 +98,7 @@ function generate(document: Document, openapi: ParsedOpenApi, workload: ParsedWo
   // A cycle is broken at the operation that is reached last, which should be the one with the shortest path.
   for (const { f } of endpoints.toSorted((a, b) => b.path.length - a.path.length)) {
     begin(f);
-    for (let maker = f; waiting.length > 0; ) {
+    for (let maker = f; waiting.length > 0;) {
       const step = (waiting.at(-1) as Building).next(!generated.has(maker) || built.get(maker) !== undefined);
       maker = step.done ? step.value.f : step.value;
       if (step.done) {

@@ -84,7 +84,7 @@ class Resolver {
     const main = this.#scan(path, root);
     const schemas = partOf(this.#target(partOf(this.#target(root.components)).schemas ?? root.definitions));
     // A reference may load a file, which adds to these lists.
-    for (let [uses, mappings] = [0, 0]; uses < this.#uses.length || mappings < this.#mappings.length; ) {
+    for (let [uses, mappings] = [0, 0]; uses < this.#uses.length || mappings < this.#mappings.length;) {
       const isMapping = uses === this.#uses.length;
       const at = (isMapping ? this.#mappings[mappings++] : this.#uses[uses++]) as Position;
       const value = at.holder[at.key];

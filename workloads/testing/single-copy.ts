@@ -31,12 +31,7 @@ import type {
 } from "../etcd/client/request.ts";
 
 type Write =
-  | PutRequest
-  | DeleteRangeRequest
-  | TxnRequest
-  | CompactRequest
-  | LeaseGrantRequest
-  | LeaseRevokeRequest;
+  PutRequest | DeleteRangeRequest | TxnRequest | CompactRequest | LeaseGrantRequest | LeaseRevokeRequest;
 type WriteResponse =
   | PutResponse
   | DeleteRangeResponse

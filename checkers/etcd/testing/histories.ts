@@ -17,7 +17,7 @@ export function honest(random: Random, size: number, heard = 0.85, watched = fal
   const record = (fields: object) =>
     events.push({ index: events.length, time: events.length, ...fields } as never);
   const free = [0, 1, 2, 3];
-  for (let made = 0; made < size || open.length > 0; ) {
+  for (let made = 0; made < size || open.length > 0;) {
     const at = random.below(open.length + (made < size && free.length > 0 ? 1 : 0));
     const running = open[at];
     if (running === undefined) {

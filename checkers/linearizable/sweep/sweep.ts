@@ -112,7 +112,7 @@ export class Sweep<State, In, Out> {
   *#reach(frontier: Frontier, goal: number, invoked: Counts): Generator<number> {
     const { all } = frontier;
     // Required operations are tried first, since what they reach dominates what pending operations reach.
-    for (let required = 0, pending = 0; pending < all.length; ) {
+    for (let required = 0, pending = 0; pending < all.length;) {
       const isRequired = required < all.length;
       const from = all[isRequired ? required++ : pending++] as Configuration;
       if (from.isDropped || ((from.placed | (from.excused & this.#observers)) & goal) !== 0) continue;

@@ -5,7 +5,7 @@ import type { Bound } from "../sweep/frontier.ts";
 import { Sweep, type Swept } from "../sweep/sweep.ts";
 
 export function swept<State, In, Out>(sweep: Sweep<State, In, Out>, bound: Bound): Swept | undefined {
-  for (const sweeping = sweep.within(bound); ; ) {
+  for (const sweeping = sweep.within(bound); ;) {
     const { done, value } = sweeping.next();
     if (done) return value;
   }

@@ -85,7 +85,7 @@ function wordsAt({ context, namespace }: Where, words: readonly string[]): strin
   return [...flags, ...words];
 }
 
-function failure(error: ExecFileException | undefined, stderr: string): UsageError {
+function failure(error: Partial<ExecFileException> | undefined, stderr: string): UsageError {
   if (error?.code === "ENOENT") return new UsageError("kubectl is not on the PATH; install it");
   if (error?.code === "ETIMEDOUT" || error?.killed)
     return new UsageError(`kubectl did not end within ${LIMITS.timeout / 1_000} s`);

@@ -1,7 +1,7 @@
 /** Files go into containers and come out of them as tar streams, so an image needs no shell and no tools. */
 import fs from "node:fs";
 import { join, posix } from "node:path";
-import type { Readable } from "node:stream";
+import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import type Docker from "dockerode";
 import tar from "tar-stream";
@@ -40,13 +40,13 @@ export function entriesOf(source: string, path: string, follow = true): Entry[] 
 export function pack(entries: readonly Entry[], owner: Owner = ROOT): Readable {
   const archive = tar.pack();
   for (const { path, mode, content, link, mtime, owner: own } of entries) {
-    const header = { name: path.slice(1), mode, mtime, ...owner, ...own };
+    const header = { name: path.slice(1), mode, ...(mtime && { mtime }), ...owner, ...own };
     if (content !== undefined) archive.entry(header, content);
     else if (link !== undefined) archive.entry({ ...header, type: "symlink", linkname: link });
     else archive.entry({ ...header, type: "directory" });
   }
   archive.finalize();
-  return archive;
+  return Readable.from(archive, { objectMode: false });
 }
 
 /** Works on a container that does not run, and on its volumes. */

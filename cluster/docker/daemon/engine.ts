@@ -1,6 +1,7 @@
 /** Requests to the daemon, be it Docker's or Podman's. */
-import { Duplex, PassThrough, type Readable, Writable } from "node:stream";
+import { type Duplex, PassThrough, type Readable, Writable } from "node:stream";
 import type Docker from "dockerode";
+import { duplexOf } from "../../real/duplex.ts";
 import { endpoint } from "./endpoint.ts";
 
 export async function connect(): Promise<Docker> {
@@ -88,7 +89,7 @@ export async function launch(
   };
   const ended = exit();
   // The daemon responds before the process exists, and a pause in between would fail its start.
-  for (let over = false; !over; ) {
+  for (let over = false; !over;) {
     const born = exec.inspect().then(({ Pid }) => Pid > 0);
     over = await Promise.race([born, ended.then(() => true)]);
     if (!over) await new Promise((resolve) => setTimeout(resolve, 10));
@@ -122,7 +123,7 @@ function streamsOf(docker: Docker, stream: Duplex): Duplex {
     stream.destroy();
   });
   // The reader of the stream sees it end, so the error is ignored here.
-  return Duplex.from({ readable, writable: stream }).on("error", () => {});
+  return duplexOf(readable, stream).on("error", () => {});
 }
 
 export interface Step {

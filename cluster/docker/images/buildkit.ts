@@ -150,7 +150,7 @@ export function failedStep(steps: readonly Step[]): string[] {
 /** The values of a length-delimited field. */
 function valuesIn(message: Uint8Array, field: number): Uint8Array[] {
   const values: Uint8Array[] = [];
-  for (const reader = new BinaryReader(message); reader.pos < reader.len; ) {
+  for (const reader = new BinaryReader(message); reader.pos < reader.len;) {
     const [number, type] = reader.tag();
     if (number === field) values.push(reader.bytes());
     else reader.skip(type);

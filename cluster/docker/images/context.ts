@@ -1,6 +1,7 @@
 /** The files that a build may use. dockerode's own packing drops an ignored Dockerfile, and sends ignored nested files. */
 import fs from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { Readable } from "node:stream";
 import { pack } from "tar-fs";
 import { UsageError } from "../../../core/usage-error.ts";
 import { digestOf } from "../../digest.ts";
@@ -60,7 +61,10 @@ export function packContext(
       packed.finalize();
     },
   });
-  return { archive, dockerfile: ADDED in added ? ADDED : slashed(inside) };
+  return {
+    archive: Readable.from(archive, { objectMode: false }),
+    dockerfile: ADDED in added ? ADDED : slashed(inside),
+  };
 }
 
 /** The cause and the remedy, if an error says that a file of the context cannot be read. */

@@ -89,7 +89,7 @@ function statOf({ name, path }: SentFile): Uint8Array | undefined {
 /** The numeric fields of a message, by their numbers. */
 function numbersIn(message: Uint8Array): { readonly [field: number]: number | undefined } {
   const numbers: { [field: number]: number } = {};
-  for (const reader = new BinaryReader(message); reader.pos < reader.len; ) {
+  for (const reader = new BinaryReader(message); reader.pos < reader.len;) {
     const [field, type] = reader.tag();
     if (type === WireType.Varint) numbers[field] = reader.uint32();
     else reader.skip(type);

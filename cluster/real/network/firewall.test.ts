@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Firewall, packetsOf, unable } from "./firewall.ts";
 
@@ -30,8 +30,8 @@ describe("the rules of a fault", () => {
     expect(rules[1]).toContain("ip saddr 10.0.0.2 ip daddr 10.0.0.1 limit rate over 20/second");
   });
 
-  it("lose the share that was asked for, out of a million, from nothing to all", () => {
-    fc.assert(
+  it("lose the share that was asked for, out of a million, from nothing to all", async () => {
+    await fc.assert(
       fc.property(fc.double({ min: 0, max: 1, noNaN: true }), (loss) => {
         const text = firewall.add(1, pairs, { loss }, []);
         const most = /numgen random mod 1000000 <= (\d+) /.exec(text)?.[1];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { addressesOf, finishChecksum, packetOf } from "./frame.ts";
 
@@ -36,8 +36,8 @@ it.each(["2000", "00b9"])("leaves a fragment alone (%s)", (fragment) => {
   expect(packet).toEqual(syn(fragment, "15ef"));
 });
 
-it("makes every datagram add up for its receiver", () => {
-  fc.assert(
+it("makes every datagram add up for its receiver", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 8, maxLength: 255 }), (datagram) => {
       const packet = Buffer.concat([bytes(`45000000 00004000 40110000 ${ADDRESSES}`), datagram]);
       finishChecksum(packet);

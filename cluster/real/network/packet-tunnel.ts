@@ -4,10 +4,11 @@
  */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { Duplex } from "node:stream";
+import type { Duplex } from "node:stream";
 import type { LinkFault } from "../../../core/cluster.ts";
 import { program, type StandaloneProgram } from "../../installation.ts";
 import { lacksFeature } from "../../privileges.ts";
+import { duplexOf } from "../duplex.ts";
 import { MARK } from "../host/mark.ts";
 import type { AddressPairs } from "./firewall.ts";
 import type { Detour } from "./firewall-links.ts";
@@ -152,7 +153,7 @@ export function startHere(mark: string, prefix: readonly string[] = []): NonNull
       stdio: ["pipe", "pipe", "ignore"],
       env: { ...process.env, [MARK]: mark },
     });
-    return Duplex.from({ readable: stdout, writable: stdin }).on("error", () => {});
+    return duplexOf(stdout, stdin).on("error", () => {});
   };
 }
 

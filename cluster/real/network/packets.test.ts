@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { PacketFaults } from "./packets.ts";
@@ -13,8 +13,8 @@ function sent(faults: PacketFaults, count: number) {
   }));
 }
 
-it("delayed packets arrive no sooner than asked for, and none overtakes another", () => {
-  fc.assert(
+it("delayed packets arrive no sooner than asked for, and none overtakes another", async () => {
+  await fc.assert(
     fc.property(fc.nat(300), fc.nat(300), (delay, jitter) => {
       const faults = new PacketFaults();
       faults.add(1, pairs, { delay: delay * MILLISECOND, jitter: jitter * MILLISECOND });

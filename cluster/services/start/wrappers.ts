@@ -3,7 +3,6 @@
  * and each tool would be loaded at every start.
  */
 import util from "node:util";
-import { UsageError } from "../../../core/usage-error.ts";
 import { quoted } from "../../shell.ts";
 import { isFile, join, resolve, textOf } from "./files.ts";
 import { type Expand, type Job, joined, type Scope, variableOf, withEnv } from "./job.ts";
@@ -56,8 +55,6 @@ const envCmd: Wrapper = (words, scope, expand) => {
 };
 
 function withFiles(scope: Scope, files: readonly string[], overrides: boolean, expands: boolean): Scope {
-  if (!("parseEnv" in util))
-    throw new UsageError("a file of environment variables needs Node 20.12 or later");
   const parsed = files.map((file) => Object.entries(util.parseEnv(textOf(resolve(scope.cwd, file)) ?? "")));
   const values = new Map(
     (overrides ? parsed : parsed.toReversed())

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Disk,
@@ -228,7 +228,7 @@ describe("disk", () => {
       expect(outcomes).toEqual(new Set(["abcd", "ab", "ab\0\0", "abXY"]));
     });
 
-    it("changes nothing when everything is synced, whatever was done before", () => {
+    it("changes nothing when everything is synced, whatever was done before", async () => {
       const step = fc.oneof(
         fc.record({ append: fc.integer({ min: 0, max: 3 * PAGE }) }),
         fc.record({ truncate: fc.nat(3 * PAGE) }),
@@ -237,7 +237,7 @@ describe("disk", () => {
         fc.constant("kill" as const),
         fc.constant("powerOff" as const),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 25 }), fc.nat(1000), (steps, seed) => {
           const machine = new Machine(seed);
           let file = machine.create("f");
@@ -266,8 +266,8 @@ describe("disk", () => {
       );
     });
 
-    it("never touches what is promised durable, however much is unsynced", () => {
-      fc.assert(
+    it("never touches what is promised durable, however much is unsynced", async () => {
+      await fc.assert(
         fc.property(
           fc.array(fc.record({ cut: fc.nat(2 * PAGE), append: fc.nat(2 * PAGE), sync: fc.boolean() }), {
             maxLength: 8,

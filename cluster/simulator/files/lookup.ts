@@ -29,7 +29,7 @@ export function locate(volume: Volume, absolute: string, follow: Follow): Locati
   const walked = [""];
   const left = entriesOf(absolute);
   let isDirectory = absolute.endsWith("/");
-  for (let links = 0; ; ) {
+  for (let links = 0; ;) {
     const parent = directories.at(-1) as Vnode;
     const entry = left.shift() ?? ".";
     const isLast = left.length === 0;

@@ -53,14 +53,7 @@ interface Origin {
 
 /** The events of inotify. */
 export type Change =
-  | "create"
-  | "delete"
-  | "modify"
-  | "attrib"
-  | "moved-from"
-  | "moved-to"
-  | "move-self"
-  | "delete-self";
+  "create" | "delete" | "modify" | "attrib" | "moved-from" | "moved-to" | "move-self" | "delete-self";
 
 /** `name` is the entry that changed, if the directory is notified; `node` is set if the file itself is. */
 export type ChangeListener = (change: Change, name: string | undefined, node: Vnode | undefined) => void;

@@ -72,7 +72,7 @@ export class Connections implements Observer {
   /** Lets the server run until it has taken what it wants of all input, and waits. */
   exchange(threads: Threads): void {
     if (this.#backlog.length > 0) threads.poll(MAIN);
-    for (let isBusy = true; isBusy && threads.status === undefined; ) {
+    for (let isBusy = true; isBusy && threads.status === undefined;) {
       for (const connection of this.#all) this.#write(connection, threads);
       const ran = threads.settle();
       isBusy = false;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { LinkFault } from "../../../core/cluster.ts";
 import {
@@ -628,7 +628,7 @@ describe("stream", () => {
     expect(client.numbers).toEqual([2]);
   });
 
-  it("keeps its order, drops nothing and doubles nothing, whatever happens to the link", () => {
+  it("keeps its order, drops nothing and doubles nothing, whatever happens to the link", async () => {
     const fault = fc.record(
       {
         cut: fc.boolean(),
@@ -650,7 +650,7 @@ describe("stream", () => {
       fc.record({ heal: fc.nat(10) }),
       fc.record({ pause: fc.boolean() }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), fc.nat(1000), fc.boolean(), (steps, seed, codec) => {
         const pair = new Pair({ codec, loss: 0.01, breakAfter: 3 * SECOND }, seed);
         const { client, server } = pair.connect();

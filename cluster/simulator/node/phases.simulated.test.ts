@@ -3,7 +3,7 @@
  * only their first callback takes time to come, or each blocks until all timers are due and all I/O is ready. The order
  * of descriptors within one poll is open, so each program has one source of I/O.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { asGuest, plain, testdata } from "./testing/conformance.ts";
 
@@ -37,7 +37,7 @@ const program = fc.oneof(
 it("orders callbacks as plain Node does", async () => {
   const play = async (run: typeof plain, ms: number, programs: object[]): Promise<string[]> =>
     (await run([testdata("loop-calls.cjs"), String(ms), JSON.stringify(programs)])).trim().split("\n");
-  const programs = fc.sample(program, { seed: SEED, numRuns: 150, unbiased: true });
+  const programs = await fc.sample(program, { seed: SEED, numRuns: 150, plugins: [fc.unbiased()] });
   const real = await play(plain, BLOCKS.plain, programs);
   const guest = await play(asGuest, BLOCKS.guest, programs);
   expect(real).toHaveLength(programs.length);

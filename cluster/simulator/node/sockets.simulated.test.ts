@@ -1,5 +1,5 @@
 /** Generated sequences of `net` and `dgram` calls give the same results in a guest as under plain Node on loopback. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { projectOf } from "../../../src/project/config.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
@@ -70,7 +70,7 @@ const kinds = [
 ];
 
 it.each(kinds)("$kind behaves as under plain Node", async ({ sequence, numRuns }) => {
-  const sequences = fc.sample(sequence, { seed: SEED, numRuns, unbiased: true });
+  const sequences = await fc.sample(sequence, { seed: SEED, numRuns, plugins: [fc.unbiased()] });
   const real = await play(plain, 0, sequences);
   const guest = await play(asGuest, SETTLED.guest, sequences);
   for (const [i, steps] of sequences.entries()) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Agenda, type EventHandle, type EventHandler, LANES, Lane, laneOf, NO_EVENT } from "./agenda.ts";
 
@@ -107,13 +107,13 @@ describe("agenda", () => {
     }
   }
 
-  it("agrees with a sorted list under any mix of adding, cancelling and popping", () => {
+  it("agrees with a sorted list under any mix of adding, cancelling and popping", async () => {
     const step = fc.oneof(
       fc.record({ do: fc.constant("add" as const), time: fc.nat(20), lane: fc.nat(3) }),
       fc.record({ do: fc.constant("cancel" as const), which: fc.nat(1000) }),
       fc.record({ do: fc.constant("pop" as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
         const agenda = new Agenda();
         const list = new SortedList();

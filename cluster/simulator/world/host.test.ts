@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MILLISECOND, type NodeRuntime, type Protocol, SECOND } from "../../../core/runtime/runtime.ts";
 import { SimulatedNetwork } from "../network/network.ts";
@@ -353,7 +353,7 @@ describe("host", () => {
       expect(host.clock.offset).toBe(offset);
     });
 
-    it("never goes back, and fires no timer early nor later than the next nanosecond", () => {
+    it("never goes back, and fires no timer early nor later than the next nanosecond", async () => {
       const action = fc.oneof(
         fc.record({
           rate: fc.double({ min: 0.01, max: 3, noNaN: true }),
@@ -361,7 +361,7 @@ describe("host", () => {
         }),
         fc.record({ timer: fc.nat(5000), wait: fc.integer({ min: 0, max: 5000 }) }),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(action, { maxLength: 30 }), (actions) => {
           const { world, host } = machine();
           const runtime = boot(host);

@@ -1,14 +1,14 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseEvents } from "../notation.ts";
 import type { Json } from "../op.ts";
 import { parseEdn } from "./edn.ts";
 import { JepsenPrinter, printEdn } from "./edn-print.ts";
 
-it("prints what is read back", () => {
+it("prints what is read back", async () => {
   // Of the numbers beyond what is exact, and of what has no negative zero, nothing is guaranteed.
   const value = fc.jsonValue().filter((json) => !/e[+]?\d|\d{16}|-0\b/.test(JSON.stringify(json)));
-  fc.assert(
+  await fc.assert(
     fc.property(value, (json) => {
       expect(parseEdn(printEdn(json as Json))).toEqual([JSON.parse(JSON.stringify(json))]);
     }),

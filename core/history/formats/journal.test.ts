@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draws } from "../../testing/thorough.ts";
 import { ColumnsBuilder } from "../columns.ts";
@@ -95,8 +95,8 @@ function seen(read: () => History): unknown {
 }
 
 describe("a journal", () => {
-  it("is read back as it was written, whatever the pieces it comes in", () => {
-    fc.assert(
+  it("is read back as it was written, whatever the pieces it comes in", async () => {
+    await fc.assert(
       fc.property(journals, fc.integer({ min: 1, max: 300 }), (events, size) => {
         const text = events.map((event) => `${JSON.stringify(event)}\n`).join("");
         const reader = new JournalReader(pieces(bytesOf(text), size));
@@ -107,7 +107,7 @@ describe("a journal", () => {
     );
   });
 
-  it("is read as JSON is, however it is written", () => {
+  it("is read as JSON is, however it is written", async () => {
     const blot = fc.record({
       at: fc.nat(2000),
       length: fc.nat(3),
@@ -134,7 +134,7 @@ describe("a journal", () => {
         "é",
       ),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(journals, fc.array(blot, { minLength: 1, maxLength: 2 }), (events, blots) => {
         let text = events.map((event) => `${JSON.stringify(event)}\n`).join("");
         for (const { at, length, text: blotted } of blots) {

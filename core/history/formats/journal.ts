@@ -50,7 +50,7 @@ export class JournalReader {
   #read(sink: Sink, add: (value: Json) => void): void {
     const scanner = new JournalScanner(sink);
     for (const block of wholeLines(this.#pieces))
-      for (let at = 0; at < block.length; ) {
+      for (let at = 0; at < block.length;) {
         this.line++;
         const next = scanner.scan(block, at);
         if (next !== NONE) {

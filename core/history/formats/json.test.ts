@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseJsonValue } from "./json.ts";
 
@@ -13,10 +13,10 @@ describe("a JSON value", () => {
     );
   });
 
-  it("may hold fractions of any length, and texts that look like numbers", () => {
+  it("may hold fractions of any length, and texts that look like numbers", async () => {
     const fraction = fc.double({ noNaN: true, noDefaultInfinity: true }).filter((x) => !Number.isInteger(x));
     const digits = fc.stringMatching(/^-?[0-9.]{14,24}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(fraction, digits)), (values) => {
         expect(parseJsonValue(JSON.stringify(values))).toEqual(values);
       }),

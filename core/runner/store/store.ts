@@ -100,7 +100,7 @@ export class Store {
 
   async awaitLeader(): Promise<void> {
     const { now, runtime } = this.#setting;
-    for (const end = now() + LISTENING; this.needsLeader && now() < end; ) await wait(runtime, SECOND / 4);
+    for (const end = now() + LISTENING; this.needsLeader && now() < end;) await wait(runtime, SECOND / 4);
   }
 
   /** Repeats a write until a node acknowledges it. Rejects with UsageError if the cluster serves nothing at all. */

@@ -40,7 +40,7 @@ export function closedLoop(
 ): Request[] {
   return clients.flatMap((node) => {
     const requests: Request[] = [];
-    for (let at = next().think; at < until; ) {
+    for (let at = next().think; at < until;) {
       const { f, think } = next();
       requests.push({ at, f, node });
       at += (respond({ at, f, node }).took ?? LATENCY) + think;

@@ -64,7 +64,7 @@ export class Asides {
     const parts: Buffer[] = [bytes.subarray(0, first)];
     this.#withheld = bytes.subarray(end < 0 ? first : bytes.length);
     if (end < 0) return Buffer.concat(parts);
-    for (let at = first; at < end; ) {
+    for (let at = first; at < end;) {
       const frame = bytes.subarray(at, at + 1 + bytes.readUInt32BE(at + 1));
       parts.push(kept(frame) ?? frame.subarray(0, 0));
       at += frame.length;

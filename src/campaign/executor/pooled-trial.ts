@@ -23,8 +23,10 @@ export async function runInPool(
   port1.on("message", hear).unref();
   const stopListening = cutoff.onCut((cause) => port1.postMessage(cause));
   const ending = new AbortController();
+  // Tinypool's declarations take the wrong overload of `postMessage` for this list.
+  const transferList = [port] as never;
   const start = (): Promise<Completion> =>
-    pool.run({ ...assignment, port }, { transferList: [port], signal: ending.signal }).catch(rethrow);
+    pool.run({ ...assignment, port }, { transferList, signal: ending.signal }).catch(rethrow);
   try {
     return await awaitTrial(start, cutoff, () => PATIENCE_MS[state]);
   } catch (error) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { mergeScopes } from "../../../core/scope.ts";
 import { faults } from "../../../nemesis/index.ts";
@@ -25,9 +25,9 @@ function accountsOf(runs) {
   return accountant.accounts;
 }
 
-it("counts each run once, and only the uses of decided runs, however the runs are divided", () => {
+it("counts each run once, and only the uses of decided runs, however the runs are divided", async () => {
   const sum = (all) => all.reduce((total, { count }) => total + count, 0);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(run), fc.array(run), (early, late) => {
       const all = [...early, ...late];
       const joint = new Accountant();

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { widthOf } from "../../../reports/html/width.ts";
@@ -13,7 +13,7 @@ const words = fc.oneof(
 );
 const lines = fc.array(words, { maxLength: 40, size: "max" }).map((all) => all.join(" "));
 
-it("breaks no word and loses none at any width, and only a word that is too wide overflows", () => {
+it("breaks no word and loses none at any width, and only a word that is too wide overflows", async () => {
   const law = fc.property(lines, widths, (line, columns) => {
     const rows = wrapped(line, columns);
     expect(rows.join(" ").match(/\S+/g)).toEqual(line.match(/\S+/g));
@@ -22,7 +22,7 @@ it("breaks no word and loses none at any width, and only a word that is too wide
       expect(widthOf(row.trim())).toBeGreaterThan(columns);
     }
   });
-  fc.assert(law, SEEDED);
+  await fc.assert(law, SEEDED);
 });
 
 it.each([
@@ -31,11 +31,11 @@ it.each([
   ["resume with ", "npx faultline suite --resume 'a, b.  c' --store . -f kill,pause", "; then wait"],
   ["Run ", "`npx faultline hunt`", " to search further."],
   ["add these flags: ", "--set a=1 --set 'b=x y'", ""],
-])("keeps whole what follows %j", (before, copied, after) => {
+])("keeps whole what follows %j", async (before, copied, after) => {
   const law = fc.property(lines, widths, (line, columns) => {
     expect(wrapped(`${line} ${before}${copied}${after}`, columns).join("\n")).toContain(copied);
   });
-  fc.assert(law, { ...SEEDED, numRuns: 50 });
+  await fc.assert(law, { ...SEEDED, numRuns: 50 });
 });
 
 it("breaks the sentence that goes on after a command", () => {

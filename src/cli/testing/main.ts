@@ -2,9 +2,7 @@
 import { fileURLToPath } from "node:url";
 
 /** Has V8 optimize only the hottest code. In a process of a few seconds, the rest takes a quarter of the CPU time. */
-export const OPTIMIZE_LATE = process.versions.node.startsWith("20.")
-  ? "--interrupt-budget=1000000"
-  : "--invocation-count-for-turbofan=30000";
+export const OPTIMIZE_LATE = "--invocation-count-for-turbofan=30000";
 
 /** vitest.system.config.ts sets the variable for simulated tests. */
 export const V8_FLAGS = process.env.V8_FLAGS?.split(" ") ?? [OPTIMIZE_LATE];

@@ -22,11 +22,11 @@ const SHELL_REQUESTS: Note = [
 ];
 
 /** `root` is the folder in which the script has run, and `source` is the text of the project's scripts. */
-export function nodesIn(
+export async function nodesIn(
   trace: ScriptTrace,
   root: string,
   source: string,
-): Required<Pick<FoundCluster, "nodes" | "notes" | "gaps">> {
+): Promise<Required<Pick<FoundCluster, "nodes" | "notes" | "gaps">>> {
   const servers = serversAmong(trace.commands);
   const texts = servers.map(({ words }) => shellLine([...words]));
   const taken = trace.commands.filter((command) => isTaken(command, trace.events)).flatMap(pipelineTo);
@@ -99,7 +99,7 @@ export function nodesIn(
     (step) => step.results && !late.has(step) && (isSmall(step) || isShared(step, needs)),
   );
   const uncopied = generators.filter((step) => !copied.includes(step) && isShared(step, needs));
-  const nodes = servers.map((server, i) => {
+  const nodes = await Array.fromAsync(servers, async (server, i) => {
     const own = new Set(owns[i]);
     const called = requests.filter((request) => own.has(request)).flatMap(({ calls }) => [...calls]);
     const awaited = servers.findLastIndex(
@@ -107,10 +107,10 @@ export function nodesIn(
     );
     const early = removals.filter((removal) => position(removal) < position(server));
     const env = Object.fromEntries(addedTo(trace.env ?? {}, server.env));
-    const all = events
-      .filter((event) => own.has(event) || early.includes(event as TracedCommand))
-      .flatMap((event) =>
-        "words" in event && copied.includes(event) ? copiesOf(event, server, root) : event,
+    const all: Event[] = [];
+    for (const event of events.filter((each) => own.has(each) || early.includes(each as TracedCommand)))
+      all.push(
+        ...("words" in event && copied.includes(event) ? await copiesOf(event, server, root) : [event]),
       );
     const program: Program = {
       ...preparationOf(all, server, root),

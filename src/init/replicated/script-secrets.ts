@@ -1,5 +1,6 @@
 /** Gives all nodes the same copy of what a start script generates once for its cluster, such as a certificate authority. */
 import { join, relative } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { join as shellLine } from "shlex";
 import tar from "tar-stream";
@@ -34,7 +35,11 @@ export function isSmall({ results }: TracedCommand): boolean {
 }
 
 /** The events that leave the same files as `generator` has, on the machine of `server`. */
-export function copiesOf(generator: TracedCommand, server: TracedCommand, root: string): Event[] {
+export async function copiesOf(
+  generator: TracedCommand,
+  server: TracedCommand,
+  root: string,
+): Promise<Event[]> {
   const { knownAt, results = [] } = generator;
   const step = (...words: string[]): TracedCommand => ({
     ...generator,
@@ -51,7 +56,7 @@ export function copiesOf(generator: TracedCommand, server: TracedCommand, root: 
       path: join(root, ".copy.tgz"),
       offset: 0,
       knownAt,
-      ...contentOf(archiveOf(generator, root)),
+      ...contentOf(await archiveOf(generator, root)),
     };
     return [folders, archive, step("sh", "-c", 'tar -xzpPf "$0" && rm "$0"', ".copy.tgz")];
   }
@@ -65,7 +70,7 @@ export function copiesOf(generator: TracedCommand, server: TracedCommand, root: 
   return [folders, ...files];
 }
 
-function archiveOf({ results }: TracedCommand, root: string): Buffer {
+async function archiveOf({ results }: TracedCommand, root: string): Promise<Buffer> {
   const pack = tar.pack();
   for (const [path, { bytes, mode, isLink }] of results ?? []) {
     const header = { name: shown(path, root), mode, mtime: DATE };
@@ -73,7 +78,7 @@ function archiveOf({ results }: TracedCommand, root: string): Buffer {
     else pack.entry(header, bytes);
   }
   pack.finalize();
-  return gzipSync(pack.read());
+  return gzipSync(await buffer(pack));
 }
 
 /** `uncopied` are the random commands whose results the nodes share, but that each node has to repeat. */

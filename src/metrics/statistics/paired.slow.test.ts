@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Random, seededRandom } from "../../../core/runtime/random.ts";
 import { oneIn } from "../../../core/testing/thorough.ts";
@@ -103,8 +103,8 @@ describe("the Pareto front", () => {
     ).toEqual([true, true, false, true, true]);
   });
 
-  it("is never empty", () => {
+  it("is never empty", async () => {
     const points = fc.array(fc.tuple(fc.integer(), fc.integer()), { minLength: 1 });
-    fc.assert(fc.property(points, (all) => paretoFront(all).includes(true)));
+    await fc.assert(fc.property(points, (all) => paretoFront(all).includes(true)));
   });
 });

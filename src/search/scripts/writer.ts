@@ -25,11 +25,7 @@ export interface Style {
  * all nodes are present, or during an operator's own request.
  */
 export type Occasion =
-  | "leader's write"
-  | "follower's write"
-  | "election"
-  | "write"
-  | { readonly request: string };
+  "leader's write" | "follower's write" | "election" | "write" | { readonly request: string };
 
 export interface CrashPoint extends Omit<SystemCall, "node"> {
   readonly nth: number;

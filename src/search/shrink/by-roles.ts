@@ -175,7 +175,7 @@ class Thinning {
   async #repeatLess(): Promise<void> {
     for (const [i, { times = 1, ...once }] of this.#steps.entries()) {
       if (times === 1 || (await this.#replace(i, once))) continue;
-      for (let fewer = times >> 1; fewer > 1 && (await this.#replace(i, { ...once, times: fewer })); )
+      for (let fewer = times >> 1; fewer > 1 && (await this.#replace(i, { ...once, times: fewer }));)
         fewer >>= 1;
     }
   }

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { UsageError } from "../../../core/usage-error.ts";
 import { compare, remembering, tally } from "./comparison.ts";
@@ -14,7 +14,7 @@ it("counts exactly the clear outcomes that it has drawn, and stays within each l
   });
   const count = fc.integer({ min: 1, max: 8 });
   const limits = fc.record({ runs: count, failures: count, passes: count });
-  const law = fc.asyncProperty(outcomes, limits, async (plan, limit) => {
+  const law = fc.property(outcomes, limits, async (plan, limit) => {
     const drawn = [];
     const { runs, failed } = await tally(plan, async (_, i) => plan[drawn.push(plan[i]) - 1], limit);
     const [failures, passes] = [true, false].map((wanted) => drawn.filter((each) => each === wanted).length);

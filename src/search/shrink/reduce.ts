@@ -120,7 +120,7 @@ async function renumber(shrinking: Shrinking, seeds: number): Promise<boolean> {
  */
 async function simplify(shrinking: Shrinking, seeds: number): Promise<boolean> {
   const before = shrinking.best;
-  for (let i = 0; shrinking.plan.script !== undefined && !shrinking.isOver; ) {
+  for (let i = 0; shrinking.plan.script !== undefined && !shrinking.isOver;) {
     const variation = variations(shrinking.plan, shrinking.hints, shrinking.space, shrinking.space.tunables)[
       i
     ];
@@ -140,7 +140,7 @@ export async function thin(shrinking: Shrinking, least: number, seeds: Seeds = "
   if (shrinking.options.costly === true) return sift(shrinking);
   if (seeds === "own") await keepProof(shrinking);
   else await thin(shrinking, least, "own");
-  for (let before = Infinity; callsOf(shrinking.plan) < before; ) {
+  for (let before = Infinity; callsOf(shrinking.plan) < before;) {
     before = callsOf(shrinking.plan);
     for (const kind of ["faults", "operations"] as const) await thinUnits(shrinking, kind, least, seeds);
   }

@@ -54,7 +54,7 @@ class Sieve {
 
   async attempt(attempt: number): Promise<void> {
     this.#lacked = [];
-    for (let passes = 0; !this.#shrinking.isOver && (passes < PATIENCE * (attempt + 1) || !this.isLong); ) {
+    for (let passes = 0; !this.#shrinking.isOver && (passes < PATIENCE * (attempt + 1) || !this.isLong);) {
       const odds = this.isLong ? (ODDS.long[passes] ?? ODDS.last) : ODDS.short;
       const gone = new Set(this.#leastLikely(odds).flat());
       if (gone.size === 0) return;

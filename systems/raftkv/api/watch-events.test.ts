@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { KeyValue, WatchEvent } from "../../../workloads/etcd/client/request.ts";
 import * as pb from "../../etcd/protocol/generated/rpc.ts";
@@ -36,8 +36,8 @@ describe("headers", () => {
 });
 
 describe("events that many watches receive", () => {
-  it("are encoded as each would be by itself, whatever was told before", () => {
-    fc.assert(
+  it("are encoded as each would be by itself, whatever was told before", async () => {
+    await fc.assert(
       fc.property(
         fc.array(variants, { maxLength: 400 }),
         fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { LeaseId } from "../../../workloads/etcd/client/request.ts";
 import { Lessor } from "./lease.ts";
@@ -81,7 +81,7 @@ describe("expiry", () => {
     expect([leader.lessor.renew("8", 0), leader.lessor.remaining("8", 0)]).toEqual([0, -1]);
   });
 
-  it("never comes within a life of the grant, the last renewal or the promotion", () => {
+  it("never comes within a life of the grant, the last renewal or the promotion", async () => {
     const event = fc.oneof(
       fc.record({
         what: fc.constantFrom("grant", "renew"),
@@ -95,7 +95,7 @@ describe("expiry", () => {
       }),
     );
     const steps = fc.array(fc.tuple(event, fc.nat(3)), { maxLength: 40, size: "max" });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (script) => {
         const leader = new Leader();
         const aliveUntil = new Map<LeaseId, number>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Command } from "./command.ts";
 import { Restoration, restore } from "./restoration.ts";
@@ -50,8 +50,8 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 const commands = fc.array(command, { maxLength: 40, size: "max" });
 
 describe("a snapshot", () => {
-  it("is of the moment it was taken, whatever happens while it is read", () => {
-    fc.assert(
+  it("is of the moment it was taken, whatever happens while it is read", async () => {
+    await fc.assert(
       fc.property(commands, commands, fc.integer({ min: 1, max: 60 }), (before, after, chunkBytes) => {
         const expected = Buffer.concat(chunksOf(storeAfter(before), chunkBytes));
         const store = storeAfter(before);

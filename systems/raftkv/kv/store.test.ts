@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draws } from "../../../core/testing/thorough.ts";
 import type {
@@ -580,8 +580,8 @@ function view(store: Store): unknown {
 describe("laws", () => {
   const options = { seed: 20260801, numRuns: draws(400) };
 
-  it("the store does what the model does", () => {
-    fc.assert(
+  it("the store does what the model does", async () => {
+    await fc.assert(
       fc.property(sequences(fc.oneof({ weight: 3, arbitrary: command }, rangeRequest)), (steps) => {
         const store = new Store(SOUND);
         let model = EMPTY_MODEL;
@@ -609,8 +609,8 @@ describe("laws", () => {
     );
   });
 
-  it("the store lets do what the model lets do", () => {
-    fc.assert(
+  it("the store lets do what the model lets do", async () => {
+    await fc.assert(
       fc.property(guarded, (steps) => {
         let store = new Store(SOUND);
         let model = EMPTY_MODEL;
@@ -628,14 +628,14 @@ describe("laws", () => {
     );
   });
 
-  it("a read-only transaction answers the same through the log and beside it", () => {
+  it("a read-only transaction answers the same through the log and beside it", async () => {
     const reads = fc.record({
       kind: fc.constant("txn"),
       compare: fc.array(compare, { maxLength: 2 }),
       success: fc.array(rangeRequest, { maxLength: 2 }),
       failure: fc.array(rangeRequest, { maxLength: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(commands, reads, (before, read) => {
         const store = storeAfter(before);
         // What goes through the log then is refused, whatever it does.
@@ -648,8 +648,8 @@ describe("laws", () => {
     );
   });
 
-  it("a snapshot holds everything, and a replica that starts from one stays equal", () => {
-    fc.assert(
+  it("a snapshot holds everything, and a replica that starts from one stays equal", async () => {
+    await fc.assert(
       fc.property(commands, commands, (before, after) => {
         const store = storeAfter(before);
         const replica = restored(store);
@@ -665,8 +665,8 @@ describe("laws", () => {
     );
   });
 
-  it("different states have different hashes", () => {
-    fc.assert(
+  it("different states have different hashes", async () => {
+    await fc.assert(
       fc.property(commands, command, (before, next) => {
         const store = storeAfter(before);
         const snapshot = encoded(store);
@@ -678,7 +678,7 @@ describe("laws", () => {
     );
   });
 
-  it("no command makes apply throw, and a refused one changes nothing", () => {
+  it("no command makes apply throw, and a refused one changes nothing", async () => {
     const bytes = fc.string({
       unit: fc.integer({ min: 0, max: 255 }).map((code) => String.fromCharCode(code)),
     });
@@ -699,7 +699,7 @@ describe("laws", () => {
         leases: fc.array(fc.record({ id: leaseId, remaining: integer })),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sequences(wild), (all) => {
         const store = new Store(SOUND);
         for (const next of all) {

@@ -44,12 +44,7 @@ const MAX_TXN_DEPTH = 128;
 const MAX_LEASE_TTL = 9_000_000_000;
 
 type Request =
-  | RequestOp
-  | CompactRequest
-  | LeaseGrantRequest
-  | LeaseRevokeRequest
-  | AlarmRequest
-  | AuthRequest;
+  RequestOp | CompactRequest | LeaseGrantRequest | LeaseRevokeRequest | AlarmRequest | AuthRequest;
 
 /** The error etcd answers without looking at the store; undefined when the request is well formed. */
 export function checkRequest(request: Request, limits: Limits): StatusError | undefined {

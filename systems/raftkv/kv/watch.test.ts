@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draws } from "../../../core/testing/thorough.ts";
 import type {
@@ -261,8 +261,8 @@ function told(hub: WatchHub): [number, Told["kind"], ...string[]][] {
 }
 
 describe("a watch", () => {
-  it("delivers the history it asked for, whatever happens to its reader and its member", () => {
-    fc.assert(
+  it("delivers the history it asked for, whatever happens to its reader and its member", async () => {
+    await fc.assert(
       fc.property(scripts, (script) => {
         expect(broken(script, "")).toEqual([]);
       }),
@@ -437,11 +437,11 @@ describe("planted bugs", () => {
     expect(broken(script, bug)).not.toEqual([]);
   });
 
-  it.each(Object.keys(scenes))("%s is found by random runs, too", (bug) => {
-    const found = fc.check(
+  it.each(Object.keys(scenes))("%s is found by random runs, too", async (bug) => {
+    const search = fc.assert(
       fc.property(scripts, (script) => broken(script, bug).length === 0),
       { seed: 1, numRuns: 300, endOnFailure: true },
     );
-    expect(found.failed).toBe(true);
+    await expect(search).rejects.toThrow("Counterexample");
   });
 });

@@ -433,7 +433,7 @@ function writeAll(
 
 /** Fills `bytes`, unless the file ends before. Returns how many there were. */
 export function readAllNow(descriptor: number, bytes: Uint8Array, position: number): number {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const count = fs.readSync(descriptor, bytes, at, bytes.length - at, position + at);
     if (count === 0) return at;
     at += count;
@@ -442,7 +442,7 @@ export function readAllNow(descriptor: number, bytes: Uint8Array, position: numb
 }
 
 function writeAllNow(descriptor: number, bytes: Uint8Array, position: number): void {
-  for (let at = 0; at < bytes.length; )
+  for (let at = 0; at < bytes.length;)
     at += fs.writeSync(descriptor, bytes, at, bytes.length - at, position + at);
 }
 

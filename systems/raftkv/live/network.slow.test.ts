@@ -377,7 +377,7 @@ describe("frames", () => {
     const stream = Buffer.concat([frameOf(new Uint8Array(0)), ...payloads.map(frameOf)]);
     const reader = new FrameReader(100_000);
     const out: Uint8Array[] = [];
-    for (let at = 0; at < stream.length; ) {
+    for (let at = 0; at < stream.length;) {
       const next = at + 1 + random.below(random.pick([3, 100, 20_000]));
       out.push(...reader.push(stream.subarray(at, next)));
       at = next;

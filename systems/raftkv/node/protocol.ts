@@ -82,12 +82,9 @@ export type ServerMessage =
 
 /** What only the leader can answer, asked by another member on behalf of its client. */
 export type LeaderRequest =
-  | Extract<KvRequest, { kind: "lease-keep-alive" | "lease-time-to-live" }>
-  | MemberRequest;
+  Extract<KvRequest, { kind: "lease-keep-alive" | "lease-time-to-live" }> | MemberRequest;
 export type LeaderResponse =
-  | KvResponses["lease-keep-alive" | "lease-time-to-live"]
-  | MemberResponse
-  | StatusError;
+  KvResponses["lease-keep-alive" | "lease-time-to-live"] | MemberResponse | StatusError;
 
 interface Addressed {
   readonly from: MemberId;

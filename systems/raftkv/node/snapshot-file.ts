@@ -53,7 +53,7 @@ export function* readSnapshot(
 ): Generator<void, DecodedSnapshot> {
   const path = `${SNAPSHOT_DIRECTORY}/${name}`;
   const decoder = new SnapshotDecoder(options);
-  for (let at = 0; !decoder.ended; ) {
+  for (let at = 0; !decoder.ended;) {
     const length = frameLength(disk.read(path, at, FRAME_HEADER_BYTES));
     decoder.add(disk.read(path, at, length));
     at += length;

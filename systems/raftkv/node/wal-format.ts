@@ -279,7 +279,7 @@ function looksTorn(bytes: Uint8Array, at: number): boolean {
     flipped = flippedByte(bytes, at + HEADER_BYTES, end, getU32(bytes, at + 16));
   } else if (at + HEADER_BYTES > bytes.length) return true;
   else end = at + HEADER_BYTES;
-  for (let from = at; from < end; ) {
+  for (let from = at; from < end;) {
     const to = Math.min(end, from - (from % SECTOR_BYTES) + SECTOR_BYTES);
     // A frame may end with a few zeros in a sector of their own. If one bit elsewhere explains the checksum, they were written.
     if (zeros(bytes, from, to) && (flipped === undefined || (flipped >= from && flipped < to))) return true;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { SimulatedNetwork } from "../../../cluster/simulator/network/network.ts";
 import { Host } from "../../../cluster/simulator/world/host.ts";
@@ -136,8 +136,8 @@ describe("replay", () => {
     expect(machine.contents?.hard.commit).toBe(kept);
   });
 
-  it("gives back what was appended, over any number of segments and restarts", () => {
-    fc.assert(
+  it("gives back what was appended, over any number of segments and restarts", async () => {
+    await fc.assert(
       fc.property(
         appendsArbitrary,
         fc.integer({ min: 200, max: 5000 }),
@@ -162,8 +162,8 @@ describe("replay", () => {
     );
   });
 
-  it("after a loss of power gives a prefix with everything that was called back for", () => {
-    fc.assert(
+  it("after a loss of power gives a prefix with everything that was called back for", async () => {
+    await fc.assert(
       fc.property(
         appendsArbitrary,
         fc.integer({ min: 200, max: 5000 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { changeConfiguration, emptyConfiguration, isJoint, isVoter, makesSense } from "./configuration.ts";
 import type { ConfigChange, Configuration, MemberId } from "./message.ts";
@@ -118,8 +118,8 @@ function decides(set: number, { voters, votersOutgoing }: Configuration): boolea
 }
 
 describe("a run of changes", () => {
-  it("keeps the roles apart", () => {
-    fc.assert(
+  it("keeps the roles apart", async () => {
+    await fc.assert(
       fc.property(fc.array(anyChange, { maxLength: 12 }), (changes) => {
         let configuration = base;
         for (const next of changes) {
@@ -140,8 +140,8 @@ describe("a run of changes", () => {
     );
   });
 
-  it("never lets two disjoint sets decide, one before and one after a change", () => {
-    fc.assert(
+  it("never lets two disjoint sets decide, one before and one after a change", async () => {
+    await fc.assert(
       fc.property(fc.array(anyChange, { maxLength: 8 }), (changes) => {
         let before = base;
         for (const next of changes) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CorruptLogError, entrySize, RaftLog } from "./log.ts";
 import { MemoryStorage } from "./memory-storage.ts";
@@ -27,8 +27,8 @@ const terms = fc
   .map((list) => list.sort((a, b) => a - b));
 
 describe("a log", () => {
-  it("reads the same wherever its durable part ends, and as much as fits", () => {
-    fc.assert(
+  it("reads the same wherever its durable part ends, and as much as fits", async () => {
+    await fc.assert(
       fc.property(terms, fc.nat(8), fc.nat(8), fc.nat(8), fc.nat(120), (list, cut, from, to, maxBytes) => {
         const [log] = logOf(list.slice(0, cut), list.slice(cut));
         const all = entriesOf(list);
@@ -48,8 +48,8 @@ describe("a log", () => {
     );
   });
 
-  it("finds where two logs may meet: never before the last entry they share", () => {
-    fc.assert(
+  it("finds where two logs may meet: never before the last entry they share", async () => {
+    await fc.assert(
       fc.property(terms, terms, (mine, theirs) => {
         const [log] = logOf(mine, []);
         let shared = 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Inflight, Progress } from "./progress.ts";
 
@@ -13,8 +13,8 @@ const step = fc.oneof(
 );
 
 describe("progress", () => {
-  it("keeps match below next and the window within its limit, whatever happens", () => {
-    fc.assert(
+  it("keeps match below next and the window within its limit, whatever happens", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), fc.integer({ min: 1, max: 3 }), (steps, max) => {
         const progress = new Progress(2, 1, false, max);
         for (const next of steps) {
@@ -74,8 +74,8 @@ describe("progress", () => {
 });
 
 describe("the inflight window", () => {
-  it("behaves as a queue of limited length", () => {
-    fc.assert(
+  it("behaves as a queue of limited length", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.boolean(), { maxLength: 60 }), fc.integer({ min: 1, max: 4 }), (adds, max) => {
         const window = new Inflight(max);
         let queue: number[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draws } from "../../../core/testing/thorough.ts";
 import { build, heal, type Setup, takeStep } from "./testing/schedule.ts";
@@ -24,17 +24,17 @@ function live(chosen: Omit<Setup, "bug">, numbers: readonly number[], bug: strin
 }
 
 describe("a cluster under random schedules", () => {
-  it("keeps every invariant, and recovers once it is healed", () => {
-    fc.assert(
+  it("keeps every invariant, and recovers once it is healed", async () => {
+    await fc.assert(
       fc.property(setup, steps, (chosen, numbers) => live(chosen, numbers, "")),
       { seed: 1, numRuns: draws(400) },
     );
   });
 
-  it("gets work done: commits, restarts and snapshots are not rare", () => {
+  it("gets work done: commits, restarts and snapshots are not rare", async () => {
     let commits = 0;
     let snapshots = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(setup, steps, (chosen, numbers) => {
         const cluster = build({ ...chosen, bug: "" });
         for (const number of numbers) takeStep(cluster, number);
@@ -85,12 +85,11 @@ const found: readonly [bug: string, runs: number, what: RegExp][] = [
 ];
 
 describe("a planted bug under random schedules", () => {
-  it.each(found)("%s is found", (bug, runs, what) => {
-    const details = fc.check(
+  it.each(found)("%s is found", async (bug, runs, what) => {
+    const search = fc.assert(
       fc.property(setup, steps, (chosen, numbers) => live(chosen, numbers, bug)),
       { seed: 3, numRuns: runs, endOnFailure: true },
     );
-    expect(details.failed).toBe(true);
-    expect(String(details.errorInstance)).toMatch(what);
+    expect(await search.catch(({ cause }) => String(cause))).toMatch(what);
   });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { agreedIndex, jointVoteResult, quorumSize, type VoteResult, voteResult } from "./quorum.ts";
 
@@ -28,8 +28,8 @@ describe("a quorum", () => {
 });
 
 describe("the agreed index", () => {
-  it("is the highest that a majority has reached, by brute force", () => {
-    fc.assert(
+  it("is the highest that a majority has reached, by brute force", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 7 }), (values) => {
         const reached = (index: number) => values.filter((value) => value >= index).length;
         let best = 0;
@@ -40,8 +40,8 @@ describe("the agreed index", () => {
     );
   });
 
-  it("looks at the first values only, and never falls when one of them rises", () => {
-    fc.assert(
+  it("looks at the first values only, and never falls when one of them rises", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(9), { minLength: 1, maxLength: 7 }),
         fc.array(fc.nat(9)),

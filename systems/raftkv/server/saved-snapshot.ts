@@ -149,7 +149,7 @@ class SnapshotFile {
   /** Throws UsageError where one is missing. */
   *frames(): Generator<Uint8Array, void> {
     const end = this.size - DIGEST_BYTES;
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const header = this.#read(at, Math.min(FRAME_HEADER_BYTES, end - at));
       let length: number;
       try {

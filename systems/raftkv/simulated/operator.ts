@@ -73,7 +73,7 @@ export class Operator {
   /** A write that leaves no trace in the store: a lease, granted and revoked. Tries until it succeeds. */
   async probe(node: NodeId): Promise<void> {
     const { runtime, plan } = this.#simulation;
-    for (const began = runtime.clock.monotonic(); ; ) {
+    for (const began = runtime.clock.monotonic(); ;) {
       // The node may only be slow, so later attempts wait longer, and in the end as long as a client does.
       const waited = runtime.clock.monotonic() - began;
       const api = this.#connect(node, Math.round(Math.min(waited / 4, plan.timeout * SECOND)));

@@ -21,6 +21,7 @@ export function tarball(home: string): string {
 /**
  * Unpacks `npm pack`'s tarball into the project at `home`, and returns the path of its command. The package's
  * dependencies and `others` are linked from this repository; its other development dependencies cannot be reached.
+ * "NAME@4" links the development dependency NAME-4 as NAME.
  */
 export function install(home: string, others: readonly string[]): string {
   const target = join(home, "node_modules/faultline");
@@ -31,9 +32,9 @@ export function install(home: string, others: readonly string[]): string {
   if (process.env.PACKED === undefined) execFileSync("npm", prepack, { cwd: root });
   const { dependencies, bin } = JSON.parse(readFileSync(join(target, "package.json"), "utf8"));
   for (const name of [...Object.keys(dependencies), ...others]) {
-    const link = join(home, "node_modules", name);
+    const link = join(home, "node_modules", name.replace(/@\d+$/, ""));
     mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(join(root, "node_modules", name), link);
+    symlinkSync(join(root, "node_modules", name.replace(/@(\d+)$/, "-$1")), link);
   }
   writeFileSync(join(home, "package.json"), '{ "type": "module" }');
   return join(target, bin.faultline);

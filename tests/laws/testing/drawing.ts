@@ -1,5 +1,5 @@
 /** Draws the steps of a story one by one, since what can happen next depends on what has happened. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { seededRandom } from "../../../core/runtime/random.ts";
 
 export interface Dice {
@@ -11,8 +11,8 @@ export interface Dice {
 
 /** Shrinking would replay hundreds of nights, so a failure tells its story instead. Each `name` has stories of its own. */
 export function forStories(numRuns: number, name: string, law: (dice: Dice) => Promise<void>): Promise<void> {
-  const property = fc.asyncProperty(fc.nat(), (seed) => law(diceOf(seed, name)));
-  return fc.assert(property, { numRuns, unbiased: true, endOnFailure: true });
+  const property = fc.property(fc.nat(), (seed) => law(diceOf(seed, name)));
+  return fc.assert(property, { numRuns, plugins: [fc.unbiased()], endOnFailure: true });
 }
 
 function diceOf(seed: number, name: string): Dice {

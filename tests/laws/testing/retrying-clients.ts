@@ -1,5 +1,5 @@
 /** Plays drawn requests, retries and reads against a toy store that remembers request ids, and records the history. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { contentOf, REPEAT } from "../../../checkers/repeats/requests.ts";
 import { History } from "../../../core/history/history.ts";
 import { type Call, type Json, type Nanos, NEMESIS, type Op } from "../../../core/history/op.ts";

@@ -1,7 +1,7 @@
 /** Finds the data files of a store, opens each with the product's own reader, and damages files as accidents do. */
 import fs from "node:fs";
 import { basename, dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { UncheckedPlan } from "../../../core/result/schemas.ts";
 import { EXPLORATIONS, explorations } from "../../../src/campaign/explore/campaign.ts";
 import { hunts } from "../../../src/campaign/hunt/campaign.ts";

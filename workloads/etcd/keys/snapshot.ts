@@ -157,7 +157,7 @@ async function readPages(
 ): Promise<SnapshotSignature["backup"]["out"]> {
   const entries: Entry[] = [];
   let revision: number | undefined;
-  for (let key = PREFIX; ; ) {
+  for (let key = PREFIX; ;) {
     const at = revision === undefined || !pinned ? {} : { revision };
     const { kvs, more, header } = await api.request({
       kind: "range",

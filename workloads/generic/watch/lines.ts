@@ -50,7 +50,7 @@ async function responseTo(
   const origin = `${tls ? "https" : "http"}://${address.includes(":") ? `[${address}]` : address}:${port}`;
   const options = { ...tls, ...httpOptionsOf(endpoint, HEADERS), agent: false, signal };
   const visited = [context.node];
-  for (let url = new URL(`${origin}${endpoint?.path ?? ""}${path}`); ; ) {
+  for (let url = new URL(`${origin}${endpoint?.path ?? ""}${path}`); ;) {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const request = (url.protocol === "https:" ? getSecurely : get)(url, options, resolve);
       // Node stops listening to the socket at the end of a response, and an abort just before that end still fails the socket.

@@ -10,7 +10,7 @@ const SESSION_MEMORY = 1_000;
 export function serveConnections(streams: Duplex): void {
   http2
     .createServer({ maxSessionMemory: SESSION_MEMORY })
-    .on("stream", (stream, { ":authority": authority = "" }) => {
+    .on("stream", (stream: http2.ServerHttp2Stream, { ":authority": authority = "" }) => {
       const [, host = "", port] = /^\[?(.*?)\]?:(\d+)$/.exec(authority) ?? [];
       const socket = net.connect({ host, port: Number(port), noDelay: true, allowHalfOpen: true });
       const refuse = ({ code }: NodeJS.ErrnoException): void => {

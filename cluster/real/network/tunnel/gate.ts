@@ -1,6 +1,6 @@
 /** A program that runs where the nodes can be reached, and carries a distant tester's connections over its standard streams. */
 import { stdin, stdout } from "node:process";
-import { Duplex } from "node:stream";
+import { duplexOf } from "../../duplex.ts";
 import { serveConnections } from "./connections.ts";
 
-serveConnections(Duplex.from({ readable: stdin, writable: stdout }));
+serveConnections(duplexOf(stdin, stdout));

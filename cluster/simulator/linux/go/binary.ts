@@ -78,7 +78,7 @@ export class GoTables {
     const { fixed, inlined, parent } = this.#layout;
     const tables = record.readUInt32LE(Field.tables);
     const positions: Position[] = [];
-    for (let offset = innermost; positions.length < MOST_INLINED; ) {
+    for (let offset = innermost; positions.length < MOST_INLINED;) {
       const number = record.readUInt32LE(Field.unit) + this.#value(record, Field.file, offset);
       const file = textAt(this.#part(Header.files), this.#part(Header.units).readUInt32LE(4 * number));
       positions.push({ file, line: this.#value(record, Field.line, offset) });

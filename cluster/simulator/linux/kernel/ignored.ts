@@ -18,9 +18,7 @@ const IGNORED_FLAGS = {
 
 /** A key of these, or the name or the numbers of a socket option. */
 export type Ignored =
-  | keyof typeof IGNORED_FLAGS
-  | keyof typeof IGNORED_OPTIONS
-  | `socket option ${number} of level ${number}`;
+  keyof typeof IGNORED_FLAGS | keyof typeof IGNORED_OPTIONS | `socket option ${number} of level ${number}`;
 
 /** These socket options change nothing that a program can observe in the simulator. */
 export const HARMLESS_OPTIONS = {

@@ -45,7 +45,7 @@ class Reader {
 
   /** A number in LEB128. */
   variable(isSigned = false): number {
-    for (let value = 0, scale = 1; ; ) {
+    for (let value = 0, scale = 1; ;) {
       const byte = this.fixed(1);
       value += (byte & 0x7f) * scale;
       scale *= 128;
@@ -93,7 +93,7 @@ export function ruleAt({ start, common, instructions }: FrameEntry, address: num
   const remembered: FrameRule[] = [];
   let rule: FrameRule = { register: -1, offset: 0, saved: new Map() };
   const scaled = (isSigned: boolean): number => reader.variable(isSigned) * common.dataFactor;
-  for (let at = start; at <= address && reader.at < reader.bytes.length; ) {
+  for (let at = start; at <= address && reader.at < reader.bytes.length;) {
     const byte = reader.fixed(1);
     const [code, operand] = byte < 0x40 ? [byte, 0] : [byte & 0xc0, byte & 0x3f];
     switch (code) {

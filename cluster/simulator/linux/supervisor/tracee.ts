@@ -257,7 +257,7 @@ export class Tracee implements Task {
     this.#mapShared();
     const long = (at: number): number => longAt(this.#bytes(at, 8), 0);
     let at = get(this.#registers, RSP);
-    for (at += 8 * (long(at) + 2); long(at) !== 0; ) at += 8;
+    for (at += 8 * (long(at) + 2); long(at) !== 0;) at += 8;
     for (at += 8; long(at) !== 0; at += 16) {
       if (long(at) === AT_SYSINFO_EHDR) this.write(at + 8, longs(SHARED.address + SHARED.vdso));
       if (long(at) === AT_RANDOM) this.write(long(at + 8), random);
@@ -437,7 +437,7 @@ export class Tracee implements Task {
       set(changed, RIP, site);
     }
     this.#ptrace(SETREGS, 0, changed);
-    for (let stops = this.#isAtEntry ? 1 : 2; stops > 0; ) {
+    for (let stops = this.#isAtEntry ? 1 : 2; stops > 0;) {
       const code = this.#move(SYSCALL, 0, number === SYS.execve || number === SYS.execveat);
       if (code >> 8 === AT_CALL) stops--;
       else if (code >> 8 === SIG.SIGSEGV) must(nameOf(number), -E.EFAULT);

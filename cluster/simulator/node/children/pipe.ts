@@ -246,7 +246,9 @@ export class PipeHandle extends StreamHandle implements Handle {
 /** `process.stdin`, `process.stdout` or `process.stderr` on a pipe. */
 export function standardStream(handle: PipeHandle, fd: number): Socket {
   const options = { handle, readable: fd === 0, writable: fd !== 0, manualStart: true };
-  const socket = Object.assign(new Socket(options), { fd }) as unknown as Socket & { _undestroy(): void };
+  const socket = Object.assign(new Socket(options as never), { fd }) as unknown as Socket & {
+    _undestroy(): void;
+  };
   if (fd !== 0)
     return Object.assign(socket, {
       _isStdio: true,

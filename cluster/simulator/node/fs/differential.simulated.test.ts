@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { asGuest, plain, testdata } from "../testing/conformance.ts";
 
@@ -92,8 +92,8 @@ function describe(before, node, guest) {
 
 it("answers calls of fs as plain Node does", async () => {
   const { FS_SEED = 1, FS_SEQUENCES = 60 } = process.env;
-  const options = { seed: Number(FS_SEED), numRuns: Number(FS_SEQUENCES), unbiased: true };
-  const sequences = fc.sample(fc.array(call, { minLength: 30, maxLength: 30 }), options);
+  const options = { seed: Number(FS_SEED), numRuns: Number(FS_SEQUENCES), plugins: [fc.unbiased()] };
+  const sequences = await fc.sample(fc.array(call, { minLength: 30, maxLength: 30 }), options);
   const home = fs.mkdtempSync(join(tmpdir(), "faultline-calls-"));
   onTestFinished(() => fs.rmSync(home, { recursive: true }));
   fs.writeFileSync(join(home, "calls.json"), JSON.stringify(sequences));

@@ -94,7 +94,7 @@ export function fileOperations({ tree, descriptors, path, barrier }: FileContext
         if (chunk.done === true) break;
         abortBy(options);
         const bytes = bytesOf(chunk.value, options.encoding);
-        for (let at = 0; at < bytes.length; )
+        for (let at = 0; at < bytes.length;)
           at += yield* put(fd, { bytes: bytes.subarray(at), position: undefined });
       }
       if (options.flush === true) yield* fsync(fd);

@@ -43,7 +43,7 @@ export type HeaderList = readonly [packed: string, count: number];
 
 export function fieldsOf([packed, count]: HeaderList): Field[] {
   const fields: Field[] = [];
-  for (let at = 0; fields.length < count && at < packed.length; ) {
+  for (let at = 0; fields.length < count && at < packed.length;) {
     const name = packed.indexOf("\0", at);
     const value = packed.indexOf("\0", name + 1);
     if (name < 0 || value < 0) break;

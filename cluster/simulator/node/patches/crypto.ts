@@ -75,7 +75,7 @@ function patchRandomness(): void {
 }
 
 /** What `crypto.getRandomValues` is for a guest: Node's cannot be replaced in place. */
-export function getRandomValues(array: Uint8Array): Uint8Array {
+export function getRandomValues(array: Uint8Array<ArrayBuffer>): Uint8Array {
   return crypto.webcrypto.getRandomValues(array);
 }
 

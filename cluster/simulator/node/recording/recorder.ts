@@ -156,7 +156,7 @@ export class GuestRecorder implements Recorder {
     if (conversation === undefined) writes.length = 0;
     if (conversation === undefined || typeof data === "string") return undefined;
     if (sender === dialler && connection.request.exchange !== undefined) connection.request = {};
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       const write = writes[0] ?? { left: Infinity };
       const bytes = data.subarray(at, at + write.left);
       const piece = {

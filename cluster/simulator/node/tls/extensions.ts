@@ -34,7 +34,7 @@ const known = new WeakMap<X509Certificate, Details>();
 /** The elements within a constructed one. */
 export function partsOf(element: Pick<Element, "content"> | undefined): Element[] {
   const parts: Element[] = [];
-  for (let rest = element?.content ?? Buffer.alloc(0); rest.length >= 2; ) {
+  for (let rest = element?.content ?? Buffer.alloc(0); rest.length >= 2;) {
     const first = rest.readUInt8(1);
     const start = first < 0x80 ? 2 : 2 + (first & 0x7f);
     const length = first < 0x80 ? first : numberOf(rest.subarray(2, start));

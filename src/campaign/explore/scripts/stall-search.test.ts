@@ -27,7 +27,7 @@ const POINTS = Array.from({ length: 5 }, (_, i) => point("write", `main.f${i}`, 
 function searched(store: Store, isHunt: boolean, validity = "valid") {
   const search = new StallSearch(() => store, 1, isHunt);
   const all: Pending[] = [];
-  for (let count = -1; count < all.length; ) {
+  for (let count = -1; count < all.length;) {
     count = all.length;
     search.offer((pending) => all.push(pending) > 0);
     all[count]?.learn?.({ validity, stallPoints: POINTS } as unknown as ScriptObservation);

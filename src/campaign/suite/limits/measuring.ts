@@ -338,7 +338,7 @@ export class Measuring {
   }
 
   async #runTonight(wanted: readonly (readonly [Cell, readonly number[]])[]): Promise<void> {
-    for (let isGrowing = true; isGrowing && this.#secondsLeft > 0 && !this.#signal?.aborted; ) {
+    for (let isGrowing = true; isGrowing && this.#secondsLeft > 0 && !this.#signal?.aborted;) {
       const due = wanted.flatMap(([cell, seeds]) => {
         const batch = nextBatch(cell, seeds, this.#tableOf(cell));
         return batch && !this.#foreign.has(cell.id) ? withSeeds(cell, batch.first, batch.seeds) : [];

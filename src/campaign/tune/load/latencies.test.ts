@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { atRank } from "../../../../core/statistics/rank.ts";
 import type { Request } from "../../../metrics/requests.ts";
@@ -13,9 +13,9 @@ const requestOf = (ms: number): Request => ({
   outcome: ms === Infinity ? "lost" : "served",
 });
 
-it("a percentile does not depend on how the requests are divided into runs", () => {
+it("a percentile does not depend on how the requests are divided into runs", async () => {
   const run = fc.array(fc.option(fc.nat(999), { nil: Infinity }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(run, { minLength: 1 }), fc.constantFrom(0, 0.5, 0.99), (runs, share) => {
       const pool = new PooledLatencies(runs.map((each) => latenciesByKind(each.map(requestOf))));
       expect(pool.percentile(share)).toBe(

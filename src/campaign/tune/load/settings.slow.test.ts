@@ -1,5 +1,5 @@
 /** Compares outages with the simulator's own record of when a new leader first committed. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { SECOND } from "../../../../core/runtime/runtime.ts";
 import { Measured } from "../../../metrics/measured.ts";
@@ -34,7 +34,7 @@ async function failover(plan) {
 
 it("a tuning and the checker measure the failover, whenever the load ends", () =>
   fc.assert(
-    fc.asyncProperty(failovers, async (given) => {
+    fc.property(failovers, async (given) => {
       const plan = withStudyLoad({ ...given, availability: { outage: 60 } }, ["outage"], builtins);
       const { measured, truth } = await failover(plan);
       expect(measured.samples(["outage"]).outage).toEqual({ value: expect.closeTo(truth, 0) });
@@ -45,7 +45,7 @@ it("a tuning and the checker measure the failover, whenever the load ends", () =
 
 it("the bounds of a report hold it, also if all clients hang", () =>
   fc.assert(
-    fc.asyncProperty(failovers, async (plan) => {
+    fc.property(failovers, async (plan) => {
       const { bounds, truth, measured } = await failover(plan);
       // A leader that is healed in time stays.
       fc.pre(truth * SECOND < measured.faults[0].until - measured.faults[0].from);

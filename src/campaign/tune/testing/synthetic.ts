@@ -32,7 +32,7 @@ export function race(count: number, draw: Draw, fields: Partial<StudyInput> = {}
       ),
     };
   };
-  for (let seeds: number[] = Array(count).fill(firstRound(study)); ; ) {
+  for (let seeds: number[] = Array(count).fill(firstRound(study)); ;) {
     const measured = seeds.map((planned, i) => ({
       network: "lan",
       setting: `c${i}`,

@@ -44,7 +44,7 @@ function history(operations: number, wrong: boolean): readonly Op[] {
     record(1_000_000, "invoke", { key: "a", f: "read", value: null });
     record(1_000_000, "ok", { key: "a", f: "read", value: 99 });
   }
-  for (let begun = 0; begun < operations || open.size > 0; ) {
+  for (let begun = 0; begun < operations || open.size > 0;) {
     const client = random.below(processes.length);
     const process = processes[client] as number;
     const call = open.get(client);

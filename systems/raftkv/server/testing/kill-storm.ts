@@ -70,7 +70,7 @@ async function killAgainAndAgain(
   acknowledged: () => number,
 ): Promise<void> {
   const chance = random.fork("kills");
-  for (let killed = 0; killed < kills; ) {
+  for (let killed = 0; killed < kills;) {
     await pause(chance.below(MAX_UP));
     const fallen = servers.find((server) => !server.running);
     if (fallen !== undefined) throw new Error(`${fallen.name} ended by itself:\n${fallen.log.slice(-4_000)}`);

@@ -20,7 +20,7 @@ async function freeUrls(count: number): Promise<string[]> {
 
 /** Waits until a condition holds. Rejects after a minute, in which it was itself not stopped. */
 export async function until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-  for (let waited = 0; waited < PATIENCE_MS; ) {
+  for (let waited = 0; waited < PATIENCE_MS;) {
     const began = Date.now();
     if (await condition()) return;
     await pause(LOOK_EVERY_MS);

@@ -77,7 +77,7 @@ export class Permissions {
     const granted = this.#roles
       .flatMap((role) => this.#state.roles.get(role) ?? [])
       .filter(({ type }) => type === access || type === "readwrite");
-    for (let key = interval.key; key < endOf(interval); ) {
+    for (let key = interval.key; key < endOf(interval);) {
       const from = key;
       const covering = granted.find((permission) => permission.key <= from && from < endOf(permission));
       if (covering === undefined) return false;

@@ -22,7 +22,7 @@ export function resolved(root: string, path: string, follows = true, pid = 1, pl
   if (plain?.has(path)) return path;
   const left = path.split("/").filter(Boolean);
   let at = "/";
-  for (let links = 0; left.length > 0; ) {
+  for (let links = 0; left.length > 0;) {
     const next = posix.join(at, left.shift() as string).replace(/^\/proc\/(thread-)?self$/, `/proc/${pid}`);
     const stats = (follows || left.length > 0) && !plain?.has(next) ? statOf(root + next) : undefined;
     if (stats?.isSymbolicLink()) {

@@ -320,7 +320,7 @@ export const writes: Handlers = {
     const { storage } = thread.kernel.computer;
     const end = address + Math.ceil(length / PAGE) * PAGE;
     let result = thread.perform();
-    for (let at = address; flags & MS_SYNC && result === 0 && at < end; ) {
+    for (let at = address; flags & MS_SYNC && result === 0 && at < end;) {
       const mapping = mappingAt(thread.task, at);
       if (mapping === undefined) break;
       const [from, to] = [mapping.offset, mapping.offset + Math.min(end, mapping.end) - at];
