@@ -79,7 +79,8 @@ export function tlsOptionsOf(tls: ServiceTls): EndpointTls {
   const options = known.get(tls) ?? {
     ...(ca && { ca }),
     ...(cert && { cert, key }),
-    ...(servername && { servername }),
+    // Node refuses to send an address as the name.
+    ...(servername && !/^[\d.]+$|:/.test(servername) && { servername }),
     rejectUnauthorized: ca !== "",
     checkServerIdentity: () => undefined,
   };

@@ -122,7 +122,9 @@ describe("a simulated system of a user's", () => {
     });
     expect(Object(shrunk.plan).mine).toEqual({ sync: false, label: "a" });
     expect(shrunk.size.faults + shrunk.size.operations).toBeLessThanOrEqual(8);
-    expect([...faults]).toEqual(["power"]);
+    // The shrinker tries a kill in place of the power loss.
+    expect([...faults]).toEqual(["power", "kill"]);
+    expect(JSON.stringify(shrunk.plan)).toContain('"power"');
     expect((await play(shrunk.plan)).result.validity).toBe("invalid");
   });
 

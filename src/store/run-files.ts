@@ -39,10 +39,7 @@ export function foldersIn(path: string): readonly string[] {
 
 /** Every regular file below `directory`, by path. Links are left out, and folders behind them. */
 export async function filesOf(directory: string): Promise<readonly StoredFile[]> {
-  const paths = readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name))
-    .sort();
+  const paths = pathsBelow(directory).sort();
   const files = paths.map(async (path): Promise<StoredFile> => {
     const { size, mtime } = await lstat(path);
     return {
@@ -52,6 +49,14 @@ export async function filesOf(directory: string): Promise<readonly StoredFile[]>
     };
   });
   return Promise.all(files);
+}
+
+/** With `recursive`, Node would follow links to folders. */
+function pathsBelow(folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    return entry.isDirectory() ? pathsBelow(path) : entry.isFile() ? path : [];
+  });
 }
 
 /** What a file holds from `from` on, at most `most` bytes; undefined if it is no regular file. */

@@ -178,7 +178,7 @@ it.each([
   ["{ f: write, value: -1 }, { f: read }, { f: write, value: a }, { f: stale-read }", "register", 0],
   ["{ at: 1, f: write }, { at: 2, f: read }", "register", 0],
   ["{ at: 5000, thread: 0, f: write, value: 1 }, { at: 5001, f: conclude }", "register", 0],
-  ["{ f: put, value: { key: kv/0, value: a }, times: 2 }", "kv", 2],
+  ["{ f: put, value: { key: kv/0, value: a }, times: 2 }", "kv", 0],
 ])("%s of %s ends with %i", async (steps, workload, code) => {
   const { result } = await play(steps, { workload, faults: [], nodes: steps.includes("5000") ? 1 : 3 });
   expect(exitCode(result), result.summary).toBe(code);

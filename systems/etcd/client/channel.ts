@@ -1,8 +1,8 @@
 /** One gRPC connection to one member. */
 import type { Readable } from "node:stream";
-import tls from "node:tls";
 import * as grpc from "@grpc/grpc-js";
 import type { EndpointTls } from "../../../core/cluster/endpoint.ts";
+import { securityOf } from "./security.ts";
 
 export type Status = Pick<grpc.StatusObject, "code" | "details">;
 
@@ -60,14 +60,6 @@ export const CHANNEL_OPTIONS: grpc.ClientOptions = {
 export function openChannel(address: string, secure?: EndpointTls): Channel {
   // Without the scheme, a host that is called unix or dns would be taken for one.
   const target = `dns:${address}`;
-  if (secure === undefined)
-    return new grpc.Client(target, grpc.credentials.createInsecure(), CHANNEL_OPTIONS);
-  // gRPC's library always sends a name, which may not be an IP address.
-  const { servername = "etcd", rejectUnauthorized, checkServerIdentity, ...pem } = secure;
-  const verification = { rejectUnauthorized, checkServerIdentity };
-  const credentials = grpc.credentials.createFromSecureContext(tls.createSecureContext(pem), verification);
-  return new grpc.Client(target, credentials, {
-    ...CHANNEL_OPTIONS,
-    "grpc.ssl_target_name_override": servername,
-  });
+  const { credentials, options } = securityOf(secure);
+  return new grpc.Client(target, credentials, { ...CHANNEL_OPTIONS, ...options });
 }

@@ -1,15 +1,19 @@
 /** Other people's clients, clients with certificates, and clients that mean harm. */
 import { once } from "node:events";
+import { mkdtempSync, rmSync, statSync } from "node:fs";
 import http2 from "node:http2";
 import https from "node:https";
 import net from "node:net";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 import { Client, credentials, status } from "@grpc/grpc-js";
 import { Etcd3 } from "etcd3";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import * as pb from "../../etcd/protocol/generated/rpc.ts";
 import type { LiveMember } from "../live/member.ts";
 import { createAuthority } from "../server/certificates.ts";
+import { saveSnapshot } from "../server/snapshot-save.ts";
 import { methodSchemas } from "./schema.ts";
 import { serveEtcd } from "./server.ts";
 import { call, clientOf, EdgeTestbed, message, PATIENT } from "./testing/testbed.ts";
@@ -101,9 +105,10 @@ describe("TLS", () => {
   afterAll(() => bed.end());
   const ca = Buffer.from(authority.cert);
   const secure = credentials.createSsl(ca, Buffer.from(ann.key), Buffer.from(ann.cert));
+  const named = { "grpc.ssl_target_name_override": "localhost" };
 
   it("serves both protocols, to clients with certificates only", async () => {
-    const kv = new pb.KVClient(bed.address("m1"), secure);
+    const kv = new pb.KVClient(bed.address("m1"), secure, named);
     await call(kv, kv.put, message(pb.PutRequest, { key: bytes("a") }));
     kv.close();
     const health = (options: https.RequestOptions) =>
@@ -116,6 +121,14 @@ describe("TLS", () => {
       });
     expect(await health(ann)).toContain('"health":"true"');
     await expect(health({})).rejects.toThrow();
+  });
+
+  it("lets a snapshot be saved from an IP address", async () => {
+    const file = join(mkdtempSync(join(tmpdir(), "faultline-snapshot-")), "saved");
+    onTestFinished(() => rmSync(dirname(file), { recursive: true }));
+    const tls = { ca: authority.cert, cert: ann.cert, key: ann.key };
+    await saveSnapshot({ address: bed.address("m1"), tls, user: undefined }, file);
+    expect(statSync(file).size).toBeGreaterThan(0);
   });
 
   it("serves monitors and JSON over HTTP/2", async () => {
@@ -143,8 +156,8 @@ describe("TLS", () => {
   });
 
   it("takes the name in the certificate for the user's, if told to", async () => {
-    const auth = new pb.AuthClient(bed.address("m1"), secure);
-    const kv = new pb.KVClient(bed.address("m1"), secure);
+    const auth = new pb.AuthClient(bed.address("m1"), secure, named);
+    const kv = new pb.KVClient(bed.address("m1"), secure, named);
     for (const name of ["root", "ann"])
       await call(auth, auth.userAdd, message(pb.AuthUserAddRequest, { name, password: "secret" }));
     await call(auth, auth.userGrantRole, { user: "root", role: "root" });

@@ -14,7 +14,6 @@ import { type ServerBug, serverBugs } from "./server.ts";
 import { storageBugs } from "./storage.ts";
 import { storeBugs } from "./store.ts";
 
-export type { PlantedBug } from "./bug.ts";
 export { equivalentMutants } from "./equivalent.ts";
 
 export const plantedBugs: readonly PlantedBug[] = [

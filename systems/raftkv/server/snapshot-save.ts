@@ -2,8 +2,9 @@
 
 import fs from "node:fs";
 import { dirname } from "node:path";
-import { ChannelCredentials, Metadata } from "@grpc/grpc-js";
-import type { Certificates } from "../../../cluster/attached/certificates.ts";
+import { type ChannelCredentials, type ChannelOptions, Metadata } from "@grpc/grpc-js";
+import { type Certificates, tlsFor } from "../../../cluster/attached/certificates.ts";
+import { securityOf } from "../../etcd/client/security.ts";
 import { AuthClient, MaintenanceClient, type SnapshotResponse } from "../../etcd/protocol/generated/rpc.ts";
 import { syncNamesNow } from "../live/disk.ts";
 import { checkSnapshot } from "./saved-snapshot.ts";
@@ -21,14 +22,11 @@ const DEADLINE_MS = 10_000;
 /** Rejects with an error of gRPC's, of the file system's, or UsageError; then the file is not there. */
 export async function saveSnapshot(source: Source, path: string): Promise<void> {
   const { address, tls } = source;
-  const pem = (text: string | undefined) => (text === undefined ? null : Buffer.from(text));
-  const credentials =
-    tls === undefined
-      ? ChannelCredentials.createInsecure()
-      : ChannelCredentials.createSsl(pem(tls.ca), pem(tls.key), pem(tls.cert));
+  const host = new URL(`grpc://${address}`).hostname.replace(/^\[|\]$/g, "");
+  const { credentials, options } = securityOf(tls && tlsFor(host, { ...tls, skipVerify: false }));
   const metadata = new Metadata();
-  if (source.user !== undefined) metadata.set("token", await authenticate(source, credentials));
-  const client = new MaintenanceClient(address, credentials);
+  if (source.user !== undefined) metadata.set("token", await authenticate(source, credentials, options));
+  const client = new MaintenanceClient(address, credentials, options);
   const aside = `${path}.part`;
   const descriptor = fs.openSync(aside, "w", 0o600);
   try {
@@ -50,8 +48,12 @@ export async function saveSnapshot(source: Source, path: string): Promise<void> 
   }
 }
 
-function authenticate({ address, user }: Source, credentials: ChannelCredentials): Promise<string> {
-  const client = new AuthClient(address, credentials);
+function authenticate(
+  { address, user }: Source,
+  credentials: ChannelCredentials,
+  options: ChannelOptions,
+): Promise<string> {
+  const client = new AuthClient(address, credentials, options);
   const request = { name: user?.name ?? "", password: user?.password ?? "" };
   return new Promise<string>((resolve, reject) => {
     client.authenticate(request, new Metadata(), { deadline: Date.now() + DEADLINE_MS }, (error, answer) =>

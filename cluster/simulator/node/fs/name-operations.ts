@@ -78,9 +78,8 @@ export function nameOperations({ tree, random, path }: NameContext): Operations 
           );
         else found.push(encoded(child, options));
         if (options.recursive !== true) continue;
-        // Node follows links unless it is asked for types.
-        const reached = options.withFileTypes === true ? kind : tree.find(`${name}/${child}`)?.kind;
-        if (reached === "directory") directories.push(child);
+        // Node follows links.
+        if (tree.find(`${name}/${child}`)?.kind === "directory") directories.push(child);
       }
     return found;
   }
