@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { slashed } from "../../cluster/files.ts";
 import { textOf } from "../../cluster/services/start/files.ts";
 import { fieldsOf, upwards } from "../../cluster/services/start/packages.ts";
-import { LEAST_NODE } from "../../core/least-node.ts";
+import { LEAST_NODE } from "../../core/version.ts";
 
 export type NodeVersion =
   { readonly "node-version": string | number } | { readonly "node-version-file": string };

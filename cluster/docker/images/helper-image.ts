@@ -1,9 +1,9 @@
 /** The helper image: Node and the tools for networks, so that the images under test need neither. */
 
 import type Docker from "dockerode";
-import { LEAST_NODE } from "../../../core/least-node.ts";
 import { asTask } from "../../../core/runner/tasks.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { LEAST_NODE } from "../../../core/version.ts";
 import { digestOf } from "../../digest.ts";
 import { pack } from "../daemon/archive.ts";
 import { progress, reasonOf } from "../daemon/engine.ts";

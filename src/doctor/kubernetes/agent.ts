@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { AGENT, agentPod, RUN_LABEL, runJob } from "../../../cluster/attached/kubernetes/agent-job.ts";
 import { kubectl } from "../../../cluster/attached/kubernetes/kubectl.ts";
 import type { AgentSetting, StatefulSet } from "../../../cluster/attached/kubernetes/stateful-set.ts";
-import { LEAST_NODE } from "../../../core/least-node.ts";
+import { LEAST_NODE } from "../../../core/version.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { commandAt, type Point, shipped } from "./points.ts";
 

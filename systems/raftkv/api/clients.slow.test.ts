@@ -180,7 +180,7 @@ describe("TLS", () => {
 
     const tls = { ...server, ca: authority.cert, clientCertAuth: false };
     const edge = await serveEtcd(member as LiveMember, { listen: [{ host: "127.0.0.1", port: 0 }], tls });
-    const nameless = new pb.KVClient(`127.0.0.1:${edge.ports[0]}`, secure);
+    const nameless = new pb.KVClient(`127.0.0.1:${edge.ports[0]}`, secure, named);
     await expect(
       call(nameless, nameless.put, message(pb.PutRequest, { key: bytes("a") })),
     ).rejects.toMatchObject({ details: "etcdserver: user name is empty" });

@@ -84,5 +84,5 @@ function patchGzipHeader(prototype: CompressionHandle): void {
     begun.add(this);
   });
   // Without options, Node makes no stream, and nothing tells that the handle is one of gzip.
-  intercept(zlib, "gzipSync", (_, [bytes, options = {}], real) => real(bytes, options));
+  intercept(zlib, "gzipSync", (_, [bytes, options = {}], real) => real.call(zlib, bytes, options));
 }
