@@ -126,7 +126,7 @@ describe.concurrent("a system of a user's", () => {
     );
     expect(failuresOf(result)[0]).toEqual({ checker: "crash", anomaly: "Error: set # is in the way" });
     const healed = history.nemesis.find(({ f, type }) => f === "heal-all" && type === "ok");
-    expect(healed?.value).toMatchObject({ abandonedAfter: expect.any(Number), bound: 31.5 * SECOND });
+    expect(healed?.value).toMatchObject({ abandonedAfter: expect.any(Number), bound: 120 * SECOND });
   });
 
   it("declares its events in YAML, and is refused a fault that waits for others", async () => {
