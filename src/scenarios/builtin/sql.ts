@@ -43,6 +43,8 @@ const primaryCutOff: PlanInput & Settings = {
   target: "n1|n2",
   faultInterval: 10,
   duration: 8,
+  // Only the final reads can show that a row is lost for good.
+  failFast: false,
   seed: 94,
   postgres: { failoverMs: 600 },
 };
