@@ -1,5 +1,6 @@
 /** Connections by the driver `mariadb`, without its pool. */
-import { connect as dial } from "node:net";
+import { connect as dial, type Socket } from "node:net";
+import { Duplex } from "node:stream";
 import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import { optionalDriver } from "../driver.ts";
 import type { Connection } from "../sql/database.ts";
@@ -28,15 +29,11 @@ export async function connect(server: string | Endpoint, timeoutMs: number): Pro
   const { createConnection } = await driver.load();
   // The driver's own ways to close wait for the server, or open a second connection.
   const socket = dial({ host: address, port, noDelay: true });
-  const close = (): void => {
-    // With an error, the driver would stop listening to its TLS socket before that reports the error too.
-    if (tls !== undefined) socket.emit("end");
-    socket.destroy(tls === undefined ? new Error("the connection was closed") : undefined);
-  };
+  const close = (): void => void socket.destroy(new Error("the connection was closed"));
   // Every query that is pending, or comes later, rejects as well.
   socket.on("error", () => {});
   const connection = await createConnection({
-    stream: (use) => use(undefined, socket),
+    stream: (use) => (tls === undefined ? use(undefined, socket) : shield(socket, use)),
     ...(user !== undefined && { user }),
     ...(password !== undefined && { password }),
     ...(tls !== undefined && { ssl: { ...tls } }),
@@ -57,6 +54,26 @@ export async function connect(server: string | Endpoint, timeoutMs: number): Pro
     },
     close,
   };
+}
+
+/**
+ * At the first sign of an end, the driver stops listening to its TLS socket, whose next error then ends the process. So
+ * the driver gets a stream that never ends or fails, and only its own listener hears that the socket has closed.
+ */
+function shield(socket: Socket, use: (error: undefined, stream: Duplex) => void): void {
+  const stream = new Duplex({
+    read() {},
+    write: (bytes, _, done) => void socket.write(bytes, () => done()),
+  });
+  use(undefined, stream);
+  const [listeners, readers] = [stream.listeners("error"), stream.listeners("data")];
+  // The driver removes all readers when TLS has begun, but means only its own.
+  stream.removeAllListeners = () => readers.reduce((it, reader) => it.off("data", reader), stream);
+  stream.once("close", () => socket.destroy());
+  socket.on("data", (bytes) => stream.push(bytes));
+  socket.once("close", () => {
+    for (const listener of listeners) listener(socket.errored ?? undefined);
+  });
 }
 
 /** Without the connection's number and the statement, so that equal errors are counted together. */
