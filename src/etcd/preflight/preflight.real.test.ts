@@ -129,6 +129,8 @@ describe.skipIf(!isInstalled())("a well-configured cluster of etcd", () => {
       "auth members not-checked",
       "snapshot snapshot not-checked",
       "latency puts not-checked",
+      // Only a lease could confirm the election timeout, and this user may hold none.
+      "latency failover not-checked",
       "latency members not-checked",
     ]);
     expect(result.cluster.members.map(({ endpoint }) => endpoint)).toEqual([first.url, undefined, undefined]);

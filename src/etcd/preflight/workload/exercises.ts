@@ -1,4 +1,5 @@
 /** The built-in workloads, each with a load that takes seconds and in which no request has a reason to fail. */
+import { longestExtension } from "../../../../checkers/coordination/expiry.ts";
 import type { LeaseSignature } from "../../../../checkers/coordination/lease.ts";
 import type { LockSignature } from "../../../../checkers/coordination/mutual-exclusion.ts";
 import type { WatchSignature } from "../../../../checkers/watch/signature.ts";
@@ -56,15 +57,16 @@ export async function leases(target: Target): Promise<Exercised> {
     if (ttl > LONGEST_SECONDS)
       throw new NotChecked(`the shortest lease lasts ${ttl} s`, "lower --election-timeout on the members");
     const read = { f: "read", value: { settled: true } } as const;
+    // The checker allows for a leader that was elected just before the first read.
     const polls = timeLimit(
-      ttl * SECOND + target.timeout * MILLISECOND,
+      longestExtension([ttl]) + ttl * SECOND + target.timeout * MILLISECOND,
       delay<LeaseSignature>(POLL, repeat(read)),
     );
     return phases<LeaseSignature>(
       { f: "put", value: { lease, key: "lease/key" } },
       sleep((ttl * SECOND) / 3),
       { f: "keepalive", value: { lease } },
-      until(isGone, concurrencyLimit(1, phases(polls, sleep(POLL), read))),
+      until(isGone, concurrencyLimit(1, phases(read, polls, sleep(POLL), read))),
     );
   };
   const { history, ...found } = await runWorkload<LeaseSignature>(target, lease, options, (_, last) =>
