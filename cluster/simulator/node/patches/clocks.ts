@@ -33,7 +33,9 @@ export function patchRealmClocks(realm: typeof globalThis): void {
     construct: (target, args, as) => Reflect.construct(target, args.length > 0 ? args : [RealDate.now()], as),
   });
   RealDate.prototype.constructor = realm.Date;
-  if ("Temporal" in realm) patchTemporal(Reflect.get(realm, "Temporal") as Temporal, () => zoneOf(realm));
+  // V8 makes Temporal at its first use, and takes that of the realm that asks. Patches on the tester's would keep every realm alive.
+  if ("Temporal" in realm)
+    patchTemporal(realm.Reflect.get(realm, "Temporal") as Temporal, () => zoneOf(realm));
   intercept(atomics, "wait", (loop, [array, index, value, ms = Infinity], real) => {
     const outcome = real.call(atomics, array, index, value, 0);
     if (outcome !== "timed-out") return outcome;
