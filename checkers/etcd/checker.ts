@@ -7,7 +7,7 @@
  */
 import type { Checker } from "../../core/checker.ts";
 import { Findings } from "../findings.ts";
-import { checkAfterEvents, type Served } from "../watch/arrivals.ts";
+import { checkAfterEvents, type Served, withUnrecordedHeaders } from "../watch/arrivals.ts";
 import { checkCompaction } from "./compaction.ts";
 import { described, FITTING, ORDER } from "./mismatch.ts";
 import { checkOrder, eventsOf } from "./order.ts";
@@ -41,10 +41,11 @@ export function etcdChecker(first = 1, isOwn = false): Checker<EtcdSignature> {
         : undefined;
       if (findings.none && doubt === undefined && first === 1) crossCheck(history);
       const evidence = { revisions: timeline.last - first, filled };
-      return findings.verdict("etcd", timeline.replies.length, "replies with a revision", {
+      const verdict = findings.verdict("etcd", timeline.replies.length, "replies with a revision", {
         doubt: doubt ?? untimed,
         evidence,
       });
+      return isOwn ? verdict : withUnrecordedHeaders(verdict, timeline.watches);
     },
   };
 }

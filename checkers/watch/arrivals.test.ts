@@ -118,3 +118,12 @@ it("blames a wrong create flag, and not the right previous value of the next eve
   const { anomalies } = ownWatchChecker.check(parseHistory(text), new Budget(0));
   expect(anomalies.map(({ name, facts }) => [name, facts.revision])).toEqual([["wrong create flag", 3]]);
 });
+
+it.each([
+  [0, ["the header revision of some responses of watches"]],
+  [2, undefined],
+])("names what it cannot check of the header %i in another tool's history", (revision, unchecked) => {
+  const recorded = history(110, 25, range(), true, { revision });
+  const { validity, notCompared } = etcdChecker().check(recorded, new Budget(1_000));
+  expect([validity, notCompared?.map(({ what }) => what)]).toEqual(["valid", unchecked]);
+});

@@ -3,6 +3,7 @@
  * acknowledged. So no linearizable request that begins later may be served from before that revision. The same holds
  * for the revision in the header of a response.
  */
+import type { Verdict } from "../../core/checker.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
@@ -97,6 +98,21 @@ function checkHeadersBehind(watches: readonly WatchOperation[], areOwn: boolean,
           { revision },
         );
       }
+}
+
+/** Names the headers that another client has not recorded, in the verdict of `checkAfterEvents` on its watches. */
+export function withUnrecordedHeaders(verdict: Verdict, watches: readonly WatchOperation[]): Verdict {
+  const responses = watches.flatMap(({ output }) => output.watches.flatMap((watch) => watch.responses));
+  if (
+    verdict.validity === "invalid" ||
+    !responses.some((each) => each.revision <= 0 && lastEventOf(each) > 0)
+  )
+    return verdict;
+  const omission = {
+    what: "the header revision of some responses of watches",
+    why: "the history has 0 for it, which counts as not recorded",
+  };
+  return { ...verdict, notCompared: [...(verdict.notCompared ?? []), omission] };
 }
 
 /** A later read may be the one that is wrong, so it counts only against a header that is ahead of every response. */

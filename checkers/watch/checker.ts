@@ -13,7 +13,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Nanos, Process } from "../../core/history/op.ts";
 import { Findings, who } from "../findings.ts";
 import { excusingOnlyIfNeeded } from "../shared-store.ts";
-import { checkAfterEvents, type Served } from "./arrivals.ts";
+import { checkAfterEvents, type Served, withUnrecordedHeaders } from "./arrivals.ts";
 import { Compactions } from "./compactions.ts";
 import { CheckedWatch, type Reference } from "./comparison.ts";
 import { deliveriesOf, NO_EVENT, withDeliveries } from "./deliveries.ts";
@@ -201,8 +201,8 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   if (findings.none) log.checkSurvivors();
   if (findings.none) rules.checkFurther?.(findings, watches, log);
   let untimed: string | undefined;
+  const answered = history.byFunction("watch").filter((each) => each.type === "ok");
   if (findings.none && rules.client !== undefined) {
-    const answered = history.byFunction("watch").filter((each) => each.type === "ok");
     const served = [...servedIn(history)];
     untimed = checkAfterEvents(answered, rules.client === "own", served, "linearizability", findings);
   }
@@ -215,7 +215,11 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
     excused: [silences.excused],
     evidence,
   });
-  const verdict = withDeliveries(found, deliveriesOf(watches, log));
+  const isForeign = rules.client !== undefined && rules.client !== "own";
+  const verdict = withDeliveries(
+    isForeign ? withUnrecordedHeaders(found, answered) : found,
+    deliveriesOf(watches, log),
+  );
   const [undecided] = silences.undecided;
   if (undecided === undefined) return verdict;
   const omission = {
