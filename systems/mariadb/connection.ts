@@ -72,7 +72,8 @@ function shield(socket: Socket, use: (error: undefined, stream: Duplex) => void)
   stream.once("close", () => socket.destroy());
   socket.on("data", (bytes) => stream.push(bytes));
   socket.once("close", () => {
-    for (const listener of listeners) listener(socket.errored ?? undefined);
+    for (const listener of listeners)
+      listener(socket.errored ?? new Error("the server has closed the connection"));
   });
 }
 
