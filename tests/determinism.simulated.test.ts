@@ -26,6 +26,8 @@ for (const workload of process.argv.slice(1))
     const record = (value) => hash.update(JSON.stringify(value));
     const plan = resolvePlan({ workload, swarm: true, ...given });
     const { trace, messages, result } = await run(assemble(plan), { record, messages: true });
+    // Such a run ends its load early, and says so.
+    if (result.outOfMemory) throw new Error(workload + ": " + result.outOfMemory.reason);
     // A small heap keeps only the last messages of a long run.
     for (const value of [...trace, ...messages.slice(-10_000), result]) record(value);
     console.log(workload, given.seed, hash.digest("hex"));
@@ -39,7 +41,7 @@ async function hashes(heap: number, order: readonly string[]): Promise<string[]>
 let small: string[];
 let large: string[];
 beforeAll(async () => {
-  [small, large] = await Promise.all([hashes(96, names), hashes(512, names.toReversed())]);
+  [small, large] = await Promise.all([hashes(128, names), hashes(512, names.toReversed())]);
 }, 1_200_000);
 
 it.each(names)("the same seed gives the same bytes of %s", (name) => {
