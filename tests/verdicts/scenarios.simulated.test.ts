@@ -105,8 +105,8 @@ it("the guide's Vitest file has a test for each scenario", () => {
   project.write("a.test.ts", body).write("scenarios/unfixed.yaml", `${file}${BUG.replace("=", ": ")}\n`);
   symlinkSync(join(root, "node_modules/vitest"), project.path("../node_modules/vitest"));
   const words = [join(root, "node_modules/vitest/vitest.mjs"), "run", "--reporter=json"];
-  const { stdout } = spawnSync(process.execPath, words, { cwd: project.path(), encoding: "utf8" });
-  expect(JSON.parse(stdout).testResults[0].assertionResults).toMatchObject([
+  spawnSync(process.execPath, [...words, "--outputFile=tests.json"], { cwd: project.path() });
+  expect(JSON.parse(project.read("tests.json")).testResults[0].assertionResults).toMatchObject([
     { title: "scenarios/stale-read.yaml", status: "passed" },
     { status: "failed", failureMessages: [expect.stringMatching(/Stale read[\s\S]*report: /)] },
   ]);
