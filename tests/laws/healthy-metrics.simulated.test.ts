@@ -127,7 +127,8 @@ describe.each(subjects)("$workload on $system", ({ system, workload, client }) =
       expect(slow.ofStudy[name].value, name).toBeGreaterThan(ofStudy[name].value + 2 * (8 - 2));
   });
 
-  it.runIf(waits.length > 0)("shows a store that hangs", async () => {
+  if (waits.length === 0) return;
+  it("shows a store that hangs", async () => {
     const faultSchedule = [{ at: 1, fault: "pause", target: "all", duration: 4 }];
     const { ofStudy, ofNight } = await measure({ system, workload, faults: ["pause"], faultSchedule }, 2);
     for (const samples of [ofStudy, ofNight]) expect(samples["latency-p99"].value).toBeGreaterThan(2_000);
