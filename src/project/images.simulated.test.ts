@@ -6,7 +6,8 @@ import { CommandLine } from "../cli/testing/command-line.ts";
 import { folder } from "./testing/folder.ts";
 
 const CALM = "--faults none";
-const POWER = "--faults power --fault-interval 0.3s";
+/** A loss shows only if a read comes before the next write. In two seconds, a quarter of the seeds have no such read. */
+const POWER = "--faults power --fault-interval 0.3s --duration 8s";
 const START = "COPY start.sh /start.sh\nRUN chmod +x /start.sh\nENTRYPOINT";
 const LOST = /^INVALID/m;
 const OVERRIDE = { "compose.override.yaml": "services: { one: { environment: [dropsWrites=1] } }" };
