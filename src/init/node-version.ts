@@ -28,7 +28,7 @@ const PINS: readonly (readonly [file: string, pattern: RegExp])[] = [
 
 /**
  * Looks in the folder, and then in those above it up to the top of its repository. A version that a version manager
- * pins comes before a range in package.json. One that Faultline cannot run on is raised. Throws UsageError.
+ * pins comes before a range in package.json. A version that is too old for Faultline is raised. Throws UsageError.
  */
 export function nodeVersion(folder: string = process.cwd()): NodeVersion {
   const above = upwards(folder);
