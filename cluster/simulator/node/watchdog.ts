@@ -1,16 +1,23 @@
 /**
  * Ends an endless loop, and finds out where it is. Another thread samples this one's processor time, so neither a busy
  * machine nor a blocking wait counts. Once a single event has used too much, it ends the event through the inspector.
+ *
+ * The time may have gone into collecting the garbage of a large heap, which is not the event's doing. So the first pause
+ * only starts to profile the collections, and a later pause ends the event if the time in between was its own.
  */
 import { readlinkSync } from "node:fs";
+import { GCProfiler } from "node:v8";
 import { threadId, Worker } from "node:worker_threads";
 import { unlessThrown } from "../../../core/attempt.ts";
+import { sumOf } from "../../../core/statistics.ts";
 import { current } from "./current.ts";
 
 /** Milliseconds of processor time that one event may take. */
 const LIMIT_MS = 6_000;
 /** The same for a process that is starting, and may have to compile or initialize much. */
 const STARTUP_LIMIT_MS = 30_000;
+/** The processor time between two pauses. The first pause comes so much before the limit. */
+const CONFIRM_MS = 1_000;
 const SAMPLE_MS = 250;
 const POLL_MS = 50;
 const INTERRUPT = "faultline.interrupt";
@@ -37,12 +44,14 @@ setInterval(() => {
   // After a late sample, it is unknown how much of the time was excused.
   if (state[${EXCUSED}] === 0) watched.spent += Math.min(used - (watched.used ?? used), ${2 * SAMPLE_MS});
   watched.used = used;
-  if (watched.spent < limit || watched.seen) return;
-  watched.seen = true;
-  interrupt(event);
+  if (watched.spent < (watched.due ?? limit - ${CONFIRM_MS})) return;
+  watched.due = Infinity;
+  if (watched.pauseAgain) watched.pauseAgain();
+  else interrupt(watched);
 }, ${SAMPLE_MS});
 
-function interrupt(event) {
+function interrupt(suspect) {
+  const { event } = suspect;
   const session = new (require("node:inspector").Session)();
   session.connectToMainThread();
   const urls = new Map();
@@ -57,7 +66,12 @@ function interrupt(event) {
     });
     const expression = 'globalThis[Symbol.for("${INTERRUPT}")](...' + JSON.stringify([event, frames]) + ")";
     post("Runtime.evaluate", { expression }, (reply) => {
-      if (!isOver) post("Debugger.resume", { terminateOnResume: reply?.result.value === true });
+      if (isOver) return;
+      const terminateOnResume = reply?.result.value === true;
+      post("Debugger.resume", { terminateOnResume });
+      if (terminateOnResume) return;
+      suspect.due = suspect.spent + ${CONFIRM_MS};
+      suspect.pauseAgain = () => isOver || post("Debugger.pause");
     });
   };
   const pause = () => {
@@ -94,6 +108,8 @@ function interrupt(event) {
 }`;
 
 let watcher: Worker | undefined;
+/** The garbage collections since the last pause, and the event that was paused. */
+let profiled: { readonly event: number; readonly profiler: GCProfiler } | undefined;
 
 /**
  * Watches events until `unwatch`. `interrupted` gets the stack of one that does not end, innermost frame first. No code
@@ -102,13 +118,24 @@ let watcher: Worker | undefined;
 export function watch(interrupted: (stack: readonly string[]) => void): void {
   if (watcher === undefined) watcher = startWatcher();
   const value = (event: number, stack: readonly string[]): boolean => {
-    if (state[EVENT] !== event) return false;
+    if (state[EVENT] !== event || !hasRunOn(event)) return false;
     interrupted(stack);
     clearAsyncStack();
     return true;
   };
   Object.defineProperty(globalThis, Symbol.for(INTERRUPT), { value, configurable: true });
   nextEvent();
+}
+
+/** Whether the event was paused before, and full garbage collections have taken less than half of the time since. */
+function hasRunOn(event: number): boolean {
+  const [before, profile] = [profiled?.event, profiled?.profiler.stop()];
+  profiled = { event, profiler: new GCProfiler() };
+  profiled.profiler.start();
+  if (before !== event || profile === undefined) return false;
+  const full = profile.statistics.filter(({ gcType }) => gcType === "MarkSweepCompact");
+  const collectingMs = sumOf(full.map(({ cost }) => cost)) / 1_000;
+  return 2 * collectingMs <= profile.endTime - profile.startTime;
 }
 
 /** A listener that was made within `watch` would keep the first run alive, and through Node's pools the later ones. */
@@ -133,6 +160,8 @@ export function allowStartup(): void {
 export function unwatch(): void {
   nextEvent();
   state[LIMIT] = state[EXCUSED] = 0;
+  profiled?.profiler.stop();
+  profiled = undefined;
   Object.defineProperty(globalThis, Symbol.for(INTERRUPT), { value: () => false });
 }
 
