@@ -9,6 +9,14 @@ import { LEAST_NODE } from "../../core/version.ts";
 export type NodeVersion =
   { readonly "node-version": string | number } | { readonly "node-version-file": string };
 
+interface Choice {
+  readonly input: NodeVersion;
+  /** What the project asks for instead, if that is too old for Faultline. */
+  readonly tooOld?: string;
+}
+
+const LEAST: NodeVersion = { "node-version": LEAST_NODE };
+
 /** The names of the releases with long-term support are in alphabetical order, and that of Node 26 begins with L. */
 const isTooOld = (version: string): boolean =>
   Number.parseInt(version, 10) < LEAST_NODE || /^lts\/[a-k]/i.test(version);
@@ -31,45 +39,68 @@ const PINS: readonly (readonly [file: string, pattern: RegExp])[] = [
  * pins comes before a range in package.json. A version that is too old for Faultline is raised. Throws UsageError.
  */
 export function nodeVersion(folder: string = process.cwd()): NodeVersion {
+  return choiceIn(folder).input;
+}
+
+/** A sentence for the user if the workflow cannot set up the version that the project asks for. Throws UsageError. */
+export function raisedNode(folder: string = process.cwd()): string | undefined {
+  const { tooOld } = choiceIn(folder);
+  return (
+    tooOld &&
+    `Your project asks for Node ${tooOld}, but Faultline needs Node ${LEAST_NODE}. So the workflow builds and tests your project with Node ${LEAST_NODE}.`
+  );
+}
+
+function choiceIn(folder: string): Choice {
   const above = upwards(folder);
   const top = above.findIndex((each) => existsSync(join(each, ".git")));
   const folders = above.slice(0, Math.max(top, 0) + 1);
   const [found] = [...folders.flatMap((each) => pinsIn(each, folder)), ...folders.flatMap(rangesIn)];
-  return found ?? { "node-version": LEAST_NODE };
+  return found ?? { input: LEAST };
 }
 
-function pinsIn(folder: string, project: string): readonly NodeVersion[] {
-  const inFiles = PINS.flatMap(([file, pattern]): NodeVersion | [] => {
+function pinsIn(folder: string, project: string): readonly Choice[] {
+  const inFiles = PINS.flatMap(([file, pattern]): Choice | [] => {
     const text = (textOf(join(folder, file)) ?? "").replaceAll("\r", "");
     const version = pattern.exec(text)?.[1]?.replace(/^lts$/, "lts/*");
     if (version === undefined) return [];
-    if (isTooOld(version)) return { "node-version": LEAST_NODE };
+    if (isTooOld(version)) return { input: LEAST, tooOld: version };
     // The action reads such a plain file itself, so the workflow follows a later change of the version.
     const isPlain = text.trim().replace(/^v/, "") === version;
     return isPlain
-      ? { "node-version-file": slashed(relative(project, join(folder, file))) }
+      ? { input: { "node-version-file": slashed(relative(project, join(folder, file))) } }
       : exactly(version);
   });
   return [...inFiles, ...fromRange(Object(fieldsOf(join(folder, "package.json")).volta).node)];
 }
 
-function rangesIn(folder: string): readonly NodeVersion[] {
+function rangesIn(folder: string): readonly Choice[] {
   const { devEngines, engines } = fieldsOf(join(folder, "package.json"));
   const runtime = [Object(devEngines).runtime].flat().find((each) => Object(each).name === "node");
   return [Object(runtime).version, Object(engines).node].flatMap(fromRange);
 }
 
 /** Takes the newest major version that a range names. */
-function fromRange(given: unknown): readonly NodeVersion[] {
+function fromRange(given: unknown): readonly Choice[] {
   const range = typeof given === "string" ? given.trim() : "";
   // A range that ends within a major version would exclude the newest release of that version.
   const narrow = /^[=~v]*(\d+\.\d+(\.\d+)?)(\.x)?$/.exec(range)?.[1];
   if (narrow !== undefined && !isTooOld(narrow)) return [exactly(range.startsWith("~") ? range : narrow)];
   const majors = [...range.matchAll(/(?<![\d.<]|<=|<=? )\d+/g)].map(Number);
   if (majors.length === 0) return [];
-  return [{ "node-version": Math.max(...majors, LEAST_NODE) }];
+  const newest = Math.max(...majors);
+  if (newest >= LEAST_NODE) return [{ input: { "node-version": newest } }];
+  return [{ input: LEAST, ...(!reachesLeast(range) && { tooOld: range }) }];
 }
 
-function exactly(version: string): NodeVersion {
-  return { "node-version": /^\d+$/.test(version) ? Number(version) : version };
+/** Whether a range that begins below the least version goes on to that version, as `>=18` and `>=20 <28` do. */
+function reachesLeast(range: string): boolean {
+  return range.split("||").some((part) => {
+    const [, orEqual, end = Infinity] = /<(=?) *v?(\d+)/.exec(part) ?? [];
+    return part.includes(">") && Number(end) + (orEqual ? 1 : 0) > LEAST_NODE;
+  });
+}
+
+function exactly(version: string): Choice {
+  return { input: { "node-version": /^\d+$/.test(version) ? Number(version) : version } };
 }

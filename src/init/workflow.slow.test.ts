@@ -6,11 +6,12 @@ import { split } from "shlex";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
 import { systemTest } from "../../core/testing/thorough.ts";
+import { raisedNode } from "./node-version.ts";
 import { starterFiles } from "./starter.ts";
 import { WORKFLOW, workflow } from "./workflow.ts";
 
-/** The steps of the workflow for the folder `app` of a repository with these files, or else for its top. */
-function stepsFor(files, parts = {}) {
+/** The folder `app` of a repository with these files, or else its top. */
+function projectWith(files) {
   const top = realpathSync(mkdtempSync(join(tmpdir(), "faultline-workflow-")));
   onTestFinished(() => rmSync(top, { recursive: true }));
   const repository = { ".git/HEAD": "ref: refs/heads/main", ".git/objects/none": "", ".git/refs/none": "" };
@@ -18,8 +19,9 @@ function stepsFor(files, parts = {}) {
     mkdirSync(dirname(join(top, path)), { recursive: true });
     writeFileSync(join(top, path), typeof text === "string" ? text : JSON.stringify(text));
   }
-  return parse(workflow(parts, join(top, "app/package.json" in files ? "app" : ""))).jobs.nightly.steps;
+  return join(top, "app/package.json" in files ? "app" : "");
 }
+const stepsFor = (files, parts = {}) => parse(workflow(parts, projectWith(files))).jobs.nightly.steps;
 const commandsFor = (files, parts = {}) =>
   stepsFor(files, parts)
     .flatMap(({ run, name }) => (name ? [] : (run ?? [])))
@@ -55,6 +57,21 @@ it.each([
 ])("takes the version of Node from %j", (files, version) => {
   const input = /^\./.test(`${version}`) ? "node-version-file" : "node-version";
   expect(stepsFor(files)[1].with).toEqual({ [input]: version, "package-manager-cache": false });
+});
+
+it.each([
+  [{}, undefined],
+  [{ ".nvmrc": "26" }, undefined],
+  [{ ".nvmrc": "22.11.0" }, "22.11.0"],
+  [{ ".nvmrc": "lts/krypton" }, "lts/krypton"],
+  [manifest({ volta: { node: "24.2.0" } }), "24.2.0"],
+  [engines(">=16.14.0"), undefined],
+  [engines("^20 || >=22"), undefined],
+  [engines(">=20 <=26"), undefined],
+  [engines(">=20 <26"), ">=20 <26"],
+  [engines("^22 || ^24"), "^22 || ^24"],
+])("says if the workflow cannot use the Node of %j", (files, asked) => {
+  expect(raisedNode(projectWith(files))?.match(/asks for Node (.*), but/)[1]).toBe(asked);
 });
 
 const NPM = /^npm install\nnpm exec --call "faultline suite .*"$/;

@@ -9,6 +9,7 @@ import { installAdvice } from "../../../../cluster/installation.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import type { Application } from "../../../init/application/definition.ts";
+import { raisedNode } from "../../../init/node-version.ts";
 import {
   type ClusterSystem,
   clusterSystems,
@@ -16,6 +17,7 @@ import {
   starters,
   writeStarter,
 } from "../../../init/starter.ts";
+import { WORKFLOW } from "../../../init/workflow.ts";
 import { completeLock, declaredFaultline, installationOfCopy } from "../../../project/dependencies.ts";
 import { COMMANDS, packageManager } from "../../../project/package-manager.ts";
 import { listPhases } from "../../output/phases.ts";
@@ -227,6 +229,8 @@ export function initCommand(): Command {
         );
       if (!isLocked)
         stdout.write("npm could not update package-lock.json, so run npm install before you commit it.\n");
+      const raised = paths.includes(WORKFLOW) && raisedNode();
+      if (raised) stdout.write(`\n${printable(raised)}\n`);
       if (typeof starter !== "string") stdout.write(guessesOf(starter));
       const copy = typeof starter !== "string" && starter.isUndeclared && installationOfCopy(paths);
       if (copy)
