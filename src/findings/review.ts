@@ -2,13 +2,14 @@
 
 import { groupBy } from "../../core/history/group.ts";
 import type { Html } from "../../reports/html/html.ts";
+import { isDeterministic } from "../registry.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
 import { RealFindings } from "./backends/real-findings.ts";
 import { figureOf } from "./figure.ts";
 import { type Bug, type Finding, findingOf, type TrackedFinding } from "./finding.ts";
-import { group } from "./grouping.ts";
+import { group, type Lab } from "./grouping.ts";
 import { idOf, type Pattern } from "./pattern.ts";
 import { FindingRecords } from "./records.ts";
 import { acceptanceGaps } from "./review/acceptance-gaps.ts";
@@ -69,12 +70,19 @@ export async function reviewFindings(
   for (const known of set.bugs)
     if (known.record.system === scope.system && known.record.backend === scope.place)
       remembered.push(await recall(known, cases, scope, simulator, session));
+  const lab: Lab = {
+    hasOwnFunctions: (plan) => simulator.hasOwnFunctions(plan),
+    shrink: (failing, isForeign) => simulator.shrink(failing, isForeign),
+    without: (plan, f, given) => simulator.without(plan, f, given),
+    withOnly: (failing, effects) => simulator.withOnly(failing, effects),
+    withKills: (failing) => (isDeterministic(scope) ? simulator : real).withKills(failing),
+  };
   const taken = new Set(set.taken);
   const findings: Review["findings"][number][] = [];
   const [earlier, quiet]: [TrackedFinding[], TrackedFinding[]] = [[], []];
   const pictures = new Map<string, Html>();
   const shownBy = new Map<number, TrackedFinding[]>();
-  for (const bug of await group([...cases, ...straysOf(remembered, cases)], remembered, simulator)) {
+  for (const bug of await group([...cases, ...straysOf(remembered, cases)], remembered, lab)) {
     const { record: before, retest, known } = bug;
     const [example] = bug.cases;
     if (example === undefined && retest === undefined) continue;

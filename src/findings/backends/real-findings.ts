@@ -2,18 +2,24 @@
 
 import { unlessThrown } from "../../../core/attempt.ts";
 import { symptomsAmong } from "../../../core/result/failure.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { asTask } from "../../../core/runner/tasks.ts";
+import { Cutoff } from "../../../core/runtime/cutoff.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { resolve } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { type CrossChecked, crossCheck, isCrossCheckable } from "../../run/shrinking/cross-check.ts";
 import type { ShrunkRun } from "../../run/shrunk-run.ts";
+import { runAndStoreIf } from "../../run/stored-run.ts";
+import { cutsPower, withKills } from "../../search/shrink/kills.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Acceptance } from "../accepted.ts";
 import type { Bug } from "../finding.ts";
 import { explains, withFaultsOf } from "../pattern.ts";
 import type { FindingRecord, FindingRecords } from "../records.ts";
 import type { Scope } from "../review/scope.ts";
-import { seenIn, sightingsOf } from "../sightings.ts";
+import { locationOf, type Sighting, seenIn, sightingsOf } from "../sightings.ts";
+import { kindOf } from "../violation.ts";
 
 /** Each finding costs several real runs, so a campaign shrinks at most so many. */
 const MOST_SHRUNK = 5;
@@ -60,6 +66,27 @@ export class RealFindings {
         },
       );
     });
+  }
+
+  /** What a real run of its plan shows with a kill in place of each power loss. The run is stored if it fails in the same way. */
+  async withKills({ plans: [failed], violation, given }: Sighting): Promise<Sighting[]> {
+    const { project, store, signal, queue, shrinkBudget } = this.#session;
+    // With a queue, real clusters run only on its workers.
+    if (queue || shrinkBudget === 0 || isInterrupted(this.#session)) return [];
+    const shown = await bestEffort("the run with kills in place of power losses", async () => {
+      const whole = { ...resolve(failed, project), swarm: false };
+      if (!cutsPower(whole)) return [];
+      const plan = withKills(whole);
+      const alikeIn = (run: Run): Sighting[] =>
+        sightingsOf(seenIn(run), plan, given).filter((each) => kindOf(each.violation) === kindOf(violation));
+      const cutoff = new Cutoff();
+      const stopFollowing = cutoff.follow(signal);
+      const run = await asTask("repeating an accepted failure with kills", () =>
+        runAndStoreIf(plan, project, store, (each) => alikeIn(each).length > 0, { cutoff }),
+      ).finally(stopFollowing);
+      return run ? alikeIn(run).map((each) => ({ ...each, stored: locationOf(run) })) : [];
+    });
+    return shown ?? [];
   }
 
   /**
