@@ -105,6 +105,7 @@ export function watchForm(key: string): FunctionForm<WatchSignature["watch"]["in
       until: z.int().min(0),
       continues: flag,
       keep: flag,
+      willResume: z.literal(true).exactOptional(),
       resumes: natural.exactOptional(),
       waited: natural.exactOptional(),
     }),

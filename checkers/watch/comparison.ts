@@ -529,7 +529,9 @@ export class CheckedWatch {
     const lastSeen = ended === "" || ended === STOPPED ? operation.completeTime : this.#time;
     const end = endedAt === undefined ? lastSeen : operation.invokeTime + endedAt;
     const isCutOff = operation.type !== "ok" || (ended !== "" && ended !== STOPPED && !this.compacted);
-    const until = retry || isCutOff ? successors.endOfWait(retry ?? operation) : end;
+    // If the load ended before the thread's turn to resume, the time after the break says nothing about the store.
+    const hasWaited = retry !== undefined || (isCutOff && !operation.input.willResume);
+    const until = hasWaited ? successors.endOfWait(retry ?? operation) : end;
     // No write that began after the watch comes before a write that had ended by then.
     const first = lowerBound(
       this.#changes,

@@ -57,3 +57,10 @@ it.each([
   const evidence = evidenceOf(put("0s", 2), open("1s"), put(time, 3), `5s 0 ok watch ${output}`);
   expect(evidence).toMatchObject({ delays: [], overdue: 0 });
 });
+
+it("charges the store for no time in which a broken watch only waited for its turn to resume", () => {
+  const lost = `3s 0 ok watch ${JSON.stringify({ watches: [{ responses: [], ended: "lost", endedAt: 1.5e9 }] })}`;
+  const opened = open("1s", { ...LASTING, willResume: true });
+  const lines = [put("0s", 2), opened, put("2s", 3), lost, put("4s", 4), "20s 2 invoke read"];
+  expect(evidenceOf(...lines)).toMatchObject({ delays: [[500, 1]] });
+});

@@ -85,6 +85,8 @@ export type WatchSignature = {
       readonly continues: boolean;
       /** Leaves the watches open for the next operation. */
       readonly keep: boolean;
+      /** Set if the thread resumes the watches with its next turn, should their connection break. */
+      readonly willResume?: true;
       /** If the watches replace others whose connection broke: the index of the invocation that opened the first of those. */
       readonly resumes?: number;
       /** For how long since that break the thread has only waited for its turn in the load. An application would not wait. */

@@ -291,7 +291,10 @@ function drawWatch(
   if (random.chance(0.5)) ask.push(random.below(lifetime));
   if (random.chance(0.8)) ask.push(Math.floor(lifetime * 0.85));
   ask.sort((a, b) => a - b);
-  const value: Watching = { watches, lifetime, ask, until: 0, continues, keep: random.chance(options.kept) };
+  const value: Watching = {
+    ...{ watches, lifetime, ask, until: 0, continues, keep: random.chance(options.kept) },
+    ...(options.clientsMove && { willResume: true }),
+  };
   return {
     call: {
       f: "watch",
