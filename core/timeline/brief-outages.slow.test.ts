@@ -90,3 +90,12 @@ it("does not take 0 for a precise figure if a slow start has made the tail too l
   };
   expect([outage(0.8).length, isPrecise(outage(0.8)), isPrecise(outage(0))]).toEqual([0, false, true]);
 });
+
+it("proves a brief outage once requests have waited for longer than they can be under way", () => {
+  const leastOf = (length) => {
+    const timeline = timelineWith(holding(0.3, length));
+    return timeline.outageOf(timeline.faults[0]).least;
+  };
+  expect(leastOf(0.5)).toBe(0);
+  expect(leastOf(1.1)).toBeGreaterThan(0);
+});

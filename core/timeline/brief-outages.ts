@@ -1,16 +1,16 @@
 /**
  * Finds the outages of a slow system that are too brief for any request to hang. Such an outage shows as a gap between
  * successes, in which responses were due. Chance makes such gaps too, so a gap that no fault explains needs more of those
- * responses. The lower bound is always 0: these outages give figures, and never verdicts.
+ * responses. As for any outage, the lower bound leaves out the time that a request may be under way, so it is often 0.
  */
 import type { Nanos } from "../history/op.ts";
 import { sumOf } from "../statistics.ts";
 import { HANG, patienceFor } from "./hang.ts";
 import type { Outage, Setting } from "./outages.ts";
 import { type Period, partitionPoint, periodAt } from "./periods.ts";
-import { ofWitnesses } from "./proof.ts";
+import { ofWitnesses, provenLength } from "./proof.ts";
 import { isPlain } from "./symptoms.ts";
-import { isAnyServed, isSlow, type Miss, TAIL, type Track, workingAmong } from "./tracks.ts";
+import { isAnyServed, isSlow, JITTER, type Miss, TAIL, type Track, workingAmong } from "./tracks.ts";
 
 /** How many requests must have been due in a gap, so that it may have been an outage, and so that it was one. */
 interface Witnesses {
@@ -146,16 +146,21 @@ function outageIn(
   const isOfAllNodes =
     witnesses.length >= needed.certain && 2 * new Set(due.map(({ node }) => node)).size > nodes.size;
   const outer = { from: Math.max(load.from, Math.min(first.sent, gap.from)), until };
+  const isPartial = isAnyServed(setting.tracks, from + length / 4, until - length / 4);
+  const slack = Math.max(...tracks.map(({ tail, latency }) => Math.max(tail, JITTER * latency)));
+  const firstSent = witnesses.reduce((time, { sent }) => Math.min(time, sent), until);
+  const waited = { from: Math.max(from, firstSent + slack), until: until - slack };
+  const proven = isOfAllNodes && !isPartial ? provenLength(witnesses, waited, faults, [...nodes]) : 0;
   return {
     from,
     until,
     outer,
-    inner: { from: first.seen, until: first.seen },
+    inner: proven > 0 ? waited : { from: first.seen, until: first.seen },
     length,
-    least: 0,
+    least: proven,
     most: until - outer.from,
     isOpen: false,
-    f: isAnyServed(setting.tracks, from + length / 4, until - length / 4) ? tracks[0]?.f : undefined,
+    f: isPartial ? tracks[0]?.f : undefined,
     isOfAllNodes,
     ...(!isOfAllNodes && { isUnresolved: true }),
     misses: [first, ...others],
