@@ -1,4 +1,4 @@
-/** The nights with figures of 0.7.0 and 0.8.0, and the stalls of 0.7.0, work with the packed package. */
+/** The nights with figures of 0.7.0 to 0.9.0, and the stalls of 0.7.0, work with the packed package. */
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -87,6 +87,40 @@ describe("the nights of 0.8.0", () => {
       status: 1,
       stdout: expect.stringMatching(/^WORSE.*11\.4 ms/s),
     });
+  });
+});
+
+describe("the committed files of 0.9.0", () => {
+  const [ACCEPTED, OPEN] = ["F-a8fdbd", "F-ef0185"];
+
+  /** A night in a fresh checkout, which has no store. */
+  async function night(delayMs, bugs) {
+    const { path, call } = open("0.9.0/projects/nights");
+    rmSync(join(path, "store"), { recursive: true });
+    writeFileSync(
+      join(path, "code.mjs"),
+      `export const [delayMs, bugs] = ${JSON.stringify([delayMs, bugs])};`,
+    );
+    const { status, stdout } = await call("suite --jobs 1 --shrink-budget 0 --seed 3000 --json");
+    return { status, ...JSON.parse(stdout) };
+  }
+
+  it("keep a saved bug as a test", async () => {
+    const { status, tracked } = await night(10, ["forgets"]);
+    expect(status).toBe(1);
+    expect(tracked).toContainEqual(expect.objectContaining({ id: OPEN, state: "ongoing" }));
+  });
+
+  it("excuse the accepted bug", async () => {
+    const { status, tracked } = await night(10, ["drops"]);
+    expect(tracked).toContainEqual(expect.objectContaining({ id: ACCEPTED, accepted: "later" }));
+    expect(status).toBe(0);
+  });
+
+  it("are the reference of a slowdown", async () => {
+    const { status, trend } = await night(30, []);
+    expect(trend.slowdowns).toContainEqual(expect.objectContaining({ figure: "latency", exceeds: 20 }));
+    expect(status).toBe(1);
   });
 });
 

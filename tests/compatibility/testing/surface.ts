@@ -29,6 +29,7 @@ export const releases = [
   "0.7.0",
   "0.8.0",
   "0.8.0-561ac6f9",
+  "0.9.0",
 ];
 
 export const surfaces: readonly Surface[] = releases.map((release) =>

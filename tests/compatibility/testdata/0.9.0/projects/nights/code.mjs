@@ -1,0 +1,1 @@
+export const [delayMs, bugs] = [10, ["drops", "forgets"]];
