@@ -1,7 +1,8 @@
 /** Many connections over one pair of streams. Each connection is a CONNECT request of HTTP/2 (RFC 9113, 8.5). */
 import http2 from "node:http2";
 import net from "node:net";
-import { type Duplex, pipeline } from "node:stream";
+import type { Duplex } from "node:stream";
+import { splice } from "./splice.ts";
 
 /** Megabytes that a session may use, which has the traffic of a whole run. */
 const SESSION_MEMORY = 1_000;
@@ -21,8 +22,7 @@ export function serveConnections(streams: Duplex): void {
         if (stream.closed) return;
         socket.off("error", refuse);
         stream.respond();
-        // An error on either side closes the other.
-        pipeline(stream, socket, stream, () => {});
+        splice(stream, socket);
       });
     })
     .emit("connection", streams);

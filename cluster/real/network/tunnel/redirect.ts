@@ -5,7 +5,8 @@
  */
 import { once } from "node:events";
 import net from "node:net";
-import { type Duplex, pipeline } from "node:stream";
+import type { Duplex } from "node:stream";
+import { splice } from "./splice.ts";
 
 /** Rejects as `connect` would. Gives up when the signal is aborted. */
 export type Dial = (port: number, signal: AbortSignal) => Promise<Duplex>;
@@ -83,7 +84,7 @@ class Junction {
     const other = this.#waiting.get(port);
     this.#waiting.delete(port);
     if (other !== undefined) {
-      pipeline(end, other, end, () => {});
+      splice(end, other);
       return;
     }
     this.#waiting.set(port, end);

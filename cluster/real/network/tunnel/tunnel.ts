@@ -4,10 +4,11 @@
  */
 import { once } from "node:events";
 import net from "node:net";
-import { type Duplex, pipeline } from "node:stream";
+import type { Duplex } from "node:stream";
 import { freeNetwork } from "../addresses.ts";
 import { Connections } from "./connections.ts";
 import { type Dial, redirect } from "./redirect.ts";
+import { splice } from "./splice.ts";
 
 export class Tunnel {
   readonly #connections: Connections;
@@ -73,7 +74,7 @@ export class Tunnel {
       const closed = new AbortController();
       socket.on("error", () => {}).once("close", () => closed.abort());
       this.#connections.dial(host, port, closed.signal).then(
-        (far) => pipeline(socket, far, socket, () => {}),
+        (far) => splice(socket, far),
         () => socket.destroy(),
       );
     });
