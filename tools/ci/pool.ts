@@ -90,6 +90,7 @@ class TimedWorker implements PoolWorker {
     this.#silentSeconds += isRunnable ? Math.min(used, LOOK_SECONDS) : LOOK_SECONDS;
     if (this.#silentSeconds < SILENT_MINUTES * 60) return;
     console.error(`FAILED: ${this.#file} finished no test in ${SILENT_MINUTES} minutes`);
+    clearInterval(this.#watchdog);
     this.#kill();
   }
 
