@@ -43,9 +43,9 @@ it.each<[string, string, Edit[]]>([
 
 const UNCHANGED = { code: 2, reason: /membership \(never took effect/ };
 
-it("does not count the addition of a node that was never removed", async () => {
+it("refuses changes of members for a store that cannot remove one", async () => {
   const args = `run --system operated --faults membership --duration 15s --rate 5 ${QUICK}`;
-  await planted(without("remove")).check({ args, ...UNCHANGED });
+  await planted(without("remove")).check({ args, code: 254, reason: "has to declare admin.remove" });
 });
 
 it.each([
