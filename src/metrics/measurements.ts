@@ -452,19 +452,19 @@ const UNCONFIRMED =
 const RENEWED_LATE =
   "the load gave many owners no turn to renew within the TTL; raise the rate, or lower the concurrency";
 
-/** So many of a registry's leases may lapse for lack of a turn, and leave the count about right. */
+/** Each renewal is a chance to see a loss. So many of them may come too late for lack of a turn, and leave the count about right. */
 const MOST_LAPSED = 0.1;
 
 /** How many leases per hour expired although their owners had always tried to renew them in time. */
 export function leasesLost(measured: Measured, _: unknown, periods?: readonly Period[]): Sample | undefined {
   const { lost, unconfirmed, lapsed } = fatesOfLeases(measured.operations);
-  const hasRenewed = measured.operations.some(({ f }) => f === "keepalive");
-  if (!hasRenewed && lost.length + unconfirmed.length === 0) return undefined;
+  const renewals = measured.operations.filter(({ f }) => f === "keepalive").length;
+  if (renewals === 0 && lost.length + unconfirmed.length === 0) return undefined;
   const sample = rateOf(measured, lost, periods);
   if (rateOf(measured, unconfirmed, periods)?.value) return limitedBy(UNCONFIRMED, sample);
   // Other workloads let leases lapse on purpose, but an instance of a registry always means to renew in time.
-  const { length } = measured.operations.filter(({ f, type }) => f === "register" && type === "ok");
-  return limitedBy(length > 0 && lapsed.length > MOST_LAPSED * length ? RENEWED_LATE : undefined, sample);
+  const isRegistry = measured.operations.some(({ f, type }) => f === "register" && type === "ok");
+  return limitedBy(isRegistry && lapsed.length > MOST_LAPSED * renewals ? RENEWED_LATE : undefined, sample);
 }
 
 /** A lease is "unconfirmed" if it may have been lost, and has "lapsed" if its owner slept for longer than the TTL. */
