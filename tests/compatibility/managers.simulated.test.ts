@@ -49,6 +49,8 @@ it.each([
       npm_config_nodedir: cwd,
       YARN_GLOBAL_FOLDER: join(cwd, ".cache/yarn"),
       YARN_ENABLE_TELEMETRY: "false",
+      // Yarn holds back a release in its first days, so the test would fail just after each update of a dependency.
+      YARN_NPM_MINIMAL_AGE_GATE: "0",
     };
     const sh = (line: string) =>
       promisify(exec)(line, { cwd, env }).then(
