@@ -18,7 +18,7 @@ import { kindOf } from "./violation.ts";
 
 /** The bug that is asked about. */
 type Subject = Pick<Question, "id" | "signatures"> & {
-  readonly plan: Pick<PlanInput, "system" | "workload">;
+  readonly plan: Pick<PlanInput, "system" | "workload" | "place">;
 };
 
 /** A violation that is not the bug. */
@@ -44,6 +44,7 @@ export class Attribution {
   readonly #session: Session;
   readonly #others = new Map<string, Other>();
   #known: readonly Known[] | undefined;
+  #twin: FindingRecord | undefined;
 
   /** `given` has the settings of the runs. */
   constructor(question: Subject, given: PlanInput, session: Session) {
@@ -55,6 +56,11 @@ export class Attribution {
   /** One for each finding, and for each kind of violation that is new. */
   get others(): readonly Other[] {
     return [...this.#others.values()];
+  }
+
+  /** An open finding of another backend that has explained the bug's own violation. The two findings may be one bug. */
+  get twin(): FindingRecord | undefined {
+    return this.#twin;
   }
 
   /** The first of the sightings that counts. This may run scripts, so no simulation may be under way in this thread. */
@@ -98,7 +104,11 @@ export class Attribution {
       const { record } = known;
       const terms = { given: this.#given, source: record.id, cpuSeconds: RECHECK_CPU_SECONDS };
       known.passes ??= (await recheck(record, terms, this.#session)).state === "gone";
-      if (!known.passes) return record.id;
+      if (known.passes) continue;
+      const { plan, signatures } = this.#question;
+      if (record.backend !== plan.place && signatures.includes(sighting.violation.signature))
+        this.#twin ??= record;
+      return record.id;
     }
     return undefined;
   }

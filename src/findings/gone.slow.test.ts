@@ -13,6 +13,7 @@ import { Gate } from "../run/gate/gate.ts";
 import { resolve } from "../run/resolve.ts";
 import { shrinkAndStore } from "../run/shrunk-run.ts";
 import { runInMemory } from "../run/stored-run.ts";
+import { Attribution } from "./attribution.ts";
 import { type Allowance, exitCodeOf, isGone } from "./gone.ts";
 import { huntSentences } from "./gone-words.ts";
 import { questionOf } from "./question.ts";
@@ -82,9 +83,12 @@ async function found(swarm: object = BOTH) {
     reproducers: [{ plan, failed: 9, runs: 9 }],
   };
   records.write(record);
-  const ask = (code: Code, trials = TRIALS, whyNoHunt?: string) => {
+  const sessionOf = (code: Code) => {
     const project = projectOf(configOf(code), "config", { attachments: [], isConfirmed: false });
-    const session = { project, gate: new Gate(project), store, rechecking, shrinkBudget: 0, notify() {} };
+    return { project, gate: new Gate(project), store, rechecking, shrinkBudget: 0, notify() {} };
+  };
+  const ask = (code: Code, trials = TRIALS, whyNoHunt?: string) => {
+    const session = sessionOf(code);
     const terms = { given: { system: "journal" }, source: record.id, isHunted: true };
     const script = (limits: Allowance) => recheck(record, { ...terms, ...limits }, session);
     return isGone(
@@ -95,7 +99,7 @@ async function found(swarm: object = BOTH) {
       record.id,
     );
   };
-  return { record, records, find, ask };
+  return { record, records, find, ask, sessionOf };
 }
 
 describe("after a partial fix", () => {
@@ -156,6 +160,19 @@ describe("after a partial fix", () => {
       reproducers: [{ plan, failed: 9, runs: 9 }],
     });
     expect(await ask("unsynced")).toMatchObject(answer);
+  });
+
+  it("a failing finding with the same violation may be the same bug only if it is of another backend", async () => {
+    const { record, ask, sessionOf } = await found();
+    const { sighting } = await ask("unwritten");
+    const twinOn = async (place: string) => {
+      const plan = { system: "journal", workload: "set", place };
+      const subject = { id: "F-000001", signatures: [sighting.violation.signature], plan };
+      const attribution = new Attribution(subject, { system: "journal" }, sessionOf("unwritten"));
+      expect(await attribution.firstCounting([sighting])).toBeUndefined();
+      return attribution.twin?.id;
+    };
+    expect([await twinOn("processes"), await twinOn("simulated")]).toEqual([record.id, undefined]);
   });
 });
 

@@ -248,7 +248,10 @@ class Inquiry {
       return { ...first, state: "unknown", why: "the hunt was interrupted", hunt };
     const own = postponed ? await this.#play(postponed, this.#allowance) : first;
     if (own.state === "there") return own;
-    const lack = lackOf(hunt);
+    const { twin } = this.#attribution;
+    const lack = twin
+      ? `${twin.id} still shows the same violation on the backend ${twin.backend}, and may be the same bug; fix or accept that finding first`
+      : lackOf(hunt);
     if (lack !== undefined) return { ...unknown(own, lack), hunt };
     // A fix may remove the very call that a script aims at. The listed cases then stand in for the script.
     const { exploredCase, scriptSteps } = this.#question.plan;

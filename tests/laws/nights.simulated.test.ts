@@ -48,7 +48,11 @@ function verdictsOf({ tree, unretired }: Team, found: readonly Script[], isHidde
         setting.startsWith(each.setting) &&
         each.level >= code.bugs[bug],
     );
-  return suspects.some(fails) ? ["invalid"] : suspects.every(isExcused) ? ["valid"] : ["valid", "invalid"];
+  if (suspects.some(fails)) return ["invalid"];
+  // The project's config is an object, so only a test of the suite can show which system has taken the place of another.
+  const isOrphan = ({ system, isOfSearch }: Script): boolean => isOfSearch === true && system !== code.system;
+  const passing: Verdict[] = saved.some(isOrphan) ? ["valid", "unknown"] : ["valid"];
+  return suspects.every(isExcused) ? passing : [...passing, "invalid"];
 }
 
 /** Does one thing that the team can do now, mostly to the bug that the story is about. */

@@ -32,6 +32,8 @@ export interface Script {
   readonly level: number;
   /** The ids that were retired already when it was found. */
   readonly despite: readonly string[];
+  /** Set if a hunt or a sweep has found it, so that it belongs to no test of the suite. */
+  readonly isOfSearch?: true;
 }
 
 /** The files of a commit, or of the working tree. */
@@ -184,7 +186,7 @@ export class Team {
         : (await sweep({ ...plan, swarm: false }, { ...options, seeds: 1 })).tracked;
     if (!found?.some(({ signature }) => signature === SIGNATURES[bug]))
       throw new Error(`the ${command} has missed the bug`);
-    this.learn(found, [this.scriptOf(bug, "simulated")]);
+    this.learn(found, [{ ...this.scriptOf(bug, "simulated"), isOfSearch: true }]);
   }
 
   /** The script of a run that fails in the working tree. */
