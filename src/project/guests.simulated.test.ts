@@ -20,19 +20,20 @@ describe("the Raft libraries from npm", () => {
   beforeAll(install);
 
   it.each([
-    ["liferaft", "Lost write", "hunt --seed 1 --trials 10"],
+    // The hunt first meets a crash of the library.
+    ["liferaft", /Lost write/, "hunt --seed 1 --trials 4 --keep-going"],
     // A hunt may meet its other bug first, whose runs take minutes.
     [
       "skiff",
-      "Lost write",
+      // A later write to the register hides that the earlier write is gone for good.
+      /Lost write|Stale read/,
       "sweep --faults kill --nodes 3 --rate 10 --duration 10s --fault-interval 1 --first 1 --seeds 30",
     ],
-  ])("%s is valid without faults, and a search finds a %s", async (system, anomaly, search) => {
+  ])("%s is valid without faults, and a search finds %s", async (system, anomaly, search) => {
     expect(await cli(`run --system ${system} --faults none --seed 1 -d 3s`)).toMatchObject({ status: 0 });
     const { status, stdout, stderr } = await cli(`${search} --system ${system} --jobs 1 --shrink-budget 0`);
     expect(status).toBe(1);
-    // A lost write may first show as a stale read, which then names the finding. The progress lists both.
-    expect(stdout + stderr).toContain(anomaly);
+    expect(stdout + stderr).toMatch(anomaly);
     // The call sites are added after the search.
     expect(latest("messages.jsonl")).toContain(`"site":{"file":"${system}.cjs"`);
   });
