@@ -38,6 +38,8 @@ export class Healer {
   #allServe = false;
   /** The nodes that were started for the sake of a heal. */
   #revived: readonly NodeId[] = [];
+  /** Whether a quorum has been healed, and is still cut off from the other nodes. */
+  #holdsCore = false;
 
   constructor(
     cluster: Cluster<unknown>,
@@ -66,6 +68,9 @@ export class Healer {
   async healCore(serves?: Serves): Promise<Json> {
     const { recovery } = this.#cluster.can;
     if (recovery === undefined) throw new Error("this backend cannot heal a part of a cluster");
+    // A script may heal a quorum twice, and the nodes outside the first quorum would stay cut off for good.
+    if (this.#holdsCore) await recovery.releaseCore();
+    this.#holdsCore = true;
     const { core } = await recovery.healCore();
     // No set of nodes is sure to suffice, so none owes anything.
     if (core.length === 0) return { core, bound: this.#bound, recovered: 0 };
@@ -92,6 +97,7 @@ export class Healer {
   async healAll(): Promise<Fields> {
     const { can } = this.#cluster;
     await can.recovery?.releaseCore();
+    this.#holdsCore = false;
     // In real time, a heal that needs a lost quorum would be retried for many minutes.
     if (this.#patience === undefined) await this.#healInjectors();
     else if ((await this.#within(this.#healInjectors(), 2 * this.#bound)) !== "done")

@@ -390,3 +390,10 @@ it("shrinks the outage of slow elections to steps that quick elections pass", as
   const fixed = await play({ ...small, raftkv: { ...small.raftkv, electionTicks: 5 } });
   expect(fixed.result.validity).not.toBe("invalid");
 });
+
+it("a script that heals a quorum twice leaves no node cut off", async () => {
+  const healCore = { at: 2, f: "heal-core", value: null };
+  const script = [healCore, { ...healCore, at: 3 }, { at: 4, f: "heal-all", value: null }];
+  const { result } = await play({ ...resolvePlan({ nodes: 3, seed: 1, faults: ["kill"] }), script });
+  expect(result.verdicts.find(({ checker }) => checker === "liveness")?.anomalies).toEqual([]);
+});
