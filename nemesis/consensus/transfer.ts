@@ -5,7 +5,8 @@ import type { Cluster, Transfers } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { rosterOf } from "../../core/runner/members.ts";
-import { SECOND } from "../../core/runtime/runtime.ts";
+import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { wait } from "../../core/runtime/wait.ts";
 import { cutBetween, cutTowards, written } from "../network/partition.ts";
 import { type Healed, spanFault, total } from "../spans.ts";
 import { oneOfTarget } from "../targets.ts";
@@ -13,6 +14,7 @@ import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
 /** A store may accept a transfer first, and then take this long to hand over. */
 const HANDOVER: Nanos = 2 * SECOND;
+const LOOK: Nanos = 200 * MILLISECOND;
 
 function transfersOf(cluster: Cluster<unknown>): Transfers {
   return cluster.can.members ?? abilityOf(cluster, "transfers");
@@ -38,11 +40,22 @@ export const transfer: Fault = spanFault({
     const effect = await (on === undefined ? request : briefly(request, runtime));
     const accepted = runtime.clock.monotonic();
     const stillLeads = async (): Promise<boolean> => String(await cluster.leaders()) === leader;
-    const isPending = on === undefined && (await stillLeads());
+    let isPending = on === undefined && (await stillLeads());
+    // By the time of the heal, the leadership may have come back, as after a kill of the successor.
+    let isHealed = false;
+    const awaitHandover = async (): Promise<void> => {
+      while (isPending && to !== leader && runtime.clock.monotonic() - accepted < HANDOVER) {
+        await wait(runtime, LOOK);
+        if (isHealed) return;
+        isPending = await stillLeads();
+      }
+    };
+    awaitHandover().catch(() => {});
     const vain = to === leader && { obstacle: "its target was the leader already" };
     return {
       evidence: { to, effect, ...(on && { on }), ...vain, instant: true },
       async heal(): Promise<Healed> {
+        isHealed = true;
         if (vain) return { evidence: vain, hits: 0 };
         const isOverdue = isPending && runtime.clock.monotonic() - accepted >= HANDOVER;
         if (isOverdue && (await stillLeads()))
