@@ -33,7 +33,7 @@ describe("a hunt", () => {
   });
 
   systemTest(
-    "tells two bugs apart, stores one run of each, and meets them first in the next hunt",
+    "tells two bugs apart, stores few runs of each, and meets them first in the next hunt",
     async () => {
       const request = { ...brief, options: { miscounts: true, hasty: true } };
       const { findings } = await hunt(request, { ...options("two"), trials: 25, keepGoing: true });
@@ -46,7 +46,8 @@ describe("a hunt", () => {
         tiny: { buffered: true },
       });
       expect(existsSync(lost?.stored?.report ?? "")).toBe(true);
-      expect(readdirSync(join(home, "two", "counter"))).toHaveLength(1);
+      // The first failing run has a power loss, so a run without one is stored too, as the bug's example.
+      expect(readdirSync(join(home, "two", "counter"))).toHaveLength(2);
 
       const again = await hunt({ ...request, seed: 2, workload: "set" }, { ...options("two"), trials: 25 });
       expect(again.findings[0]).toMatchObject({ firstTrial: 1, workloads: ["set"] });
