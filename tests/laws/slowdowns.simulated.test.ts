@@ -11,7 +11,7 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { drawnNight, type Version } from "../../src/campaign/suite/limits/testing/drawn.ts";
 import { parseSuite } from "../../src/campaign/suite/suite.ts";
 import { cases } from "./testing/cases.ts";
-import { forStories } from "./testing/drawing.ts";
+import { forStory } from "./testing/drawing.ts";
 import { CONFIG_FILE, type Course, expectVerdict, LUCKY, NightlyProject } from "./testing/nightly-project.ts";
 
 /** One step of this factor stays well within the limit, and two steps exceed it by far. */
@@ -30,13 +30,18 @@ interface Commit {
   readonly tree: Tree;
 }
 
-it.each([
+// CI ends a file in which no test finishes for five minutes, so each story is a test of its own.
+const STORIES = [
   { config: "in memory", stories: cases({ quick: 1, long: 8 }), days: 7 },
   { config: "in a file", stories: cases({ quick: 1, long: 3 }), days: cases({ quick: 2, long: 7 }) },
-])(
-  "the verdict on a limit depends on the commit and its reference, with a config $config",
-  ({ config, stories, days }) =>
-    forStories(stories, config, (dice) =>
+].flatMap(({ config, stories, days }) =>
+  Array.from({ length: stories }, (_, story) => ({ config, days, story })),
+);
+
+it.each(STORIES)(
+  "the verdict on a limit depends on the commit and its reference, with a config $config (story $story)",
+  ({ config, story, days }) =>
+    forStory(story, config, (dice) =>
       NightlyProject.open(async (project) => {
         const hasFile = config === "in a file";
         const commit = (tree: Tree): Commit => {

@@ -15,6 +15,17 @@ export function forStories(numRuns: number, name: string, law: (dice: Dice) => P
   return fc.assert(property, { numRuns, plugins: [fc.unbiased()], endOnFailure: true });
 }
 
+/** Only the story of `forStories` that has this index. */
+export function forStory(index: number, name: string, law: (dice: Dice) => Promise<void>): Promise<void> {
+  const property = fc.property(fc.nat(), (seed) => law(diceOf(seed, name)));
+  return fc.assert(property, {
+    numRuns: 1,
+    path: String(index),
+    plugins: [fc.unbiased()],
+    endOnFailure: true,
+  });
+}
+
 function diceOf(seed: number, name: string): Dice {
   const random = seededRandom(seed).fork(name);
   const oneOf = <T>(values: readonly T[]): T => values[random.below(values.length)] as T;
