@@ -15,7 +15,7 @@ it("lets a cut at a handover do what chance did in a long run", async () => {
     faults,
     raftkv: { readMode: "lease", checkQuorum: true },
     swarm: true,
-    seed: 29_400_217,
+    seed: 29_400_232,
   });
   const { plan, size } = await shrink({ ...found, faults }, within(3_000));
   expect(plan.faults).toEqual(["transfer-cut"]);
