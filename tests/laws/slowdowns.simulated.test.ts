@@ -157,7 +157,7 @@ it.each([50, 9, 6, 3])(
       const { result, why } = await night(1);
       // A harmless change keeps the limit, or else the limit counts as not checked.
       if (result !== "held")
-        expect([result, why]).toEqual(["open", expect.stringContaining("measured in only")]);
+        expect([result, why]).toEqual(["open", expect.stringContaining("it was measured in ")]);
     }
   },
 );
