@@ -14,7 +14,7 @@ import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
 /** A store may accept a transfer first, and then take this long to hand over. */
 const HANDOVER: Nanos = 2 * SECOND;
-const LOOK: Nanos = 200 * MILLISECOND;
+const LOOK: Nanos = 50 * MILLISECOND;
 
 function transfersOf(cluster: Cluster<unknown>): Transfers {
   return cluster.can.members ?? abilityOf(cluster, "transfers");
@@ -47,7 +47,7 @@ export const transfer: Fault = spanFault({
       while (isPending && to !== leader && runtime.clock.monotonic() - accepted < HANDOVER) {
         await wait(runtime, LOOK);
         if (isHealed) return;
-        isPending = await stillLeads();
+        isPending = !(await cluster.leaders()).includes(to);
       }
     };
     awaitHandover().catch(() => {});
