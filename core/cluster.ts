@@ -37,11 +37,16 @@ export interface Cluster<Api> {
    */
   apparentLeader?(): Promise<NodeId | undefined>;
   /**
-   * What `leaders` falls back on if no node says that it leads, and how often it has waited for an election.
+   * What `leaders` falls back on if no node says that it leads, how often it has waited for an election, and whether it
+   * has never found a leader.
    *
    * @hidden
    */
-  readonly search?: { inferred: () => readonly NodeId[]; readonly vacancies?: number };
+  readonly search?: {
+    inferred: () => readonly NodeId[];
+    readonly vacancies?: number;
+    readonly isInVain?: boolean;
+  };
   /**
    * Returns the end of a node's log, if it has one.
    *

@@ -3,12 +3,12 @@
 import { abilityOf, linksOf } from "../../core/cluster/abilities.ts";
 import type { Cluster, Transfers } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
-import type { Nanos } from "../../core/history/op.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { rosterOf } from "../../core/runner/members.ts";
-import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
+import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
 import { wait } from "../../core/runtime/wait.ts";
 import { cutBetween, cutTowards, written } from "../network/partition.ts";
-import { type Healed, spanFault, total } from "../spans.ts";
+import { goOn, type Healed, spanFault, total } from "../spans.ts";
 import { oneOfTarget } from "../targets.ts";
 import { askedNode, attempt, briefly, candidatesOf } from "./requests.ts";
 
@@ -18,6 +18,28 @@ const LOOK: Nanos = 50 * MILLISECOND;
 
 function transfersOf(cluster: Cluster<unknown>): Transfers {
   return cluster.can.members ?? abilityOf(cluster, "transfers");
+}
+
+/**
+ * Whether the leadership soon passes to the target. Some stores choose another successor, which counts unless the old
+ * leader is down. If a store never names its leader, the accepted request is all that can be known.
+ */
+async function isHandedOver(
+  cluster: Cluster<unknown>,
+  runtime: Runtime,
+  from: NodeId | undefined,
+  to: NodeId,
+): Promise<boolean> {
+  const deadline = runtime.clock.monotonic() + HANDOVER;
+  for (;;) {
+    const isLast = runtime.clock.monotonic() >= deadline;
+    const leaders = await cluster.leaders();
+    if (leaders.includes(to) || cluster.search?.isInVain) return true;
+    const isUp = from !== undefined && (cluster.can.processes?.state(from) ?? "running") === "running";
+    if (isUp && leaders.length > 0 && !leaders.includes(from)) return true;
+    if (isLast) return false;
+    await wait(runtime, LOOK);
+  }
 }
 
 export const transfer: Fault = spanFault({
@@ -38,29 +60,18 @@ export const transfer: Fault = spanFault({
     const to = oneOfTarget(value, others.length > 0 ? others : named, random);
     const request = transfersOf(cluster).transferLeader(to, on);
     const effect = await (on === undefined ? request : briefly(request, runtime));
-    const accepted = runtime.clock.monotonic();
-    const stillLeads = async (): Promise<boolean> => String(await cluster.leaders()) === leader;
-    let isPending = on === undefined && (await stillLeads());
-    // By the time of the heal, the leadership may have come back, as after a kill of the successor.
-    let isHealed = false;
-    const awaitHandover = async (): Promise<void> => {
-      while (isPending && to !== leader && runtime.clock.monotonic() - accepted < HANDOVER) {
-        await wait(runtime, LOOK);
-        if (isHealed) return;
-        isPending = !(await cluster.leaders()).includes(to);
-      }
-    };
-    awaitHandover().catch(() => {});
-    const vain = to === leader && { obstacle: "its target was the leader already" };
+    let obstacle = to === leader ? "its target was the leader already" : undefined;
+    const evidence = { to, effect, ...(on && { on }), ...(obstacle && { obstacle }), instant: true };
+    // The look begins at once, since the leadership may have come back by the time of the heal.
+    const looked = goOn(async () => {
+      if (obstacle === undefined && on === undefined && !(await isHandedOver(cluster, runtime, leader, to)))
+        obstacle = "the leadership was not handed over";
+    });
     return {
-      evidence: { to, effect, ...(on && { on }), ...vain, instant: true },
+      evidence,
       async heal(): Promise<Healed> {
-        isHealed = true;
-        if (vain) return { evidence: vain, hits: 0 };
-        const isOverdue = isPending && runtime.clock.monotonic() - accepted >= HANDOVER;
-        if (isOverdue && (await stillLeads()))
-          return { evidence: { obstacle: "the leader stayed the same" }, hits: 0 };
-        return { evidence: {}, hits: 1 };
+        await looked();
+        return obstacle === undefined ? { evidence: {}, hits: 1 } : { evidence: { obstacle }, hits: 0 };
       },
     };
   },
