@@ -86,7 +86,9 @@ function checkRefusals(history: History<SnapshotSignature>, findings: Findings):
   const known = new Highest(
     history.client.flatMap((each) =>
       each.type === "ok" &&
-      (each.f === "put" || each.f === "delete" || each.f === "restore" || each.f === "discard")
+      (each.f === "put" || each.f === "delete" || each.f === "restore" || each.f === "discard") &&
+      // In an imported history, a discard may return anything.
+      typeof each.output?.revision === "number"
         ? [{ revision: each.output.revision, completeIndex: each.completeIndex }]
         : [],
     ),

@@ -66,6 +66,11 @@ it.each([
   expect(namesOf(etcdChecker(), recorded)).toEqual(names);
 });
 
+it("does not call a read stale whose result has no revision, as in the model config", () => {
+  const read = ["read null", 'read [{"version":0,"token":0}]'];
+  expect(namesOf(ownWatchChecker, history(110, 40, read))).toEqual([]);
+});
+
 it("does not pass another tool's history whose verdict depends on when the client began to count", () => {
   const check = (readAt: number) => etcdChecker().check(history(150, readAt, range()), new Budget(1_000));
   expect(check(25).validity).toBe("valid");

@@ -231,10 +231,11 @@ function check(history: History<WatchSignature>, rules: WatchRules): Verdict {
   return { ...verdict, notCompared: [...(verdict.notCompared ?? []), omission] };
 }
 
+/** A history of another model may have calls of the same names whose results have no revision. */
 function* servedIn(history: History<WatchSignature>): Generator<Served> {
   for (const f of ["put", "delete", "txn", "read"] as const)
     for (const by of history.byFunction(f))
-      if (by.type === "ok")
+      if (by.type === "ok" && typeof by.output?.revision === "number")
         yield { by, revision: by.output.revision, isWrite: by.f !== "read" && effects(by).length > 0 };
 }
 
