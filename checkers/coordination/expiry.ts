@@ -257,6 +257,12 @@ export class Expiry {
 /**
  * A store whose leases never expire passes every run in which no client has seen one expire, so the verdict of such a run
  * names that. `rest` is what a checker that is known for checking expiry has still checked.
+ *
+ * @example
+ * const reads = history.byFunction("read").filter(({ type }) => type === "ok");
+ * const isSeen = reads.some(({ output }) => output === null);
+ * const verdict = new Findings().verdict("sessions", reads.length, "reads");
+ * withExpirySeen(verdict, isSeen, { why: "no read found a session gone", remedy: "Raise --duration." });
  */
 export function withExpirySeen(
   verdict: Verdict,
