@@ -5,7 +5,9 @@ import { journal } from "./testing/journal.ts";
 
 it("says which fault a failure needs, when it became inevitable, and which line is suspect", async () => {
   const { home, command } = journal();
-  const { stdout } = await command("run", "--seed", "1", "--shrink-budget", "60", "--json");
+  // This mistake needs two elements. The runs with one element pass despite their kill, and that makes a line suspect.
+  const mistake = ["--set", "journal.mistake=longer-recovery"];
+  const { stdout } = await command("run", ...mistake, "--seed", "1", "--shrink-budget", "60", "--json");
   const { shrunk, directory } = JSON.parse(stdout);
   const { faults, removed, futures, suspects } = shrunk.cause;
   expect(faults).toMatchObject([{ fault: "kill", isNeeded: true, without: { failed: 0 } }]);

@@ -25,7 +25,10 @@ const STORES = readdirSync(fileURLToPath(new URL("testdata", import.meta.url)), 
 /** The contents of all files, by their paths in the store. */
 function contentsOf(store) {
   const files = readdirSync(store, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
-  const paths = files.map(({ parentPath, name }) => join(parentPath, name));
+  // The listing follows the links named `latest`, which lead to runs that it has already.
+  const paths = files
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .filter((path) => !path.includes("/latest/"));
   return new Map(paths.map((path) => [path.slice(store.length + 1), readFileSync(path, "utf8")]));
 }
 

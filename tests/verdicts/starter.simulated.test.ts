@@ -69,7 +69,7 @@ describe("a study of the Raft KV", () => {
       goal: "throughput",
     });
     expect(rated.map(({ standing }) => standing)).toEqual(["worse", "best"]);
-    expect(beyondSimulator.command).toContain("tune study.json --place docker");
+    expect(beyondSimulator.command).toContain("tune study.json --place processes");
   });
 
   it("is vacuous if no run reaches a snapshot", async () => {

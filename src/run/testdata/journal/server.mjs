@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 
 const [address, mistake] = process.argv.slice(2);
 const elements = existsSync("journal") ? readFileSync("journal", "utf8").trim().split("\n").map(Number) : [];
-if (elements.length > 0 && mistake === "recovery") {
+if (elements.length >= { recovery: 1, "longer-recovery": 2 }[mistake]) {
   elements.shift(); // takes the first element for a header
 }
 

@@ -1,4 +1,4 @@
-/** A set with two planted mistakes: one needs a restart, and the other no fault. */
+/** A set with planted mistakes: those of the recovery need a restart, and the filter needs no fault. */
 import { connect } from "node:net";
 import { json } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
@@ -15,7 +15,7 @@ function call({ address, timeoutMs }, line) {
 
 export default {
   name: "journal",
-  options: z.object({ mistake: z.enum(["recovery", "filter"]).default("recovery") }),
+  options: z.object({ mistake: z.enum(["recovery", "longer-recovery", "filter"]).default("recovery") }),
   defaults: {
     place: "simulated",
     nodes: 1,

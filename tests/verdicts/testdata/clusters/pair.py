@@ -11,11 +11,11 @@ if os.path.exists("data"):
     data = open("data", "rb").read()
     if mistake != "unchecked" and zlib.crc32(data[4:]).to_bytes(4, "big") != data[:4]:
         sys.exit("data is corrupt")
-    state["elements"] = [int.from_bytes(data[at : at + 2], "big") for at in range(4, len(data), 2)]
+    state["elements"] = [int.from_bytes(data[at : at + 4], "big") for at in range(4, len(data), 4)]
 
 
 def save():
-    data = b"".join(element.to_bytes(2, "big") for element in state["elements"])
+    data = b"".join(element.to_bytes(4, "big") for element in state["elements"])
     with open("data", "wb") as file:
         file.write(zlib.crc32(data).to_bytes(4, "big") + data)
 

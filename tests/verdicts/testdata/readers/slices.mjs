@@ -1,7 +1,7 @@
 import { defineSystem, defineWorkload } from "faultline";
 
 // A short slice keeps its whole string alive, so only the heap itself shows what these results cost.
-const run = () => Buffer.alloc(10_000_000, "a").toString().slice(0, 99);
+const run = () => "a".repeat(10_000_000).slice(0, 99);
 
 export default defineSystem({
   name: "downloads",
