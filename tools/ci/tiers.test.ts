@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { lawsOn } from "../../tests/laws/testing/long.ts";
 import { checksIn, DOWNLOADS, formatCosts, parseCosts, STEPS, TABLE } from "./costs.ts";
 import {
   affected,
@@ -46,10 +45,10 @@ describe(TABLE, () => {
     expect(cpuMinutes(full(checks))).toBeLessThanOrEqual(MAX_FULL_CPU_MINUTES);
   });
 
-  it("leaves out of the full tier only the laws that its long files run", () => {
+  it("leaves out of the full tier exactly the laws that have a long form", () => {
     const left = names(checks).filter((name) => !names(full(checks)).includes(name));
-    const laws = (["checkers and faults", "others"] as const).flatMap((subject) => lawsOn(subject));
-    expect(left).toEqual(laws.map((name) => `tests/laws/${name}`).sort());
+    const laws = names(checks).filter((name) => name.startsWith("tests/laws/"));
+    expect(left).toEqual(laws.filter((name) => read(name).includes("cases({")));
   });
 
   it("is run whole by the workflow's shards, each within its budget", () => {

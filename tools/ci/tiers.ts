@@ -87,7 +87,9 @@ export function gate(checks: readonly Check[], wanted: readonly Check[]): Check[
 
 /** All checks except the quick forms of the laws, since the long forms run the same tests with more cases. */
 export function full(checks: readonly Check[]): Check[] {
-  return checks.filter(({ name }) => !/^tests\/laws\/(?!long)[\w-]+\.simulated\.test\.ts$/.test(name));
+  const hasLongForm = ({ name }: Check): boolean =>
+    checks.some((other) => other.name === `${posix.dirname(name)}/long/${posix.basename(name)}`);
+  return checks.filter((check) => !hasLongForm(check));
 }
 
 export function isInRealTime(check: Check): boolean {

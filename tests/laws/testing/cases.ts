@@ -1,8 +1,8 @@
-/** Each law has a quick form, which the gate runs, and a long form, which the files `long*.simulated.test.ts` run. */
+/** Each law has a quick form, which the gate runs, and a long form, which its file in `tests/laws/long` runs. */
 import { expect } from "vitest";
 import "../../../core/testing/seed.ts";
 
-const isLong = /\/laws\/long[\w-]*\.simulated\.test\.ts$/.test(expect.getState().testPath ?? "");
+const isLong = /\/laws\/long\/[^/]+$/.test(expect.getState().testPath ?? "");
 
 /** How many cases a law draws in the form that is running. */
 export function cases({ quick, long }: { readonly quick: number; readonly long: number }): number {

@@ -1,0 +1,2 @@
+// The folder of this file gives the law its larger numbers of cases.
+import "../declarations.simulated.test.ts";
