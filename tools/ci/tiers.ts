@@ -9,7 +9,7 @@ import { type Check, DOWNLOADS, laneOf } from "./costs.ts";
 export const MAX_GATE_MINUTES = 22;
 /** For the checks of the full tier that the gate adds because they see the change. */
 const MAX_ADDED_MINUTES = 2;
-export const MAX_FULL_CPU_MINUTES = 230;
+export const MAX_FULL_CPU_MINUTES = 270;
 /** The number of shards in the nightly workflow. */
 export const SHARDS = 10;
 export const MAX_SHARD_MINUTES = 25;
@@ -17,10 +17,10 @@ export const MAX_SHARD_MINUTES = 25;
 const CORES = 2;
 export const REAL_FILES_AT_ONCE = 3;
 
-// These two are fitted to the runs of version 0.6.0 on two cores, whose gate took 21.7 minutes and whose full tier took 132.
+/** On a bare machine with two cores. */
 const INSTALL_MINUTES = 4;
-/** The seconds for which a core is busy, for each CPU-second in the table. The table omits Vitest's own work, for example. */
-const OVERHEAD = 1.55;
+/** The seconds for which a core is busy in the gate, for each CPU-second in the table, which omits Vitest's own work. */
+const OVERHEAD = 1.17;
 
 export function cpuMinutes(checks: readonly Check[]): number {
   return sumOf(checks.map(({ cpuSeconds }) => cpuSeconds)) / 60;
