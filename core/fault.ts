@@ -211,6 +211,12 @@ export interface Injector {
    */
   isIneffective?(): boolean;
   /**
+   * Resolves once the effect of the latest injection is known. The recovery waits for that, since it cuts nodes off.
+   *
+   * @hidden
+   */
+  observed?(): Promise<unknown> | undefined;
+  /**
    * Why the fault had no effect, if that showed only after its starts had completed.
    *
    * @hidden

@@ -122,7 +122,10 @@ export function countEffective(spans: readonly FaultSpan[], hits: number): numbe
   const possible = spans.filter((span) => tookEffect(span) && !isUnconfirmed(span));
   const isUncounted = (span: FaultSpan): boolean =>
     span.isOpen ? span.nodes.length + span.cut.length > 0 : isInstant(span.fault, span.did);
-  const certain = possible.filter((span) => span.hits !== undefined || isUncounted(span));
+  // A heal with `isPending` came before the outcome was known.
+  const certain = possible.filter(
+    (span) => fields(span.healed).isPending !== true && (span.hits !== undefined || isUncounted(span)),
+  );
   // Each of the others needs one of the effects that no span accounts for.
   const left = certain.reduce((rest, span) => rest - (span.hits ?? 0), hits);
   return Math.max(Math.sign(hits), Math.min(possible.length, certain.length + Math.max(0, left)));

@@ -25,6 +25,7 @@ import { accountedSteps, omittedSteps, withRemediesFor } from "../script/step-sc
 import { longestOutageIn } from "../timeline/summary.ts";
 import { withoutLostEndpoints } from "./attached/lost-endpoints.ts";
 import { countedFaults, unseenIn } from "./faults/counted.ts";
+import { withHinderedTransfers } from "./faults/hindered.ts";
 import { lateHeals } from "./faults/late-heals.ts";
 import { unskewedIn } from "./faults/unskewed.ts";
 import { unusedIn } from "./faults/unused.ts";
@@ -144,7 +145,7 @@ export function checkedRun(
   const scope = hasFailed
     ? parts
     : withUntestedDurability(
-        withUnexposedSyncErrors(parts, history, observed.trace),
+        withUnexposedSyncErrors(withHinderedTransfers(parts, observed.trace), history, observed.trace),
         history,
         classifierOf(test),
       );

@@ -32,7 +32,7 @@ export interface Scene {
   /** Makes a call by a new client, which needs no free thread. Resolves to the completion. */
   invokeAside(node: NodeId, call: Call): Promise<Op>;
   /** The visible effects so far of all spans of a fault that have had this number. */
-  hitsOf(fault: string, span: number): number;
+  hitsOf(fault: string, span?: number): number;
   unfinishedOf(fault: string, span: number): Unfinished | undefined;
   /** Makes the runner ask its generator again. */
   wake(): void;

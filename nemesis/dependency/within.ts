@@ -53,6 +53,7 @@ function viewOf(cluster: Cluster<unknown>, { name, nodes }: ServiceNodes): Clust
     can: { ...cluster.can, ...cluster.canIn?.(name) },
     api: (...client) => cluster.api(...client),
     leaders: async () => (await cluster.leaders()).filter((node) => nodes.includes(node)),
+    ...(cluster.search && { search: cluster.search }),
     ready: (some) => cluster.ready(some),
     stop: () => cluster.stop(),
   };
@@ -94,6 +95,14 @@ class ServiceInjector implements Injector {
 
   async settle(): Promise<void> {
     for (const injector of this.#injectors.values()) await injector.settle?.();
+  }
+
+  observed(): Promise<unknown> | undefined {
+    return this.#active?.observed?.();
+  }
+
+  lateError(): string | undefined {
+    return [...this.#injectors.values()].flatMap((injector) => injector.lateError?.() ?? [])[0];
   }
 
   isIneffective(): boolean {

@@ -41,6 +41,35 @@ it.each<[string, string, Edit[]]>([
   });
 });
 
+const IGNORES_TRANSFERS: Edit = ["src/raft.mjs", "if (to === this.id) return {};", "return {};"];
+const LEADS: Edit = [
+  CONFIG,
+  "operated: { ...programs,",
+  'operated: { ...programs, leads: async (node) => (await ready(node)).role === "leader",',
+];
+const ASK = { fault: "transfer", target: "follower", on: "old", duration: 0 };
+const KILL = { fault: "kill", target: "old" };
+
+it.each<[string, object[], object]>([
+  ["is the last step", [ASK], { code: 2, reason: "no handover was seen" }],
+  [
+    "a kill follows later",
+    [ASK, { wait: 0.5 }, KILL, { wait: 3 }],
+    { code: 2, reason: "another fault could" },
+  ],
+  ["a kill interrupts", [ASK, KILL], { code: 0, prints: ["whether a transfer with `on` moves"] }],
+])(
+  "passes a real transfer that %s, and does not confirm one that the store ignores",
+  async (_, steps, ignored) => {
+    const script = [{ f: "write" }, { fault: "snapshot", target: "leader", as: "old" }, ...steps];
+    const args = `run --system operated --plan moved.json ${QUICK}`;
+    await planted(LEADS).write("moved.json", { script }).check({ args, code: 0 });
+    await planted(LEADS, IGNORES_TRANSFERS)
+      .write("moved.json", { script })
+      .check({ args, ...ignored });
+  },
+);
+
 const UNCHANGED = { code: 2, reason: /membership \(never took effect/ };
 
 it("refuses changes of members for a store that cannot remove one", async () => {

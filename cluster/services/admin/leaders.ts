@@ -48,14 +48,17 @@ export class LeaderSearch {
 
   notTried(plan: Plan): Omission[] {
     // The only node is hit, whether it leads or not.
-    if (!this.isInVain || !aimsAtLeaders(plan) || nodesOf(plan).length === 1) return [];
-    const why = "no node ever said that it leads, so the faults hit random nodes";
+    if (!this.isInVain || nodesOf(plan).length === 1) return [];
+    const lacking = (what: string, result: string): Omission => ({
+      what,
+      why: `no node ever said that it leads, so ${result}`,
+      remedy: "Give the system a function `leads` that is true for its leader.",
+    });
     return [
-      {
-        what: "faults on a leader",
-        why,
-        remedy: "Give the system a function `leads` that is true for its leader.",
-      },
+      ...(aimsAtLeaders(plan) ? [lacking("faults on a leader", "the faults hit random nodes")] : []),
+      ...(plan.faults.includes("transfer")
+        ? [lacking("whether a transfer moves the leadership", "each accepted transfer counts")]
+        : []),
     ];
   }
 }

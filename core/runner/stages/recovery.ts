@@ -12,6 +12,7 @@ export function recovery(run: OngoingRun): RunStage {
     // The healer bounds each wait, and the run's grace allows for those bounds.
     limit: 0,
     async play() {
+      for (const looking of recording.injectors.all.flatMap((each) => each.observed?.() ?? [])) await looking;
       enterRecovery(run);
       healer.allow(
         cluster.services ? Math.max(0, endOfBackoff(recording.history(), faults) - recording.now()) : 0,
