@@ -100,7 +100,7 @@ const RETIRED: readonly (readonly [words: RegExp, keptIn?: RegExp])[] = [
   ],
   [
     /^bites$/,
-    /\.test\.ts$|\/(fault|result|counted|confirmed|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|declarations\/calls|fault-effects|run-page)\.ts$/,
+    /\.test\.ts$|\/(fault|result|counted|confirmed|injectors|fault-spans|spans|span-schedule|upgrade|within|own-request|transfer|declarations\/calls|fault-effects|run-page)\.ts$/,
   ],
 ];
 

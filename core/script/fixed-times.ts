@@ -132,9 +132,9 @@ class Account {
   }
 
   #whyNotInjected({ call, invocation, completion }: Made, fault: string): string | undefined {
-    // The outcome of a transfer may show only after its heal.
-    if (fault === "transfer" && completion.type === "ok" && this.#scene.hitsOf(fault) === 0)
-      return hadNoEffect(fault);
+    // The outcome of a transfer, whose evidence has `to`, may show only after its heal.
+    const { to, instant } = fields(completion.value);
+    if (to !== undefined && instant === true && this.#scene.hitsOf(fault) === 0) return hadNoEffect(fault);
     // The node that gets an admin request may be one that has to refuse.
     if (fields(call.value).on !== undefined) return undefined;
     if (completion.type !== "ok") return startFailed(fault, errorOf(completion));

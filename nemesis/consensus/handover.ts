@@ -5,7 +5,8 @@
 
 import type { Cluster } from "../../core/cluster.ts";
 import { type Calls, haltsNodes, takesNodesOut } from "../../core/fault.ts";
-import { type FaultSpan, faultSpans } from "../../core/history/fault-spans.ts";
+import { changesMembers, isInstant } from "../../core/history/declared.ts";
+import { type FaultSpan, faultSpans, fields } from "../../core/history/fault-spans.ts";
 import { type Json, type Nanos, NEMESIS, type NodeId, type Op } from "../../core/history/op.ts";
 import { rosterOf } from "../../core/runner/members.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../../core/runtime/runtime.ts";
@@ -16,8 +17,6 @@ const HANDOVER: Nanos = 2 * SECOND;
 /** Followers wait longer than this for a lost leader before they elect another. */
 const PROMPT: Nanos = 100 * MILLISECOND;
 const LOOK: Nanos = 50 * MILLISECOND;
-/** These faults cause no election in a store that ignores transfers. */
-const HARMLESS: readonly string[] = ["transfer", "snapshot", "compact"];
 
 /**
  * - `"hindered"`: a fault held a node that a request with `on` needed, before a correct store had time to hand over.
@@ -43,7 +42,8 @@ export class Handover {
   readonly #runtime: Runtime;
   readonly #history: readonly Op[];
   readonly #transfer: Transfer;
-  /** The time of the start in the history. */
+  /** The invocation of the start, and its time in the history. */
+  readonly #start: Op | undefined;
   readonly #askedAt: Nanos;
   /** The time of the request on the runtime's clock. */
   readonly #sentAt: Nanos;
@@ -53,7 +53,8 @@ export class Handover {
     this.#runtime = runtime;
     this.#history = calls?.history ?? [];
     this.#transfer = transfer;
-    this.#askedAt = this.#history.findLast(({ process }) => process === NEMESIS)?.time ?? 0;
+    this.#start = this.#history.findLast(({ process }) => process === NEMESIS);
+    this.#askedAt = this.#start?.time ?? 0;
     this.#sentAt = runtime.clock.monotonic();
   }
 
@@ -124,12 +125,15 @@ export class Handover {
     return !faults.every(keepsAway) || this.#isHeld(leader, faults);
   }
 
-  /** The faults that have been in force since the request, or up to `before` earlier. */
+  /** The faults that have been in force since the request, or up to `before` earlier. A new member starts no election. */
   #otherFaults(before: Nanos): FaultSpan[] {
     const nemesis = this.#history.filter(({ process }) => process === NEMESIS);
     return faultSpans({ nemesis, end: Infinity }).filter(
-      ({ fault, until, refused }) =>
-        !HARMLESS.includes(fault) && refused === undefined && until > this.#askedAt - before,
+      (span) =>
+        span.refused === undefined &&
+        span.index !== this.#start?.index &&
+        span.until > this.#askedAt - (changesMembers(span) ? 0 : before) &&
+        !isHousekeeping(span),
     );
   }
 
@@ -162,4 +166,14 @@ function isHeld(
   const links = faults.flatMap(({ cut }) => cut.filter((pair) => pair.includes(node)));
   const reached = running.filter((each) => each === node || !links.some((pair) => pair.includes(each)));
   return !running.includes(node) || 2 * reached.length <= members.length;
+}
+
+/**
+ * Whether it is a request such as a snapshot, or another transfer, which causes no election in a store that ignores
+ * transfers. A restore does, and a store's own request, which records its `outcome`, may do anything.
+ */
+function isHousekeeping({ fault, did, needs = [] }: FaultSpan): boolean {
+  return (
+    isInstant(fault, did) && fields(did).outcome === undefined && needs.every((each) => each === "admin")
+  );
 }
