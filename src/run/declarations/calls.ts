@@ -71,6 +71,8 @@ export class HookCalls {
         invoke: (f, value) => followed(injector.invoke(f, value)),
         heal: () => followed(injector.heal()),
         settle: () => followed(injector.settle?.()),
+        observed: () => injector.observed?.(),
+        lateError: () => injector.lateError?.(),
         bites: () => injector.bites(),
         isIneffective: () => injector.isIneffective?.() === true,
         unfinished: () => injector.unfinished?.(),
