@@ -7,6 +7,7 @@ import {
   expanded,
   Flag,
   fields,
+  hostsOf,
   Ignored,
   Mode,
   named,
@@ -37,6 +38,7 @@ const Volume = expanded(
       source,
       target,
       read_only: mode.split(",").includes("ro"),
+      volume: { nocopy: mode.split(",").includes("nocopy") },
     };
   },
   fields({
@@ -99,14 +101,12 @@ const Deploy = fields({
 });
 
 /** As the daemon takes them: NAME:ADDRESS. */
-const ExtraHosts = z.union([
-  z.array(z.string().transform((line) => line.replace(/^([^:=]*)=/, "$1:"))),
-  z
-    .record(z.string(), some(z.string()))
-    .transform((table) =>
-      Object.entries(table).flatMap(([name, all]) => all.map((each) => `${name}:${each}`)),
-    ),
-]);
+const ExtraHosts = z
+  .preprocess(
+    hostsOf,
+    z.record(z.string(), z.array(z.string()), "expected a table or a list of NAME=ADDRESS"),
+  )
+  .transform((table) => Object.entries(table).flatMap(([name, all]) => all.map((each) => `${name}:${each}`)));
 
 export const ServiceFields = fields({
   image: z.string().min(1).optional(),

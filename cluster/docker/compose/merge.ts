@@ -1,6 +1,6 @@
 /** How Compose puts one definition on top of another, both for `extends` and for an override file. */
 import { isObject } from "../../../core/history/json.ts";
-import { pairsOf, type Table } from "./values.ts";
+import { hostsOf, pairsOf, type Table } from "./values.ts";
 
 /** A value with one of these YAML tags is read as a table whose only key is the tag. It hides what is below it. */
 export const TAGS: readonly string[] = ["!reset", "!override"];
@@ -11,7 +11,7 @@ const PAIRS = ["environment", "args", "sysctls"];
 const TABLES = [...PAIRS, "depends_on", "networks"];
 const LISTS = ["env_file", "tmpfs"];
 /** The keys of these tables are the user's names, and not fields. */
-const NAMED = [...TABLES, "services", "volumes", "secrets", "configs"];
+const NAMED = [...TABLES, "extra_hosts", "services", "volumes", "secrets", "configs"];
 
 /** `above` on top of `below`, which has no tags. The tags of `above` stay, since they also hide an earlier file. */
 export function merged(below: unknown, above: unknown, field = ""): unknown {
@@ -28,6 +28,9 @@ export function merged(below: unknown, above: unknown, field = ""): unknown {
 
 function longForm(field: string, value: unknown): unknown {
   if (field === "build" && typeof value === "string") return { context: value };
+  if (field === "extra_hosts") return hostsOf(value);
+  if (field === "depends_on" && Array.isArray(value))
+    return Object.fromEntries(value.map((name) => [name, { condition: "service_started", required: true }]));
   if (TABLES.includes(field)) return pairsOf(value);
   return LISTS.includes(field) ? [value ?? []].flat() : value;
 }

@@ -13,7 +13,10 @@ import { composeLayout } from "./services.ts";
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-compose-"));
 afterAll(() => fs.rmSync(home, { recursive: true }));
 
+const OVERRIDE = "compose.override.yaml";
+
 function expectAsCompose(files: Record<string, string>, nodes?: string[]): void {
+  fs.rmSync(join(home, OVERRIDE), { force: true });
   for (const [name, text] of Object.entries(files)) {
     fs.mkdirSync(join(home, name, ".."), { recursive: true });
     fs.writeFileSync(join(home, name), text);
@@ -23,8 +26,10 @@ function expectAsCompose(files: Record<string, string>, nodes?: string[]): void 
   const options = { cwd: home, env: { ...process.env, ...env }, stdio: "pipe" } as const;
   fs.writeFileSync(join(home, "normal.yaml"), execFileSync(program, ["config"], options));
   const [ours, theirs] = ["compose.yaml", "normal.yaml"].map((name) => {
-    const layout = composeLayout({ file: join(home, name), nodes, env });
-    for (const { settings } of [...layout.nodes, ...layout.helpers]) settings.Env.sort();
+    const override = name === "compose.yaml" && OVERRIDE in files ? join(home, OVERRIDE) : undefined;
+    const layout = composeLayout({ file: join(home, name), override, nodes, env });
+    for (const { settings, extraHosts } of [...layout.nodes, ...layout.helpers])
+      for (const list of [settings.Env, extraHosts]) list.sort();
     // Compose writes out defaults that change nothing, such as `bind.create_host_path`.
     return { ...layout, unapplied: layout.unapplied.filter(({ isRoutine }) => !isRoutine) };
   });
@@ -117,4 +122,31 @@ configs: { text: { content: "a $OUTER" } }`,
     },
     ["db", "api"],
   );
+});
+
+it("merges every pair of a key's forms as Compose does", () => {
+  const forms = {
+    extra_hosts: [["a=10.0.0.1"], ["a:10.0.0.2"], { a: "10.0.0.3" }, { a: ["10.0.0.4", "10.0.0.5"] }],
+    environment: [["A=1", "B=1"], { A: 2, C: 2 }],
+    sysctls: [["kernel.shmmax=1", "kernel.shmall=1"], { "kernel.shmmax": 2 }],
+    depends_on: [["db"], { db: { condition: "service_completed_successfully" } }],
+    networks: [["default"], { default: { aliases: ["other"] } }],
+    build: [".", { dockerfile: "Other", args: ["A=1"] }, { context: ".", args: { B: 2 } }],
+    tmpfs: ["/a", ["/b"]],
+    ulimits: [{ nofile: 1, nproc: 1 }, { nofile: { soft: 2, hard: 3 } }],
+    volumes: [["data:/a:nocopy"], [{ type: "volume", source: "data", target: "/a" }], ["data:/b"]],
+  };
+  const pairs = Object.entries(forms).flatMap(([key, all]) =>
+    all.flatMap((below) => all.flatMap((above) => (below === above ? [] : { key, below, above }))),
+  );
+  const names = pairs.map(({ key }, i) => `${key}-${i + 10}`);
+  const services = (side: "below" | "above") => ({
+    db: { image: "x" },
+    ...Object.fromEntries(pairs.map((pair, i) => [names[i], { image: "x", [pair.key]: pair[side] }])),
+  });
+  const files = {
+    "compose.yaml": JSON.stringify({ services: services("below"), volumes: { data: {} } }),
+    [OVERRIDE]: JSON.stringify({ services: services("above") }),
+  };
+  expectAsCompose(files, names);
 });

@@ -2,6 +2,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { bindOf, mountsOf } from "../containers/volumes.ts";
 import { composeLayout } from "./services.ts";
 import { interpolate } from "./variables.ts";
 
@@ -204,4 +205,23 @@ it.each([
   ["%{A:+x}%{U+y}", "x"],
 ])("interpolates %s", (text, expected) => {
   expect(interpolate(text.replaceAll("%", "$"), { A: "a", E: "" })).toBe(expected);
+});
+
+it("keeps nocopy of a volume in either form, as far as the daemon's mount", () => {
+  const volumes = "['a:/a:ro,nocopy', { source: b, target: /b, volume: { nocopy: true } }, 'c:/c']";
+  const [node] = layout(`services: { a: { image: x, volumes: ${volumes} } }`).nodes;
+  const binds = (disk?) =>
+    mountsOf("m", "n1", node.volumes, [], disk).map((mount) => bindOf(mount).split(":")[2]);
+  expect(binds()).toEqual(["nocopy", "nocopy", undefined]);
+  // The daemon refuses the option for a directory, into which it never copies.
+  expect(binds({ root: "/disk", data: "/disk/data" })).toEqual([undefined, undefined, undefined]);
+});
+
+it.each([
+  ["[a=10.0.0.1, 'b:::1']", "{ a: 10.0.0.2, c: [10.0.0.3] }"],
+  ["{ a: 10.0.0.1, b: '::1' }", "[a=10.0.0.2, 'c:10.0.0.3', 'a:10.0.0.1']"],
+  ["{ a: 10.0.0.1, b: '::1', d: 10.0.0.4 }", "{ a: 10.0.0.2, c: 10.0.0.3, d: !reset null }"],
+])("merges the extra_hosts %s and %s", (below, above) => {
+  const text = `services: { a: { image: x, extra_hosts: ${below} }, b: { extends: a, extra_hosts: ${above} } }`;
+  expect(layout(text).nodes[1].extraHosts).toEqual(["a:10.0.0.1", "a:10.0.0.2", "b:::1", "c:10.0.0.3"]);
 });

@@ -102,6 +102,21 @@ export function pairsOf(given: unknown): unknown {
   );
 }
 
+/** The addresses of each name, from a table or from a list of NAME=ADDRESS or NAME:ADDRESS. */
+export function hostsOf(given: unknown): unknown {
+  if (isObject(given))
+    return Object.fromEntries(
+      Object.entries(given).map(([name, all]) => [name, typeof all === "string" ? [all] : all]),
+    );
+  if (!Array.isArray(given) || !given.every((line) => typeof line === "string" && /[:=]/.test(line)))
+    return given;
+  const byName = Map.groupBy(
+    given.map((line: string) => line.split(/[:=](.*)/)),
+    ([name]) => name,
+  );
+  return Object.fromEntries([...byName].map(([name, all]) => [name, all.map(([, address]) => address)]));
+}
+
 /** A table of settings, in which every key is known or an extension (`x-…`). */
 export function fields<Shape extends z.ZodRawShape>(shape: Shape) {
   return z.preprocess(

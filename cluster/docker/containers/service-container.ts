@@ -23,7 +23,7 @@ import { withCpusAsQuota } from "./cpu.ts";
 import { watchOutsideWrites } from "./outside-writes.ts";
 import { ownerOf } from "./owner.ts";
 import type { ProjectCopy } from "./project.ts";
-import { copyOut, isOnDisk, type Mount, makeDurable, makeMount } from "./volumes.ts";
+import { bindOf, copyOut, isOnDisk, type Mount, makeDurable, makeMount } from "./volumes.ts";
 
 export interface Parts {
   readonly docker: Docker;
@@ -229,7 +229,7 @@ export class ServiceContainer {
   ): Promise<void> {
     if (!options.HostConfig?.ReadonlyRootfs || entries.length === 0)
       return put(container, entries, this.#owner);
-    const Binds = this.parts.mounts.map(({ source, path }) => `${source}:${path}`);
+    const Binds = this.parts.mounts.map((mount) => bindOf(mount));
     const HostConfig = { ...options.HostConfig, ReadonlyRootfs: false, Binds, VolumesFrom: [container.id] };
     const twin = await this.parts.docker.createContainer({ ...options, name: undefined, HostConfig });
     try {
@@ -284,7 +284,7 @@ export class ServiceContainer {
       HostConfig: {
         ...withCpusAsQuota(settings.HostConfig),
         NetworkMode: networkMode,
-        Binds: binds.map(({ source, path }) => `${source}:${path}${path === locked ? ":ro" : ""}`),
+        Binds: binds.map((mount) => bindOf(mount, mount.path === locked)),
       },
     };
   }

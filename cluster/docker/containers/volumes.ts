@@ -21,6 +21,14 @@ export interface Mount {
   /** The name of a volume, or a directory of a disk. */
   readonly source: string;
   readonly shared: boolean;
+  /** Whether the daemon leaves the image's files out of a new volume. */
+  readonly startsEmpty?: boolean | undefined;
+}
+
+/** A mount as the daemon takes it. */
+export function bindOf({ source, path, startsEmpty }: Omit<Mount, "shared">, isReadOnly = false): string {
+  const options = [...(isReadOnly ? ["ro"] : []), ...(startsEmpty ? ["nocopy"] : [])].join(",");
+  return `${source}:${path}${options && `:${options}`}`;
 }
 
 /** The service's volumes and those that its image declares, the data directory first. A tmpfs may leave none. */
@@ -47,13 +55,13 @@ export function mountsOf(
   others: readonly Service[],
   disk?: { readonly root: string; readonly data: string },
 ): Mount[] {
-  return volumes.map(({ path, name }, i) => {
+  return volumes.map(({ path, name, startsEmpty }, i) => {
     const shared =
       name !== undefined && others.some((other) => other.volumes.some((each) => each.name === name));
     if (disk !== undefined && !shared)
       return { path, shared, source: i === 0 ? disk.data : join(disk.root, `volume${i}`) };
     const own = shared ? digestOf(name, 12) : `${service}-${i}`;
-    return { path, shared, source: `${nameOf(mark)}-${own}` };
+    return { path, shared, startsEmpty, source: `${nameOf(mark)}-${own}` };
   });
 }
 
