@@ -17,6 +17,7 @@ const PATCHING = ["cluster/simulator/node/**/*.test.ts"];
 const SLOW_PATCHING = ["cluster/simulator/node/**/*.slow.test.ts", "src/project/reload.slow.test.ts"];
 /** Tests that replace modules, which works only for the modules that Vitest has transformed. */
 const MOCKING = [
+  "cluster/attached/kubernetes/agent-job.test.ts",
   "cluster/attached/kubernetes/agent/filters.test.ts",
   "cluster/attached/kubernetes/exits.test.ts",
   "cluster/attached/kubernetes/lifecycle.test.ts",

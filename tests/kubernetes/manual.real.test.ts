@@ -51,7 +51,7 @@ describe.skipIf(lacksKubernetes())("docs/guides/kubernetes.md", { timeout: 400_0
 
   it("injects all faults with the agent", async () => {
     const [build, push, ...grants] = setUp;
-    const [, image, folder] = /^docker build --tag (\S+) (\S+)$/.exec(build);
+    const [, image, folder] = /^docker build --platform linux\/amd64 --tag (\S+) (\S+)$/.exec(build);
     expect(push).toBe(`docker push ${image}`);
     await printedBy(`cat ${folder}/Dockerfile`);
     const socket = "/run/nodes/node-1/run/containerd/containerd.sock";

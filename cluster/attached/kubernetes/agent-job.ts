@@ -5,7 +5,7 @@
  */
 import { UsageError } from "../../../core/usage-error.ts";
 import { kubectl, listed } from "./kubectl.ts";
-import { podOf, watchPods, whyDown } from "./pods.ts";
+import { type Pod, type PodObject, podOf, watchPods, whyDown } from "./pods.ts";
 import type { AgentSetting, StatefulSet } from "./stateful-set.ts";
 
 /** The labels of the Job, and the beginning of the finalizer. The run's mark follows that beginning. */
@@ -59,15 +59,21 @@ export function agentPod({ image }: AgentSetting, machine: string | undefined): 
     serviceAccountName: AGENT,
     restartPolicy: "Never",
     tolerations: [{ operator: "Exists" }],
-    containers: [
-      {
-        name: AGENT,
-        image,
-        imagePullPolicy: "IfNotPresent",
-        command: ["node", "-e", LOADER],
-        securityContext,
-      },
-    ],
+    containers: [agentContainer(image, LOADER, securityContext)],
+  };
+}
+
+/** A container of the agent's image that runs a script. */
+export function agentContainer(image: string, script: string, securityContext: object): object {
+  return {
+    name: AGENT,
+    image,
+    imagePullPolicy: "IfNotPresent",
+    command: ["node", "-e", script],
+    // A pod without requests is the first to starve and to be evicted. A limit could end the agent before it has healed.
+    resources: { requests: { cpu: "100m", memory: "128Mi" } },
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    securityContext,
   };
 }
 
@@ -116,10 +122,7 @@ export async function runJob(
         clearInterval(timers[1]);
         state = whyDown(seen);
         if (seen.running !== undefined) resolve(seen.name);
-        else if (seen.isDeleted || seen.exit)
-          fail(
-            `its pod has ended (${seen.exit?.reason ?? object.status.reason}); the image needs node on its PATH`,
-          );
+        else if (seen.isDeleted || seen.exit) fail(`its pod has ended (${whyEnded(object, seen)})`);
         else if (HOPELESS.test(seen.waiting?.reason ?? "")) fail(`its pod ${state}`);
       },
       fail,
@@ -128,6 +131,14 @@ export async function runJob(
     over.abort();
     for (const timer of timers) clearTimeout(timer);
   });
+}
+
+/** The pod's own reason comes first, since an eviction also ends the container. */
+function whyEnded({ status }: PodObject, { exit }: Pod): string {
+  const { reason = "it was deleted", message } = status.reason ? status : (exit ?? {});
+  const code = !status.reason && exit ? `, exit code ${exit.exitCode}` : "";
+  const words = message?.replace(/[\s\p{Cc}]+/gu, " ").trim();
+  return `${reason}${code}${words ? `: ${words}` : ""}`;
 }
 
 /** Why the Job may not create its pod, as under a pod security level that forbids the agent. */
@@ -141,8 +152,10 @@ async function refusalOf(agent: AgentSetting, job: string): Promise<string | und
 export function remedyFor(reason: string, { image, namespace }: AgentSetting): string {
   if (/PodSecurity/.test(reason))
     return `label namespace ${namespace} with pod-security.kubernetes.io/enforce=privileged`;
-  if (/image|nsenter|nft/i.test(reason))
-    return `build ${image} from examples/kubernetes/Dockerfile, and push it to where the cluster can pull it`;
+  if (/quota/.test(reason)) return `change the ResourceQuota of namespace ${namespace}`;
+  if (/OutOf|Evicted|OOMKilled/.test(reason)) return "make room for the agent's pod on that machine";
+  if (/image|nsenter|nft|executable file|exec format/i.test(reason))
+    return `build ${image} from examples/kubernetes/Dockerfile with the machine's --platform, such as linux/amd64, and push it to where the cluster can pull it`;
   return /forbidden|not found/i.test(reason)
     ? "apply examples/kubernetes/rbac.yaml and bind its roles, as docs/guides/kubernetes.md shows"
     : "leave out kubernetes.agent to test with graceful stops only";

@@ -44,6 +44,18 @@ export async function listed<Item>(where: Where, ...words: readonly string[]): P
   return JSON.parse(await kubectl(where, ["get", ...words, "--output=json"])).items;
 }
 
+/** Deletes gracefully and without a question, whatever defaults the user's kuberc sets. Rejects with UsageError. */
+export async function remove(where: Where, ...words: readonly string[]): Promise<void> {
+  const plain = [
+    "--interactive=false",
+    "--dry-run=none",
+    "--force=false",
+    "--now=false",
+    "--grace-period=-1",
+  ];
+  await kubectl(where, ["delete", ...words, ...plain]);
+}
+
 /** A kubectl that keeps running, and that does not outlive this process. */
 export class LastingKubectl {
   readonly child: ChildProcessWithoutNullStreams;

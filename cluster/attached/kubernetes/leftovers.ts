@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { UsageError } from "../../../core/usage-error.ts";
 import { withoutFinalizer } from "./agent/protocol.ts";
 import { FINALIZER, RUN_LABEL, remedyFor, SET_LABEL } from "./agent-job.ts";
-import { kubectl, listed } from "./kubectl.ts";
+import { kubectl, listed, remove } from "./kubectl.ts";
 import { type Pod, podsOf } from "./pods.ts";
 import { type AgentSetting, describeSet, type StatefulSet } from "./stateful-set.ts";
 
@@ -26,7 +26,7 @@ export async function removeOwn(set: StatefulSet, agent: AgentSetting, mark: str
   const failure =
     (what: string) =>
     ({ message }: Error): string[] => [`${what} may be left (${message}); the next run tries again`];
-  const ofJobs = await deleteJobs(agent, `${RUN_LABEL}=${mark}`).then(() => [], failure("the agent's Job"));
+  const ofJobs = await deleteJobs(agent, mark).then(() => [], failure("the agent's Job"));
   return [...ofJobs, ...(await release(set, FINALIZER + mark).then(() => [], failure("a finalizer")))];
 }
 
@@ -38,8 +38,8 @@ export async function removeAbandoned(set: StatefulSet, agent: AgentSetting): Pr
     await sleep(ENDING.pollMs);
   const rival = jobs.find(isInUse);
   if (rival !== undefined) throw rivalError(set, agent, rival.metadata.name);
-  for (const mark of new Set(jobs.map(({ metadata }) => metadata.labels[RUN_LABEL])))
-    await deleteJobs(agent, `${RUN_LABEL}=${mark}`);
+  for (const mark of new Set(jobs.flatMap(({ metadata }) => metadata.labels[RUN_LABEL] ?? [])))
+    await deleteJobs(agent, mark);
   await release(set, FINALIZER);
 }
 
@@ -72,14 +72,15 @@ function jobsOf(set: StatefulSet, agent: AgentSetting): Promise<readonly Job[]> 
   });
 }
 
-async function deleteJobs(agent: AgentSetting, selector: string): Promise<void> {
-  await kubectl(agent, [
-    "delete",
+/** Deletes the Jobs of the run with this mark. Rejects with UsageError. */
+export function deleteJobs(agent: AgentSetting, mark: string): Promise<void> {
+  return remove(
+    agent,
     "jobs",
-    `--selector=${selector}`,
+    `--selector=${RUN_LABEL}=${mark}`,
     "--cascade=foreground",
     "--ignore-not-found",
-  ]);
+  );
 }
 
 /** Removes the finalizers that begin with `prefix`. */

@@ -1,4 +1,5 @@
 import { expect, it, vi } from "vitest";
+import { NotInjectedError } from "../../../core/fault.ts";
 import { faultSpans } from "../../../core/history/fault-spans.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { PodLifecycle } from "./lifecycle.ts";
@@ -53,4 +54,20 @@ it("counts a replacement as running before it serves, but not the pod that it re
   expect(lifecycle.state("n1")).toBe("dead");
   pod = next;
   expect([lifecycle.state("n1"), [...lifecycle.starting]]).toEqual(["running", ["n1"]]);
+});
+
+it("does not count a stop after which the pod is not being deleted", async () => {
+  const pod = { name: "a", uid: "1", running: "1", isBusy: true, isDeleted: false };
+  const traceAt = vi.fn();
+  const lifecycle = new PodLifecycle({
+    pods: { get: () => pod, until: async (_, test) => (test(pod) ? pod : undefined) },
+    runtime: { traceAt },
+    nameOf: () => "a",
+    obstacle: () => undefined,
+    beforeDeletion: async () => {},
+  } as never);
+  await expect(lifecycle.stop("n1")).rejects.toThrow(NotInjectedError);
+  expect([lifecycle.state("n1"), traceAt.mock.calls]).toEqual(["running", []]);
+  pod.isDeleted = true;
+  expect(await lifecycle.stop("n1")).toMatchObject({ pod: "a", isStillRunning: true });
 });

@@ -8,7 +8,7 @@ import type { Json, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { RealRuntime } from "../../real/runtime.ts";
 import type { Agent, Agents } from "./agents.ts";
-import { kubectl } from "./kubectl.ts";
+import { remove } from "./kubectl.ts";
 import { type Exit, type Pod, type Pods, whyDown } from "./pods.ts";
 import type { StatefulSet } from "./stateful-set.ts";
 
@@ -96,8 +96,10 @@ export class PodLifecycle implements Processes {
       const since = performance.now();
       // The wait begins first, since the pod may be gone before the reply to its deletion arrives.
       const ending = pods.until(pod.name, ({ uid, isBusy }) => uid !== pod.uid || !isBusy, patienceMs);
-      if (agents === undefined) await kubectl(set, ["delete", `pod/${pod.name}`, "--wait=false"]);
+      if (agents === undefined) await remove(set, `pod/${pod.name}`, "--wait=false");
       else await (await agents.of(pod)).channel.call("takeDown", pod, null);
+      if (!(await pods.until(pod.name, ({ uid, isDeleted }) => uid !== pod.uid || isDeleted, patienceMs)))
+        throw new Error("its deletion gave no error, but Kubernetes does not show the pod as being deleted");
       runtime.traceAt(node, "stop", {});
       const ended = await ending;
       const { exit } = ended ?? pods.get(pod.name) ?? {};

@@ -45,6 +45,7 @@ export interface Exit {
   readonly containerID: string;
   readonly exitCode: number;
   readonly reason?: string;
+  readonly message?: string;
   readonly startedAt?: string;
   readonly finishedAt?: string;
 }
@@ -95,6 +96,7 @@ export interface PodObject {
   readonly status: {
     readonly phase?: string;
     readonly reason?: string;
+    readonly message?: string;
     readonly podIPs?: readonly { readonly ip: string }[];
     readonly conditions?: readonly Condition[];
     readonly initContainerStatuses?: readonly ContainerStatus[];

@@ -1,7 +1,14 @@
 /** Whether the agent could start. Nothing here runs with the agent's powers. */
 import { randomBytes } from "node:crypto";
-import { AGENT, agentPod, RUN_LABEL, runJob } from "../../../cluster/attached/kubernetes/agent-job.ts";
+import {
+  AGENT,
+  agentContainer,
+  agentPod,
+  remedyFor,
+  runJob,
+} from "../../../cluster/attached/kubernetes/agent-job.ts";
 import { kubectl } from "../../../cluster/attached/kubernetes/kubectl.ts";
+import { deleteJobs } from "../../../cluster/attached/kubernetes/leftovers.ts";
 import type { AgentSetting, StatefulSet } from "../../../cluster/attached/kubernetes/stateful-set.ts";
 import { LEAST_NODE } from "../../../core/version.ts";
 import { quote } from "../../run/repeat-line.ts";
@@ -63,12 +70,16 @@ export async function imageOf(
 ): Promise<{ readonly image: Point; readonly others: readonly string[] }> {
   const mark = randomBytes(6).toString("hex");
   const { image } = agent;
-  const remedy = [`docker build --tag ${quote(image)} ${shipped("")}`, `docker push ${quote(image)}`];
+  const platform = `--platform ${await platformsOf(agent, machines)}`;
+  const remedy = [
+    `docker build ${platform} --tag ${quote(image)} ${shipped("")}`,
+    `docker push ${quote(image)}`,
+  ];
   const others: string[] = [];
   const lookOn = async (machine: string): Promise<Point | undefined> => {
     // A machine keeps the image that it has pulled, so the same tag would change nothing.
     const lacking = (why: string): Point => ({
-      lacks: `on machine ${machine}, ${why}; build ${shipped("Dockerfile")}, push it under a new tag, and name that in agent.image`,
+      lacks: `on machine ${machine}, ${why}; build ${shipped("Dockerfile")} with ${platform}, push it under a new tag, and name that in agent.image`,
     });
     try {
       const name = await runJob(set, agent, mark, harmlessPod(agent, machine, patienceMs), patienceMs);
@@ -81,8 +92,10 @@ export async function imageOf(
         : undefined;
     } catch (error) {
       const { message } = error as Error;
-      if (/StartError|ContainerCannotRun|executable file.* not found/.test(message))
-        return lacking("it has no node on its PATH");
+      if (/exec format error/.test(message)) return lacking("it is built for another processor");
+      if (/executable file.* not found/.test(message)) return lacking("it has no node on its PATH");
+      if (message.startsWith("its pod has ended"))
+        return { lacks: `on machine ${machine}, ${message}; ${remedyFor(message, agent)}` };
       const [, reason] = /in the state (\w*Image.*)/.exec(message) ?? [];
       if (reason === undefined) return { unknown: message };
       return {
@@ -92,11 +105,16 @@ export async function imageOf(
     }
   };
   const flaws = (await Promise.all(machines.map(lookOn))).filter((each) => each !== undefined);
-  await kubectl(agent, ["delete", "jobs", `--selector=${RUN_LABEL}=${mark}`, "--cascade=foreground"]).catch(
-    () => {},
-  );
+  await deleteJobs(agent, mark).catch(() => {});
   const flaw = flaws.find((each) => "lacks" in each) ?? flaws[0];
   return { image: flaw ?? { has: `has node, nft and nsenter on ${machines.join(", ")}` }, others };
+}
+
+/** As `docker build` takes them. The shipped roles may not read machines, and most machines are x86-64. */
+async function platformsOf(agent: AgentSetting, machines: readonly string[]): Promise<string> {
+  const words = ["get", "nodes", ...machines, "--output=jsonpath={..nodeInfo.architecture}"];
+  const architectures = await kubectl(agent, words).catch(() => "amd64");
+  return [...new Set(architectures.split(" "))].map((each) => `linux/${each}`).join(",");
 }
 
 /** Every pod security level admits it. It has the agent's service account for its pull secrets, but not for its token. */
@@ -113,8 +131,6 @@ function harmlessPod({ image }: AgentSetting, machine: string, patienceMs: numbe
     restartPolicy: "Never",
     activeDeadlineSeconds: Math.ceil(patienceMs / 1_000) + LIFE_SECONDS,
     tolerations: [{ operator: "Exists" }],
-    containers: [
-      { name: AGENT, image, imagePullPolicy: "IfNotPresent", command: ["node", "-e", WAIT], securityContext },
-    ],
+    containers: [agentContainer(image, WAIT, securityContext)],
   };
 }
