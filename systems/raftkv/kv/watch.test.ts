@@ -261,6 +261,29 @@ function told(hub: WatchHub): [number, Told["kind"], ...string[]][] {
 }
 
 describe("a watch", () => {
+  it("waits for a turn of a paced hub for each batch, and to be cancelled, and has no progress until then", () => {
+    const store = new Store({ bug: "" });
+    const hub = new WatchHub(store, { bug: "", maxEventsPerResponse: 2, isPaced: true });
+    for (const command of [put("a"), put("a"), put("a"), put("a"), { kind: "compact", revision: 3 }])
+      hub.notify(store.apply(command));
+    const id = hub.create({ key: "a", startRevision: 3 });
+    hub.requestProgress([id]);
+    expect(told(hub)).toEqual([[id, "created"]]);
+    hub.sync();
+    expect(told(hub)).toEqual([[id, "events", "a3", "a4"]]);
+    hub.notify(store.apply(put("a")));
+    const compacted = hub.create({ key: "a", startRevision: 2 });
+    expect(told(hub)).toEqual([[compacted, "created"]]);
+    hub.sync();
+    hub.notify(store.apply(put("a")));
+    expect(told(hub)).toEqual([
+      [id, "events", "a5", "a6"],
+      [compacted, "canceled"],
+      [id, "events", "a7"],
+    ]);
+    expect(hub.awaitsSync).toBe(false);
+  });
+
   it("delivers the history it asked for, whatever happens to its reader and its member", async () => {
     await fc.assert(
       fc.property(scripts, (script) => {

@@ -3,8 +3,8 @@
  *
  * A synced watch is owed nothing older than what is applied next, and receives it at once. An unsynced one (it
  * began in the past, its reader was slow, or the store was replaced) is owed changes from `next` on; `drain` reads
- * them from the store's log until it is synced. All responses pass through one queue, so a progress response,
- * queued only when its watches are synced, cannot overtake an event.
+ * them from the store's log until it is synced, or `sync` does in a paced hub. All responses pass through one queue,
+ * so a progress response, queued only when its watches are synced, cannot overtake an event.
  *
  * As in etcd, a watch may begin at the compact revision, whose changes are still held; below it, it is canceled.
  */
@@ -43,6 +43,8 @@ export type WatchHubOptions = {
   readonly bug: string;
   /** A response takes further revisions only below this; a `fragment` watch gets larger revisions in pieces. */
   readonly maxEventsPerResponse: number;
+  /** Whether unsynced watches wait for `sync`, as they wait for etcd's loop. */
+  readonly isPaced?: boolean;
 };
 
 type Watch = {
@@ -69,6 +71,7 @@ const NO_EVENTS: readonly WatchEvent[] = Object.freeze([]);
 export class WatchHub {
   readonly #bug: string;
   readonly #maxEvents: number;
+  readonly #isPaced: boolean;
   #store: Store;
   /** Of what was notified or restored last. */
   #revision: Revision;
@@ -86,6 +89,7 @@ export class WatchHub {
     this.#revision = store.revision;
     this.#bug = options.bug;
     this.#maxEvents = Math.max(1, options.maxEventsPerResponse);
+    this.#isPaced = options.isPaced === true;
   }
 
   /** Of what was notified or restored last. */
@@ -100,7 +104,12 @@ export class WatchHub {
 
   /** Whether `drain` has something to do. */
   get hasPending(): boolean {
-    return this.#queue.length > 0 || this.#unsynced.size > 0;
+    return this.#queue.length > 0 || (!this.#isPaced && this.#unsynced.size > 0);
+  }
+
+  /** Whether `sync` has something to do. */
+  get awaitsSync(): boolean {
+    return this.#isPaced && this.#unsynced.size > 0;
   }
 
   /** Returns the watch's id, never used before. Queues "created", and "canceled" at once if it cannot be. */
@@ -175,7 +184,7 @@ export class WatchHub {
 
   /**
    * Queues one progress response on behalf of a stream's watches, after all they are owed. As in etcd, there is no
-   * answer while one of them is paused or still to reach its start: the client asks again.
+   * answer while one of them is paused, awaits `sync` or is still to reach its start: the client asks again.
    */
   requestProgress(ids: readonly number[]): void {
     const ahead = this.#bug === "progress-ahead";
@@ -183,7 +192,7 @@ export class WatchHub {
     for (const id of ids) {
       const watch = this.#watches.get(id);
       if (watch === undefined) continue;
-      while (this.#unsynced.has(watch) && !ahead) this.#catchUp(watch);
+      while (this.#unsynced.has(watch) && !ahead && !this.#isPaced) this.#catchUp(watch);
       if (!this.#watches.has(id)) continue; // canceled by that
       if (!this.#hasBegun(watch) || (!watch.synced && !ahead)) return;
       if (this.#bug === "progress-needs-event" && watch.idle) return;
@@ -228,12 +237,20 @@ export class WatchHub {
     this.#settle(watch);
   }
 
+  /** Queues one batch for each unsynced watch. As in etcd, the others get a further batch whenever one becomes synced. */
+  sync(): void {
+    for (let before = Infinity; this.#unsynced.size < before;) {
+      before = this.#unsynced.size;
+      for (const watch of this.#unsynced) this.#catchUp(watch);
+    }
+  }
+
   /**
    * Takes queued responses in order, at most `maxBatches`, letting unsynced watches catch up, oldest first and in
    * turns, as far as that allows.
    */
   drain(maxBatches = Number.POSITIVE_INFINITY): readonly WatchOutput[] {
-    while (this.#unsynced.size > 0 && this.#queue.length < maxBatches) {
+    while (!this.#isPaced && this.#unsynced.size > 0 && this.#queue.length < maxBatches) {
       for (const watch of this.#unsynced) {
         this.#catchUp(watch);
         if (this.#queue.length >= maxBatches) break;

@@ -116,7 +116,11 @@ export class Node {
       incarnation: this.#storage.incarnation,
       schedule: () => this.#schedule(),
     });
-    this.#hub = new WatchHub(state.store, { bug: options.bug, maxEventsPerResponse: options.watchMaxEvents });
+    this.#hub = new WatchHub(state.store, {
+      bug: options.bug,
+      maxEventsPerResponse: options.watchMaxEvents,
+      isPaced: Boolean(options.watchSyncInterval),
+    });
     this.#applier = new Applier(runtime, state, this.#host, this.#hub, options.observer);
     this.#server = this.#createServer();
     if (this.#refused !== undefined) runtime.exit(this.#refused);
@@ -304,6 +308,11 @@ export class Node {
       progressTicks: options.progressTicks ?? PROGRESS_TICKS,
       progress: options.progress,
       header: (revision) => this.#header(revision),
+      // The loop keeps its rhythm, but needs no timer while all watches are synced.
+      atNextSync: (sync) => {
+        const interval = options.watchSyncInterval as Nanos;
+        this.#runtime.timer(interval - (this.#runtime.clock.monotonic() % interval), sync);
+      },
       schedule: () => this.#schedule(),
       trace: (kind) => this.#runtime.trace(kind),
     });

@@ -65,6 +65,8 @@ export interface NodeOptions extends Partial<Limits> {
   readonly watchBuffer?: number;
   /** Ticks between progress notifications of an idle watch; 10 by default. */
   readonly progressTicks?: number;
+  /** Time between two batches for watches that are behind. By default, and with 0, they catch up at once. */
+  readonly watchSyncInterval?: Nanos;
   readonly leaseCheckpoints: boolean;
   /** Time between two checkpoints of a lease; 5 minutes by default. */
   readonly leaseCheckpointInterval?: Nanos;

@@ -27,6 +27,8 @@ export interface ServerHost {
   readonly progressTicks: number;
   readonly progress: ProgressObserver | undefined;
   header(revision: Revision): ResponseHeader;
+  /** Calls `sync` at the next turn of the loop that lets watches catch up. */
+  atNextSync(sync: () => void): void;
   /** Something may have to be sent, or proposed. */
   schedule(): void;
   trace(kind: ServerEvent): void;
@@ -54,6 +56,7 @@ export class Server {
   readonly #watches = new Map<number, WatchPlace>();
   #ticks = 0;
   #isDraining = false;
+  #isSyncDue = false;
 
   constructor(host: ServerHost) {
     this.#host = host;
@@ -96,6 +99,14 @@ export class Server {
   /** Sends what the hub has for watches. */
   deliver(): void {
     const { hub } = this.#host;
+    if (hub.awaitsSync && !this.#isSyncDue) {
+      this.#isSyncDue = true;
+      this.#host.atNextSync(() => {
+        this.#isSyncDue = false;
+        hub.sync();
+        this.deliver();
+      });
+    }
     if (!hub.hasPending) return;
     for (const { id, response } of hub.drain()) {
       const place = this.#watches.get(id);

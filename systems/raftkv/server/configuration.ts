@@ -86,6 +86,7 @@ export function configure(given: Given, heapBytes = v8.getHeapStatistics().heap_
         requestTimeout: REQUEST_TIMEOUT_SECONDS * SECOND + 2 * election * MILLISECOND,
         watchMaxEvents: 1000,
         progressTicks: Math.ceil(progressInterval(read) / heartbeat),
+        watchSyncInterval: Math.round(read.duration("watch-sync-interval") * MILLISECOND),
         leaseCheckpoints: true,
         strictPermissions: read.flag("strict-permissions"),
         bug: "",

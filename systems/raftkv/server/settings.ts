@@ -93,6 +93,12 @@ export const settings: readonly Setting[] = [
     value: "<time>",
     summary: "the same, under its name in etcd 3.4 and 3.5",
   },
+  {
+    name: "watch-sync-interval",
+    value: "<time>",
+    summary: "longest wait before a watch that is behind catches up; etcd's is fixed at 100ms",
+    default: "0",
+  },
   { name: "snapshot-count", value: "<entries>", summary: "entries between two snapshots", default: "10000" },
   {
     name: "snapshot-catchup-entries",

@@ -59,6 +59,30 @@ it("serves puts, transactions, watches, leases, locks and elections, and keeps i
   expect(nodeEnds.filter(({ kind }) => kind === "crash")).toEqual([]);
 });
 
+it.each([[[]], [["db"]]])(
+  "lets a watch from the past wait for a loop of 100 ms, with the real programs %j",
+  async (linuxPrograms) => {
+    const script = async ({ url, sleep, elapsed }) => {
+      const client = new Etcd3({ hosts: url });
+      const { header } = await client.put("key").value("a");
+      const delays = [];
+      for (let i = 0; i < 10; i++) {
+        const watcher = await client.watch().key("key").startRevision(header.revision).create();
+        const confirmed = elapsed();
+        await once(watcher, "put");
+        delays.push(elapsed() - confirmed);
+        await watcher.cancel();
+        await sleep(10 * i);
+      }
+      client.close();
+      return delays;
+    };
+    // The first watch meets the loop anywhere, and each other one 10 ms later in its period than the last.
+    const [, ...delays] = (await simulate(etcd(), script, { linuxPrograms })).value;
+    for (const [i, delay] of delays.entries()) expect(Math.abs(delay - (90 - 10 * i))).toBeLessThan(5);
+  },
+);
+
 it("passes etcd's flags on, and fails by the name of one that it lacks", async () => {
   await expect(simulate(etcd({ flags: ["--enable-pprof"] }), async () => {})).rejects.toThrow(
     "--enable-pprof",

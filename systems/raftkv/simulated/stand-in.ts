@@ -74,6 +74,8 @@ function flagsOf(options: EtcdServiceOptions): string[] {
     "snapshot-count": options.snapshotCount,
     "snapshot-catchup-entries": options.catchUpEntries,
     "watch-progress-notify-interval": `${options.watchProgressMs}ms`,
+    // A connection can break between the confirmation of a resumed watch and its events, as it can with etcd.
+    "watch-sync-interval": "100ms",
     "quota-backend-bytes": options.quotaBytes,
     ...tokenSettings(options),
   };
