@@ -55,7 +55,8 @@ describe("liveness", () => {
       read("14s", "0@n1", "ok read 1"),
       read("50s", "1@n2", "fail read ! not the leader"),
     ];
-    const histories = [served + late, late, served + read("14s", "1@n2", "ok read 1") + late];
+    const refused = read("20s", "1@n2", "fail read ! not the leader") + late;
+    const histories = [served + refused, refused, served + read("14s", "1@n2", "ok read 1") + refused];
     expect(histories.map((text) => check(healed + text).validity)).toEqual(["valid", "invalid", "invalid"]);
   });
 
@@ -81,17 +82,38 @@ describe("liveness", () => {
     expect(verdict.validity).toBe("valid");
   });
 
-  it("excuses a failure within the bound, not after it", () => {
-    const final = (at: number) => `${healed}
-      14s 0 invoke read
-      14s 0 ok     read 1
-      ${at}s 0 invoke read
-      ${at}s 0 fail   read ! UNAVAILABLE`;
-    expect(check(final(32)).validity).toBe("valid");
-    expect(check(final(33))).toMatchObject({
-      validity: "invalid",
-      anomalies: [{ name: "no progress", witness: [3, 6, 7] }],
+  /** Each attempt is a second, a node, and "+" for a success or "-" for a failure. A key may follow. */
+  function attempts(text: string, end = "") {
+    const lines = text.split(" ").map((attempt) => {
+      const [, second, node, outcome, key] = /(\d+)n(\d)([+-])(\w*)/.exec(attempt) as RegExpExecArray;
+      const [who, read] = [`${second}s ${node}@n${node}`, key ? `read(${key})` : "read"];
+      return `${who} invoke ${read}\n${who} ${outcome === "+" ? `ok ${read} 1` : `fail ${read} ! timed out`}`;
     });
+    return check([healed, ...lines, end].join("\n"));
+  }
+
+  it.each([
+    ["fails within the bound", "14n1+ 32n1-", "valid"],
+    ["fails once, long after the heal", "14n1+ 140n1- 141n1+", "valid"],
+    ["fails now and then for longer than the bound", "14n1- 20n1+ 30n1- 40n1+ 50n1- 60n1+", "valid"],
+    ["is first tried after the bound, and fails for less than the bound", "90n1- 109n1- 110n1+", "valid"],
+    ["ends with failures that last for less than the bound", "14n1+ 90n1- 109n1-", "unknown"],
+    ["keeps failing from the heal on", "14n1- 24n1- 34n1-", "invalid"],
+    ["keeps failing for the bound, and then recovers", "14n1+ 90n1- 110n1- 111n1+", "invalid"],
+    ["keeps failing on one node after another", "14n1- 24n2- 34n3-", "invalid"],
+    ["keeps failing on one node", "14n1- 24n2+ 34n1-", "invalid"],
+    ["keeps failing for one key", "14n1-a 24n1+b 34n1-a 35n1+b", "invalid"],
+  ])("an operation that %s (%s) is %s", (_, text, validity) => {
+    expect(attempts(text).validity).toBe(validity);
+  });
+
+  it("leaves a last failure to the probes", () => {
+    const probe = `91s nemesis invoke probe
+      92s nemesis ok probe {"bound": 20000000000, "pairs": 1, "unserved": []}`;
+    expect(attempts("14n1+ 90n1-", probe).validity).toBe("valid");
+    expect(attempts("14n1- 34n1-", probe).anomalies).toMatchObject([
+      { name: "no progress", witness: [3, 6, 7] },
+    ]);
   });
 
   it("tells a missing API from one that has stopped serving", () => {
@@ -99,7 +121,9 @@ describe("liveness", () => {
       40s 0 invoke read
       40s 0 fail   read ! UNIMPLEMENTED: no method /v3lockpb.Lock/Lock
       41s 0 invoke release
-      41s 0 fail   release ! not holding`;
+      41s 0 fail   release ! not holding
+      60s 0 invoke read
+      60s 0 fail   read ! UNIMPLEMENTED: no method /v3lockpb.Lock/Lock`;
     expect(check(refused)).toMatchObject({
       validity: "unknown",
       reason: expect.stringContaining("lacks an API"),

@@ -23,6 +23,7 @@ import { Findings, who } from "../findings.ts";
 import { FINAL, FINAL_TIMEOUT } from "../properties/settling.ts";
 import { type Excused, excusing } from "./excused.ts";
 import { type Allowances, checkStandstills } from "./standstills.ts";
+import { Streaks } from "./streaks.ts";
 
 const HEALS: readonly string[] = ["heal-core", "heal-all"];
 
@@ -42,8 +43,8 @@ type Healed = {
 };
 
 /**
- * Every heal must be followed by recovery. In the final phase an operation may fail in the first `bound`
- * nanoseconds (a last election may be due), but later ones must succeed, and none may take longer than `bound`.
+ * Every heal must be followed by recovery. In the final phase, no operation may keep failing for `bound` nanoseconds, or
+ * take longer than that. Shorter failures are allowed however late they come, since the workload decides how long that phase is.
  * `unknown` if nothing was healed, or if no operation of the final phase succeeded though none had to.
  */
 export const liveness: Checker = livenessWith({});
@@ -142,6 +143,9 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
   const isLeftToOthers = ({ f, askedNode }: Operation): boolean =>
     served.some((each) => each.f === f) &&
     !served.some((each) => each.f === f && each.askedNode === askedNode);
+  const streaks = new Streaks();
+  /** The failures after the bound that have not lasted for the bound. */
+  const brief: Operation[] = [];
   let unread: string | undefined;
   let lacking: string | undefined;
   let successes = 0;
@@ -157,6 +161,7 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
     operations++;
     const { f, type, invokeTime, completeTime, invokeIndex, completeIndex, error } = operation;
     const late = completeTime - invokeTime > healed.bound;
+    const failingFor = completeTime - (streaks.add(operation) ?? completeTime);
     if (type === "ok") successes++;
     const missing = missingApi(f);
     lacking ??= missing;
@@ -181,6 +186,10 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
         continue;
       }
     }
+    if (!late && failingFor < healed.bound) {
+      brief.push(operation);
+      continue;
+    }
     findings.add(
       "no progress",
       "liveness",
@@ -189,11 +198,18 @@ function checkLiveness(history: History, allowances: Allowances): Verdict {
         const outcome =
           type === "ok" ? `took ${seconds(completeTime - invokeTime)}` : `ended as ${type} (${error})`;
         const since = seconds(invokeTime - event.time);
-        return `${f} by ${who(operation)}, invoked ${since} after all faults were healed at ${seconds(event.time)}, ${outcome}.`;
+        const streak = late ? "" : ` It had kept failing for ${seconds(failingFor)}.`;
+        return `${f} by ${who(operation)}, invoked ${since} after all faults were healed at ${seconds(event.time)}, ${outcome}.${streak}`;
       },
       { f, limitNs: healed.bound },
     );
   }
+  // The probes repeat an operation until it succeeds or the bound is reached, but they do not read the state.
+  const isProbed = probedIn(history) !== undefined;
+  const open = brief.findLast((each) => streaks.isOpen(each) && (each.f === FINAL || !isProbed));
+  unread ??=
+    open &&
+    `the last ${open.f} by ${who(open)} failed, and the run ended too soon to tell whether it would keep failing: ${open.error}`;
   const idle = operations > 0 && successes === 0;
   operations += probedIn(history)?.pairs ?? 0;
   const found = findings.verdict("liveness", checked + operations, "heals and final operations", {

@@ -1,6 +1,6 @@
 /** What the watch workload does and hears, as it stands in a history. */
 import type { OperationOf } from "../../core/history/history.ts";
-import type { Nanos } from "../../core/history/op.ts";
+import type { Nanos, NodeId } from "../../core/history/op.ts";
 
 /** A key's value before a change. Revisions are of creation and of the last change; `version` counts changes. */
 export type ObservedVersion = {
@@ -103,6 +103,8 @@ export type WatchSignature = {
          * from the invocation. Events that are not among the responses may have replaced earlier writes.
          */
         readonly dueFrom?: Nanos;
+        /** The nodes to which redirects have led the watch so far. Its connection may be to any of them. */
+        readonly redirectedTo?: readonly NodeId[];
         /** True if each `at` is a reading of the clock that has timed the writes. */
         readonly isTimed?: boolean;
       }[];

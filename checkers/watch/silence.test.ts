@@ -24,7 +24,7 @@ function fault(from: number, until: number, evidence: object, effect?: string) {
 const put = (second: number, node: string, revision: number) =>
   op(second, revision, node, "put", { key: "k", value: `v${revision}` }, { revision });
 
-function look(second: number, continues: boolean, responses: Json[], ended = "") {
+function look(second: number, continues: boolean, responses: Json[], ended = "", more = {}) {
   const request = {
     key: "k",
     end: "",
@@ -35,7 +35,7 @@ function look(second: number, continues: boolean, responses: Json[], ended = "")
     filters: [],
   };
   const input = { watches: [request], lifetime: 0, ask: [], until: 0, continues, keep: true };
-  return op(second, 0, "n1", "watch", input, { watches: [{ responses, ended }] });
+  return op(second, 0, "n1", "watch", input, { watches: [{ responses, ended, ...more }] });
 }
 
 const response = (kind: string, revision: number, events: Json[] = []) => ({
@@ -78,6 +78,16 @@ it.each<[string, string, { time: number }[]]>([
 ])("a silence of 40 s with %s: %s", (_, outcome, faults) => {
   expect(outcomeOf(watchChecker, [...WATCH, ...faults, ...look(60, true, [])])).toBe(outcome);
   expect(outcomeOf(copyChecker, [...COPY, ...faults, ...copy(60, 2)])).toBe(outcome);
+});
+
+it.each<[string, string, { time: number }[]]>([
+  ["no fault", "stalled watch", []],
+  ["a crash of that node", "excused", fault(14, 15, { nodes: ["n2"] }, "down")],
+  ["a long pause of that node", "excused", fault(21, 45, { nodes: ["n2"] }, "paused")],
+  ["a crash of a third node", "stalled watch", fault(14, 15, { nodes: ["n3"] }, "down")],
+])("a silence after a redirect to another node, with %s: %s", (_, outcome, faults) => {
+  const last = look(60, true, [], "", { redirectedTo: ["n2"] });
+  expect(outcomeOf(watchChecker, [...WATCH, ...faults, ...last])).toBe(outcome);
 });
 
 it("a cut lasts until its heal has completed", () => {

@@ -54,6 +54,8 @@ export interface Silence {
 
 export interface Listener {
   readonly opening: Act;
+  /** The other nodes that may hold the watch's connection. */
+  readonly redirectedTo?: readonly NodeId[] | undefined;
   /** What the watch was asked for, in words. */
   request(): string;
   /** The watch's last silence, and every earlier one that lasted for the bound. */
@@ -175,11 +177,13 @@ export class Silences {
     return [first];
   }
 
-  #mayBeCutOff({ opening }: Listener, { from, until, reached }: Silence): boolean {
+  #mayBeCutOff({ opening, redirectedTo = [] }: Listener, { from, until, reached }: Silence): boolean {
     // The connection still worked when the last write that the watch has passed began.
     const passed = this.#changes[lowerBound(this.#changes, ({ revision }) => revision <= reached) - 1];
     const alive = Math.max(opening.invokeTime, Math.min(from, passed?.by.invokeTime ?? 0));
-    return this.#causes({ from: alive, until, node: opening.node }).some(breaksConnections);
+    return [opening.node, ...redirectedTo].some((node) =>
+      this.#causes({ from: alive, until, node }).some(breaksConnections),
+    );
   }
 
   #reportIfStalled(watch: Listener, silence: Silence, change: Written): boolean {
@@ -198,10 +202,10 @@ export class Silences {
   }
 
   /** The first part of this time that lasted for the bound, and in which no fault kept the change from the watch. */
-  #calmIn({ opening: { node } }: Listener, from: Nanos, until: Nanos, { by }: Written) {
+  #calmIn({ opening: { node }, redirectedTo }: Listener, from: Nanos, until: Nanos, { by }: Written) {
     let start = from;
     for (const fault of this.#causes({ from, until })) {
-      if (by.node === node && this.#takesOnlyPeersOut(fault, node)) continue;
+      if (by.node === node && redirectedTo === undefined && this.#takesOnlyPeersOut(fault, node)) continue;
       if (fault.from - start >= this.#bound) return { from: start, until: fault.from };
       start = Math.max(start, fault.until);
     }

@@ -72,6 +72,7 @@ export class WatchStream {
     const by = ending && endOf(ending) === undefined ? ending.operation : undefined;
     return {
       opening,
+      redirectedTo: last?.redirectedTo,
       request: () => describeRequest(request),
       silences,
       possibleSilence: by && { from, until: by.completeTime, reached, since, by },

@@ -265,9 +265,7 @@ export class OngoingRun {
     for (const listener of this.#listeners) listener(event);
     this.player?.feed.record(event);
     this.store?.record(event, this.isLoading);
-    const { final } = this.starts;
-    if (final !== undefined && (event.type === "fail" || event.type === "info"))
-      this.healer.finalFailed(event.time - final - this.recording.timeout(event.f));
+    if (this.starts.final !== undefined && event.type !== "invoke") this.healer.noteFinal(event);
     if (this.memory.endsLoad(event, this.isLoading)) {
       this.isLastRound = true;
       driver.cease();

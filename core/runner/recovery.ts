@@ -6,7 +6,7 @@
 import type { Cluster } from "../cluster.ts";
 import { BrokenFaultError, type Fault, type Injector } from "../fault.ts";
 import type { Fields } from "../history/fault-spans.ts";
-import type { Json, Nanos, NodeId } from "../history/op.ts";
+import type { Json, Nanos, NodeId, Op } from "../history/op.ts";
 import { MILLISECOND, type Runtime, SECOND } from "../runtime/runtime.ts";
 import { wait } from "../runtime/wait.ts";
 import { reviveOnce } from "./faults/revival.ts";
@@ -35,6 +35,8 @@ export class Healer {
   readonly #patience: Nanos | undefined;
   /** A bound was missed. */
   #late = false;
+  /** By function, the first failure since the last success of a final operation. */
+  readonly #failingSince = new Map<string, Nanos>();
   #allServe = false;
   /** The nodes that were started for the sake of a heal. */
   #revived: readonly NodeId[] = [];
@@ -96,6 +98,7 @@ export class Healer {
 
   async healAll(): Promise<Fields> {
     const { can } = this.#cluster;
+    this.#failingSince.clear();
     await can.recovery?.releaseCore();
     this.#holdsCore = false;
     // In real time, a heal that needs a lost quorum would be retried for many minutes.
@@ -132,9 +135,10 @@ export class Healer {
     return true;
   }
 
-  /** A final operation has failed that was invoked `since` after the recovery. Past the bound, `liveness` is broken. */
-  finalFailed(since: Nanos): void {
-    if (since > this.#bound) this.#late = true;
+  /** Takes the completion of a final operation. If one kind keeps failing for the bound, `liveness` is broken. */
+  noteFinal({ type, f, time }: Op): void {
+    if (type === "ok") this.#failingSince.delete(f);
+    else if (time - this.#failingSince.getOrInsert(f, time) > this.#bound) this.#late = true;
   }
 
   /** How long it takes until each of the nodes serves a write, or which do not by the bound. */

@@ -26,7 +26,7 @@ it("gives the service's certificate to paths, URLs, probes and watches", async (
   expect(await httpClient(context).get(context.services.api.url)).toBe("ann");
   await respondsAt("/")(context);
   const lines = [];
-  for await (const line of linesOf(context, "/", new AbortController().signal)) lines.push(line);
+  for await (const line of linesOf(context, "/", new AbortController().signal, new Set())) lines.push(line);
   expect(lines).toEqual(["ann"]);
 });
 

@@ -67,8 +67,11 @@ export const PROBE_VALUES = 1_000_000_000;
 export const OPENING: Nanos = 100 * MILLISECOND;
 /** In the end, how long a watch gets to be in place, or to deliver a burst before it is waited for. */
 const GRACE: Nanos = SECOND;
-/** The final writes of one node to one key, and how many failures end them. */
-const BURST = { writes: 10, failures: 3 };
+/**
+ * The final writes of one node to one key, and how many failures end them. Writes that take longer than `within` are no
+ * burst any more, and more of them would only prolong the run.
+ */
+const BURST = { writes: 10, within: SECOND, failures: 3 };
 
 export function load({ keys, reconnects, overlaps }: Shape): OpGenerator<Signature> {
   return stateful<Signature, Known>(NOTHING, {
@@ -154,14 +157,16 @@ export function ending(shape: Shape): ReadBack<Signature> {
 function bursts({ keys, writers }: Shape, first: number, perKey: number): OpGenerator<Signature> {
   const writes = perKey * keys.length;
   const burst = (writer: Thread): OpGenerator<Signature> =>
-    stateful<Signature, { readonly sent: number; readonly failures: number }>(
-      { sent: 0, failures: 0 },
+    stateful<Signature, { readonly next: number; readonly began: Nanos; readonly failures: number }>(
+      { next: 0, began: 0, failures: 0 },
       {
-        draw({ sent, failures }) {
-          if (sent === writes || failures === BURST.failures) return undefined;
-          const key = keys[Math.floor(sent / perKey)] as string;
-          const value = String(first + writer * writes + sent);
-          return { call: { f: "put", value: { key, value } }, memory: { sent: sent + 1, failures } };
+        draw({ next, began, failures }, _thread, _random, { time }) {
+          const nth = time - began > BURST.within ? perKey * Math.ceil(next / perKey) : next;
+          if (nth === writes || failures === BURST.failures) return undefined;
+          const key = keys[Math.floor(nth / perKey)] as string;
+          const value = String(first + writer * writes + nth);
+          const memory = { next: nth + 1, began: nth % perKey === 0 ? time : began, failures };
+          return { call: { f: "put", value: { key, value } }, memory };
         },
         learn: (memory, { f, type }) =>
           f === "put" && (type === "fail" || type === "info")

@@ -26,7 +26,7 @@ it.each(MOMENTS)(
     onTestFinished(() => void process.off("uncaughtException", note));
     const context = { node: "n1", address: "127.0.0.1", port: (server.address() as AddressInfo).port };
     const abort = new AbortController();
-    const stream = linesOf(context as ServiceContext, path, abort.signal);
+    const stream = linesOf(context as ServiceContext, path, abort.signal, new Set());
     for (let line = 1; line <= lines; line++) expect((await stream.next()).value).toBe(String(line));
     finish();
     if (!isAtOnce) await setTimeout(20);

@@ -3,6 +3,7 @@ import { get, type IncomingMessage } from "node:http";
 import { get as getSecurely } from "node:https";
 import { text } from "node:stream/consumers";
 import { httpOptionsOf, tlsOf } from "../../../core/cluster/endpoint.ts";
+import type { NodeId } from "../../../core/history/op.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { ClientError, shortened } from "../../client-errors.ts";
 import { HttpError } from "../../http/protocol.ts";
@@ -13,15 +14,16 @@ const LONGEST_LINE = 1 << 20;
 /** A response that ends with its connection would not show that its last line was cut off. */
 const HEADERS = { accept: "*/*", connection: "keep-alive" };
 
-/** The lines of the response to a GET, without the empty ones. */
+/** The lines of the response to a GET, without the empty ones. Adds the nodes to which it is sent on to `redirectedTo`. */
 export async function* linesOf(
   context: ServiceContext,
   path: string,
   signal: AbortSignal,
+  redirectedTo: Set<NodeId>,
 ): AsyncGenerator<string> {
   if (!path.startsWith("/"))
     throw new ClientError(`lines got ${shortened(path)}, but needs a path that begins with /`);
-  const response = await responseTo(context, path, signal);
+  const response = await responseTo(context, path, signal, redirectedTo);
   const { statusCode: status = 0 } = response;
   if (status < 200 || status >= 300) {
     const message = `GET ${path}: HTTP ${status} ${shortened(await text(response))}`.trimEnd();
@@ -44,6 +46,7 @@ async function responseTo(
   context: ServiceContext,
   path: string,
   signal: AbortSignal,
+  redirectedTo: Set<NodeId>,
 ): Promise<IncomingMessage> {
   const { address, port, endpoint } = context;
   const tls = withSecureContext(tlsOf(context));
@@ -61,6 +64,7 @@ async function responseTo(
     if (next === undefined) return response;
     response.on("error", () => {}).destroy();
     visited.push(next.node);
+    redirectedTo.add(next.node);
     url = next.url;
   }
 }

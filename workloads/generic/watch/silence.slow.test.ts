@@ -20,7 +20,7 @@ async function play(habit: string, settings: object = {}, confirms = true) {
           throw new Error("connection reset");
         }
         log.push({ key, value, time: now() });
-        await wait(runtime, MILLISECOND);
+        await wait(runtime, (habit === "has slow writes" ? 700 : 1) * MILLISECOND);
       },
       async *watch(key, { confirm, signal }) {
         const [opened, life] = [now(), starts.get(node)];
@@ -69,9 +69,13 @@ async function play(habit: string, settings: object = {}, confirms = true) {
     rate: 20,
     seed: 1,
   };
-  const { result } = await runInMemory({ ...plan, faults: [], ...settings }, project);
+  const { result, history } = await runInMemory({ ...plan, faults: [], ...settings }, project);
   const names = result.verdicts.flatMap((verdict) => verdict.anomalies.map(({ name }) => name));
-  return { ...result, found: result.validity === "invalid" ? [...new Set(names)].join() : result.validity };
+  return {
+    ...result,
+    history,
+    found: result.validity === "invalid" ? [...new Set(names)].join() : result.validity,
+  };
 }
 
 describe.each([true, false])("with a confirmation: %s", (confirms) => {
@@ -89,6 +93,12 @@ describe.each([true, false])("with a confirmation: %s", (confirms) => {
     const result = await play(habit, {}, confirms);
     expect(result.found, result.summary).toBe(found);
   });
+});
+
+it("slow writes do not make the end of a run longer than the bound of liveness", async () => {
+  const { found, history } = await play("has slow writes");
+  expect(found).toBe("valid");
+  expect(history.end).toBeLessThan(60 * SECOND);
 });
 
 it("settleMs limits the silence", async () => {

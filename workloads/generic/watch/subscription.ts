@@ -1,6 +1,6 @@
 /** One call of a client's `watch`: it collects the events between operations, and words them for the `watch` checker. */
 import type { ObservedResponse } from "../../../checkers/watch/signature.ts";
-import type { Nanos } from "../../../core/history/op.ts";
+import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import type { Runtime } from "../../../core/runtime/runtime.ts";
 import { isInteger, show, wrongResult } from "../../client-errors.ts";
 import type { WatchClient, WatchOptions } from "../../clients.ts";
@@ -41,6 +41,8 @@ export class Subscription {
   end: { readonly error?: unknown } | undefined;
   /** The watch must deliver the writes that began after this time. It is undefined if only the watch's events say what is due. */
   dueFrom: Nanos | undefined;
+  /** The nodes to which its requests were sent on. */
+  readonly redirectedTo = new Set<NodeId>();
   readonly #around: Surroundings;
   readonly #resumes: boolean;
   readonly #abort = new AbortController();

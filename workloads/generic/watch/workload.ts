@@ -189,9 +189,11 @@ class Watcher {
     const ended = error !== undefined ? describeFailure(error) : own && !own.end ? byClient : "closed";
     if (ended !== "") this.close();
     const due = own?.dueFrom === undefined ? {} : { dueFrom: own.dueFrom - invoked };
+    const where = own?.redirectedTo.size ? { redirectedTo: [...own.redirectedTo] } : {};
+    const canResume = writes.cursors.has(reached);
     return {
       type: "ok",
-      value: { watches: [{ responses, ended, ...due, reached, canResume: writes.cursors.has(reached) }] },
+      value: { watches: [{ responses, ended, ...due, ...where, reached, canResume }] },
     };
   }
 
@@ -207,7 +209,7 @@ class Watcher {
       return { type: "fail", error: `no event of revision ${after} has come with a cursor` };
     const own = new Subscription(key, after, this.#around);
     const outcome = await this.#connection.read((client) => {
-      own.open(client, (path, signal) => linesOf(this.#connection.context, path, signal));
+      own.open(client, (path, signal) => linesOf(this.#connection.context, path, signal, own.redirectedTo));
       return null;
     });
     if (outcome.type !== "ok") return outcome;
