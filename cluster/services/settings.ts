@@ -8,7 +8,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import type { ServiceBase, SystemOfServices } from "./definition.ts";
 
 /** Each node takes one address of a /24 network, or two without root. */
-const MOST_NODES = 64;
+export const MOST_NODES = 64;
 
 /** `input` with all settings of the system's services, and the number of nodes that follows. Throws UsageError. */
 export function withServices<Input extends PlanInput>(input: Input, system: SystemOfServices): Input {

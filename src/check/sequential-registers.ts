@@ -52,7 +52,8 @@ export function sequentialVerdict(
   const isOrdered = (hasRealTime: boolean): boolean =>
     search(conventions.nilIsUnknown ? withoutNil(first) : first, init, hasRealTime, budget) === "ordered";
   // An order for each of several registers does not make one for all of them.
-  const canPass = registers.length === 1 && origin.clients === undefined && !origin.unordered;
+  const canPass =
+    registers.length === 1 && origin.clients === undefined && !origin.unordered && !origin.coarse;
   if (canPass && (isOrdered(true) || isOrdered(false))) {
     const reason =
       "one order of the operations keeps the order of each client, but the history is not linearizable";

@@ -3,6 +3,7 @@
 import type { Conventions } from "../../checkers/catalogue/catalogue.ts";
 import { needsOrder, observesNothing } from "../../checkers/catalogue/observations.ts";
 import { shapeOf } from "../../checkers/catalogue/shape.ts";
+import { boundedModels } from "../../checkers/transactions/bounded-models.ts";
 import { Budget, type Checker, type Validity, type Verdict } from "../../core/checker.ts";
 import { type Origin, withClientNames } from "../../core/history/formats/origin.ts";
 import type { History } from "../../core/history/history.ts";
@@ -43,6 +44,9 @@ export interface CheckLimits {
 
 /** Other interpretations are tried on histories up to this many operations, with this many steps each. A hint quotes only a short value, and names few registers. */
 const HINTS = { operations: 50_000, steps: 200_000, characters: 200, registers: 5 };
+
+const COARSE =
+  "the times are too coarse to order the operations, since several begin and end at the same time. Record milliseconds or finer, name the unit as in start_ms, and let no spreadsheet round the times";
 
 /** With a budget in time: the steps of the first attempt, and by how much they grow at most. */
 const FIRST_STEPS = 200_000;
@@ -107,6 +111,10 @@ async function checkWithin(
   verdicts = withLostHost(verdicts, given.run?.trace ?? []).map((each) =>
     withNamedClients(each, given.origin),
   );
+  if (given.origin?.coarse && (model === undefined || restsOnOrder(model)))
+    verdicts = verdicts.map((each) =>
+      each.validity === "valid" ? { ...each, validity: "unknown", reason: COARSE } : each,
+    );
   verdicts = withDoubtsOfRun(verdicts, given.origin);
   verdicts = atLevels(consistency, given, [...verdicts, ...recorded(given, verdicts)], budget.total);
   const validity = worst(verdicts.map((verdict) => verdict.validity));
@@ -233,6 +241,14 @@ function underBothMeanings(empty: Verdict, unknown: Verdict, reads: number): Ver
   if (empty.validity === unknown.validity) return empty;
   const reason = `the verdict depends on ${counted(reads, "read")} of nil: it is ${empty.validity} if nil means that the object was empty (--nil empty), and ${unknown.validity} if nil means that the result is unknown (--nil unknown)`;
   return { ...empty, validity: "unknown", reason };
+}
+
+/** Whether the model asks for the order of real time, or may ask for that of each process. */
+function restsOnOrder({ specification, conventions: { consistency = "" } }: ModelCase): boolean {
+  if (!specification.heeds?.includes("consistency")) return needsOrder(specification);
+  return consistency
+    .split(",")
+    .some((level) => /^(?:strict|strong)-/.test(level) || boundedModels.some(({ name }) => name === level));
 }
 
 function withDoubts(

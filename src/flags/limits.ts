@@ -3,10 +3,9 @@ import { availableParallelism } from "node:os";
 import { UsageError } from "../../core/usage-error.ts";
 import type { CheckFlags } from "../check/request.ts";
 import type { CheckLimits } from "../check/verdicts.ts";
+import { LIMITS } from "../settings/limits.ts";
 import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
-
-const MOST_JOBS = 256;
 
 /** What `--budget` and `--steps` say where a bare number of `--budget` is steps. `time` is in seconds. Throws UsageError. */
 export function budgetIn({ budget, steps }: { readonly budget?: string; readonly steps?: string }): {
@@ -24,8 +23,8 @@ export function budgetIn({ budget, steps }: { readonly budget?: string; readonly
 /** Threads or processes to work on. Throws UsageError. */
 export function jobsOf({ jobs }: { readonly jobs?: string }): number {
   const count = natural("--jobs", jobs, 1) ?? availableParallelism();
-  if (jobs !== undefined && count > MOST_JOBS)
-    throw new UsageError(`--jobs: ${count} is too many; at most ${MOST_JOBS}`);
+  if (jobs !== undefined && count > LIMITS.jobs)
+    throw new UsageError(`--jobs: ${count} is too many; at most ${LIMITS.jobs}`);
   return count;
 }
 

@@ -1,4 +1,4 @@
-/** How large plans, suites and studies may be: far above what people write, and refused before they fill the heap. */
+/** How large plans, suites, studies and flags may be: far above what people write, and refused before they fill the heap. */
 import { UsageError } from "../../core/usage-error.ts";
 
 const MEBIBYTE = 1 << 20;
@@ -20,6 +20,12 @@ export const LIMITS = {
   cells: 10_000,
   /** The plans of all cells together, as JSON. */
   cellBytes: 16 * MEBIBYTE,
+  /** The bytes of a name that is also a folder's. Most file systems have this limit. */
+  nameLength: 255,
+  jobs: 256,
+  shards: 10_000,
+  /** The runs of each pair of faults in a sweep. */
+  runsPerPair: 200,
 } as const;
 
 export function mebibytes(bytes: number): string {

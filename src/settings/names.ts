@@ -3,9 +3,8 @@
  * letter for letter. So a name that is not one folder on Linux, macOS and Windows alike is refused.
  */
 import { z } from "zod";
+import { LIMITS } from "./limits.ts";
 
-/** The limit of most file systems. */
-const MOST_BYTES = 255;
 /** The two joiners are part of words in Persian and in Indian scripts. */
 const INVISIBLE = /(?!\p{Join_Control})[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Noncharacter_Code_Point}]/u;
 
@@ -26,6 +25,6 @@ export const FolderName = Name.regex(
   /^[^/\\:*?"<>|]*$/,
   'also names a folder, so it cannot contain / \\ : * ? " < > or |; use a dash or a space instead',
 ).refine(
-  (name) => new TextEncoder().encode(name).length <= MOST_BYTES,
-  `also names a folder, so it cannot be longer than ${MOST_BYTES} bytes; shorten it`,
+  (name) => new TextEncoder().encode(name).length <= LIMITS.nameLength,
+  `also names a folder, so it cannot be longer than ${LIMITS.nameLength} bytes; shorten it`,
 );

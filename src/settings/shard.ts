@@ -1,11 +1,10 @@
 /** A part of a campaign's trials, such as the second of eight. */
 import { z } from "zod";
 import { UsageError } from "../../core/usage-error.ts";
-
-const MOST = 10_000;
+import { LIMITS } from "./limits.ts";
 
 export const Shard = z
-  .object({ index: z.number().int().min(1), count: z.number().int().min(1).max(MOST) })
+  .object({ index: z.number().int().min(1), count: z.number().int().min(1).max(LIMITS.shards) })
   .refine(({ index, count }) => index <= count, "has an index above its count");
 export type Shard = z.infer<typeof Shard>;
 
@@ -17,7 +16,7 @@ export function parseShard(text: string): Shard {
   const { data } = Shard.safeParse({ index: Number(index), count: Number(count) });
   if (data === undefined)
     throw new UsageError(
-      `--shard: ${text} is not a shard; write 2/8 for the second of eight, counting from 1, of at most ${MOST}`,
+      `--shard: ${text} is not a shard; write 2/8 for the second of eight, counting from 1, of at most ${LIMITS.shards}`,
     );
   return data;
 }

@@ -14,7 +14,9 @@ export const CSV = "CSV";
 const DELIMITERS = [",", ";", "\t", "|"];
 const VALUES: readonly (Role | undefined)[] = ["value", "input", "output", "from", "to"];
 /** Titles and comments may stand above the header. */
-const MOST_ABOVE = 20;
+export const MOST_ABOVE = 20;
+/** Where semicolons separate cells, a point often groups thousands. */
+const MAY_BE_GROUPED = /^-?[1-9]\d{0,2}\.\d{3}$/;
 
 export interface Header {
   /** From 1. */
@@ -24,7 +26,7 @@ export interface Header {
 
 /** The first line that names a function and a type or a start. */
 export function findHeader(head: string): Header | undefined {
-  for (const [i, line] of head.split(/\r\n|\r|\n/, MOST_ABOVE).entries())
+  for (const [i, line] of head.split(/\r\n|\r|\n/, MOST_ABOVE + 1).entries())
     for (const delimiter of DELIMITERS) {
       const roles = new Set(line.split(delimiter, 200).map((name) => fieldNamed(name.slice(0, 40))?.role));
       const needed: readonly Role[] = ["f", "type", "start", "end", "duration"];
@@ -39,9 +41,32 @@ export class CsvReader {
   #hasNumbers = false;
   /** The first value that is text, and where. */
   #firstText: string | undefined;
+  /** The first number whose point may group thousands, and whether the point of another number cannot. */
+  #ambiguous: { readonly cell: string; readonly line: number } | undefined;
+  #hasDecimalPoint = false;
 
   /** Throws FormatError and MalformedHistory. */
-  record(pieces: Iterable<Uint8Array>, { line, delimiter }: Header, recorder: Recorder): void {
+  record(pieces: Iterable<Uint8Array>, header: Header, recorder: Recorder): void {
+    try {
+      this.#read(pieces, header, recorder);
+    } catch (error) {
+      // A number that was misread may be the cause.
+      if (error instanceof FormatError) this.#requirePlainNumbers(header);
+      throw error;
+    }
+    this.#requirePlainNumbers(header);
+  }
+
+  #requirePlainNumbers({ delimiter }: Header): void {
+    if (delimiter !== ";" || this.#ambiguous === undefined || this.#hasDecimalPoint) return;
+    const { cell, line } = this.#ambiguous;
+    this.line = line;
+    throw new FormatError(
+      `${cell} is ambiguous: in a file with semicolons, its point may mark decimals or thousands. Write ${cell.replace(".", "")} without the separator, or separate the cells with commas if the point marks decimals`,
+    );
+  }
+
+  #read(pieces: Iterable<Uint8Array>, { line, delimiter }: Header, recorder: Recorder): void {
     const records = new RecordReader(recorder);
     let columns: readonly Column[] | undefined;
     const add = (cells: readonly string[], { lines }: { readonly lines: number }): null => {
@@ -86,7 +111,12 @@ export class CsvReader {
       );
     return Object.fromEntries(
       columns.map(({ name, role }, i) => {
-        const value = cellValue(cells[i]?.trim() ?? "", role);
+        const cell = cells[i]?.trim() ?? "";
+        const value = cellValue(cell, role);
+        if (typeof value === "number" && cell.includes(".")) {
+          if (MAY_BE_GROUPED.test(cell)) this.#ambiguous ??= { cell, line: this.line };
+          else this.#hasDecimalPoint = true;
+        }
         if (VALUES.includes(role)) {
           this.#hasNumbers ||= typeof value === "number";
           if (typeof value === "string" && !/^ok$/i.test(value))

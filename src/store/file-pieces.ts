@@ -11,7 +11,7 @@ import { gunzipped, PIPE_IT } from "./gunzip.ts";
 const PIECE = 1 << 16;
 const NEWLINE = 10;
 /** The size limit for CSV, which is slow to parse, and for gzip, which may unpack to a thousand times its size. */
-const LIMIT = 1 << 30;
+export const MOST_BYTES = 1 << 30;
 
 const GZIP = "1f8b";
 /** The magic bytes of files that cannot be read, each with its remedy. */
@@ -68,7 +68,7 @@ export function* limited(pieces: Iterable<Uint8Array>, excess: string, known = 0
   let size = 0;
   for (const piece of pieces) {
     size += piece.length;
-    if (Math.max(size, known) > LIMIT) throw new FormatError(excess);
+    if (Math.max(size, known) > MOST_BYTES) throw new FormatError(excess);
     yield piece;
   }
 }

@@ -12,6 +12,7 @@ import { commandParts } from "./testing/parts/commands.ts";
 import { faultParts } from "./testing/parts/faults.ts";
 import { fieldParts } from "./testing/parts/fields.ts";
 import { figureParts } from "./testing/parts/figures.ts";
+import { limitParts } from "./testing/parts/limits.ts";
 import { storeParts } from "./testing/parts/store.ts";
 import { workloadParts } from "./testing/parts/workloads.ts";
 import { schemas } from "./testing/schemas.ts";
@@ -26,6 +27,7 @@ const parts = {
   ...faultParts(),
   ...fieldParts(),
   ...figureParts(),
+  ...limitParts(),
   ...storeParts(),
   ...workloadParts(),
 };

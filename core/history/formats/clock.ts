@@ -37,10 +37,12 @@ export class Clock {
   #unit: number | undefined;
   #fractional = false;
 
-  /**
-   * The nanoseconds in a tick, known once all times are read. The unit is only for display, and never changes the
-   * order.
-   */
+  /** The nanoseconds in a tick, if the times or the name of their field tell. */
+  get unit(): number | undefined {
+    return this.#unit;
+  }
+
+  /** The same once all times are read, or else a guess for display. The unit never changes the order. */
   get tick(): number {
     return this.#unit ?? (this.#fractional ? SECOND : 1);
   }
@@ -59,14 +61,14 @@ export class Clock {
       if (nanos !== undefined) return this.#ofNanos(nanos);
     }
     throw new FormatError(
-      `a time is a number or a date such as 2025-03-01T09:00:00.250Z, not ${excerpt(time)}`,
+      `a time is a number or a date such as 2025-03-01T09:00:00.250Z, not ${excerpt(time)}${adviceOn(time)}`,
     );
   }
 
   /** The ticks of a duration. Throws FormatError if only one of the duration and the times has a known unit. */
   span(duration: Json, unit: number | undefined): number {
     if (typeof duration !== "number" || duration < 0)
-      throw new FormatError(`a duration is a number from 0, not ${excerpt(duration)}`);
+      throw new FormatError(`a duration is a number from 0, not ${excerpt(duration)}${adviceOn(duration)}`);
     if (unit !== undefined && this.#unit !== undefined) return (duration * unit) / this.#unit;
     if (unit === undefined && this.#unit === undefined) return duration;
     throw new FormatError(
@@ -91,6 +93,13 @@ export class Clock {
     this.#exactOrigin ??= nanos;
     return Number(nanos - this.#exactOrigin);
   }
+}
+
+/** For a number as spreadsheets write it in many countries, such as 1,100 or 1.100,5. */
+function adviceOn(value: Json): string {
+  return typeof value === "string" && /^\d+(?:[.,'\s]\d+)+(?:E[-+]?\d+)?$/i.test(value)
+    ? "; a separator may mark decimals or thousands, so write numbers like 1100.5, with a decimal point and no other separator"
+    : "";
 }
 
 /** The unit in which a number is a moment between 2008 and 2039. Whole seconds look like Jepsen's nanoseconds. */

@@ -17,6 +17,8 @@ export type Origin = {
   readonly converges?: true;
   /** Only completions were recorded, so all operations count as concurrent. */
   readonly unordered?: true;
+  /** Only the times give the order, and they are too coarse for that. */
+  readonly coarse?: true;
   /** As in `Columns`. */
   readonly untimed?: true;
   readonly unfinished?: true;
@@ -58,7 +60,7 @@ export function parseOrigin(value: Json): Origin {
   const names = Object.entries(isObject(clients) ? clients : {}).filter(
     ([, name]) => typeof name === "string",
   );
-  const { allowances, verdicts } = value;
+  const { allowances, verdicts, coarse } = value;
   const failed = Object.entries(isObject(verdicts) ? verdicts : {}).filter(
     ([, validity]) => validity === "invalid" || validity === "unknown",
   );
@@ -70,6 +72,7 @@ export function parseOrigin(value: Json): Origin {
     ...(typeof consistency === "string" && { consistency }),
     ...(converges === true && { converges }),
     ...(unordered === true && { unordered }),
+    ...(coarse === true && { coarse }),
     ...(untimed === true && { untimed }),
     ...(unfinished === true && { unfinished }),
     ...(isObject(plan) && { plan }),

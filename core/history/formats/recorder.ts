@@ -7,6 +7,7 @@ import { History } from "../history.ts";
 import { type Json, NEMESIS, type Op } from "../op.ts";
 import type { Values } from "../values.ts";
 import { Clock } from "./clock.ts";
+import { hasCoarseTimes } from "./coarse-times.ts";
 import { type Keys, withKeysApart } from "./keys.ts";
 import type { Origin } from "./origin.ts";
 import { isNemesis, Processes } from "./processes.ts";
@@ -147,8 +148,13 @@ export class Recorder {
       );
     let built = this.#builder.build();
     this.notes.push(...this.#processes.settle(built.columns.process));
-    if (this.#isOrderedByTime(built)) built = inOrderOfTime(built, !this.#seen.anonymous);
-    else if (this.#seen.renumbered) this.notes.push("Events are numbered from 0, not by their index fields.");
+    if (this.#isOrderedByTime(built)) {
+      const { anonymous } = this.#seen;
+      if (hasCoarseTimes(built.columns, this.clock.unit, !anonymous))
+        this.origin = { ...this.origin, coarse: true };
+      built = inOrderOfTime(built, !anonymous);
+    } else if (this.#seen.renumbered)
+      this.notes.push("Events are numbered from 0, not by their index fields.");
     built = this.#withoutIgnored(built);
     const { columns, nemesis } = withKeysApart(inNanoseconds(built, this.clock.tick), this.#options.keys);
     if (columns.keys !== built.columns.keys)

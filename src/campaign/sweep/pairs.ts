@@ -6,13 +6,12 @@ import type { Registry } from "../../registry.ts";
 import { excusingAllBut } from "../../run/fault-schedule.ts";
 import { requireRunnable, resolve, resolveAll } from "../../run/resolve.ts";
 import { type PairRun, pairRuns } from "../../search/pairs.ts";
+import { LIMITS } from "../../settings/limits.ts";
 
 /** Together these workloads cover single keys, transactions, watches, leases and locks. */
 const WORKLOADS = ["register", "watch", "lock", "append", "registry", "kv"] as const;
 export const RUNS_PER_PAIR = WORKLOADS.length;
 /** All runs are planned before the first is made. */
-const MOST_RUNS_PER_PAIR = 200;
-
 /**
  * The runs for all pairs of the faults that `input` names, or else of all that a correct system survives.
  * Throws UsageError.
@@ -24,9 +23,9 @@ export function planPairs(
 ): readonly PairRun[] {
   if (input.script !== undefined)
     throw new UsageError("--pairs: a script starts its own faults; leave one of the two out");
-  if (count > MOST_RUNS_PER_PAIR)
+  if (count > LIMITS.runsPerPair)
     throw new UsageError(
-      `--trials: with --pairs it counts the runs of each pair; at most ${MOST_RUNS_PER_PAIR}`,
+      `--trials: with --pairs it counts the runs of each pair; at most ${LIMITS.runsPerPair}`,
     );
   const runnable = (change: PlanInput): boolean => {
     try {

@@ -37,6 +37,52 @@ const edn = (list: Events) =>
 const log = (list: Events) =>
   printed(list, "2025-03-01 09:00:01,100{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ");
 
+describe("times that tie", () => {
+  const EPOCH = 1_740_820_000_000;
+  const iso = (ms: number) => new Date(EPOCH + ms).toISOString();
+  /** Three clients take turns, `gap` ms apart. The times are rounded down to `step` ms. */
+  function table(gap: number, step: number, show: (ms: number) => unknown, unit = "", clients = 3) {
+    const rows = Array.from({ length: 60 }, (_, i) => {
+      const times = [i, i + 0.5].map((turn) => show(step * Math.floor((turn * gap) / step)));
+      return [i % clients, i % 2 ? "read" : "write", i >> 1, ...times].join();
+    });
+    return fileWith([`process,f,value,start${unit},end${unit}`, ...rows].join("\n"));
+  }
+
+  it.each<[string, number, Parameters<typeof table>]>([
+    ["all equal", 2, [1, 1e9, () => "1.74082E+12"]],
+    ["dates in minutes", 2, [5_000, 60_000, iso]],
+    ["dates in seconds, of which few tie", 2, [900, 1_000, iso]],
+    ["seconds since 1970", 2, [200, 1_000, (ms) => (EPOCH + ms) / 1_000]],
+    ["tenths of seconds since 1970", 2, [20, 100, (ms) => (EPOCH + ms + 100) / 1_000]],
+    ["seconds without a unit", 2, [200, 1_000, (ms) => ms / 1_000]],
+    ["seconds, of one client", 0, [200, 1_000, iso, "", 1]],
+    ["seconds, of operations that are far apart", 0, [3_000, 1_000, iso]],
+    ["milliseconds since 1970, of fast operations", 0, [0.2, 1, (ms) => EPOCH + ms]],
+    ["named milliseconds, of fast operations", 0, [0.2, 1, (ms) => ms, "_ms"]],
+    ["milliseconds without a unit, of which some tie", 0, [1.1, 1, (ms) => ms]],
+  ])("%s: exit code %d", async (_, expected, shape) => {
+    const { code, text } = await faultline("check", table(...shape));
+    expect([code, text.includes("too coarse")], text).toEqual([expected, expected === 2]);
+  });
+
+  it("still prove a violation, and stay unknown in an export", async () => {
+    const rows = `process,f,value,start_s,end_s\n0,write,1,0,0\n1,write,2,1,1\n`;
+    expect(await code(fileWith(`${rows}2,read,2,1,1\n2,read,1,2,2\n`))).toBe(1);
+    for (const format of ["edn", "jsonl"]) {
+      const { text } = await faultline("export", fileWith(`${rows}2,read,1,1,1\n`), "--format", format);
+      expect(await code(fileWith(text))).toBe(2);
+    }
+  });
+
+  it("matter only for a level of transactions that needs an order", async () => {
+    const values = [[["append", "x", 1]], [["r", "x", []]]];
+    const file = fileWith(jsonLines(values.map((value, process) => ({ process, value, start: 1, end: 1 }))));
+    expect(await code(file, "--model", "list-append")).toBe(2);
+    expect(await code(file, "--model", "list-append", "--consistency", "serializable")).toBe(0);
+  });
+});
+
 describe("formats", () => {
   it.each(
     Object.entries({
@@ -62,6 +108,21 @@ describe("formats", () => {
     const table = (value: string) => fileWith(`op;value;start;end\nwrite;2.5;1;2\nread;${value};3;4\n`);
     expect((await faultline("check", table("2,5"))).text).toContain('such as "2,5" in line 3');
     expect((await faultline("check", table("2.5"))).text).not.toContain("read as text");
+  });
+
+  it.each([
+    ["a start", "write;1;900;950\nwrite;2;1.100;1.200", /:3: 1\.100 is ambiguous.*1100/],
+    ["an end that seems to precede its start", "write;1;900;1.100", /:2: 1\.100 is ambiguous/],
+    ["a value", "write;1.100;1;2\nread;1100;3;4", /:2: 1\.100 is ambiguous/],
+    ["a time with a comma", "write;1;900;1,100", /"1,100"; a separator may mark decimals or thousands/],
+  ])("names the cause of an ambiguous number in %s", async (_, rows, cause) => {
+    const ended = await faultline("check", fileWith(`op;value;start;end\n${rows}\n`));
+    expect(ended).toEqual({ code: 254, text: expect.stringMatching(cause) });
+  });
+
+  it("takes a point for a decimal point if another number or the commas show that", async () => {
+    expect(await code(fileWith("op;value;start;end\nwrite;1;1.100;1.200\nread;1;1.25;2\n"))).toBe(0);
+    expect(await code(fileWith("op,value,start,end\nwrite,1,1.100,1.200\nread,1,1.250,2\n"))).toBe(0);
   });
 
   it("names the line ends of a file that seems to be one line", async () => {

@@ -47,7 +47,7 @@ export const systemOptions: readonly (readonly [name: string, options: z.ZodType
 ];
 
 /** The fields of groups are named by their paths. */
-function leaves(schema: JsonSchema, prefix = ""): [string, JsonSchema][] {
+export function leaves(schema: JsonSchema, prefix = ""): [string, JsonSchema][] {
   return propertiesOf(schema).flatMap(([name, field]) =>
     field.properties === undefined ? [[prefix + name, field]] : leaves(field, `${prefix}${name}.`),
   );
