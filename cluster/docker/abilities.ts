@@ -89,7 +89,9 @@ async function trial(daemon: Daemon, baseImage: string | undefined): Promise<Sur
   try {
     const docker = await connect();
     const { Id } = await helperImage(docker, baseImage);
-    network = new RunNetwork(docker, resources.mark, Id, [{ name: "n1", hostname: "n1", aliases: [] }]);
+    network = new RunNetwork(docker, daemon.engine, resources.mark, Id, [
+      { name: "n1", hostname: "n1", aliases: [] },
+    ]);
     await network.open([]);
     const { mark } = resources;
     clocks = new ContainerClocks({

@@ -12,6 +12,7 @@ import { altered, type Omission } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { ServedDisks } from "../fuse/disks.ts";
 import { mayRunNode } from "../real/clock/preloaded.ts";
+import { removeInBackground } from "../real/host/leftovers.ts";
 import { until } from "../real/host/process-set.ts";
 import type { RunResources } from "../real/host/resources.ts";
 import type { Machines, Member, MemberOptions, Storage } from "../real/machines.ts";
@@ -98,7 +99,7 @@ export class DockerMachines implements Machines {
 
   /** The caller must call `close`, even if this rejects. */
   async open(): Promise<void> {
-    const { plan, system, layout, needs, resources, logs } = this.#order;
+    const { plan, layout, needs, logs } = this.#order;
     const docker = await connect();
     await removeAbandoned(docker);
     void this.#watch.lost.then((loss) => this.#end(this.#inWords(loss)));
@@ -108,17 +109,45 @@ export class DockerMachines implements Machines {
     const helper = await asTask("preparing the helper image", () =>
       helperImage(docker, plan.docker.baseImage),
     );
-    if (needs.has("clocks"))
-      await asTask("preparing the clock faults", () => this.#openClocks(docker, helper.Id));
+    const clocks = needs.has("clocks") ? this.#openClocks(docker, helper.Id) : undefined;
+    // The clocks' helper starts beside the network, and `close` must come after both.
+    const isSettled = Promise.allSettled([clocks]);
+    await this.#openNetwork(docker, helper, services).finally(() => isSettled);
+    await clocks;
+    for (const service of services)
+      this.#containers.set(
+        service.name,
+        this.#container(docker, service, this.#images.get(service) as Inspected),
+      );
+    fs.mkdirSync(logs, { recursive: true });
+    for (const { name } of layout.nodes)
+      for (const container of this.#containersOf(name))
+        this.#watch.guard(container, (action) => this.#members.get(name)?.actions.claim(action) === true);
+    for (const { name } of layout.helpers) {
+      this.#watch.guard(this.#get(name).name);
+      this.#startup.addHelper(this.#get(name), logs);
+    }
+  }
+
+  /** Also obtains the images and mounts the disks, whose errors should come before the wait for the network. */
+  async #openNetwork(docker: Docker, helper: Inspected, services: readonly Service[]): Promise<void> {
+    const { plan, system, layout, daemon, needs, resources } = this.#order;
     this.#images = await imagesOf(docker, [...services, ...(layout.upgraded ?? [])], helper);
     this.#versions = await versionsOf(docker, resources.mark, this.#images);
-    this.#requireRunnable(this.#order.daemon.architecture);
+    this.#requireRunnable(daemon.architecture);
     // A version that the program refuses must not show only when its node is down already.
     for (const { name } of layout.upgraded ?? []) this.#launch({ ...sampleSpec(plan, name), upgraded: true });
     this.disks = await mountDisks(diskSettings(plan, system, needs), nodesOf(plan), resources);
     const cannot = await asTask("creating the network of the containers", async () => {
       const ports = [...new Set([...portsOf(servicesOf(system, plan)), ...layout.ports])];
-      this.#lease = await leaseNetwork({ docker, mark: this.mark, image: helper.Id, services, ports });
+      this.#lease = await leaseNetwork({
+        docker,
+        engine: daemon.engine,
+        mark: this.mark,
+        image: helper.Id,
+        services,
+        ports,
+      });
       this.#network = this.#lease.network;
       this.#network.onLoss((loss) => this.#end(lossInWords(loss)));
       return this.#network.prepareFaults(needs.has("packets") || needs.has("connections"));
@@ -134,19 +163,6 @@ export class DockerMachines implements Machines {
       const links = new FirewallLinks(this.#network);
       this.links = this.clients = links;
       if (needs.has("power")) this.outage = links;
-    }
-    for (const service of services)
-      this.#containers.set(
-        service.name,
-        this.#container(docker, service, this.#images.get(service) as Inspected),
-      );
-    fs.mkdirSync(logs, { recursive: true });
-    for (const { name } of layout.nodes)
-      for (const container of this.#containersOf(name))
-        this.#watch.guard(container, (action) => this.#members.get(name)?.actions.claim(action) === true);
-    for (const { name } of layout.helpers) {
-      this.#watch.guard(this.#get(name).name);
-      this.#startup.addHelper(this.#get(name), logs);
     }
   }
 
@@ -279,14 +295,14 @@ export class DockerMachines implements Machines {
     this.#watch.close();
     for (const node of this.#members.keys()) this.#get(node).stopFollowingAssertions();
     await this.#startup.close();
-    await (lease?.release(isHealed && !this.#booting, () => this.#remove()) ?? this.#remove());
+    await lease?.release(isHealed && !this.#booting);
+    await removeInBackground(this.mark, () => this.#remove());
   }
 
-  async #remove(): Promise<boolean> {
+  async #remove(): Promise<void> {
     // The reaper would have to load the daemon's client first. But it must unmount disks before containers can end.
     const isRemoved = this.disks === undefined && (await removeRun(this.mark).catch(() => false));
     await this.#order.resources.close(isRemoved);
-    return isRemoved;
   }
 
   /** Throws UsageError if no node's clock can be moved. */

@@ -1,7 +1,7 @@
 /** What a worker thread or process of an executor does with each assignment. */
 
-import { keepNetworks } from "../../cluster/docker/network/lease.ts";
 import { reportLostWriteTo } from "../../cluster/full-disk.ts";
+import { allowLeftovers } from "../../cluster/real/host/leftovers.ts";
 import { type CutCause, Cutoff } from "../../core/runtime/cutoff.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { Project } from "../project/config.ts";
@@ -31,7 +31,7 @@ export async function work(
   const report = (news: News): void => task.port?.postMessage(news);
   task.port?.on("message", (cause) => cutoff.cut(cause));
   reportLostWriteTo((lostWrite) => report({ lostWrite }));
-  if (task.keepsNetwork) keepNetworks((keptMark) => report({ keptMark }));
+  if (task.allowsLeftovers) allowLeftovers((keptMark) => report({ keptMark }));
   // The parent renders them.
   if (task.holdsReports) holdReports();
   project ??= await loadProject(task.sources);

@@ -8,6 +8,7 @@ import { inspect } from "node:util";
 import { type Command, CommanderError } from "commander";
 import pc from "picocolors";
 import { lostWrite, reportLostWriteTo, tolerateFullDisk } from "../../cluster/full-disk.ts";
+import { removeLeftovers } from "../../cluster/real/host/leftovers.ts";
 import { isReportedByRun } from "../../core/result/assertions/stray.ts";
 import { assertionMessage } from "../../core/result/assertions/thrown.ts";
 import { CutShort } from "../../core/runtime/cutoff.ts";
@@ -78,7 +79,7 @@ export async function runProgram(root: Command): Promise<void> {
 
 async function exitCode(root: Command): Promise<number> {
   try {
-    await root.parseAsync().finally(renderHeldReports);
+    await root.parseAsync().finally(() => Promise.all([removeLeftovers(), renderHeldReports()]));
     return Number(process.exitCode ?? 0);
   } catch (error) {
     if (error instanceof CommanderError) {

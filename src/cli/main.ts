@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The command line. */
 import { enableCompileCache } from "../../cluster/compile-cache.ts";
+import { allowLeftovers } from "../../cluster/real/host/leftovers.ts";
 import { warnIfStale } from "../store/stale-build.ts";
 import { allowCtrlCThread } from "./ctrl-c-thread.ts";
 import { runProgram } from "./entry.ts";
@@ -22,6 +23,7 @@ startProgress(titleOf(words));
 // A comparison builds the working tree itself, so it never tests the old code.
 if (!words.some((word) => /^--against(=|$)/.test(word))) warnIfStale();
 allowCtrlCThread();
+allowLeftovers();
 const program = await programFor(words);
 declareProjectSecrets();
 maskSecretsIn(process.stderr);

@@ -12,7 +12,7 @@ import { AssertionFile, SEAL } from "../../real/assertion-file.ts";
 import { withPreload } from "../../real/clock/preloaded.ts";
 import type { Launch } from "../../services/launch.ts";
 import { CLOCK_MOUNT } from "../clock/protocol.ts";
-import { type Entry, entriesOf, type Owner, put, ROOT, readText } from "../daemon/archive.ts";
+import { type Entry, entriesOf, type Owner, put, ROOT, readText, sizeOf } from "../daemon/archive.ts";
 import { unlessMissing } from "../daemon/engine.ts";
 import { labelsOf, nameOf } from "../daemon/labels.ts";
 import { removeContainer } from "../daemon/removal.ts";
@@ -60,8 +60,8 @@ export class ServiceContainer {
   #mounted = false;
   #initialised = false;
   #owner: Owner = ROOT;
-  readonly #assertions = new AssertionFile(
-    async () => (this.#made && (await readText(this.#made.container, FILE))) ?? "",
+  readonly #assertions = new AssertionFile(async () =>
+    this.#made ? assertionsIn(this.#made.container) : "",
   );
 
   constructor(parts: Parts) {
@@ -177,7 +177,7 @@ export class ServiceContainer {
 
   /** A step has a container of its own, and so a file of assertions of its own. */
   async #runStep(step: Docker.Container, run: RunStep): Promise<boolean> {
-    const file = new AssertionFile(async () => (await readText(step, FILE)) ?? "");
+    const file = new AssertionFile(() => assertionsIn(step));
     file.sealed();
     try {
       const hasSucceeded = await run(step);
@@ -288,6 +288,11 @@ export class ServiceContainer {
       },
     };
   }
+}
+
+/** Most programs never write to the file, and its size shows that far more cheaply than a read does. */
+async function assertionsIn(container: Docker.Container): Promise<string> {
+  return (await sizeOf(container, FILE)) === SEAL.length ? SEAL : ((await readText(container, FILE)) ?? "");
 }
 
 /** What a service runs that is no node. */

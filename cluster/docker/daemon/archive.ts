@@ -1,5 +1,6 @@
 /** Files go into containers and come out of them as tar streams, so an image needs no shell and no tools. */
 import fs from "node:fs";
+import type { IncomingMessage } from "node:http";
 import { join, posix } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -56,6 +57,13 @@ export async function put(
   owner?: Owner,
 ): Promise<void> {
   if (entries.length > 0) await container.putArchive(pack(entries, owner), { path: "/" });
+}
+
+/** Undefined if there is no such file. Unlike a read, this request makes the daemon start no process. */
+export async function sizeOf(container: Docker.Container, path: string): Promise<number | undefined> {
+  const response = await unlessMissing<IncomingMessage>(container.infoArchive({ path }));
+  const stat = response?.resume().headers["x-docker-container-path-stat"];
+  return typeof stat === "string" ? JSON.parse(Buffer.from(stat, "base64").toString()).size : undefined;
 }
 
 /** Undefined if there is no such file. */

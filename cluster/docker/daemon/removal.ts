@@ -47,6 +47,13 @@ export async function removeRun(mark: string): Promise<boolean> {
   return clean === CLEAN_LOOKS;
 }
 
+/** Whether no container of the run is left running in a network. */
+export async function hasLeftNetwork(mark: string): Promise<boolean> {
+  const docker = await connect();
+  const running = await docker.listContainers({ filters: { label: [`${RUN}=${mark}`] } });
+  return running.every(({ HostConfig }) => HostConfig.NetworkMode === "none");
+}
+
 export async function removeContainer(container: Docker.Container): Promise<void> {
   // Podman would ask it to end first, and wait.
   await container.kill().catch(() => undefined);

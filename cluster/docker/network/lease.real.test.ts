@@ -1,19 +1,20 @@
 /** When the network of a run serves the next run too. */
 import { expect, it } from "vitest";
 import { parsePlan } from "../../../systems/plan.ts";
+import { allowLeftovers, removeLeftovers } from "../../real/host/leftovers.ts";
 import { tracesOf } from "../../real/testdata/traces.ts";
 import { base, places } from "../../real/testing/places.ts";
 import { Collected, connect, launch } from "../daemon/engine.ts";
 import { nameOf } from "../daemon/labels.ts";
-import { keepNetworks } from "./lease.ts";
 
 const place = places.find(({ name }) => name === "docker");
 
 it.skipIf(place === undefined)(
-  "a network is kept unless a fault or a changed file is left in it",
+  "a network is kept unless a fault or a changed file is left in it, and nothing is left in the end",
   async () => {
+    // The mark of a network comes when it opens, and the mark of a run when that ends.
     const marks: string[] = [];
-    keepNetworks((mark) => marks.push(mark));
+    allowLeftovers((mark) => marks.push(mark));
     const plan = parsePlan({ ...base, place: "docker", nodes: 1 });
     async function run(heals: boolean): Promise<void> {
       const stage = await place.boot(plan, { messages: false });
@@ -26,7 +27,7 @@ it.skipIf(place === undefined)(
     }
     await run(true);
     await run(true);
-    expect(marks).toHaveLength(1);
+    expect(marks).toHaveLength(1 + 2);
 
     const docker = await connect();
     const anchor = docker.getContainer(`${nameOf(marks[0])}.anchor11`);
@@ -38,6 +39,9 @@ it.skipIf(place === undefined)(
     );
     expect(await exit).toBe(0);
     await run(false);
-    expect(marks.map(tracesOf)).toEqual([[], []]);
+    await run(true);
+    expect(marks).toHaveLength(3 + 4);
+    await removeLeftovers();
+    expect(marks.flatMap(tracesOf)).toEqual([]);
   },
 );

@@ -1,24 +1,25 @@
 /**
- * Lends a network to a run. Creating and removing a network costs about as much as starting the nodes, so a thread of a
- * campaign keeps its network for its next run. The nodes, their volumes and their clocks are always new.
+ * Lends a network to a run. Creating and removing a network costs about as much as starting the nodes, so each thread
+ * of a command keeps its network for its next run. The nodes, their volumes and their clocks are always new.
  */
 import type Docker from "dockerode";
+import { areLeftoversAllowed, leave } from "../../real/host/leftovers.ts";
 import { RunResources } from "../../real/host/resources.ts";
 import { REAPER } from "../abilities.ts";
+import { hasLeftNetwork } from "../daemon/removal.ts";
+import type { Daemon } from "../daemon/survey.ts";
 import type { Service } from "../service.ts";
 import { type Host, RunNetwork } from "./network.ts";
 
 export interface NetworkLease {
   readonly network: RunNetwork;
-  /**
-   * Only a network that `isHealed` may serve another run. `removeRun` removes all that has the run's mark, and returns
-   * whether it is certainly gone.
-   */
-  release(isHealed: boolean, removeRun: () => Promise<boolean>): Promise<void>;
+  /** Only a network that `isHealed`, and whose nodes have all ended, may serve another run. */
+  release(isHealed: boolean): Promise<void>;
 }
 
 interface Order {
   readonly docker: Docker;
+  readonly engine: Daemon["engine"];
   /** The run's mark. */
   readonly mark: string;
   /** The helper image. */
@@ -32,34 +33,33 @@ interface Opened {
   readonly network: RunNetwork;
   /** Equal for runs that need the same network. */
   readonly key: string;
-  close(): Promise<void>;
+  close(): Promise<unknown>;
 }
 
-let announce: ((mark: string) => void) | undefined;
 let spare: Opened | undefined;
 
-/**
- * Lets this thread keep a network between runs. Such a network has its own mark, which goes to `listener`, and its own
- * reaper, which removes the network when the thread ends.
- */
-export function keepNetworks(listener: (mark: string) => void): void {
-  announce = listener;
-}
-
-export async function leaseNetwork({ docker, mark, image, services, ports }: Order): Promise<NetworkLease> {
+export async function leaseNetwork({
+  docker,
+  engine,
+  mark,
+  image,
+  services,
+  ports,
+}: Order): Promise<NetworkLease> {
   const hosts = services.map(hostOf);
   const key = JSON.stringify([image, hosts, ports]);
   // With more capabilities, a node could leave routes or firewall rules behind.
   const mayKeep =
-    announce !== undefined && services.every(({ settings }) => !settings.HostConfig?.CapAdd?.length);
+    areLeftoversAllowed() && services.every(({ settings }) => !settings.HostConfig?.CapAdd?.length);
   const open = async (): Promise<Opened> => {
+    // A network that outlasts its run needs a mark and a reaper of its own.
     const resources = mayKeep ? new RunResources(REAPER) : undefined;
-    if (resources !== undefined) announce?.(resources.mark);
-    const network = new RunNetwork(docker, resources?.mark ?? mark, image, hosts);
-    const close = async (): Promise<void> => {
+    const network = new RunNetwork(docker, engine, resources?.mark ?? mark, image, hosts);
+    const remove = async (): Promise<void> => {
       network.close();
       await resources?.close();
     };
+    const close = resources === undefined ? remove : leave(resources.mark, remove);
     await network.open(ports).catch(async (error: unknown) => {
       await close();
       throw error;
@@ -69,12 +69,12 @@ export async function leaseNetwork({ docker, mark, image, services, ports }: Ord
   const opened = (mayKeep && (await takeSpare(key))) || (await open());
   return {
     network: opened.network,
-    async release(isHealed, removeRun) {
+    async release(isHealed) {
       // Node fails an assertion if a tunnel is closed after its container has ended, so no tunnel is left waiting.
       const isReusable = mayKeep && isHealed && !opened.network.hasTunnel;
-      if (!isReusable) opened.network.close();
-      if ((await removeRun()) && isReusable && spare === undefined) spare = opened;
-      else await opened.close();
+      if (isReusable && (await hasLeftNetwork(mark).catch(() => false)) && spare === undefined)
+        spare = opened;
+      else void opened.close();
     },
   };
 }
@@ -84,7 +84,7 @@ async function takeSpare(key: string): Promise<Opened | undefined> {
   const taken = spare;
   spare = undefined;
   if (taken?.key === key && (await taken.network.renew().catch(() => false))) return taken;
-  await taken?.close();
+  void taken?.close();
   return undefined;
 }
 

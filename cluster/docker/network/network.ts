@@ -67,6 +67,7 @@ export class RunNetwork implements Switch {
   #lost: Loss | undefined;
   #listener = (_loss: Loss): void => {};
   readonly #docker: Docker;
+  readonly #engine: Daemon["engine"];
   readonly #mark: string;
   readonly #image: string;
   readonly #hosts: readonly Host[];
@@ -84,8 +85,9 @@ export class RunNetwork implements Switch {
   #isClosed = false;
 
   /** `image` is the helper image. */
-  constructor(docker: Docker, mark: string, image: string, hosts: readonly Host[]) {
+  constructor(docker: Docker, engine: Daemon["engine"], mark: string, image: string, hosts: readonly Host[]) {
     this.#docker = docker;
+    this.#engine = engine;
     this.#mark = mark;
     this.#image = image;
     this.#hosts = hosts;
@@ -139,7 +141,7 @@ export class RunNetwork implements Switch {
 
   /** Clears the network after a run that has healed its faults. Returns whether the network is as `open` left it. */
   async renew(): Promise<boolean> {
-    if (this.#watch.hasLost) return false;
+    if (this.#isClosed || this.#watch.hasLost) return false;
     await this.nft([`delete table ${this.firewall.table}`]);
     return (await this.#inAnchors("ss -K -t state connected > /dev/null", ...TRACES)) === this.#pristine;
   }
@@ -246,14 +248,15 @@ export class RunNetwork implements Switch {
   }
 
   /**
-   * Its interface in the daemon's network gives way to one that ends in the switch, which is process 1 to it. It
-   * joins that network all the same, or Podman would not hand its /etc/hosts on.
+   * Its interface ends in the switch, which is process 1 to it. Joining the daemon's network would take most of the time
+   * of its start. Under Podman it joins all the same, or Podman would not hand its /etc/hosts on.
    */
   async #anchor({ name, hostname, extraHosts = [], sysctls }: Host, number: number): Promise<Helper> {
     const hosts = this.#hosts.flatMap((host) =>
       namesOf(host).map((each) => `${each}:${this.address(host.name)}`),
     );
-    const anchor = await this.#helper(`anchor${number}`, number, {
+    const joins = this.#engine === "Podman";
+    const anchor = await this.#helper(`anchor${number}`, joins ? number : undefined, {
       Hostname: hostname,
       Labels: labelsOf(this.#mark, "anchor"),
       HostConfig: {
@@ -264,7 +267,7 @@ export class RunNetwork implements Switch {
     });
     await anchor.shell.run(
       // The daemon removes only eth0, so under another name its peer would stay on the machine after the run.
-      "ip link delete eth0",
+      ...(joins ? ["ip link delete eth0"] : []),
       `ip link add eth0 type veth peer name port${number} netns 1`,
       `ip address add ${this.#at(number)}/24 dev eth0`,
       "ip link set eth0 up",
@@ -298,7 +301,12 @@ export class RunNetwork implements Switch {
     };
   }
 
-  async #helper(role: string, number: number, options: Docker.ContainerCreateOptions): Promise<Helper> {
+  /** With a `number`, it has that address in the daemon's network. */
+  async #helper(
+    role: string,
+    number: number | undefined,
+    options: Docker.ContainerCreateOptions,
+  ): Promise<Helper> {
     const network = nameOf(this.#mark);
     const name = `${network}.${role}`;
     const container = await this.#docker.createContainer({
@@ -309,8 +317,16 @@ export class RunNetwork implements Switch {
       Cmd: Shell.COMMAND.slice(1),
       OpenStdin: true,
       StopSignal: "SIGKILL",
-      HostConfig: { ...options.HostConfig, NetworkMode: network, CapAdd: ["NET_ADMIN"] },
-      NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: this.#at(number) } } } },
+      HostConfig: {
+        ...options.HostConfig,
+        NetworkMode: number === undefined ? "none" : network,
+        CapAdd: ["NET_ADMIN"],
+      },
+      ...(number !== undefined && {
+        NetworkingConfig: {
+          EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: this.#at(number) } } },
+        },
+      }),
     });
     const shell = new Shell(this.#own(await startWithInput(this.#docker, container)));
     this.#watch.container(this.#docker, name, container);

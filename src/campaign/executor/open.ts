@@ -110,7 +110,7 @@ export async function openExecutor(
     if (pool === undefined || sources === undefined)
       return awaitTrial(() => runTrial(assignment, [kind], project, { cutoff, report }), cutoff);
     if (!needs.isTimed)
-      return runInPool(pool, { ...assignment, sources, keepsNetwork: true }, { cutoff, report });
+      return runInPool(pool, { ...assignment, sources, allowsLeftovers: true }, { cutoff, report });
     // A port cannot be sent to another process. Such a trial only measures how soon a planted bug is found.
     return awaitTrial(
       () => pool.run({ ...assignment, sources }).catch(rethrow),

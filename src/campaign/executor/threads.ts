@@ -32,8 +32,8 @@ export interface Assignment {
   readonly campaign?: string | undefined;
   /** Whether those runs get only an interim report. */
   readonly holdsReports?: boolean;
-  /** Whether the thread ends with the campaign, and so may keep a network of containers for its next trial. */
-  readonly keepsNetwork?: boolean;
+  /** Whether the thread ends with the campaign, and so its runs may have leftovers, such as a network of containers. */
+  readonly allowsLeftovers?: boolean;
   /** The failing real runs from before the campaign was resumed. Each is taken in place of a new run of its plan. */
   readonly failedBefore?: readonly BegunRun[] | undefined;
 }
