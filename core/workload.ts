@@ -126,6 +126,12 @@ export interface Workload<S extends Signature, Api> {
    */
   readonly hasStatelessClients?: boolean;
   /**
+   * Whether `final` makes the same read on each thread, so that a few threads on each node show as much as all threads.
+   *
+   * @hidden
+   */
+  readonly hasEqualFinalReads?: boolean;
+  /**
    * How long `final` waits for a state that does not change. The limit on the length of the run grows with it.
    *
    * @hidden

@@ -28,6 +28,7 @@ export interface ClientWorkload<S extends Signature, Client>
     | "comparesNodes"
     | "allowsStaleReads"
     | "hasStatelessClients"
+    | "hasEqualFinalReads"
     | "omissions"
     | "remarks"
   > {

@@ -64,6 +64,7 @@ export class Driver {
   #failure: { readonly error: unknown } | undefined;
   #advancing = false;
   #hasCeased = false;
+  #isDraining = false;
   #closed = false;
 
   constructor(options: DriverOptions) {
@@ -89,6 +90,16 @@ export class Driver {
       this.#fail = reject;
       this.#advance();
     });
+  }
+
+  /** Whether the phase starts no more operations, and waits only for the pending ones. */
+  get isDraining(): boolean {
+    return this.#isDraining && this.#finish !== undefined;
+  }
+
+  /** Ends the pending call of a thread's process with an unknown outcome. */
+  giveUp(process: Process): void {
+    this.#workers.get(this.#schedule.thread(process))?.giveUp(process);
   }
 
   /** Resolves when every operation has ended. */
@@ -171,6 +182,7 @@ export class Driver {
       for (;;) {
         const now = this.now();
         const decision = this.#schedule.next(now);
+        this.#isDraining = decision.kind === "done";
         if (decision.kind === "start") {
           this.#begin(decision.thread, decision.process, decision.call);
           continue;

@@ -36,6 +36,9 @@ export function describeError(error: unknown): string {
   return String(error);
 }
 
+/** The error of a call whose outcome the tester has stopped waiting for. */
+export const NO_ANSWER = "no answer in time";
+
 /** The reason that `abort` gives by default; made once, since each captures a stack. */
 const CLOSED = new DOMException("This operation was aborted", "AbortError");
 
@@ -44,6 +47,7 @@ export class Worker {
   #process: Process | undefined;
   #opened: OpenClient | undefined;
   #abort: AbortController | undefined;
+  #expire: (() => void) | undefined;
   /** The node that the client was opened for, and the node that it last reported through `servedBy`. */
   node: NodeId | undefined;
   servedBy: NodeId | undefined;
@@ -99,9 +103,8 @@ export class Worker {
       if (outcome.type === "info" || (outcome.type === "fail" && this.#options.renewsClients)) this.close();
       done(observed?.(outcome) ?? outcome);
     };
-    const timer = this.#options.runtime.timer(this.#options.timeout(call.f), () =>
-      settle({ type: "info", error: "no answer in time" }),
-    );
+    this.#expire = () => settle({ type: "info", error: NO_ANSWER });
+    const timer = this.#options.runtime.timer(this.#options.timeout(call.f), this.#expire);
     const handler = client.invoke[call.f];
     // Generators are typed, so only a script can name an unknown function.
     if (handler === undefined)
@@ -113,6 +116,11 @@ export class Worker {
         ? misused(error)
         : settle({ type: "info", error: describeAssertion(error) ?? describeError(error) }),
     );
+  }
+
+  /** Ends the pending call of `process` as its timeout would. */
+  giveUp(process: Process): void {
+    if (this.#process === process) this.#expire?.();
   }
 
   close(): void {

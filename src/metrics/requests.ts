@@ -15,6 +15,7 @@ import type { Operation } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import { isResponse } from "../../core/result/error-kinds.ts";
 import { type Arrivals, hasTimedOut } from "../../core/runner/arrivals.ts";
+import { NO_ANSWER } from "../../core/runner/worker.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { atRank } from "../../core/statistics/rank.ts";
 import { handshakesIn } from "../../core/timeline/latency.ts";
@@ -205,8 +206,9 @@ function refusedAmong(
   const refusedIn = (own: readonly Operation[]): Operation[] => {
     const rows: Operation[][] = [[]];
     for (const operation of own) {
-      const { invokeTime, completeTime } = operation;
-      if (!hasResult(operation) && !hasTimedOut(completeTime - invokeTime, timeout))
+      const { invokeTime, completeTime, error } = operation;
+      // The end of a real load gives up a request before its timeout.
+      if (!hasResult(operation) && error !== NO_ANSWER && !hasTimedOut(completeTime - invokeTime, timeout))
         rows.at(-1)?.push(operation);
       else if (rows.at(-1)?.length) rows.push([]);
     }

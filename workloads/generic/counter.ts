@@ -80,6 +80,7 @@ export function counterWorkload({ reads, most, negative }: Load): ClientWorkload
       return { f: "add", value: draw.chance(negative) ? -amount : amount };
     }),
     final: finalReads(READ),
+    hasEqualFinalReads: true,
     probes: () => [
       { f: "add", isRead: false, isUnconditional: true, draw: () => ({ value: 1 }) },
       { f: "read", isRead: true },

@@ -136,6 +136,7 @@ export function setWorkload(
     generator: additions<SetSignature>("add", shareOfReads),
     omissions: () => (isLarge && reads > 0 ? { notTried: [FEWER_READS] } : {}),
     final: finalReads(READ),
+    hasEqualFinalReads: true,
     probes: () => [
       { f: "add", isRead: false, isUnconditional: true, draw: (value) => ({ value }) },
       { f: "read", isRead: true },

@@ -1,15 +1,19 @@
 /** Makes the final reads of a run, and again while a wrong state may yet become right. */
-import { clients } from "../../generator/threads.ts";
+import type { OpGenerator } from "../../generator/generator.ts";
+import { clients, onThreads } from "../../generator/threads.ts";
 import { History } from "../../history/history.ts";
 import type { Nanos, Op, Signature } from "../../history/op.ts";
 import { CONCLUDE, concludes, type Plan } from "../../plan.ts";
 import { wait } from "../../runtime/wait.ts";
 import type { Omissions } from "../../scope.ts";
 import type { Workload } from "../../workload.ts";
+import { isOpenLoop } from "../arrivals.ts";
 import { whyFinalIsLast } from "../load.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import { longestWaiting, redeliveryTime } from "../patience.ts";
 import type { RunStage } from "../stage.ts";
+
+const READERS_PER_NODE = 2;
 
 /** Later stages follow only if the cluster is fit for more operations. */
 export function finalReads(run: OngoingRun, read = readUntilSettled): RunStage {
@@ -90,10 +94,17 @@ async function readAll(run: OngoingRun): Promise<void> {
   const positions = Array.from({ length: turns }, (_, turn) => turn * plan.concurrency);
   for (const position of positions) {
     if (workload.final !== undefined || !workload.comparesNodes) recording.moveClientsTo(position);
-    if (workload.final !== undefined) await recording.driver.phase(clients(workload.final));
+    if (workload.final !== undefined) await recording.driver.phase(onReaders(run, workload.final));
     if (!workload.comparesNodes) await readBack(run, [position]);
   }
   if (workload.comparesNodes) await readBack(run, positions);
+}
+
+/** A steady load may have hundreds of threads, only so that one is always free. Their reads would cost real time. */
+function onReaders({ test, recording }: OngoingRun, reads: OpGenerator<Signature>): OpGenerator {
+  const { plan, workload } = test;
+  if (plan.place === "simulated" || !isOpenLoop(plan) || !workload.hasEqualFinalReads) return clients(reads);
+  return clients(onThreads((thread) => thread < READERS_PER_NODE * recording.nodes.length, reads));
 }
 
 /** Makes each pass with thread 0 at each of these positions among the nodes. A case needs no other reads than its own, unless they may be stale. */

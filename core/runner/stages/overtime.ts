@@ -17,7 +17,8 @@ import { SECOND } from "../../runtime/runtime.ts";
 const MAX_OVERTIME: Nanos = 60 * SECOND;
 /** Even a short load waits so long for its faults, which may need an election or two. */
 const MIN_FOR_FAULTS: Nanos = 10 * SECOND;
-const LOOK_INTERVAL: Nanos = SECOND;
+/** A look costs CPU time, whereas only a real run pays for the wait until the next look. */
+const LOOK_INTERVAL = { simulated: SECOND, real: SECOND / 4 };
 
 /** How long a load may wait for its faults. A load of a second has no room for faults, and rounds give each fault more turns. */
 export function overtimeForFaults({ duration, roundsPerBoot, maxOvertime }: Plan): Nanos {
@@ -81,7 +82,7 @@ export class Overtime {
     if (this.#awaited.length > 0 || (hasTime && this.#progress.lacksSuccess())) this.#lastAwaited = time;
     else
       this.#isOver = time >= this.#lastAwaited + overtimeForOutages(this.#plan) || this.#progress.isServing();
-    this.nextLook = time + LOOK_INTERVAL;
+    this.nextLook = time + LOOK_INTERVAL[this.#plan.place === "simulated" ? "simulated" : "real"];
     return this.#isOver;
   }
 

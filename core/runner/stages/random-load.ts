@@ -7,6 +7,7 @@ import { uncountedFaults } from "../faults/counted.ts";
 import { Load } from "../load.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import type { RunStage } from "../stage.ts";
+import { givesUpRequests, withoutOvertaken } from "./overtaken.ts";
 import { overtimeForFaults, overtimeForOutages, type Progress } from "./overtime.ts";
 
 /** A load that `isStalled` ends at once, and can be played again. */
@@ -39,7 +40,8 @@ export function randomLoad(run: OngoingRun, isStalled?: () => boolean): RunStage
       const from = recording.events.length;
       run.isLoading = true;
       recording.calls.isLoadOver = false;
-      await recording.driver.phase(load.of(run.earlierRounds.length, recording.now(), progress));
+      const phase = recording.driver.phase(load.of(run.earlierRounds.length, recording.now(), progress));
+      await (givesUpRequests(paced) ? withoutOvertaken(run, from, phase) : phase);
       run.isLoading = false;
       recording.calls.isLoadOver = true;
       recording.releaseClients();

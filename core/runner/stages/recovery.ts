@@ -1,16 +1,28 @@
 /** Heals a quorum, which must serve while the other nodes stay broken. Then it heals everything, and waits for all nodes. */
 import { clients } from "../../generator/threads.ts";
 import { faultSpans } from "../../history/fault-spans.ts";
+import type { Omission } from "../../scope.ts";
 import type { OngoingRun } from "../ongoing-run.ts";
 import { endOfBackoff } from "../patience.ts";
 import type { RunStage } from "../stage.ts";
 
+const NO_QUORUM_ALONE: Omission = {
+  what: "the recovery of a quorum while the other nodes stay broken",
+  why: "a run that measures outages in real time heals all nodes at once",
+  remedy: "Test the configuration with `faultline run`.",
+  isFixed: true,
+};
+
 export function recovery(run: OngoingRun): RunStage {
   const { cluster, recording, healer } = run;
-  const { workload, faults } = run.test;
+  const { plan, workload, faults } = run.test;
+  const hasQuorum = cluster.can.recovery !== undefined && faults.length > 0;
+  // Cutting a quorum off may force one more election, which no figure of a study would show.
+  const skipsQuorum = hasQuorum && plan.place !== "simulated" && plan.availability.awaits !== undefined;
   return {
     // The healer bounds each wait, and the run's grace allows for those bounds.
     limit: 0,
+    omissions: () => (skipsQuorum ? { notTried: [NO_QUORUM_ALONE] } : undefined),
     async play() {
       for (const looking of recording.injectors.all.flatMap((each) => each.observed?.() ?? [])) await looking;
       enterRecovery(run);
@@ -23,8 +35,7 @@ export function recovery(run: OngoingRun): RunStage {
         for (const { name } of faults) await recording.nemesisDoes({ f: `heal-${name}`, value: null });
         await recording.driver.phase(clients(workload.quiet));
       }
-      if (cluster.can.recovery !== undefined && faults.length > 0)
-        await recording.nemesisDoes({ f: "heal-core", value: null });
+      if (hasQuorum && !skipsQuorum) await recording.nemesisDoes({ f: "heal-core", value: null });
       await recording.nemesisDoes({ f: "heal-all", value: null });
       return healer.isHopeless ? "stop" : "continue";
     },
