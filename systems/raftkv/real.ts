@@ -43,7 +43,10 @@ export const real: Omit<ContainerSystem<RaftKvOptions>, "name"> = {
     const { plan, options, backend } = node;
     checkReal(plan, options);
     const { peerTransport: _, ...settings } = options;
-    const experiment: Experiment = { bug: plan.bug, raftkv: settings };
+    // The seed chooses the first leader, so that no node leads more often. Virtual time costs nothing to wait for.
+    const standsFirst =
+      plan.place !== "simulated" && node.name === node.nodes[plan.seed % node.nodes.length]?.name;
+    const experiment: Experiment = { bug: plan.bug, raftkv: settings, ...(standsFirst && { standsFirst }) };
     return {
       command: [
         ...(backend === "docker" ? ["node", PACKED] : [process.execPath, serverBundle("serving")]),

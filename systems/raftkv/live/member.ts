@@ -23,6 +23,7 @@ import type { MemberId } from "../raft/message.ts";
 import type { TlsFiles } from "./credentials.ts";
 import { LiveDisk, makeDirectoryNow } from "./disk.ts";
 import { EventLoop } from "./event-loop.ts";
+import { hastenFirstElection } from "./first-election.ts";
 import { changesToStandAlone, commitChanges } from "./force-new-cluster.ts";
 import { foundedId, founders, nodeOf } from "./founding.ts";
 import { hexId, type Identity, readIdentity, writeIdentity } from "./identity.ts";
@@ -69,6 +70,8 @@ export interface MemberOptions {
   readonly initialClusterState: "new" | "existing";
   /** Removes all other members from the cluster that the data directory belongs to. */
   readonly forceNewCluster?: boolean;
+  /** Whether it stands for the first election of a new cluster without waiting for a timeout. */
+  readonly standsFirst?: boolean;
   readonly token: string;
   readonly peerTls: TlsFiles | undefined;
   readonly tuning: Tuning;
@@ -346,6 +349,7 @@ class RunningMember implements LiveMember {
     this.#publish().catch(crashed);
     this.#learnOfRemoval().catch(crashed);
     probeRoundTrips(this.#runtime, this.node, this.metrics);
+    if (this.#options.standsFirst) hastenFirstElection(this.#runtime, this.node.raft, tuning);
   }
 
   /** Removes all other members in the log on disk. False if there are none, or there is no log yet, as in etcd. */

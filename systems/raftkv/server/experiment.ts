@@ -20,13 +20,15 @@ const schema = z.strictObject({
     .string()
     .refine((bug) => bug === "" || mutants.some(({ name }) => name === bug), "there is no such bug"),
   raftkv: RaftKvOptions.omit({ peerTransport: true }),
+  /** Whether this founder stands for the first election at once. */
+  standsFirst: z.boolean().optional(),
 });
 export type Experiment = z.infer<typeof schema>;
 
 /** The configuration as the experiment, if there is one, wants it. Throws UsageError. */
 export function withExperiment(configuration: Configuration, text: string | undefined): Configuration {
   if (text === undefined) return configuration;
-  const { bug, raftkv } = parse(schema, parseJson(text), EXPERIMENT);
+  const { bug, raftkv, standsFirst } = parse(schema, parseJson(text), EXPERIMENT);
   const { tickMs, requestTimeoutMs, leaseCheckpointMs, ...settings } = raftkv;
   const tuning = {
     ...configuration.member.tuning,
@@ -40,7 +42,10 @@ export function withExperiment(configuration: Configuration, text: string | unde
     strictPermissions: true,
     bug,
   };
-  return { ...configuration, member: { ...configuration.member, tuning } };
+  return {
+    ...configuration,
+    member: { ...configuration.member, tuning, ...(standsFirst && { standsFirst }) },
+  };
 }
 
 function parseJson(text: string): unknown {
