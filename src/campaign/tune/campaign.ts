@@ -20,6 +20,7 @@ import { RunDirectory } from "../../store/run-directory.ts";
 import { readNamed } from "../../store/settings-file.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import type { RunNames } from "../executor/moved-run.ts";
+import { clusterJobs } from "../executor/room.ts";
 import type { CampaignKind } from "../lifecycle.ts";
 import { type Listed, ListedTrials, listedEntry } from "../listed.ts";
 import { withMeasuredLoad } from "../measured-load.ts";
@@ -43,6 +44,7 @@ import type { Measurement } from "./rating/rated.ts";
 import { hasLost } from "./rating/standing.ts";
 import { Reading } from "./reading.ts";
 import { requireOwnFlags } from "./server.ts";
+import { runsSideBySide } from "./side-by-side.ts";
 import { DEFAULT_BUDGET_SECONDS, realCommand, realSeconds } from "./simulator-limits.ts";
 import {
   type Candidate,
@@ -184,8 +186,9 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
     warnOfFewSeeds(settings.study, session);
     for (const message of idleInStudy(settings.study, candidates, session.project, settings.overrides))
       session.notify({ kind: "warning", message });
-    if (tuning.jobs === 1 && session.jobs !== undefined)
-      session.notify({ kind: "warning", message: "--jobs has no effect: real clusters run one at a time" });
+    const message =
+      "--jobs has no effect: these real clusters run one at a time, or they would distort the metrics";
+    if (tuning.jobs === 1 && (session.jobs ?? 1) > 1) session.notify({ kind: "warning", message });
     return tuning;
   },
   join: (settings, session) =>
@@ -268,6 +271,7 @@ export class Tuning
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
   readonly jobs: number | undefined;
+  readonly fewestJobs: number | undefined;
   protected readonly kind = tuneTrial;
   readonly #study: Study;
   readonly #settings: TuneSettings;
@@ -290,8 +294,12 @@ export class Tuning
     const { study, budget } = settings;
     this.plans = plansOf(study);
     this.budget = budget;
-    // Real clusters that ran side by side would distort each other's measurements.
-    this.jobs = candidates.every(({ plan }) => isDeterministic(plan)) ? undefined : 1;
+    if (!candidates.every(({ plan }) => isDeterministic(plan))) {
+      const isShared = session?.sources !== undefined && runsSideBySide(study, candidates, session.project);
+      this.jobs = isShared ? (session.jobs ?? clusterJobs().jobs) : 1;
+      // A further cluster starts only while the machine has room for it.
+      this.fewestJobs = 1;
+    }
     this.#seeds = candidates.map(() => firstRound(study));
     this.#session = session;
     this.#study = study;
