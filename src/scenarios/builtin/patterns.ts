@@ -46,7 +46,7 @@ export const patternScenarios: readonly NamedScenario[] = [
     faults: ["partition"],
     target: "n1,n2|n3",
     faultInterval: 6,
-    duration: 20,
+    duration: 12,
     seed: 1,
     anomaly: "linearizable: stale read",
     broken: { way: "a failed read returns the cached value", settings: { "config-cache.fallback": "cache" } },

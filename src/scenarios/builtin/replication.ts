@@ -41,14 +41,16 @@ export const replicationScenarios: readonly NamedScenario[] = [
     // Each write has a key of its own, so no later write hides its loss from the final reads.
     workloadOptions: { keys: 1, opsPerKey: 1, read: 0, staleRead: 0, cas: 0 },
     nodes: 4,
-    rate: 10,
+    rate: 20,
+    // With fewer clients, the side without a leader would fall far behind, and need a long load to overtake the other.
+    concurrency: 24,
     timeout: 1,
     // A node never truncates entries that it has committed, so the losing side can only rejoin by a snapshot.
-    raftkv: { snapshotEvery: 10, catchUpEntries: 2 },
+    raftkv: { tickMs: 50, snapshotEvery: 5, catchUpEntries: 0 },
     faults: ["partition"],
     target: "halves",
-    faultSchedule: [{ at: 1, fault: "partition", duration: 6 }],
-    duration: 14,
+    faultSchedule: [{ at: 0.3, fault: "partition", duration: 3 }],
+    duration: 5.5,
     failFast: false,
     seed: 1,
     anomaly: "durability: lost write",

@@ -43,7 +43,7 @@ const storeScenarios: readonly NamedScenario[] = [
     rate: 100,
     faults: ["reset"],
     faultInterval: 1,
-    duration: 10,
+    duration: 6,
     seed: 1,
     anomaly: "watch: missed event",
     broken: { way: "the store skips the compacted revisions", settings: { bug: "watch-skips-compacted" } },
@@ -63,7 +63,7 @@ const storeScenarios: readonly NamedScenario[] = [
     rate: 100,
     raftkv: { watchMaxEvents: 4 },
     faults: [],
-    duration: 5,
+    duration: 3,
     seed: 1,
     anomaly: "watch: missed event",
     broken: { way: "the revision that did not fit is skipped", settings: { bug: "watch-drops-unfitting" } },
@@ -109,8 +109,9 @@ export const watchScenarios: readonly NamedScenario[] = [
     // fall into the gaps even on a slow machine, where killed nodes would be down for most of the run.
     workloadOptions: { keys: 30 },
     faults: ["reset"],
-    faultSchedule: [{ at: 1, fault: "reset", duration: 10, value: { everyMs: 300, clients: true } }],
-    duration: 12,
+    faultSchedule: [{ at: 0.3, fault: "reset", duration: 2.4, value: { everyMs: 200, clients: true } }],
+    rate: 100,
+    duration: 3,
     anomaly: missedEvent,
     broken: {
       way: "the watch resumes at the current revision",
@@ -132,7 +133,7 @@ export const watchScenarios: readonly NamedScenario[] = [
     ...mirror,
     faults: ["kill"],
     faultInterval: 2,
-    duration: 20,
+    duration: 12,
     anomaly: missedEvent,
     broken: {
       way: "the watch resumes one revision too late",
@@ -157,7 +158,7 @@ export const watchScenarios: readonly NamedScenario[] = [
     nodes: 3,
     rate: 60,
     faults: [],
-    duration: 8,
+    duration: 3,
     seed: 1,
     anomaly: missedEvent,
     broken: {
