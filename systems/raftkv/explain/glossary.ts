@@ -1,7 +1,8 @@
 /** The standard names of what the store's observers find, and what each of Raft's invariants requires. */
+
+import type { Invariant } from "../../../protocols/raft/journal/violation.ts";
 import type { Entry } from "../../../reports/explain/glossary.ts";
 import type { Stall } from "../observers/progress/subject.ts";
-import type { Invariant } from "../raft/violation.ts";
 
 /** The clause is for explanations that are too long for a headline. */
 const INVARIANTS: { readonly [name in Invariant]: readonly [title: string, clause: string] } = {

@@ -3,10 +3,11 @@
  * so what was decoded last is remembered: with its bytes, since those that came back from a disk or off a wire may
  * differ.
  */
+
+import { sameBytes } from "../../../core/runtime/same-bytes.ts";
 import { decodeCommand } from "../kv/codec.ts";
 import type { Command } from "../kv/command.ts";
 import { CorruptLogError } from "../raft/log.ts";
-import { sameBytes } from "../raft/log-tree.ts";
 import type { Entry, Index } from "../raft/message.ts";
 import { PROPOSAL_HEADER_BYTES } from "./proposal.ts";
 

@@ -389,6 +389,7 @@ export class Node {
   }
 
   #step(message: Message): void {
+    this.#observer?.received(message);
     this.#options.progress?.received(message);
     try {
       this.raft.step(message);

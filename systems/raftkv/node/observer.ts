@@ -1,7 +1,6 @@
 /**
- * What a node lets an observer see of its inside, at the moment it happens: `NodeOptions.observer`. The simulator
- * hangs the invariants of raft here; a real server runs without one. An observer changes nothing and may throw, which
- * ends the run, not the node.
+ * What a node lets an observer see of its inside, at the moment it happens: `NodeOptions.observer`. The node's journal
+ * is written from here. An observer changes nothing.
  */
 import type { Bytes, LeaseId } from "../../../workloads/etcd/client/request.ts";
 import type { Applied, Command } from "../kv/command.ts";
@@ -47,6 +46,8 @@ export interface NodeObserver {
    * Called in the order of the appends.
    */
   written(append: NonNullable<Ready["append"]>, path: string, end: number): void;
+  /** A message of a peer's, before raft steps it. */
+  received(message: Message): void;
   /** A message leaves the node, or is stepped by its own core. */
   sent(message: Message): void;
   /** A client's command is about to be handed to raft, as this data. */

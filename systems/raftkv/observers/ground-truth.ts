@@ -13,13 +13,13 @@ import type { Anomaly, Facts, Verdict } from "../../../core/checker.ts";
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { Json, Nanos, NodeId, Process } from "../../../core/history/op.ts";
 import { CONNECT, type Connectable, connectAhead } from "../../../core/runtime/connectable.ts";
+import { sameBytes } from "../../../core/runtime/same-bytes.ts";
 import { ApiError, type KvApi, type KvRequest, type KvResponse } from "../../../workloads/etcd/client/api.ts";
 import type { RequestOp, Revision } from "../../../workloads/etcd/client/request.ts";
 import type { Applied, Command, CommandResponse } from "../kv/command.ts";
 import { NO_LEASE } from "../kv/lease-id.ts";
 import { isReadOnly } from "../kv/store.ts";
 import { proposalHash } from "../node/proposal.ts";
-import { sameBytes } from "../raft/log-tree.ts";
 import type { Entry, Index } from "../raft/message.ts";
 import type { SiteWatch } from "./coverage.ts";
 

@@ -1,8 +1,7 @@
 import { expect, it } from "vitest";
 import type { Hashed } from "../node/observer.ts";
-import type { MemberStart } from "../raft/member-shadow.ts";
 import { MemoryStorage } from "../raft/memory-storage.ts";
-import type { Configuration, MemberId } from "../raft/message.ts";
+import type { Configuration, MemberId, RaftCore } from "../raft/message.ts";
 import type { SiteWatch } from "./coverage.ts";
 import type { GroundTruth } from "./ground-truth.ts";
 import { InvariantWatch } from "./invariants.ts";
@@ -29,7 +28,7 @@ function watched() {
   const watch = new InvariantWatch(1, () => 7, sites, {} as GroundTruth);
   const member = (id: MemberId, node: string) => {
     const observer = watch.observer(id, node);
-    const core = { term: 1, configuration: of(1) } as unknown as MemberStart["core"];
+    const core = { term: 1, configuration: of(1) } as unknown as RaftCore;
     const hard = { term: 1, vote: 0, commit: 0 };
     const state = stateOf(0, 0);
     observer.started({

@@ -7,8 +7,8 @@
  */
 import type { ClusterEvent } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
+import { sameEntry } from "../../../protocols/raft/journal/log-tree.ts";
 import { PROPOSAL_HEADER_BYTES, proposerOf } from "../node/proposal.ts";
-import { sameEntry } from "../raft/log-tree.ts";
 import type { Entry, Index, LogStorage, MemberId, RaftCore, Ready } from "../raft/message.ts";
 import { describeEntry } from "./describe.ts";
 

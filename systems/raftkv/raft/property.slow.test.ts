@@ -1,19 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draws } from "../../../core/testing/thorough.ts";
-import { build, heal, type Setup, takeStep } from "./testing/schedule.ts";
-
-const setup: fc.Arbitrary<Omit<Setup, "bug">> = fc.record({
-  voters: fc.constantFrom(1, 3, 3, 4, 5),
-  spares: fc.nat({ max: 2 }),
-  preVote: fc.boolean(),
-  checkQuorum: fc.boolean(),
-  maxEntriesPerMessage: fc.constantFrom(0, 1, 2),
-  maxInflightMessages: fc.constantFrom(1, 2, 8),
-  seed: fc.integer(),
-});
-
-const steps = fc.array(fc.maxSafeNat(), { minLength: 250, maxLength: 400, size: "max" });
+import { build, heal, type Setup, setups, steps, takeStep } from "./testing/schedule.ts";
 
 /** Throws at the first broken invariant; afterwards the cluster is healed, and what does not recover throws as well. */
 function live(chosen: Omit<Setup, "bug">, numbers: readonly number[], bug: string): void {
@@ -26,7 +14,7 @@ function live(chosen: Omit<Setup, "bug">, numbers: readonly number[], bug: strin
 describe("a cluster under random schedules", () => {
   it("keeps every invariant, and recovers once it is healed", async () => {
     await fc.assert(
-      fc.property(setup, steps, (chosen, numbers) => live(chosen, numbers, "")),
+      fc.property(setups, steps, (chosen, numbers) => live(chosen, numbers, "")),
       { seed: 1, numRuns: draws(400) },
     );
   });
@@ -35,7 +23,7 @@ describe("a cluster under random schedules", () => {
     let commits = 0;
     let snapshots = 0;
     await fc.assert(
-      fc.property(setup, steps, (chosen, numbers) => {
+      fc.property(setups, steps, (chosen, numbers) => {
         const cluster = build({ ...chosen, bug: "" });
         for (const number of numbers) takeStep(cluster, number);
         commits += cluster.invariants.commit;
@@ -87,7 +75,7 @@ const found: readonly [bug: string, runs: number, what: RegExp][] = [
 describe("a planted bug under random schedules", () => {
   it.each(found)("%s is found", async (bug, runs, what) => {
     const search = fc.assert(
-      fc.property(setup, steps, (chosen, numbers) => live(chosen, numbers, bug)),
+      fc.property(setups, steps, (chosen, numbers) => live(chosen, numbers, bug)),
       { seed: 3, numRuns: runs, endOnFailure: true },
     );
     expect(await search.catch(({ cause }) => String(cause))).toMatch(what);

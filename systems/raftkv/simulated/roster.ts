@@ -79,7 +79,7 @@ export class Roster {
       member,
       members: join ? [] : this.#founders,
       join: join,
-      hasLostData: () => this.#watch.hasEnded,
+      hasLostData: () => this.#watch.check.hasEnded,
       tick: raftkv.tickMs * MILLISECOND,
       electionTicks: raftkv.electionTicks,
       heartbeatTicks: raftkv.heartbeatTicks,

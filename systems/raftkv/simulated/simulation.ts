@@ -69,7 +69,7 @@ function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
     ...operator.abilities(),
     node: (runtime) => roster.start(runtime),
     onDiskFault(_node, fault) {
-      if (fault && DESTRUCTIVE.includes(fault.kind)) invariants.forgets(`disk fault (${fault.kind})`);
+      if (fault && DESTRUCTIVE.includes(fault.kind)) invariants.check.forgets(`disk fault (${fault.kind})`);
     },
     stop: (node) => roster.stop(node),
     isRemoved: (node) => roster.machine(node).vacant,
@@ -79,13 +79,13 @@ function attach(cluster: Simulation<RaftKvOptions>): SimulationHooks {
     },
     ready: (node) => operator.probe(node),
     abandonBoot: () =>
-      now() > invariants.brokenAt + HOPE
+      now() > invariants.check.brokenAt + HOPE
         ? "the cluster had broken a rule of raft, and not all its nodes served"
         : undefined,
     startCore: () => new RecoveryCore(cluster, roster.machines).start(),
     recoveryBound: 30 * tickMs * electionTicks * MILLISECOND + 20 * SECOND,
     verdicts: () =>
-      [invariants.verdict(), progress.verdict(invariants.brokenAt), truth.verdict()].filter(
+      [invariants.verdict(), progress.verdict(invariants.check.brokenAt), truth.verdict()].filter(
         (verdict) => verdict !== undefined,
       ),
   };

@@ -7,20 +7,16 @@ import { USUAL_SYNC } from "../../../../cluster/simulator/files/disk.ts";
 import type { Nanos } from "../../../../core/history/op.ts";
 import { longestRoundTripMs } from "../../../../core/plan/regions.ts";
 import type { Plan } from "../../../../core/plan.ts";
-import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
+import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import type { Store } from "../../kv/store.ts";
 import type { RaftKvOptions } from "../../options.ts";
+import { RETRY } from "./subject.ts";
 
-/** Ticks between two looks at a node. */
-export const SAMPLE = 4;
-/** After this a leader proposes again what it did for a lease, if that was not applied. */
-export const LEASE_RETRY: Nanos = 3 * SECOND;
 const NEGLIGIBLE = 1e-12;
 /** The time until a stream sends a lost segment again. The calm clock stands still for any longer wait. */
 const RETRANSMISSION: Nanos = 300 * MILLISECOND;
-/** Ticks that a node waits at most: before it dials again, repeats a question, gives up a snapshot. */
+/** Ticks that a node waits at most before it dials again, and before it gives up a snapshot. */
 const REDIAL = 8;
-export const RETRY = 5;
 const SNAPSHOT_PATIENCE = 100;
 
 export interface Bounds {

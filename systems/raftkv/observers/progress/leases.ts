@@ -6,8 +6,7 @@
 import type { Nanos } from "../../../../core/history/op.ts";
 import { MILLISECOND, SECOND, seconds } from "../../../../core/runtime/runtime.ts";
 import type { LeaseId } from "../../../../workloads/etcd/client/request.ts";
-import { LEASE_RETRY, SAMPLE } from "./bounds.ts";
-import { type Context, type Subject, Wait } from "./subject.ts";
+import { type Context, LEASE_RETRY, SAMPLE, type Subject, Wait } from "./subject.ts";
 
 interface Life {
   /** By the leader's ticks; never before its true end. */

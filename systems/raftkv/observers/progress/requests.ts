@@ -9,8 +9,7 @@ import type { Bytes, KeyValue } from "../../../../workloads/etcd/client/request.
 import { ErrNoLeader, ErrTooManyRequests, ErrUnhealthy } from "../../kv/errors.ts";
 import type { ClientMessage, ServerMessage } from "../../node/protocol.ts";
 import type { Message } from "../../raft/message.ts";
-import { LEASE_RETRY, RETRY } from "./bounds.ts";
-import type { Context, Subject } from "./subject.ts";
+import { type Context, LEASE_RETRY, RETRY, type Subject } from "./subject.ts";
 
 type Request = Extract<ClientMessage, { kind: "request" | "member" }>;
 

@@ -8,9 +8,8 @@ import { contains, upperBound } from "../../kv/interval.ts";
 import type { SessionObserver } from "../../node/observer.ts";
 import type { ClientMessage, ServerMessage } from "../../node/protocol.ts";
 import { PROGRESS_TICKS } from "../../node/server.ts";
-import { SAMPLE } from "./bounds.ts";
 import type { Pending, RequestRules } from "./requests.ts";
-import type { Context, Subject } from "./subject.ts";
+import { type Context, SAMPLE, type Subject } from "./subject.ts";
 
 /** Ticks within which a watch gets what it is owed. */
 const PROMPT = 2 * SAMPLE;

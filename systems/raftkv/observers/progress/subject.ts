@@ -1,10 +1,19 @@
 /** What the rules of progress share: the node that they watch, and how they report. */
 import type { Calm } from "../../../../cluster/simulator/calm.ts";
 import type { Nanos, NodeId } from "../../../../core/history/op.ts";
+import { SECOND } from "../../../../core/runtime/runtime.ts";
 import type { Node } from "../../node/node.ts";
 import type { RaftKvOptions } from "../../options.ts";
 import type { MemberId } from "../../raft/message.ts";
 import type { Bounds } from "./bounds.ts";
+
+/** Ticks between two looks at a node. */
+export const SAMPLE = 4;
+/** After this a leader proposes again what it did for a lease, if that was not applied. */
+export const LEASE_RETRY: Nanos = 3 * SECOND;
+/** Ticks that a node waits at most before it repeats a question. */
+export const RETRY = 5;
+export const NEVER: Nanos = Number.POSITIVE_INFINITY;
 
 export type Stall =
   | "needless election"

@@ -8,9 +8,10 @@
  *
  * A message that is not delivered within the bounds was lost as far as anybody can tell, so there is no step for it.
  */
+
+import { describeConfiguration } from "../../../../protocols/raft/journal/quorum-overlap.ts";
+import { Violation } from "../../../../protocols/raft/journal/violation.ts";
 import type { Entry, MemberId, Message } from "../message.ts";
-import { describeConfiguration } from "../quorum-overlap.ts";
-import { Violation } from "../violation.ts";
 import { SteppedCluster, type SteppedMember } from "./stepped-cluster.ts";
 
 export type Action =

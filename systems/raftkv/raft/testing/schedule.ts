@@ -2,9 +2,11 @@
  * Random life for a stepped cluster. A schedule is a list of numbers, each of which chooses the next step among those
  * that are possible, so that every list is a schedule and a shorter list is a simpler one.
  */
+
+import * as fc from "fast-check";
+import { describeConfiguration } from "../../../../protocols/raft/journal/quorum-overlap.ts";
 import type { ConfigChange, Index, MemberId } from "../message.ts";
-import { describeConfiguration } from "../quorum-overlap.ts";
-import { SteppedCluster, type SteppedMember, type Tuning } from "./stepped-cluster.ts";
+import { SteppedCluster, type SteppedMember, type SteppedOptions, type Tuning } from "./stepped-cluster.ts";
 
 export interface Setup {
   readonly voters: number;
@@ -19,6 +21,22 @@ export interface Setup {
   readonly seed: number;
   readonly bug: string;
 }
+
+export const setups: fc.Arbitrary<Omit<Setup, "bug">> = fc.record({
+  voters: fc.constantFrom(1, 3, 3, 4, 5),
+  spares: fc.nat({ max: 2 }),
+  preVote: fc.boolean(),
+  checkQuorum: fc.boolean(),
+  maxEntriesPerMessage: fc.constantFrom(0, 1, 2),
+  maxInflightMessages: fc.constantFrom(1, 2, 8),
+  seed: fc.integer(),
+});
+
+export const steps: fc.Arbitrary<number[]> = fc.array(fc.maxSafeNat(), {
+  minLength: 250,
+  maxLength: 400,
+  size: "max",
+});
 
 /** In ticks; short, so that random ticks bring about elections. */
 const electionTicks = 4;
@@ -51,7 +69,7 @@ const choices: readonly Choice[] = Object.entries(weights).flatMap(([choice, wei
   Array<Choice>(weight).fill(choice as Choice),
 );
 
-export function build(setup: Setup): SteppedCluster {
+export function build(setup: Setup, write?: SteppedOptions["write"]): SteppedCluster {
   let state = setup.seed | 0;
   const random = (bound: number): number => {
     state = (Math.imul(state, 1664525) + 1013904223) | 0;
@@ -79,6 +97,7 @@ export function build(setup: Setup): SteppedCluster {
     spares: ids.slice(setup.voters),
     random,
     applyAtOnce: false,
+    write,
   });
 }
 

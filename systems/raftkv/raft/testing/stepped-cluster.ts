@@ -5,7 +5,8 @@
  *
  * Tests choose the steps: at random, or all of them.
  */
-import { RaftInvariants } from "../invariants.ts";
+import type { RaftInvariants } from "../../../../protocols/raft/journal/invariants.ts";
+import type { JournalOptions } from "../../observers/journal.ts";
 import { MemoryStorage } from "../memory-storage.ts";
 import type {
   ConfigChange,
@@ -21,6 +22,7 @@ import type {
   Ready,
 } from "../message.ts";
 import { createRaft } from "../raft.ts";
+import { hashed, Journals } from "./journals.ts";
 
 export type Tuning = Omit<RaftOptions, "id" | "storage" | "hard" | "applied" | "random" | "trace">;
 
@@ -31,6 +33,8 @@ export interface SteppedOptions extends Tuning {
   readonly random: (bound: number) => number;
   /** Apply at once what a core hands out; otherwise it waits for `apply`. */
   readonly applyAtOnce: boolean;
+  /** Takes the records of the journals in place of the invariants. */
+  readonly write?: JournalOptions["write"] | undefined;
 }
 
 type Append = NonNullable<Ready["append"]>;
@@ -68,11 +72,13 @@ export class SteppedCluster {
   /** Messages under way, oldest first. */
   readonly network: Message[] = [];
   readonly #options: SteppedOptions;
+  readonly #journals: Journals;
   #reads = 0;
 
   constructor(options: SteppedOptions) {
     this.#options = options;
-    this.invariants = new RaftInvariants({ maxInflight: options.maxInflightMessages });
+    this.#journals = new Journals(options.maxInflightMessages, options.write);
+    this.invariants = this.#journals.invariants;
     const configuration: Configuration = {
       voters: options.voters,
       votersOutgoing: [],
@@ -104,16 +110,10 @@ export class SteppedCluster {
       storage,
       hard,
       applied: member.applied,
-      trace: () => {},
+      trace: ({ kind }) => kind === "commit-advanced" && this.#journals.of(member.id).commitAdvanced(),
     });
     member.core = core;
-    this.invariants.started(member.id, {
-      core,
-      storage,
-      hard,
-      applied: member.applied,
-      stateHash: member.stateHash,
-    });
+    this.#journals.start(member.id, { core, storage, hard, applied: member.applied }, member.stateHash);
     this.#drain(member, core);
   }
 
@@ -155,7 +155,7 @@ export class SteppedCluster {
   /** The context of the read, to be found in `answered` later. */
   read(member: SteppedMember): number {
     const context = ++this.#reads;
-    this.invariants.readRequested(member.id, context, false);
+    this.#journals.of(member.id).readRequested(context, false);
     member.core!.readIndex(context);
     this.#drain(member, member.core!);
     return context;
@@ -182,15 +182,15 @@ export class SteppedCluster {
     const core = member.core!;
     const append = member.pending.shift()!;
     write(member, append);
-    this.invariants.persisted(member.id, append);
+    this.#journals.of(member.id).synced(append);
     if (append.snapshot !== undefined) {
       member.applied = append.snapshot.meta.index;
       member.unapplied = member.unapplied.filter((entry) => entry.index > member.applied);
       member.stateHash = (append.snapshot.data as SnapshotData).stateHash;
-      this.invariants.restored(member.id, member.applied, member.stateHash);
+      this.#journals.of(member.id).restored(member.applied, hashed(member.stateHash));
     }
     for (const message of append.afterSync) {
-      this.invariants.sent(message);
+      this.#journals.of(member.id).sent(message);
       if (message.to === member.id) core.step(message);
       else this.network.push(message);
     }
@@ -215,6 +215,7 @@ export class SteppedCluster {
   #step(message: Message): void {
     const receiver = this.member(message.to);
     if (receiver?.core !== undefined) {
+      this.#journals.of(receiver.id).received(message);
       receiver.core.step(message);
       this.#drain(receiver, receiver.core);
     }
@@ -233,9 +234,9 @@ export class SteppedCluster {
   #drain(member: SteppedMember, core: RaftCore): void {
     while (core.hasReady()) {
       const ready = core.takeReady();
-      this.invariants.ready(member.id, ready);
+      this.#journals.of(member.id).ready(ready);
       for (const message of ready.messages) {
-        this.invariants.sent(message);
+        this.#journals.of(member.id).sent(message);
         this.network.push(message);
       }
       if (ready.append !== undefined) member.pending.push(ready.append);
@@ -250,9 +251,9 @@ export class SteppedCluster {
     member.applied = entry.index;
     member.stateHash = mix(mix(member.stateHash, entry.term), entry.kind === "config" ? -1 : 0);
     for (const byte of entry.data) member.stateHash = mix(member.stateHash, byte);
-    this.invariants.applied(member.id, entry.index, member.stateHash);
+    this.#journals.of(member.id).applied(entry, hashed(member.stateHash));
     if (entry.kind === "config")
-      this.invariants.configurationApplied(member.id, entry.index, core.applyConfigChange(entry.change));
+      this.#journals.of(member.id).configurationApplied(entry.index, core.applyConfigChange(entry.change));
     core.storageApplied(entry.index);
   }
 }

@@ -52,7 +52,7 @@ const SOURCES: { readonly [checker: string]: readonly string[] } = {
   "ordered-sequential": ["systems/zookeeper/workloads/sequential-checker.ts"],
   "znode-watch": ["systems/zookeeper/workloads/watch-checker.ts", REVISION_ORDER],
   "session-expiry": ["systems/zookeeper/workloads/session-checker.ts", EXPIRY],
-  "raft-invariants": ["systems/raftkv/raft/violation.ts"],
+  "raft-invariants": ["protocols/raft/journal/violation.ts"],
   "progress-invariants": ["systems/raftkv/observers/progress/subject.ts"],
   "ground-truth": ["systems/raftkv/observers/ground-truth.ts"],
   logs: ["cluster/services/log-patterns.ts"],

@@ -2,7 +2,8 @@
  * All logs that a cluster ever had, as one tree: a node stands for an entry at (index, term) and knows the node before
  * it. Two logs that hold the same node are equal up to there, exactly and not by a hash; a log is a path.
  */
-import type { Entry, Index, MemberId, Term } from "./message.ts";
+import { sameBytes } from "../../../core/runtime/same-bytes.ts";
+import type { Entry, Index, MemberId, Term } from "./records.ts";
 import { type MemberNames, numbered, Violation } from "./violation.ts";
 
 export interface LogNode {
@@ -11,15 +12,13 @@ export interface LogNode {
   /** Undefined before the first entry, below a snapshot whose past was never seen, and where the past was pruned. */
   previous: LogNode | undefined;
   /** Undefined before the first entry, and for the end of a past that was never seen. */
-  readonly entry: Entry | undefined;
+  entry: Entry | undefined;
   /** Who was first seen to have it; 0 if nobody was. */
-  readonly by: MemberId;
+  by: MemberId;
   /** Another entry at the same index, of another term. */
   sibling: LogNode | undefined;
-  /** Term of the leader that first committed it. Along the committed history it never decreases. */
-  committedIn: Term;
   /** State machine after this entry, by the first member that applied it. */
-  stateHash: number | undefined;
+  stateHash: string | number | undefined;
   stateHashBy: MemberId;
 }
 
@@ -40,7 +39,7 @@ export class LogTree {
     const known = this.#find(entry.index, entry.term);
     if (known === undefined) return this.#insert(newNode(entry.index, entry.term, previous, entry, member));
     // The end of an unseen past, which is now seen: only the term could be compared.
-    if (known.entry === undefined) return known;
+    if (known.entry === undefined) return Object.assign(known, { previous, entry, by: member });
     if (known.previous !== previous && known.previous?.entry !== undefined && previous.entry !== undefined)
       throw mismatch(
         member,
@@ -122,6 +121,13 @@ export class LogPath {
     this.#nodes.push(node);
   }
 
+  /** The log as it is now. */
+  copy(): LogPath {
+    const copy = new LogPath(this.at(this.#base)!);
+    copy.#nodes = this.#nodes.slice(this.#base - this.#offset);
+    return copy;
+  }
+
   restart(first: LogNode): void {
     this.#base = first.index;
     this.#offset = first.index;
@@ -142,29 +148,11 @@ export class LogPath {
 /** Entries of one index: do they say the same? */
 export function sameEntry(a: Entry, b: Entry): boolean {
   if (a === b) return true;
-  if (a.term !== b.term || a.kind !== b.kind || !sameBytes(a.data, b.data)) return false;
-  return a.kind !== "config" || b.kind !== "config" || sameChange(a, b);
-}
-
-export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  if (a === b) return true;
-  if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
-  return true;
-}
-
-type ConfigEntry = Extract<Entry, { readonly kind: "config" }>;
-
-function sameChange(a: ConfigEntry, b: ConfigEntry): boolean {
-  const { changes, transition } = a.change;
-  return (
-    transition === b.change.transition &&
-    changes.length === b.change.changes.length &&
-    changes.every((change, position) => {
-      const other = b.change.changes[position]!;
-      return change.type === other.type && change.member === other.member;
-    })
-  );
+  if (a.term !== b.term || a.kind !== b.kind) return false;
+  if (a.change !== b.change && JSON.stringify(a.change) !== JSON.stringify(b.change)) return false;
+  return typeof a.data === "object" && typeof b.data === "object"
+    ? sameBytes(a.data, b.data)
+    : a.data === b.data;
 }
 
 function newNode(
@@ -181,7 +169,6 @@ function newNode(
     entry,
     by,
     sibling: undefined,
-    committedIn: 0,
     stateHash: undefined,
     stateHashBy: 0,
   };

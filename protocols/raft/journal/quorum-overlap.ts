@@ -1,5 +1,5 @@
 /** Whether two configurations can decide apart: the question that joint consensus answers (dissertation, 4.1 and 4.3). */
-import type { Configuration, MemberId } from "./message.ts";
+import type { Configuration, MemberId } from "./records.ts";
 import { type MemberNames, numbered } from "./violation.ts";
 
 /**
@@ -19,14 +19,14 @@ export function disjointQuorum(before: Configuration, after: Configuration): Mem
 }
 
 function isQuorum(configuration: Configuration, voters: readonly MemberId[], set: number): boolean {
-  return (
-    isMajority(configuration.voters, voters, set) && isMajority(configuration.votersOutgoing, voters, set)
-  );
+  const isInSet = (member: MemberId): boolean => ((set >> voters.indexOf(member)) & 1) === 1;
+  return isMajority(configuration.voters, isInSet) && isMajority(configuration.votersOutgoing, isInSet);
 }
 
-function isMajority(half: readonly MemberId[], voters: readonly MemberId[], set: number): boolean {
+/** Whether most of one half of a configuration agree. An empty half has no say. */
+export function isMajority(half: readonly MemberId[], agrees: (member: MemberId) => boolean): boolean {
   let count = 0;
-  for (const voter of half) count += (set >> voters.indexOf(voter)) & 1;
+  for (const voter of half) if (agrees(voter)) count++;
   return half.length === 0 || count * 2 > half.length;
 }
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { RaftInvariants } from "./invariants.ts";
-import type { MemberStart } from "./member-shadow.ts";
-import { MemoryStorage } from "./memory-storage.ts";
+import { type Invariant, Violation } from "../../../protocols/raft/journal/violation.ts";
+import { MemoryStorage } from "../raft/memory-storage.ts";
 import type {
   Configuration,
   Entry,
@@ -13,10 +12,13 @@ import type {
   Ready,
   Role,
   Term,
-} from "./message.ts";
-import { type Invariant, Violation } from "./violation.ts";
+} from "../raft/message.ts";
+import { hashed, Journals } from "../raft/testing/journals.ts";
+import type { Journal, Start } from "./journal.ts";
 
 type Append = NonNullable<Ready["append"]>;
+
+type Recovered = Partial<Start> & { readonly stateHash?: number };
 
 const none = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false };
 const three: Configuration = { ...none, voters: [1, 2, 3] };
@@ -30,26 +32,34 @@ class Puppet {
   configuration: Configuration = three;
   progress: RaftStatus["progress"] = [];
   readonly id: MemberId;
-  readonly observer: RaftInvariants;
+  readonly observer: Journals;
 
-  constructor(id: MemberId, observer: RaftInvariants, recovered: Partial<MemberStart> = {}) {
+  constructor(id: MemberId, observer: Journals, recovered: Recovered = {}) {
     this.id = id;
     this.observer = observer;
     this.start(recovered);
   }
 
-  start(recovered: Partial<MemberStart>): void {
+  start(recovered: Recovered): void {
     const hard = recovered.hard ?? { term: 0, vote: 0, commit: 0 };
     this.role = "follower";
     this.term = hard.term;
     this.commit = hard.commit;
-    this.observer.started(this.id, {
-      core: this as unknown as MemberStart["core"],
-      storage: new MemoryStorage(three),
-      hard,
-      applied: 0,
-      ...recovered,
-    });
+    this.observer.start(
+      this.id,
+      {
+        core: this as unknown as Start["core"],
+        storage: new MemoryStorage(three),
+        hard,
+        applied: 0,
+        ...recovered,
+      },
+      recovered.stateHash ?? 0,
+    );
+  }
+
+  get journal(): Journal {
+    return this.observer.of(this.id);
   }
 
   status(): Pick<RaftStatus, "progress"> {
@@ -57,7 +67,7 @@ class Puppet {
   }
 
   ready(ready: Partial<Ready>): void {
-    this.observer.ready(this.id, { messages: [], committed: [], readStates: [], ...ready });
+    this.journal.ready({ messages: [], committed: [], readStates: [], ...ready });
   }
 
   /** Hands a batch out; it is not durable yet. */
@@ -81,18 +91,19 @@ class Puppet {
 
   /** Hands a batch out and makes it durable. */
   store(entries: readonly Entry[], hard?: HardState): void {
-    this.observer.persisted(this.id, this.write(entries, hard));
+    this.journal.synced(this.write(entries, hard));
   }
 
   lead(term: Term): void {
     this.term = term;
     this.role = "leader";
-    this.ready({});
+    this.write([], { term, vote: this.id, commit: this.commit });
   }
 
   follow(term: Term): void {
     this.term = term;
     this.role = "follower";
+    this.write([], { term, vote: 0, commit: this.commit });
   }
 
   commitTo(index: Index): void {
@@ -101,8 +112,8 @@ class Puppet {
   }
 }
 
-function trio(): { observer: RaftInvariants; n1: Puppet; n2: Puppet; n3: Puppet } {
-  const observer = new RaftInvariants({ maxInflight: 2 });
+function trio(): { observer: Journals; n1: Puppet; n2: Puppet; n3: Puppet } {
+  const observer = new Journals(2);
   const [n1, n2, n3] = [new Puppet(1, observer), new Puppet(2, observer), new Puppet(3, observer)];
   return { observer, n1, n2, n3 };
 }
@@ -169,8 +180,7 @@ describe("elections", () => {
     n1.lead(1);
     n2.lead(2);
     n1.lead(3);
-    n2.term = 3;
-    expect(violation(() => n2.ready({}))).toMatchObject({ invariant: "election-safety", member: 2, term: 3 });
+    expect(violation(() => n2.lead(3))).toMatchObject({ invariant: "election-safety", member: 2, term: 3 });
   });
 
   it("do not let a member lead a term again after a restart", () => {
@@ -182,10 +192,10 @@ describe("elections", () => {
 
   it("allow one vote per term and member, repeated or not", () => {
     const { observer } = trio();
-    observer.sent(grant(3, 1, 1));
-    observer.sent(grant(3, 1, 1));
-    observer.sent(grant(3, 2, 2));
-    expect(violation(() => observer.sent(grant(3, 2, 1)))).toMatchObject({
+    observer.of(3).sent(grant(3, 1, 1));
+    observer.of(3).sent(grant(3, 1, 1));
+    observer.of(3).sent(grant(3, 2, 2));
+    expect(violation(() => observer.of(3).sent(grant(3, 2, 1)))).toMatchObject({
       invariant: "one-vote-per-term",
       member: 3,
     });
@@ -193,10 +203,10 @@ describe("elections", () => {
 
   it("give no vote to a shorter or older log", () => {
     const { observer } = committed();
-    observer.sent(request(3, 2, 2, 2, 1));
-    observer.sent(grant(2, 3, 2));
-    observer.sent(request(3, 2, 3, 1, 1));
-    expect(violation(() => observer.sent(grant(2, 3, 3)))).toMatchObject({
+    observer.of(3).sent(request(3, 2, 2, 2, 1));
+    observer.of(2).sent(grant(2, 3, 2));
+    observer.of(3).sent(request(3, 2, 3, 1, 1));
+    expect(violation(() => observer.of(2).sent(grant(2, 3, 3)))).toMatchObject({
       invariant: "vote-up-to-date",
       member: 2,
       index: 2,
@@ -205,29 +215,29 @@ describe("elections", () => {
 
   it("do not hold against a voter what the new leader sent it after its vote", () => {
     const { observer, n2 } = committed();
-    observer.sent(request(3, 2, 2, 2, 1));
+    observer.of(3).sent(request(3, 2, 2, 2, 1));
     n2.follow(2);
     n2.store([entry(3, 2)]);
-    observer.sent(grant(2, 3, 2));
+    observer.of(2).sent(grant(2, 3, 2));
   });
 
   it("do not hold against a voter what it learnt in a later term, before a slow disk let its vote go", () => {
     const { observer, n2 } = committed();
-    observer.sent(request(3, 2, 2, 2, 1));
+    observer.of(3).sent(request(3, 2, 2, 2, 1));
     n2.follow(2);
     n2.write([], { term: 2, vote: 3, commit: 0 }, [grant(2, 3, 2)]);
     n2.follow(3);
     n2.store([entry(3, 1)]);
-    observer.sent(grant(2, 3, 2));
+    observer.of(2).sent(grant(2, 3, 2));
   });
 
   it("check a vote by the log it was decided on, not by what came before it was sent", () => {
     const { observer, n3 } = committed();
-    observer.sent(request(1, 3, 2, 1, 1));
+    observer.of(1).sent(request(1, 3, 2, 1, 1));
     n3.follow(2);
     n3.answer(grant(3, 1, 2));
     n3.write([entry(1, 1), entry(2, 1)]);
-    observer.sent(grant(3, 1, 2));
+    observer.of(3).sent(grant(3, 1, 2));
   });
 
   it("choose leaders that have everything committed in earlier terms", () => {
@@ -258,15 +268,15 @@ describe("restarts", () => {
     const lost = n2.write([entry(1, 1)]);
     n2.start({ hard: { term: 1, vote: 0, commit: 0 } });
     n2.write([entry(1, 1)]);
-    observer.persisted(2, lost);
-    expect(violation(() => observer.sent(accept(2, 1, 1, 1)))).toMatchObject({
+    observer.of(2).synced(lost);
+    expect(violation(() => observer.of(2).sent(accept(2, 1, 1, 1)))).toMatchObject({
       invariant: "acknowledge-durable",
     });
   });
 
   it("forget no vote that was given", () => {
     const { observer, n2 } = trio();
-    observer.sent(grant(2, 1, 4));
+    observer.of(2).sent(grant(2, 1, 4));
     expect(violation(() => n2.start({ hard: { term: 3, vote: 0, commit: 0 } }))).toMatchObject({
       invariant: "promise-survives-restart",
       member: 2,
@@ -281,7 +291,7 @@ describe("restarts", () => {
 
   it("forget no candidacy that was announced", () => {
     const { observer, n1 } = trio();
-    observer.sent(request(1, 2, 4, 0, 0));
+    observer.of(1).sent(request(1, 2, 4, 0, 0));
     expect(violation(() => n1.start({ hard: { term: 3, vote: 0, commit: 0 } }))).toMatchObject({
       invariant: "promise-survives-restart",
       member: 1,
@@ -333,8 +343,7 @@ describe("logs", () => {
     n1.lead(2);
     n1.write([entry(1, 2), entry(2, 2)]);
     n1.write([entry(2, 2), entry(3, 2)]);
-    n1.term = 3;
-    n1.ready({});
+    n1.lead(3);
     expect(violation(() => n1.write([entry(2, 3)]))).toMatchObject({
       invariant: "leader-append-only",
       index: 2,
@@ -394,7 +403,6 @@ describe("hard state", () => {
       "vote-kept",
       "n2 voted for n1 in term 3, and then voted for itself",
     ],
-    ["a commit", { term: 3, vote: 1, commit: 3 }, "monotone-state", "n2 went back from term 3, commit 4"],
   ])("never takes back %s", (_what, hard, invariant, words) => {
     const { n2 } = trio();
     n2.follow(3);
@@ -408,6 +416,11 @@ describe("hard state", () => {
 });
 
 describe("the commit", () => {
+  it("never goes back", () => {
+    const { n1 } = committed();
+    expect(violation(() => n1.commitTo(1))).toMatchObject({ invariant: "monotone-state", member: 1 });
+  });
+
   it("waits for a quorum of disks", () => {
     const { n1, n2 } = trio();
     n1.lead(1);
@@ -441,8 +454,10 @@ describe("the commit", () => {
     n1.configuration = { ...none, voters: [1] };
     n1.lead(1);
     n1.store([entry(1, 1)]);
+    n1.commit = 1;
+    n1.journal.commitAdvanced();
     n1.configuration = { ...none, voters: [1, 2] };
-    n1.commitTo(1);
+    n1.ready({});
   });
 
   it("may count a member that was removed and wiped, until its removal is applied", () => {
@@ -454,14 +469,14 @@ describe("the commit", () => {
       const change = [entry(1, 1)];
       for (const member of [n1, n2, n3]) member.store(change, { term: 1, vote: 1, commit: 0 });
       n1.commitTo(1);
-      if (removed) observer.configurationApplied(1, 1, { ...none, voters: [1, 2] });
+      if (removed) observer.of(1).configurationApplied(1, { ...none, voters: [1, 2] });
       // n2 leads next, and has not applied what n1 committed.
       n2.lead(2);
       n3.follow(2);
       const next = [entry(2, 2)];
       n2.store(next, { term: 2, vote: 2, commit: 0 });
       n3.store(next, { term: 2, vote: 2, commit: 0 });
-      observer.wiped(3);
+      observer.invariants.wiped(3);
       if (removed) n2.commitTo(2);
       else expect(violation(() => n2.commitTo(2))).toMatchObject({ invariant: "commit-durable", member: 2 });
     }
@@ -469,7 +484,7 @@ describe("the commit", () => {
 
   it("is not reached by counting entries of an older term", () => {
     const { n1, n2 } = trio();
-    n1.term = 1;
+    n1.follow(1);
     n2.follow(1);
     n1.store([entry(1, 1)]);
     n2.store([entry(1, 1)]);
@@ -495,6 +510,7 @@ describe("the commit", () => {
     const { n3 } = committed();
     expect(violation(() => n3.commitTo(2))).toMatchObject({ invariant: "state-machine-safety", member: 3 });
     n3.commit = 0;
+    n3.start({});
     n3.follow(2);
     n3.store([entry(1, 1), entry(2, 2)]);
     expect(violation(() => n3.commitTo(2))).toMatchObject({ invariant: "state-machine-safety", index: 2 });
@@ -502,11 +518,11 @@ describe("the commit", () => {
 
   it("stands behind every write that is acknowledged to a client", () => {
     const { observer } = committed();
-    observer.acknowledged(1, 2, 1);
-    expect(violation(() => observer.acknowledged(1, 3, 1))).toMatchObject({
+    observer.of(1).acknowledged(2, 1);
+    expect(violation(() => observer.of(1).acknowledged(3, 1))).toMatchObject({
       invariant: "acknowledged-committed",
     });
-    expect(violation(() => observer.acknowledged(1, 2, 2))).toMatchObject({
+    expect(violation(() => observer.of(1).acknowledged(2, 2))).toMatchObject({
       invariant: "acknowledged-committed",
     });
   });
@@ -517,24 +533,26 @@ describe("followers and progress", () => {
     const { observer, n2 } = trio();
     n2.follow(1);
     const append = n2.write([entry(1, 1)]);
-    expect(violation(() => observer.sent(accept(2, 1, 1, 1)))).toMatchObject({
+    expect(violation(() => observer.of(2).sent(accept(2, 1, 1, 1)))).toMatchObject({
       invariant: "acknowledge-durable",
       member: 2,
       index: 1,
     });
-    observer.persisted(2, append);
-    observer.sent(accept(2, 1, 1, 1));
+    observer.of(2).synced(append);
+    observer.of(2).sent(accept(2, 1, 1, 1));
   });
 
   it("acknowledges only entries that its leader has", () => {
     const { observer, n1, n2 } = trio();
     n2.follow(2);
     n2.store([entry(1, 1), entry(2, 1), entry(3, 1)], { term: 2, vote: 0, commit: 0 });
+    n1.follow(1);
+    n1.store([entry(1, 1)]);
     n1.lead(2);
-    n1.store([entry(1, 1), entry(2, 2)], { term: 2, vote: 1, commit: 0 });
-    observer.sent(accept(2, 1, 2, 1));
+    n1.store([entry(2, 2)]);
+    observer.of(2).sent(accept(2, 1, 2, 1));
     for (const index of [2, 3])
-      expect(violation(() => observer.sent(accept(2, 1, 2, index)))).toMatchObject({
+      expect(violation(() => observer.of(2).sent(accept(2, 1, 2, index)))).toMatchObject({
         invariant: "acknowledge-matching",
         index,
       });
@@ -542,10 +560,11 @@ describe("followers and progress", () => {
 
   it("may have acknowledged an entry that a later leader has removed since", () => {
     const { observer, n2 } = trio();
+    n2.follow(1);
+    n2.store([entry(1, 1), entry(2, 1)]);
     n2.follow(2);
-    n2.store([entry(1, 1), entry(2, 1)], { term: 1, vote: 0, commit: 0 });
     n2.store([entry(1, 2)], { term: 2, vote: 0, commit: 0 });
-    observer.sent(accept(2, 1, 1, 2));
+    observer.of(2).sent(accept(2, 1, 1, 2));
   });
 
   it.each([
@@ -593,42 +612,38 @@ describe("a change of configuration", () => {
 });
 
 describe("applying", () => {
+  const apply = ({ journal }: Puppet, applied: Entry, hash = 0) => journal.applied(applied, hashed(hash));
+
   it("goes in order, up to the commit, and gives the committed entries", () => {
     const { n1, n2 } = committed();
-    expect(violation(() => n1.ready({ committed: [entry(2, 1)] }))).toMatchObject({
+    expect(violation(() => apply(n1, entry(2, 1)))).toMatchObject({
       invariant: "applied-committed",
     });
-    n1.ready({ committed: [entry(1, 1), entry(2, 1)] });
-    expect(violation(() => n1.ready({ committed: [entry(3, 1)] }))).toMatchObject({
+    apply(n1, entry(1, 1));
+    apply(n1, entry(2, 1));
+    expect(violation(() => apply(n1, entry(3, 1)))).toMatchObject({
       invariant: "applied-committed",
       index: 3,
     });
     n2.commitTo(2);
-    expect(violation(() => n2.ready({ committed: [entry(1, 1, 9)] }))).toMatchObject({
+    expect(violation(() => apply(n2, entry(1, 1, 9)))).toMatchObject({
       invariant: "state-machine-safety",
       member: 2,
     });
   });
 
-  it("happens once, and only of what was handed out", () => {
-    const { observer, n1 } = committed();
-    n1.ready({ committed: [entry(1, 1)] });
-    observer.applied(1, 1, undefined);
-    expect(violation(() => observer.applied(1, 1, undefined))).toMatchObject({
-      invariant: "applied-committed",
-    });
-    expect(violation(() => observer.applied(1, 2, undefined))).toMatchObject({
-      invariant: "applied-committed",
-    });
+  it("happens once", () => {
+    const { n1 } = committed();
+    apply(n1, entry(1, 1));
+    expect(violation(() => apply(n1, entry(1, 1)))).toMatchObject({ invariant: "applied-committed" });
   });
 
   it("leads to equal states, also by a snapshot and after a restart", () => {
     const { observer, n1, n2 } = committed();
-    n1.ready({ committed: [entry(1, 1), entry(2, 1)] });
-    observer.applied(1, 1, 10);
-    observer.applied(1, 2, 20);
-    observer.restored(3, 2, 20);
-    expect(violation(() => observer.restored(3, 2, 21))).toMatchObject({
+    apply(n1, entry(1, 1), 10);
+    apply(n1, entry(2, 1), 20);
+    observer.of(3).restored(2, hashed(20));
+    expect(violation(() => observer.of(3).restored(2, hashed(21)))).toMatchObject({
       invariant: "equal-state",
       member: 3,
       message: expect.stringContaining(
@@ -676,16 +691,16 @@ describe("applying", () => {
 describe("configurations", () => {
   it("are equal at equal index", () => {
     const { observer } = trio();
-    observer.configurationApplied(1, 4, { ...none, voters: [1, 2] });
-    observer.configurationApplied(2, 4, { ...none, voters: [1, 2] });
-    const other = () => observer.configurationApplied(3, 4, { ...none, voters: [1, 3] });
+    observer.of(1).configurationApplied(4, { ...none, voters: [1, 2] });
+    observer.of(2).configurationApplied(4, { ...none, voters: [1, 2] });
+    const other = () => observer.of(3).configurationApplied(4, { ...none, voters: [1, 3] });
     expect(violation(other)).toMatchObject({ invariant: "equal-configuration", member: 3, index: 4 });
   });
 
   it("follow each other with quorums that intersect", () => {
     const { observer } = trio();
     const change = (index: Index, voters: MemberId[], votersOutgoing: MemberId[] = []) =>
-      observer.configurationApplied(1, index, { ...none, voters, votersOutgoing });
+      observer.of(1).configurationApplied(index, { ...none, voters, votersOutgoing });
     change(1, [1, 2, 3]);
     change(2, [1, 2, 3, 4]);
     change(3, [4, 5, 6], [1, 2, 3, 4]);
@@ -697,8 +712,8 @@ describe("configurations", () => {
 describe("reads", () => {
   it("see what was committed before they were asked", () => {
     const { observer, n3 } = committed();
-    observer.readRequested(3, 7, false);
-    observer.readRequested(3, 8, false);
+    observer.of(3).readRequested(7, false);
+    observer.of(3).readRequested(8, false);
     n3.ready({ readStates: [{ context: 7, index: 2 }] });
     const stale = () => n3.ready({ readStates: [{ context: 8, index: 1 }] });
     expect(violation(stale)).toMatchObject({
@@ -711,7 +726,7 @@ describe("reads", () => {
 
   it("need not see what is committed later", () => {
     const { observer, n1, n2 } = committed();
-    observer.readRequested(1, 7, false);
+    observer.of(1).readRequested(7, false);
     n1.store([entry(3, 1)]);
     n2.store([entry(3, 1)]);
     n1.commitTo(3);
@@ -735,10 +750,10 @@ describe("a leader that commits, and steps down before its next batch", () => {
     const { observer, n1, n2 } = committed();
     for (const holder of [n1, n2].slice(0, holders)) holder.store([entry(3, 1)]);
     n1.commit = 3;
-    observer.commitAdvanced(n1.id);
+    n1.journal.commitAdvanced();
     n1.follow(2);
     n1.ready({});
-    expect(observer.commit).toBe(3);
+    expect(observer.invariants.commit).toBe(3);
   }
 
   it("has committed as a leader", () => stepDown(2));

@@ -1,5 +1,5 @@
 /** What an observer of a raft cluster says when an invariant of the protocol is violated. */
-import type { Index, MemberId, Term } from "./message.ts";
+import type { Index, MemberId, Term } from "./records.ts";
 
 export type Invariant =
   /** At most one member leads in a term, and it leads in one incarnation (paper 5.2, figure 3). */

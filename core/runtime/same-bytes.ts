@@ -1,0 +1,7 @@
+/** Compares byte arrays. For the short ones of a log, a loop is faster than a call into Node. */
+export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a === b) return true;
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  return true;
+}
