@@ -194,6 +194,7 @@ const real = [
     "command",
     "env-file",
     "launch",
+    "log-file",
     "node-paths",
     ...["inputs", "results", "store"].map((file) => `prepared/${file}`),
     "image/tree",

@@ -1,6 +1,5 @@
 /** Containers of a Docker or Podman daemon, in real time. */
 
-import { join } from "node:path";
 import type { Backend } from "../../core/backend.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Nanos } from "../../core/history/op.ts";
@@ -94,12 +93,13 @@ async function boot<Api>(
   needs: ReadonlySet<Ability>,
 ): Promise<Stage<Api>> {
   const { bootCluster } = await import("../real/stage.ts");
+  const { logsIn } = await import("../real/remains.ts");
   const { DockerMachines, LAG_MS } = await import("./machines.ts");
   const layout = examine(system, plan);
   const daemon = requireDaemon(await survey());
   const resources = new RunResources(REAPER);
-  const remains = watching.remains ?? join(resources.directory, "remains");
-  const machines = new DockerMachines({ layout, plan, system, daemon, needs, resources, logs: remains });
+  const logs = logsIn(resources.directory);
+  const machines = new DockerMachines({ layout, plan, system, daemon, needs, resources, logs });
   try {
     await machines.open().catch(async (error) => {
       await machines.close();
@@ -112,7 +112,7 @@ async function boot<Api>(
       connect,
       backend,
       machines,
-      remains,
+      remains: watching.remains,
       lacks(ability) {
         if (ability !== "clocks") return lacks(ability, daemon);
         return needs.has("clocks") || mayPatch(daemon) ? undefined : "no fault of the run needs clocks";

@@ -1,6 +1,5 @@
 /** Real processes on this machine, in real time. */
 
-import { join } from "node:path";
 import type { Backend } from "../../core/backend.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
@@ -57,7 +56,7 @@ export const processBackend: Backend<RealSystem> = {
         return withRegions(plan, [...abilitiesOf(system, plan), ...machine]);
       },
       lacks,
-      async boot(plan, watching, needs = new Set()) {
+      async boot(plan, { remains }, needs = new Set()) {
         const { bootCluster } = await import("../real/stage.ts");
         const proxied = check(system, plan);
         const resources = new RunResources(REAPER);
@@ -65,7 +64,6 @@ export const processBackend: Backend<RealSystem> = {
           await resources.close();
           throw error;
         });
-        const remains = watching.remains ?? join(resources.directory, "remains");
         return bootCluster({ plan, system, connect, backend: "processes", machines, lacks, remains });
       },
     };

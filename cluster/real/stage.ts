@@ -1,6 +1,5 @@
 /** A booted cluster of real members, in real time. */
 
-import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Verdict } from "../../core/checker.ts";
@@ -11,6 +10,7 @@ import type { Observed, Stage } from "../../core/place.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omission, remarksIn } from "../../core/scope.ts";
+import { declaredSecrets } from "../../core/secrets/declared.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { isDiskFull, tolerateFullDisk } from "../full-disk.ts";
 import { NO_CONGESTION_CONTROL } from "../retransmission.ts";
@@ -19,6 +19,7 @@ import { noteStarvation } from "./host/starvation.ts";
 import { usageOf } from "./host/usage.ts";
 import { Nodes, type NodesOptions } from "./nodes/nodes.ts";
 import { removeUnchanged } from "./project/copy.ts";
+import { copyData, LogCopies, logsIn } from "./remains.ts";
 import { RealRuntime } from "./runtime.ts";
 import { handicapOf, refusalsInWords } from "./storage/refusals.ts";
 import { unseenSyncsOf } from "./storage/unseen-syncs.ts";
@@ -37,26 +38,29 @@ export interface BootOptions<Api> extends Omit<NodesOptions, "runtime" | "logs">
   readonly connect: (context: ClientContext) => Api;
   /** Returns the reason why an ability is missing here, or undefined. */
   readonly lacks: (ability: Ability) => string | undefined;
-  /** The directory of what the nodes leave behind. */
-  readonly remains: string;
+  /** The directory of what the nodes leave behind, if that is kept. */
+  readonly remains: string | undefined;
 }
 
 /** Boots a cluster on machines, and takes ownership of them. */
 export async function bootCluster<Api>(options: BootOptions<Api>): Promise<Stage<Api>> {
   const { plan, machines, connect, lacks, remains } = options;
   let nodes: Nodes | undefined;
+  let copies: LogCopies | undefined;
   try {
-    fs.mkdirSync(remains, { recursive: true });
-    nodes = new Nodes({ ...options, runtime: new RealRuntime(plan.seed), logs: remains });
+    const logs = logsIn(machines.scratch);
+    if (remains !== undefined) copies = new LogCopies(logs, remains);
+    nodes = new Nodes({ ...options, runtime: new RealRuntime(plan.seed), logs });
     const cluster = new RealCluster(nodes, connect, lacks);
     const { length } = cluster.nodes;
     await asTask(`starting ${length} ${length === 1 ? "node" : "nodes"}`, () => cluster.boot());
     nodes.events.begin();
     noteStarvation(nodes);
-    return new RealStage(cluster, nodes, remains);
+    return new RealStage(cluster, nodes, remains, copies);
   } catch (error) {
     // The first error is the one to report.
     await nodes?.stop().catch(() => undefined);
+    copies?.close();
     await machines.close();
     throw error;
   }
@@ -67,15 +71,22 @@ class RealStage<Api> implements Stage<Api> {
   readonly runtime: RealRuntime;
   readonly began = 0;
   readonly #nodes: Nodes;
-  readonly #remains: string;
+  readonly #remains: string | undefined;
+  readonly #copies: LogCopies | undefined;
   readonly #unreachedData: Omission[] = [];
   #states: Verdict | undefined;
 
-  constructor(cluster: RealCluster<Api>, nodes: Nodes, remains: string) {
+  constructor(
+    cluster: RealCluster<Api>,
+    nodes: Nodes,
+    remains: string | undefined,
+    copies: LogCopies | undefined,
+  ) {
     this.cluster = cluster;
     this.runtime = nodes.runtime;
     this.#nodes = nodes;
     this.#remains = remains;
+    this.#copies = copies;
   }
 
   async drive(work: Promise<void>, limit: Nanos, hurry?: AbortSignal): Promise<string | undefined> {
@@ -113,7 +124,7 @@ class RealStage<Api> implements Stage<Api> {
   #fullDisk(): string | undefined {
     const hasCrash = this.#nodes.ends.some(({ kind }) => kind === "crash");
     const hasLocalData = this.#nodes.plan.place === "processes";
-    const full = [hasLocalData ? tmpdir() : [], hasCrash ? this.#remains : []].flat().find(isDiskFull);
+    const full = (hasLocalData || hasCrash) && isDiskFull(tmpdir()) ? tmpdir() : undefined;
     return (
       full && `the disk of ${full} is full, so crashes and outages of the nodes do not count; free some space`
     );
@@ -187,12 +198,14 @@ class RealStage<Api> implements Stage<Api> {
   async close(failed: boolean): Promise<void> {
     const { names, machines } = this.#nodes;
     try {
-      await this.cluster.stop();
-      for (const node of failed ? names : []) {
-        const kept = join(this.#remains, node);
+      await this.cluster.stop().finally(() => this.#copies?.close());
+      if (!failed || this.#remains === undefined) return;
+      for (const node of names) {
+        const kept = join(machines.scratch, `kept-${node}`);
         await machines.storage(node).keep(kept);
         const { project } = this.#nodes.launch(node);
         if (project !== undefined) removeUnchanged(kept, project.folder);
+        copyData(kept, join(this.#remains, node), declaredSecrets().values());
       }
     } catch (error) {
       tolerateFullDisk(error);

@@ -22,7 +22,7 @@ interface Packed {
 export interface Invocation {
   /** The program's arguments. */
   readonly words: readonly string[];
-  /** Variables that are added to Faultline's own environment. */
+  /** The environment variables of the process. */
   readonly environment?: { readonly [name: string]: string };
 }
 

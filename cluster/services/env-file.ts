@@ -1,6 +1,8 @@
 /** The `.env` beside a Procfile. Compose and Node each read a dialect of their own. */
+
 import fs from "node:fs";
 import { fileURLToPath } from "node:url";
+import { declareSettings } from "../../core/secrets/declared.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
 const GAP = /(?:\s+|#.*)*/y;
@@ -43,7 +45,9 @@ export function readEnvFile(file: string | URL): { [name: string]: string } {
     const unquoted = double?.replace(/\\([\s\S])/g, (_, sign) => ESCAPES[sign] ?? sign);
     variables.set(name, single ?? expanded(unquoted ?? bare.replace(/\s#.*/, "").trim()));
   }
-  return Object.fromEntries(variables);
+  const all = Object.fromEntries(variables);
+  declareSettings(all);
+  return all;
 }
 
 /** In UTF-8, or in the UTF-16 that PowerShell writes. */

@@ -5,6 +5,7 @@ import { isAbsolute, normalize } from "node:path";
 import { z } from "zod";
 import { replicaNumber } from "../../core/plan/services.ts";
 import { type Plan, parse } from "../../core/plan.ts";
+import { declareFile } from "../../core/secrets/declared.ts";
 import { noteSetting, noteSettings } from "../../core/secrets/secrets.ts";
 import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -261,5 +262,7 @@ function noteSecrets(launch: Launch): void {
 /** Reports the secrets of a file that programs load by themselves. */
 export function noteEnvFile(file: string): void {
   const text = textOf(file);
-  if (text !== undefined) noteSettings(text);
+  if (text === undefined) return;
+  declareFile(text);
+  noteSettings(text);
 }

@@ -1,6 +1,5 @@
 /** Real processes on other machines, which a command such as ssh reaches. */
 
-import { join } from "node:path";
 import type { Backend } from "../../core/backend.ts";
 import type { Ability } from "../../core/cluster.ts";
 import type { Place, Stage } from "../../core/place.ts";
@@ -59,7 +58,7 @@ export const sshBackend: Backend<RealSystem> = {
       },
       lacks: (ability) =>
         ability === "upgrades" ? NO_UPGRADE : ability === "cpus" ? NO_CPU_LIMITS : undeclared(ability),
-      async boot(plan, watching, needs = new Set()) {
+      async boot(plan, { remains }, needs = new Set()) {
         const { bootCluster } = await import("../real/stage.ts");
         const { openHosts } = await import("./hosts.ts");
         const { RemoteMachines } = await import("./machines.ts");
@@ -77,7 +76,6 @@ export const sshBackend: Backend<RealSystem> = {
           await machines.close();
           throw error;
         }
-        const remains = watching.remains ?? join(machines.scratch, "remains");
         const options = { plan, system, connect, machines, lacks, remains };
         return survivingLoss(await bootCluster({ ...options, backend: "processes" }), machines);
       },

@@ -4,7 +4,7 @@
  */
 import { isStructural } from "./masking.ts";
 import { secretsInSetting } from "./recognition.ts";
-import { MASK, Secrets, withTexts } from "./secrets.ts";
+import { MASK, Secrets, settingsIn, withTexts } from "./secrets.ts";
 
 /** A password such as "shop" or "unknown" may also be the name of a folder, or a value that programs read. */
 export function isPlainWord(secret: string): boolean {
@@ -52,12 +52,27 @@ export function declareSettings(settings: unknown): void {
   });
 }
 
+/** Declares the secrets of a file with a setting on each line, such as `.env`. */
+export function declareFile(text: string): void {
+  for (const [name, value] of settingsIn(text)) declareSettings({ [name]: value });
+}
+
+/** Whether a setting of this name has been declared with this value. */
+export function isSetting(field: string, text: string): boolean {
+  return noted.has(`${field}=${text}`);
+}
+
 export function forgetSecrets(): void {
   for (const each of [noted, words, alsoNames]) each.clear();
   [all, others] = [new Secrets(), new Secrets()];
 }
 
-/** All that are declared by now. */
+/** The set itself, without a look at the environment. */
+export function knownSecrets(): Secrets {
+  return all;
+}
+
+/** A copy of all that are declared by now. */
 export function declaredSecrets(): Secrets {
   declareSettings({ ...process.env });
   return new Secrets(all.values());

@@ -4,7 +4,7 @@ import { unlessThrown } from "../attempt.ts";
 import { connectionPasswords, type Printed, readPairs } from "./printed.ts";
 
 const CERTAIN =
-  /pass(?:word|wd|phrase)|requirepass|masterauth|secret|credential|authorization|cookie|_pass_|._pwd?_|(?:api|access|private|signing|encryption|master|license)_?keys?_/;
+  /pass(?:word|wd|phrase)|requirepass|masterauth|secret|credential|authorization|cookie|_pass_|._pwd?_|(?:api|access|account|private|signing|encryption|master|license)_?keys?_/;
 /** These also name ordinary things, such as CACHE_KEY=balance. */
 const LIKELY = /tokens?_|_(?:auth|jwt|bearer|salt|pat|signature|session(?:id)?)_/;
 /** Settings about a secret, and keys and tokens of other kinds. */

@@ -113,8 +113,8 @@ function commonLength(a: string, b: string): number {
   return length;
 }
 
-/** A value as programs print and send it. */
-function formsOf(value: string): Set<string> {
+/** A value as programs print and send it. Stored references count these forms, so a new form goes to the end. */
+export function formsOf(value: string): string[] {
   const bytes = Buffer.from(value);
   const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
   const inUrl = encodeURIComponent(bytes.toString());
@@ -150,7 +150,7 @@ function formsOf(value: string): Set<string> {
     // The signature of a crash has no numbers.
     value.replace(/\d+/g, "#"),
   ];
-  return new Set([value, ...encoded.filter(({ length }) => length >= LONG)]);
+  return [...new Set([value, ...encoded.filter(({ length }) => length >= LONG)])];
 }
 
 /** Gets a string, the name of its field or none if the string is such a name, and the names of all fields around it. */

@@ -22,6 +22,7 @@ import { parsePlan } from "../../systems/plan.ts";
 import { clientOf, isDeterministic, lookUp, workloadOf } from "../registry.ts";
 import { allowancesOf, checkersOfPlan } from "../run/assemble.ts";
 import type { HistoryFile } from "../store/history-file.ts";
+import { checkable } from "../store/history-file.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import type { HistoryInput } from "./input.ts";
 import { isModelFile, loadModel } from "./model-file.ts";
@@ -88,7 +89,7 @@ function consistencyOf(text: string): string {
 export function caseOf(input: HistoryInput, flags: CheckRequest): Case {
   const { run } = input;
   if (run !== undefined && (flags.workload ?? flags.model) === undefined) return ownCase(input, run, flags);
-  const file = input.read();
+  const file = checkable(input.read(), input.name);
   return { ...caseOfFile(input, file, flags), origin: file.origin };
 }
 
@@ -153,7 +154,7 @@ function ownCase({ name, notes }: HistoryInput, directory: RunDirectory, flags: 
   warnOfModelFlags(flags);
   // Only the trace of a real cluster bears on verdicts: it shows when the machine was starved.
   const run = directory.read({ messages: [], ...(isDeterministic(directory.plan()) && { trace: [] }) });
-  const { plan, history, torn, result } = run;
+  const { plan, history, torn, result } = checkable(run, name);
   requireWorkloadOptions(plan, name, flags);
   const { workload, others } = checkersOfPlan(plan, flags.project);
   return {

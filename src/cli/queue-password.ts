@@ -3,7 +3,7 @@ import { env } from "node:process";
 
 let password: string | undefined;
 
-/** Removes it from the environment: systems under test inherit that, and their logs are kept. */
+/** Removes it from the environment: builds and client programs inherit that, and their errors are kept. */
 export function takeQueuePassword(): void {
   password = env.FAULTLINE_QUEUE_PASSWORD;
   delete env.FAULTLINE_QUEUE_PASSWORD;

@@ -1,4 +1,5 @@
 /** Finds a finding by its id, and the settings that the working tree gives it. */
+
 import { existsSync, realpathSync } from "node:fs";
 import { join, sep } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
@@ -25,6 +26,7 @@ import { retirementOf } from "../findings/set/save.ts";
 import { isCondition, planWith, settingsIn, settingsOf } from "../findings/settings.ts";
 import { systemOf } from "../registry.ts";
 import { withOverrides } from "../settings/spellings.ts";
+import { referringField } from "../store/secrets/references.ts";
 import { overridesOf, suiteWith } from "./overrides.ts";
 import type { FlagContext } from "./plan.ts";
 import { suiteFileOf } from "./suite-file.ts";
@@ -63,11 +65,15 @@ export function locate(name: string, store: string, set: readonly string[], cont
       )
     : undefined;
   const recorded = (ofSuite ? record.suite?.set : record.patterns[0]?.settings) ?? [];
-  const seen = withOverrides({ system }, overridesOf({ set: recorded }, system, context));
+  const overrides = overridesOf({ set }, system, context);
+  // A secret that has changed since is not needed if the command line gives that setting.
+  const needed = Object.entries(overridesOf({ set: recorded }, system, context)).filter(
+    ([path, value]) => !(path in overrides) || referringField(value) === undefined,
+  );
+  const seen = withOverrides({ system }, Object.fromEntries(needed));
   const { place: _, ...stated } = { ...(ofSuite ?? ofNight ?? seen), system };
   // A record is data, and so is a suite file that may have come with it.
   context.gate.require([(ofSuite ?? ofNight) && !isOwn(file ?? "", store) ? stated : seen], source);
-  const overrides = overridesOf({ set }, system, context);
   const given = withOverrides(stated, overrides);
   for (const warning of unappliedIn(withOverrides({}, overrides), record)) context.warn(warning);
   return {

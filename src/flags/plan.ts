@@ -17,6 +17,7 @@ import { faultList, groupOf, planOf, seconds, threads } from "../settings/spelli
 import { parseSettings } from "../settings/text.ts";
 import { locateReport, type RunRecord, readPage, recordIn } from "../store/report-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { OPENING } from "../store/secrets/references.ts";
 import { readSettings, requireKind } from "../store/settings-file.ts";
 import { type AttachFlags, placeOf } from "./attached.ts";
 import { type HostFlags, hostSettings } from "./hosts.ts";
@@ -181,5 +182,7 @@ export function assignment(
   const [given, text] = [setting.slice(0, at), setting.slice(at + 1)];
   const group = groupOf(given, system);
   const path = group === undefined ? given.replace(/^\.(?=\w)/, "") : `${group}.${given}`;
+  // In a stored flag, a reference may stand for the value. YAML would take it for an alias.
+  if (text.startsWith(OPENING)) return [path, text];
   return [path, parseSettings(text, `--set ${path}`, `${text} is not a value`)];
 }

@@ -237,5 +237,7 @@ systemTest.each([
 it("uploads no copy of the latest run, which a download would write over the user's own latest run", () => {
   const steps = Object.values(parse(workflow({})).jobs).flatMap(({ steps }) => steps);
   const uploads = steps.filter(({ uses }) => uses?.includes("upload-artifact"));
-  expect(uploads.map((step) => step.with.path)).toEqual(Array(2).fill("store\n!store/latest"));
+  expect(uploads.map((step) => step.with.path)).toEqual(
+    Array(2).fill("store\n!store/latest\n!store/*/*/members/*/*"),
+  );
 });

@@ -32,8 +32,11 @@ export interface WorkflowParts {
 // biome-ignore lint/suspicious/noTemplateCurlyInString: GitHub and the shell expand these expressions.
 const SUITE = "suite suite.yaml --budget ${BUDGET_MINUTES:-60}m --seed ${{ github.run_number }}000000000";
 const AGAINST = "suite suite.yaml --against HEAD~1";
-/** An upload makes a folder of the link `latest`. Unpacking that folder would write through a user's own link, over a run. */
-const UPLOADED = JSON.stringify("store\n!store/latest");
+/**
+ * An upload makes a folder of the link `latest`. Unpacking that folder would write through a user's own link, over a run.
+ * The nodes' data stays behind, since a node may keep a secret in a form that no mask finds, such as a compressed one.
+ */
+const UPLOADED = JSON.stringify("store\n!store/latest\n!store/*/*/members/*/*");
 
 /** An expression of GitHub cannot add, and the timeout of a job can use only the outputs of another job. */
 const LIMITS = `{

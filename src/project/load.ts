@@ -3,6 +3,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { code } from "../../cluster/installation.ts";
+import { declareSettings } from "../../core/secrets/declared.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import type { Attaching } from "../attached/backend.ts";
@@ -60,6 +61,9 @@ export async function loadProject(sources: Sources): Promise<Project> {
     return importDefault(importer, file, expected);
   });
   if (project === builtins) return project;
+  // A stored run may refer to a secret that is the default of an option.
+  for (const { options } of project.systems.filter((each) => !builtins.systems.includes(each)))
+    declareSettings(options?.safeParse({}).data);
   return { ...(importer === undefined ? project : reloadable(project, importer)), sources };
 }
 

@@ -66,6 +66,7 @@ import {
   workloadOf,
   workloadsFor,
 } from "../registry.ts";
+import { missingSecret, referringField } from "../store/secrets/references.ts";
 import { Declarations } from "./declarations/declarations.ts";
 import { withEndState } from "./end-state.ts";
 import { requireFaultDurations } from "./fault-schedule.ts";
@@ -111,6 +112,8 @@ export function assemble(plan: Plan, registry = builtins): Test<unknown> {
  */
 export async function freshTest(resolved: Resolved): Promise<Test<unknown>> {
   const { plan, registry, system, workload, costly } = resolved;
+  const field = referringField(plan);
+  if (field !== undefined) throw missingSecret("the plan", field);
   const isSimulated = isDeterministic(plan);
   const isOwn = !(builtins.systems.includes(system) && builtins.workloads.includes(workload));
   const isNeeded = isOwn && ((isSimulated && costly) || workload.client === OWN_CLIENT);

@@ -14,7 +14,7 @@ import {
 import { collecting, noteSetting, type Secrets } from "../../core/secrets/secrets.ts";
 import { givenSecrets, mayHaveSecrets } from "../store/masks.ts";
 import { maskLogs } from "../store/member-log.ts";
-import { projectSecrets } from "../store/secrets/placeholders.ts";
+import { projectSecrets } from "../store/secrets/references.ts";
 import { maskedWithin } from "../store/stored-json.ts";
 import { bestEffort } from "./best-effort.ts";
 
@@ -33,7 +33,7 @@ export async function runMasked(test: Test<unknown>, sink: Sink, given?: Secrets
   if (!mayHaveSecrets(test.plan)) {
     // A project's own checker may quote a secret, and a failure is identified by what its result says.
     const finished = await run(test, sink);
-    return { ...finished, result: maskedResult(finished.result, projectSecrets().secrets) };
+    return { ...finished, result: maskedResult(finished.result, projectSecrets()) };
   }
   const secrets = given ?? givenSecrets(test.plan);
   const maskRemains = (): void => {
@@ -64,7 +64,7 @@ export async function runMasked(test: Test<unknown>, sink: Sink, given?: Secrets
 }
 
 function maskedResult(result: RunResult, secrets: Secrets): RunResult {
-  return secrets.size === 0 ? result : maskedWithin(RunResult, result, maskingOf(secrets));
+  return secrets.size === 0 ? result : (maskedWithin(RunResult, result, maskingOf(secrets)) ?? result);
 }
 
 /** Masks in place, so that the error keeps its class. Its causes and fields are printed with it, to this `depth`. */

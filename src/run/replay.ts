@@ -16,10 +16,12 @@ import type { Project } from "../project/config.ts";
 import { isDeterministic } from "../registry.ts";
 import { otherBuildNote, otherNodeNote } from "../store/build.ts";
 import { wholeText } from "../store/file-pieces.ts";
+import { journalLine } from "../store/journal.ts";
 import { openRun } from "../store/open-run.ts";
 import { otherPlatformNote } from "../store/platform.ts";
 import { digestOf, locateReport, type RunRecord } from "../store/report-file.ts";
 import { RunDirectory } from "../store/run-directory.ts";
+import { OPENING, withSecrets } from "../store/secrets/references.ts";
 import type { Gate } from "./gate/gate.ts";
 import { simulatedPlan } from "./gate/stored-plan.ts";
 import { projectFlags, quote } from "./repeat-line.ts";
@@ -44,7 +46,7 @@ export interface Replayable {
 }
 
 interface Journal extends Pick<RunResult, "outOfMemory"> {
-  /** The events of the history as they are journalled. */
+  /** The events of the history as JSON, with their secrets. */
   readonly lines: readonly string[];
   /** False if the run was interrupted. */
   readonly isWhole: boolean;
@@ -135,7 +137,11 @@ async function replayReport(
 ): Promise<Replay> {
   const isWhole = result !== undefined && !result.cutShort;
   const now = await remember(plan, project, result ?? {}, isWhole ? undefined : history.events);
-  const { events, hash } = digestOf(isWhole ? now.lines : now.lines.slice(0, history.events));
+  const lines = isWhole ? now.lines : now.lines.slice(0, history.events);
+  const plain = digestOf(lines);
+  // The hash is that of the journal, which has references in place of secrets.
+  const { events, hash } =
+    plain.hash === history.hash ? plain : digestOf(lines.map((line) => journalLine(JSON.parse(line))));
   const isSame = hash === history.hash && (!isWhole || result.traceHash === now.traceHash);
   const outcome = (count: number, ended: RunRecord["result"]): string =>
     `${count} events${ended === undefined ? "" : `, ${ended.validity}: ${ended.summary}`}`.replaceAll(
@@ -177,7 +183,12 @@ export async function replayRun(plan: Plan, directory: RunDirectory, project: Pr
 
 function linesOf(directory: RunDirectory): string[] {
   const text = wholeText(directory.file("history"), 2);
-  return text.split("\n").slice(0, -1);
+  const whole = (line: string): string =>
+    JSON.stringify(withSecrets(JSON.parse(line), `${directory.path}: the history`));
+  return text
+    .split("\n")
+    .slice(0, -1)
+    .map((line) => (line.includes(OPENING) ? whole(line) : line));
 }
 
 interface Remembered extends Pick<RunResult, "outOfMemory"> {

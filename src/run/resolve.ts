@@ -20,6 +20,7 @@ import {
   workloadsFor,
 } from "../registry.ts";
 import { declarePlan } from "../store/masks.ts";
+import { restored } from "../store/secrets/references.ts";
 import { type Resolved, resolveNames, testOf } from "./assemble.ts";
 import { withScheduledFaults } from "./fault-schedule.ts";
 import { withSupervised } from "./supervised.ts";
@@ -36,8 +37,9 @@ export function withDefaults(stated: PlanInput, registry: Registry): PlanInput {
   return withDefaultsOf(systemOf(stated, registry), stated, registry);
 }
 
-function withDefaultsOf(system: SystemDefinition, stated: PlanInput, registry: Registry): PlanInput {
-  declarePlan(stated);
+function withDefaultsOf(system: SystemDefinition, stored: PlanInput, registry: Registry): PlanInput {
+  declarePlan(stored);
+  const stated = restored(stored);
   const place = placeIn(stated, registry);
   const named = withScheduledFaults(stated, defaultsUnder(stated, system));
   const input = registry.backends.find(({ name }) => name === place)?.complete?.(named, system) ?? named;

@@ -8,8 +8,9 @@ import { leaksIn } from "../cli/testing/leaks.ts";
 
 const SECRET = new RegExp(`hush|${btoa("hush2o")}`);
 const FLAGS = "--system './a system.mjs' --store 'a store' --seed 1";
-/** These hold plans, whose settings are stored as they were. */
-const WITH_PLANS = /trials\.jsonl$|^(?:corpus|findings)\//;
+const DECLARED = /hush(?:[56]|word)/;
+/** These hold plans and histories. A secret that only the run reveals cannot be read again, so it stays in them. */
+const WITH_PLANS = /(?:trials|history)\.jsonl$|(?:plan|masks|campaign|suite)\.json$|^(?:corpus|findings)\//;
 let home: string;
 
 beforeEach(() => {
@@ -39,6 +40,7 @@ function sh(line: string, status: number, SHOP_TOKEN = "hush5variable"): string 
 async function expectNoSecrets(): Promise<void> {
   const store = join(home, "a store");
   expect.soft(await leaksIn(store, SECRET, WITH_PLANS)).toEqual([]);
+  expect.soft(await leaksIn(store, DECLARED)).toEqual([]);
   expect(readFileSync(join(store, "latest/members/api-1.log"), "utf8")).toContain("***");
 }
 
@@ -54,7 +56,7 @@ it("masks all that a hunt shows, and its run still repeats", async () => {
   expect(sh(replay, 254, "")).toContain("needs a secret");
 });
 
-it("masks all that a night and its pack show, and saves no bug with a secret", async () => {
+it("masks all that a night and its pack show, and saves its bug without a secret", async () => {
   const suite = { name: "s", base: { system: "leaky", workload: "errors" }, matrices: [{ name: "m" }] };
   writeFileSync(join(home, "tests.json"), JSON.stringify(suite));
   mkdirSync(join(home, "a store"));
@@ -62,7 +64,8 @@ it("masks all that a night and its pack show, and saves no bug with a secret", a
   const { directory } = JSON.parse(readFileSync(join(home, "a store/night.json"), "utf8"));
   sh(`npx faultline report '${directory}' --page 'a store/pack.html'`, 0, "");
   const save = `npx faultline save ${/F-\w{6}/.exec(night)?.[0]} --store 'a store'`;
-  expect(sh(save, 254)).toContain("has a secret");
+  sh(save, 0);
+  expect(await leaksIn(join(home, "faultline.bugs"), DECLARED)).toEqual([]);
   await expectNoSecrets();
 });
 

@@ -36,7 +36,7 @@ const Campaign = z.object({
   settings: z.record(z.string(), z.unknown()),
 });
 export type Campaign = z.infer<typeof Campaign>;
-const STORED = { file: CAMPAIGN, schema: Campaign, isSettings: true };
+const STORED = { file: CAMPAIGN, schema: Campaign };
 
 export class CampaignDirectory extends CampaignFiles {
   readonly campaign: Campaign;

@@ -26,7 +26,6 @@ import {
   readStored,
   regularText,
   storedText,
-  writeSettings,
   writeStored,
 } from "./stored-json.ts";
 
@@ -50,8 +49,6 @@ export interface JsonFile<Stored> {
   readonly schema: z.ZodType<Stored>;
   /** 0 for a file that only programs read. */
   readonly indent?: number;
-  /** Whether the campaign is resumed from this file, which then keeps its secrets. */
-  readonly isSettings?: boolean;
 }
 
 /** Where a kind of campaign keeps its outcomes. */
@@ -124,10 +121,8 @@ export class CampaignFiles {
     renameSync(join(this.path, from), join(this.path, to));
   }
 
-  writeJson<T>({ file, schema, indent, isSettings }: JsonFile<T>, value: NoInfer<T>): void {
-    unlessDiskFull(() =>
-      (isSettings ? writeSettings : writeStored)(join(this.path, file), schema, value, indent),
-    );
+  writeJson<T>({ file, schema, indent }: JsonFile<T>, value: NoInfer<T>): void {
+    unlessDiskFull(() => writeStored(join(this.path, file), schema, value, indent));
   }
 
   /** A last line that a crash has truncated is left out, so its trial runs again. Throws UsageError. */

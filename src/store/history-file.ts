@@ -1,4 +1,5 @@
 /** Reads histories from files, whatever their format. */
+
 import { detectFormat, HEAD, journal } from "../../core/history/formats/format.ts";
 import { JournalReader } from "../../core/history/formats/journal.ts";
 import { readJsonLines } from "../../core/history/formats/json.ts";
@@ -7,16 +8,20 @@ import { type ReadOptions, Recorder, type Recording } from "../../core/history/f
 import { FormatError, TextSource } from "../../core/history/formats/text-source.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/history/op.ts";
+import { withEvents } from "../../core/secrets/masking.ts";
 import { CSV, CsvReader, findHeader } from "./csv-history.ts";
 import { naming } from "./file-errors.ts";
 import { limited, peek, piecesOf, sizeOf, streamedPieces, textOf } from "./file-pieces.ts";
 import { maelstromOrigin } from "./maelstrom-store.ts";
 import { isRobustnessReport, ROBUSTNESS_REPORT, readRobustnessReport } from "./robustness-report.ts";
+import { missingSecret, OPENING, referringField, restored } from "./secrets/references.ts";
 
 export interface StoredHistory {
   readonly history: History;
   /** The file ends in the middle of a line: its writer died. Everything before that is in the history. */
   readonly torn: boolean;
+  /** A key or a value has a reference to a secret that this process lacks. The history can be shown, but not checked. */
+  readonly lacksSecret?: true;
 }
 
 export interface HistoryFile extends StoredHistory, Recording {
@@ -37,25 +42,27 @@ export function readHistory(path: string, options: ReadOptions = {}): HistoryFil
   }
   return naming(path, undefined, () => {
     const recorder = new Recorder(options);
-    const { name, nil, jepsen, torn } = record(path, recorder);
+    const pieces = new JournalPieces();
+    const { name, nil, jepsen, torn } = record(path, recorder, pieces);
     const recording = recorder.finish(torn);
     // An export states its origin, whatever its notation is.
     const isJepsen = jepsen && recording.origin.nil === undefined;
     const origin = { nil, ...(isJepsen && { jepsen }), ...maelstromOrigin(path), ...recording.origin };
-    return { ...recording, origin, format: name, torn };
+    return { ...recording, ...pieces.withSecrets(recording.history), origin, format: name, torn };
   });
 }
 
 function record(
   path: string,
   recorder: Recorder,
+  journalled: JournalPieces,
 ): { readonly name: string; readonly nil: Nil; readonly jepsen?: true; readonly torn: boolean } {
   const { head, all } = peek(piecesOf(path), HEAD);
   const text = head.toString();
   const format = detectFormat(new TextSource([text]));
   if (format === journal) {
     // A journal is parsed from its bytes, since journals are the longest histories.
-    const reader = new JournalReader(all);
+    const reader = new JournalReader(journalled.of(all));
     naming(path, reader, () => reader.record(recorder));
     return { ...format, torn: reader.torn };
   }
@@ -83,13 +90,43 @@ function record(
 
 /** The journal of a run, which is exactly as the driver wrote it. Throws UsageError. */
 export function readJournal(path: string): StoredHistory {
-  const reader = new JournalReader(piecesOf(path));
+  const pieces = new JournalPieces();
+  const reader = new JournalReader(pieces.of(piecesOf(path)));
   return naming(path, reader, () => {
     const history = reader.history();
     if (history.columns.length === 0 && history.nemesis.length === 0)
       throw new FormatError("holds no operations");
-    return { history: reader.torn ? history.unfinished() : history, torn: reader.torn };
+    return { ...pieces.withSecrets(reader.torn ? history.unfinished() : history), torn: reader.torn };
   });
+}
+
+/** A checker could treat a reference differently from the secret. Throws UsageError. */
+export function checkable<Stored extends StoredHistory>(stored: Stored, source: string): Stored {
+  if (stored.lacksSecret) throw missingSecret(`${source}: the history`, "");
+  return stored;
+}
+
+/** Notes whether the bytes of a journal have a reference. Nearly all have none, and their events stay in columns. */
+class JournalPieces {
+  #hasReference = false;
+
+  *of(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
+    let edge = "";
+    for (const piece of pieces) {
+      const bytes = Buffer.from(piece.buffer, piece.byteOffset, piece.length);
+      edge += bytes.toString("latin1", 0, OPENING.length);
+      this.#hasReference ||= edge.includes(OPENING) || bytes.includes(OPENING);
+      edge = bytes.subarray(-OPENING.length).toString("latin1");
+      yield piece;
+    }
+  }
+
+  withSecrets(stored: History): Omit<StoredHistory, "torn"> {
+    if (!this.#hasReference) return { history: stored };
+    const history = withEvents(stored, restored);
+    const lacksSecret = history.events.some(({ key, value }) => referringField([key, value]) !== undefined);
+    return { history, ...(lacksSecret && { lacksSecret }) };
+  }
 }
 
 /** One JSON value per line; a last line that is torn is left out. Throws UsageError. */

@@ -4,8 +4,22 @@
  * Each line is handed to the operating system before the driver goes on, so a tester that dies at any moment, even
  * by SIGKILL, leaves every invocation it sent. Only the machine losing power can take the tail.
  */
+
 import { closeSync, openSync, writeFileSync, writeSync } from "node:fs";
 import type { Op } from "../../core/history/op.ts";
+import { withTexts } from "../../core/secrets/secrets.ts";
+import { hidden, mayShowSecrets } from "./secrets/references.ts";
+
+/** An event as it is stored, with a reference for each secret in what it says. */
+export function journalLine(event: Op): string {
+  const line = JSON.stringify(event);
+  if (!mayShowSecrets(line)) return line;
+  const { key, value, error } = JSON.parse(line);
+  const said = Object.entries({ key, value, error }).flatMap(([field, data]) =>
+    data === undefined ? [] : [[field, withTexts(data, hidden, [field])]],
+  );
+  return JSON.stringify({ ...event, ...Object.fromEntries(said) });
+}
 
 export class Journal {
   readonly #path: string;
@@ -18,7 +32,7 @@ export class Journal {
   }
 
   append(event: Op): void {
-    const line = `${JSON.stringify(event)}\n`;
+    const line = `${journalLine(event)}\n`;
     try {
       const written = writeSync(this.#descriptor, line);
       // A disk that fills up takes a part of the line, and reports the error only for the rest.

@@ -1,6 +1,7 @@
 /**
- * The secrets of a stored run. Its plan and the values of its history are stored as they were, since replays and checks
- * need them. `masks.json` lists the secrets among them, and so holds nothing that those files do not.
+ * What the pages of a stored run hide. Besides references to the declared secrets, its plan and its history may have
+ * values that only the run has shown to be secret, such as a token that a node has issued. Those cannot be read again, so
+ * they are stored as they were. `masks.json` lists both kinds, and so holds nothing that those files do not.
  */
 import { env } from "node:process";
 import { z } from "zod";
@@ -10,7 +11,7 @@ import { declareSettings } from "../../core/secrets/declared.ts";
 import { learnFrom, masked, maskedHistory, maskedText } from "../../core/secrets/masking.ts";
 import { secretsInSetting } from "../../core/secrets/recognition.ts";
 import { LONG, Secrets, withTexts } from "../../core/secrets/secrets.ts";
-import { placeholderOf, projectSecrets } from "./secrets/placeholders.ts";
+import { OPENING, projectSecrets, referenceTo } from "./secrets/references.ts";
 
 export const Masks = z.object({
   texts: z.array(z.string()),
@@ -39,7 +40,7 @@ export function givenSecrets(plan: PlanInput): Secrets {
   return secrets;
 }
 
-/** Has the secrets of a plan's settings, and those of `.env`, masked in all text that leaves this thread. */
+/** Has the secrets of a plan's settings, and those of `.env`, kept out of all that this thread shows and stores. */
 export function declarePlan(plan: PlanInput): void {
   projectSecrets();
   declareSettings(settingsOf(plan));
@@ -106,7 +107,9 @@ export function withLines(logs: Logs, change: (text: string) => string): Logs {
 
 export function withPlaceholders<Plan>(plan: Plan, variables: Variables): Plan {
   const replaced = (text: string, secret: string): string =>
-    secret.length >= LONG || text === secret ? text.replaceAll(secret, placeholderOf(secret)) : text;
+    !secret.includes(OPENING) && (secret.length >= LONG || text === secret)
+      ? text.replaceAll(secret, referenceTo(secret))
+      : text;
   const { script, ...rest } = Object(plan);
   const hidden = withTexts({ ...settingsOf(rest), script }, (text, field) =>
     field === undefined ? text : Object.values(variables).reduce(replaced, text),

@@ -60,7 +60,10 @@ export function logsIn(directory: string): string[] {
 /** How many lines are written at a time. */
 const BATCH = 5_000;
 
-/** Rewrites the logs that hold a secret. A line of one log may show what is secret in the others. */
+/**
+ * Logs are masked as they are written. This masks what a run has learnt only afterwards, such as a token that a node logged
+ * before any client sent it. A line of one log may show what is secret in the others.
+ */
 export function maskLogs(directory: string, secrets: Secrets): void {
   for (const file of logsIn(directory)) for (const line of readLines(file)) secrets.learn(line);
   const hasSecret = (file: string): boolean => {

@@ -62,19 +62,12 @@ import { Commit } from "./commit.ts";
 import { readJournal, readLines, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
 import { linkLatest } from "./latest-link.ts";
-import { givenSecrets, Masks, maskedRun, mayHaveSecrets } from "./masks.ts";
+import { declarePlan, givenSecrets, Masks, maskedRun, mayHaveSecrets } from "./masks.ts";
 import { logsIn, readMemberLog } from "./member-log.ts";
 import { readPart, writeWhole } from "./run-files.ts";
+import { restored } from "./secrets/references.ts";
 import { readText } from "./settings-file.ts";
-import {
-  maskedWithin,
-  parseStored,
-  readJson,
-  readStored,
-  storedText,
-  writeSettings,
-  writeStored,
-} from "./stored-json.ts";
+import { maskedWithin, parseStored, readJson, readStored, storedText, writeStored } from "./stored-json.ts";
 import { keepOriginal } from "./stored-page.ts";
 
 const FILES = {
@@ -180,9 +173,10 @@ export class RunDirectory {
     RunDirectory.requireWritable(store);
     const parent = join(store, plan.workload);
     const run = new RunDirectory(makeTimedDirectory(parent, now.toISOString(), "", `-seed${plan.seed}`));
+    declarePlan(plan);
     if (mayHaveSecrets(plan)) run.#given = givenSecrets(plan).values();
     unlessDiskFull(() => {
-      writeSettings(run.file("plan"), StoredPlan, plan);
+      writeStored(run.file("plan"), StoredPlan, plan);
       run.#write("build", thisBuild());
     });
     if (latest) run.pointLatest(store);
@@ -224,7 +218,7 @@ export class RunDirectory {
   #write<Name extends Part>(name: Name, value: Parts[Name]): void {
     const shown = ORIGIN.includes(name)
       ? value
-      : maskedWithin(SCHEMAS[name], value, maskingOf(this.secrets()));
+      : (maskedWithin(SCHEMAS[name], value, maskingOf(this.secrets())) ?? value);
     writeStored(this.file(name), SCHEMAS[name], shown);
   }
 
@@ -302,7 +296,7 @@ export class RunDirectory {
   }
 
   writeMasks(masks: Masks): void {
-    writeSettings(this.file("masks"), Masks, masks);
+    writeStored(this.file("masks"), Masks, masks);
   }
 
   /** Undefined if the run was stored without masking. Throws UsageError. */
@@ -378,7 +372,7 @@ export class RunDirectory {
     const file = this.file("plan");
     const plan = readJson(file, readText);
     requireBounded(plan, file);
-    return parsePlan(plan, file);
+    return parsePlan(restored(plan), file);
   }
 
   /** Undefined if the run records none. Throws UsageError. */
@@ -405,8 +399,8 @@ export class RunDirectory {
   }
 
   /** Throws UsageError, also if a part does not fit in the heap. */
-  read(known: RunParts = {}): FinishedRun {
-    const { history: recorded, torn } = known.history
+  read(known: RunParts = {}): FinishedRun & StoredHistory {
+    const { history: recorded, ...state } = known.history
       ? { history: known.history, torn: false }
       : this.readJournal();
     const plan = this.plan();
@@ -420,7 +414,7 @@ export class RunDirectory {
     return {
       plan,
       history: cameToItsEnd(plan, result?.phases ?? {}) ? history : history.unfinished(),
-      torn,
+      ...state,
       trace: known.trace ?? this.#readLines("trace"),
       messages: known.messages ?? this.#readLines("messages"),
       ...(existsSync(this.file("files")) && { files: this.#readLines("files") }),

@@ -1,7 +1,9 @@
 import { afterEach, expect, it, vi } from "vitest";
 import { z } from "zod";
 import { numberOr } from "../../core/result/schemas.ts";
-import { readProjectSecrets } from "./secrets/placeholders.ts";
+import { forgetSecrets } from "../../core/secrets/declared.ts";
+import { formsOf } from "../../core/secrets/secrets.ts";
+import { readProjectSecrets } from "./secrets/references.ts";
 import { mismatchesOf, parseJson, parseStored, storedText } from "./stored-json.ts";
 
 const Stored = z.object({
@@ -36,6 +38,7 @@ it("reads a file that an editor has given a byte order mark", () => {
 
 function declare(secret) {
   vi.stubEnv("MY_SECRET", secret);
+  forgetSecrets();
   readProjectSecrets();
 }
 afterEach(() => declare(undefined));
@@ -48,7 +51,7 @@ const Told = z.object({
 });
 
 it.each(["4f9a1c77e2", 'a"b\\c', "hunter2", "marmalade", "nodeEnds", "G-single", "123456"])(
-  "stores a placeholder for the secret %s in any field but a plan, and reads it back",
+  "stores a reference to the secret %s in any field, and reads it back",
   (secret) => {
     const later = { [`of ${secret}`]: [`it is\n${secret}`] };
     const value = { nodeEnds: "G-single", later, plan: { password: secret }, runs: 123456 };
@@ -56,8 +59,30 @@ it.each(["4f9a1c77e2", 'a"b\\c', "hunter2", "marmalade", "nodeEnds", "G-single",
     const text = storedText(Told, value, "a.json");
     expect(parseStored(Told, JSON.parse(text), "a.json")).toEqual(value);
     declare(undefined);
-    const { later: shown, ...rest } = parseStored(Told, JSON.parse(text), "a.json");
-    expect({ ...rest, later }).toEqual(value);
+    const { later: shown, plan, ...rest } = parseStored(Told, JSON.parse(text), "a.json");
+    expect({ ...rest, later, plan: value.plan }).toEqual(value);
+    // The first two equal words that the schema needs.
+    if (!["nodeEnds", "G-single"].includes(secret)) expect(plan.password).toMatch(/^\*{3}secret \w{4}\*{3}$/);
     expect(JSON.stringify(shown)).toMatch(/^\{"of (\*{3}secret \w{4}\*{3})":\["it is\\n\1"\]\}$/);
   },
 );
+
+const LONG_SECRET = 'c0f"<fee>&_9/9 ä-4f9a1c77e2d05b38';
+
+it("reads back every form of a secret, also one that is cut short", () => {
+  const texts = formsOf(LONG_SECRET).flatMap((form) => [
+    `a ${form} b`,
+    `${form.slice(0, 21)}!`,
+    `${form.slice(0, 9)}…`,
+  ]);
+  declare(LONG_SECRET);
+  const stored = JSON.parse(storedText(z.array(z.string()), texts, "a.json"));
+  for (const text of stored) expect(text).toMatch(/^(?:a )?\*{3}secret [\w ]+\*{3}(?: b|!|…)$/);
+  expect(parseStored(z.array(z.string()), stored, "a.json")).toEqual(texts);
+});
+
+it("restores no part of a secret that would stay unmasked", () => {
+  declare(LONG_SECRET);
+  const part = JSON.parse(storedText(z.string(), LONG_SECRET, "a.json")).replace(/\*{3}$/, " 0 9***");
+  expect(parseStored(z.string(), part, "a.json")).toBe(part);
+});

@@ -1,7 +1,7 @@
 /**
  * Reads and writes the JSON of the store. Each file has one schema, from which its type is derived, and both its reader
  * and its writer take that schema. A field that is added to a schema must be optional or have a default, so that the
- * files of earlier releases still open. Secrets are hidden here, in every field that `secrets/placeholders.ts` does not exempt.
+ * files of earlier releases still open. Each secret becomes a reference here, and is restored by the reader.
  */
 import { appendFileSync, lstatSync } from "node:fs";
 import type { z } from "zod";
@@ -10,7 +10,7 @@ import { type TextChange, withTexts } from "../../core/secrets/secrets.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { wholeText } from "./file-pieces.ts";
 import { writeWhole } from "./run-files.ts";
-import { hidden, mayShowSecrets, readProjectSecrets, restored } from "./secrets/placeholders.ts";
+import { hidden, mayShowSecrets, readProjectSecrets, restored } from "./secrets/references.ts";
 
 /**
  * A plan that somebody else may have written. Its fields can be shown, but nothing that runs a plan takes this type:
@@ -46,30 +46,29 @@ export function writeStored<T>(path: string, schema: z.ZodType<T>, value: NoInfe
   writeWhole(path, storedText(schema, value, path, indent));
 }
 
-/** Like `writeStored`, for the settings from which work is repeated or resumed. They keep their secrets. */
-export function writeSettings<T>(path: string, schema: z.ZodType<T>, value: NoInfer<T>, indent = 2): void {
-  checkWrite(schema, value, path);
-  writeWhole(path, `${JSON.stringify(value, null, indent)}\n`);
-}
-
 /** The text of a file or of one of its lines, with the line break. */
 export function storedText<T>(schema: z.ZodType<T>, value: NoInfer<T>, target: string, indent = 0): string {
   checkWrite(schema, value, target);
   const json = JSON.stringify(value, null, indent);
-  return `${mayShowSecrets(json) ? JSON.stringify(maskedWithin(schema, JSON.parse(json), hidden), null, indent) : json}\n`;
+  return `${mayShowSecrets(json) ? JSON.stringify(withReferences(schema, JSON.parse(json)), null, indent) : json}\n`;
+}
+
+/** Plain data as it is stored. If `schema` refuses a reference, only a reader that has the secret can open the data. */
+export function withReferences<T>(schema: z.ZodType, data: T): T {
+  return maskedWithin(schema, data, hidden) ?? withTexts(data, hidden);
 }
 
 /** A secret may equal the name of a field or one of its fixed values. Those are single words, or else short phrases. */
 const OWN_WORDS = [/^$/, /^[A-Za-z-]+$/, /^[A-Za-z -]{1,40}$/];
 
-/** Plain data in which `mask` has changed each string that `schema` does not need as it is. */
-export function maskedWithin<T>(schema: z.ZodType, data: T, mask: TextChange): T {
+/** Plain data in which `mask` has changed each string that `schema` does not need as it is. Undefined if that fails. */
+export function maskedWithin<T>(schema: z.ZodType, data: T, mask: TextChange): T | undefined {
   for (const kept of OWN_WORDS) {
     const masked = withTexts(data, (text, ...place) => (kept.test(text) ? text : mask(text, ...place)));
     if (masked === data || mismatchesOf(schema, masked).length <= mismatchesOf(schema, data).length)
       return masked;
   }
-  return data;
+  return undefined;
 }
 
 /**

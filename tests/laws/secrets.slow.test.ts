@@ -1,4 +1,4 @@
-/** No command prints or writes a declared secret, except in the files from which work is repeated. */
+/** No command prints or writes a declared secret. */
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

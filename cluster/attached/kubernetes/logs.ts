@@ -1,10 +1,10 @@
 /** Follows the log of each container that the store runs in. Kubernetes forgets the log of a deleted pod. */
-import fs from "node:fs";
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { reasonOfExit, SEARCHED_LINES } from "../../../core/cluster/logged-errors.ts";
 import { isPanic } from "../../../core/cluster/shutdown.ts";
-import { unlessDiskFull } from "../../full-disk.ts";
 import { NodeLog } from "../../real/nodes/node-log.ts";
+import { appendLog } from "../../services/log-file.ts";
 import { LastingKubectl } from "./kubectl.ts";
 import type { Pod, Pods } from "./pods.ts";
 import type { StatefulSet } from "./stateful-set.ts";
@@ -76,7 +76,7 @@ export class PodLogs {
     this.#write = (name, line) => {
       const log = logs.get(name);
       if (log === undefined || this.#isClosed) return;
-      unlessDiskFull(() => fs.appendFileSync(log.file, `${line}\n`));
+      appendLog(log.file, `${line}\n`);
       log.newLines();
     };
     for (const pod of set.pods.map((name) => pods.get(name) as Pod)) {

@@ -1,5 +1,7 @@
 /** Compose's env files: `.env`, and those of `env_file`. Node's own parser reads another dialect. */
+
 import fs from "node:fs";
+import { declareSettings } from "../../../core/secrets/declared.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { interpolate, type Variables } from "./variables.ts";
 
@@ -40,7 +42,7 @@ export function readEnvFile(file: string, outer: Variables, earlier: Variables =
       throw new UsageError(`${file}:${text.slice(0, start).split("\n").length}: ${(error as Error).message}`);
     }
   }
-  return Object.fromEntries(own);
+  return declared(Object.fromEntries(own));
 }
 
 /** `format: raw`: a value is the rest of its line, with its quotes and dollars. */
@@ -52,7 +54,12 @@ export function readRawEnvFile(file: string, outer: Variables, earlier: Variable
       const value = name === undefined ? undefined : (written ?? lookUp(outer, name));
       return value === undefined ? [] : [[name, value]];
     });
-  return { ...earlier, ...Object.fromEntries(pairs) };
+  return declared({ ...earlier, ...Object.fromEntries(pairs) });
+}
+
+function declared(variables: Variables): Variables {
+  declareSettings(variables);
+  return variables;
 }
 
 function unquoted(found: RegExpExecArray | null, variables: Variables): string {

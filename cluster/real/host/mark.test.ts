@@ -17,11 +17,10 @@ it("the directory of a run has the path that the kernel knows mounts by", () => 
   expect(marksOfDirectories()).toEqual(["0123"]);
 });
 
-it("programs of a run bear its mark, and hear nothing that is meant for others", () => {
-  for (const name of ["ETCD_NAME", "ETCDCTL_ENDPOINTS", "FAULTLINE_RUN"]) vi.stubEnv(name, "foreign");
-  vi.stubEnv("OWN", "kept");
-  const { PATH, OWN, ...rest } = environmentOf("0123");
-  expect({ PATH, OWN }).toEqual({ PATH: process.env.PATH, OWN: "kept" });
-  expect(rest).toMatchObject({ [MARK]: "0123" });
-  expect(Object.values(rest)).not.toContain("foreign");
+it("programs of a run bear its mark, and get no variable that is not listed", () => {
+  for (const name of ["ETCD_NAME", "FAULTLINE_RUN", "UNDECLARED"]) vi.stubEnv(name, "foreign");
+  vi.stubEnv("JAVA_HOME", "/opt/java");
+  const env = environmentOf("0123");
+  expect(env).toMatchObject({ PATH: process.env.PATH, JAVA_HOME: "/opt/java", [MARK]: "0123" });
+  expect(Object.values(env)).not.toContain("foreign");
 });

@@ -1,4 +1,5 @@
 /** A run's mark: a variable that each of its processes has in its environment, and no other process. */
+
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import fs from "node:fs";
@@ -7,6 +8,7 @@ import { join } from "node:path";
 import { pid } from "node:process";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { allPids, readProc } from "../../proc.ts";
+import { inheritedVariables } from "../../services/inherited.ts";
 
 export const MARK = "FAULTLINE_RUN";
 export const DIRECTORY = "faultline-run-";
@@ -14,7 +16,6 @@ export const DIRECTORY = "faultline-run-";
 export const AGENT = "faultline-agent";
 /** In the directory of a run: its namespace of processes. Containers may share a /tmp and not see each other. */
 const SPACE = "pid-namespace";
-const FOREIGN = /^(?:ETCD|ETCDCTL|FAULTLINE)_/;
 
 export function newMark(): string {
   return randomBytes(6).toString("hex");
@@ -31,13 +32,9 @@ export function directoryOf(mark: string): string {
   return join(fs.realpathSync(tmpdir()), DIRECTORY + mark);
 }
 
-/**
- * The tester's own environment for a program of the run with this mark. Variables that would change what members and
- * their tools do behind the plan's back are left out.
- */
+/** What a program of the run with this mark gets, besides the variables that its definition declares. */
 export function environmentOf(mark: string): NodeJS.ProcessEnv {
-  const own = Object.entries(process.env).filter(([name]) => !FOREIGN.test(name));
-  return { ...Object.fromEntries(own), [MARK]: mark };
+  return { ...inheritedVariables(), [MARK]: mark };
 }
 
 /** Notes in the directory of a run where its reaper can be seen. */

@@ -6,6 +6,7 @@ import { isFile } from "../../files.ts";
 import { quoted } from "../../shell.ts";
 import { isNodeCommand, programOf } from "../command.ts";
 import type { ImageFolder } from "../image/tree.ts";
+import { inheritedVariables } from "../inherited.ts";
 import type { Launch } from "../launch.ts";
 import { withPaths } from "../node-paths.ts";
 import { expand } from "./expand.ts";
@@ -64,7 +65,7 @@ export function inProject(
   const own = Object.keys(launch.files);
   const hasShell = plan.place !== "simulated";
   const isLocal = plan.place !== "ssh" && plan.place !== "docker";
-  const inherited = { ...(hasShell && isLocal ? process.env : {}), ...launch.env };
+  const inherited = { ...(hasShell && isLocal ? inheritedVariables() : {}), ...launch.env };
   const isMigrated = Object.values(plan.services ?? {}).some((each) => each.migrate ?? each.migrations);
   const jobs: { [command: string]: Job } = {};
   const remarks = new Set<string>();

@@ -4,16 +4,12 @@ import { dirname, isAbsolute, resolve } from "node:path";
 import { isFile, statsOf, textOf } from "../../files.ts";
 import { onPath } from "../../installation.ts";
 import { sourceOf } from "../../services/image/tree.ts";
+import { inheritedVariables, OF_RUNTIMES } from "../../services/inherited.ts";
 import type { Project } from "../../services/start/project.ts";
 import { DISK } from "./kernel/machine.ts";
 import type { Executable } from "./kernel/spawn.ts";
 
 const STANDARD = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
-/** These say where a runtime and its libraries are installed. */
-const INHERITED =
-  "LD_LIBRARY_PATH JAVA_HOME CLASSPATH PYTHONPATH PYTHONHOME VIRTUAL_ENV GEM_HOME GEM_PATH DOTNET_ROOT".split(
-    " ",
-  );
 const FIXED = {
   HOME: DISK,
   TMPDIR: DISK,
@@ -27,11 +23,10 @@ const LONGEST_SCRIPT = 64 * 1024;
 const paths = new Map<string, string>();
 
 export function environmentOf({ command, env, cwd }: Executable): Executable["env"] {
-  const inherited = INHERITED.flatMap((name) => (process.env[name] ? [[name, process.env[name]]] : []));
   return {
     PATH: runsScript(command, cwd) ? pathOfScripts() : pathFor(command),
     ...FIXED,
-    ...Object.fromEntries(inherited),
+    ...inheritedVariables(OF_RUNTIMES),
     ...env,
   };
 }

@@ -1,8 +1,9 @@
 /** What the server of one node prints, in virtual time. It stays out of the trace hash: some lines describe the machine. */
-import { appendFileSync, mkdirSync } from "node:fs";
+
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
-import { unlessDiskFull } from "../../full-disk.ts";
+import { appendLog } from "../../services/log-file.ts";
 import { match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
 import { KEPT, logLine, SHOWN } from "../node/node-log.ts";
@@ -52,11 +53,6 @@ export class ServerLog {
 
   write(directory: string): void {
     mkdirSync(directory, { recursive: true });
-    unlessDiskFull(() =>
-      appendFileSync(
-        join(directory, `${this.node}.log`),
-        this.#kept.map((each) => logLine(...each)).join(""),
-      ),
-    );
+    appendLog(join(directory, `${this.node}.log`), this.#kept.map((each) => logLine(...each)).join(""));
   }
 }

@@ -1,5 +1,6 @@
 /** What the programs of the nodes print, in virtual time, and what the system's patterns find in it. */
-import { appendFileSync, mkdirSync } from "node:fs";
+
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { errorIn, reasonOfExit, SEARCHED_LINES, stackOfExit } from "../../../core/cluster/logged-errors.ts";
 import type { Stack } from "../../../core/cluster/logged-stacks.ts";
@@ -8,7 +9,7 @@ import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { heapLimit } from "../../../core/runtime/heap.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import type { DiskExcuse } from "../../disk/health.ts";
-import { unlessDiskFull } from "../../full-disk.ts";
+import { appendLog } from "../../services/log-file.ts";
 import { type CheckedLog, FOLLOWING, match } from "../../services/log-patterns.ts";
 import type { LogPatterns } from "../../services/program.ts";
 import type { Machines } from "../machines.ts";
@@ -154,7 +155,7 @@ export class NodeLogs {
       const lines = events.map(({ time, kind, detail }) =>
         logLine(time, kind === LOG ? String(detail.line) : `-- ${MARKS[kind]}`),
       );
-      unlessDiskFull(() => appendFileSync(join(directory, `${node}.log`), lines.join("")));
+      appendLog(join(directory, `${node}.log`), lines.join(""));
     }
   }
 }

@@ -1,4 +1,5 @@
 /** A stored run whose process was killed. Its journal is checked afterwards, like that of a run that was cut short. */
+
 import { statSync } from "node:fs";
 import type { Validity } from "../../../core/checker.ts";
 import { History } from "../../../core/history/history.ts";
@@ -10,6 +11,7 @@ import { repeatLine } from "../../run/repeat-line.ts";
 import { storeReport } from "../../run/run-report.ts";
 import type { Session } from "../../run/session.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
+import { checkable } from "../../store/history-file.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 
 /** Stores a result and a report, unless the run has a result. Rejects with UsageError. */
@@ -23,7 +25,7 @@ export async function verdictOfAbandoned(
   const { system, workload, workloadOptions } = plan;
   gate.require([{ system, workload, workloadOptions }], directory.path);
   const checkers = Object.values(checkersOfPlan(plan, project)).flat();
-  const result = checkedJournal(directory.readJournal().history, checkers, plan);
+  const result = checkedJournal(checkable(directory.readJournal(), directory.path).history, checkers, plan);
   directory.writeResult(result);
   await storeReport(directory, project, {});
   return result.validity;

@@ -30,7 +30,7 @@ const Begun = z.object({
   variables: VariableDigests.optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
-export const BEGUN = { file: SUITE, schema: Begun, isSettings: true };
+export const BEGUN = { file: SUITE, schema: Begun };
 
 export class SuiteDirectory extends CampaignFiles {
   /** When the suite started, in ISO 8601. */

@@ -1,7 +1,7 @@
 /** Masks the declared secrets in all that a command prints. */
 import { isUtf8 } from "node:buffer";
 import { forgetSecrets, masker, secretsThatAreNames } from "../../../core/secrets/declared.ts";
-import { readProjectSecrets } from "../../store/secrets/placeholders.ts";
+import { readProjectSecrets } from "../../store/secrets/references.ts";
 import { warn } from "./terminal.ts";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: A colour's code must not count as a part of the next word.

@@ -4,9 +4,6 @@ import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import { filesOf } from "../../store/run-files.ts";
 
-/** The files that replays, checks and resumed campaigns read as they were. */
-const INPUTS = /(?:^|\/)(?:(?:plan|masks|campaign|suite)\.json|history\.jsonl)$/;
-
 /** A text with the data and the pages that are compressed in it. */
 function unpacked(text: string): string {
   return text.replace(/<script type=\\*"text\/plain\\*"[^>]*>([^<]*)/g, (_, packed: string) =>
@@ -15,8 +12,8 @@ function unpacked(text: string): string {
 }
 
 /** For each file below `folder` in which `secret` matches, its path and the text around the first match. */
-export async function leaksIn(folder: string, secret: RegExp, exempt = INPUTS): Promise<string[]> {
-  const files = (await filesOf(folder)).filter(({ path }) => !INPUTS.test(path) && !exempt.test(path));
+export async function leaksIn(folder: string, secret: RegExp, exempt = /^$/): Promise<string[]> {
+  const files = (await filesOf(folder)).filter(({ path }) => !exempt.test(path));
   return files.flatMap(({ path }) => {
     const bytes = readFileSync(join(folder, path));
     const text = unpacked((path.endsWith(".gz") ? gunzipSync(bytes) : bytes).toString());

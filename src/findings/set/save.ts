@@ -1,7 +1,7 @@
 /** From the record of a finding to its file in the repository. */
 import { UsageError } from "../../../core/usage-error.ts";
 import { quote } from "../../run/repeat-line.ts";
-import { variablesOf } from "../../store/masks.ts";
+import { declarePlan } from "../../store/masks.ts";
 import { ACCEPTED } from "../accepted.ts";
 import { withoutGroups } from "../found-by.ts";
 import { reproducersIn } from "../records.ts";
@@ -52,12 +52,8 @@ function fileFor({ record, further, saved }: KnownBug): SavedBug {
   }));
   if (scripts.length === 0)
     throw new UsageError(`${id} has no stored script to save; run the command that found it again`);
-  const plans = [...scripts.map(({ plan }) => plan), ...further];
-  const [secret] = plans.flatMap((plan) => Object.keys(variablesOf(plan)));
-  if (secret !== undefined)
-    throw new UsageError(
-      `${id}: its script has a secret (${secret}), which a file to commit must not hold; make that the default of its option`,
-    );
+  // A record of an earlier release has the secrets of its settings in plain text.
+  for (const plan of [...scripts.map(({ plan }) => plan), ...further]) declarePlan(plan);
   return {
     file: saved?.file ?? savedFileOf(id),
     version: 1,

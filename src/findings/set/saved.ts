@@ -12,9 +12,9 @@ import { reasonOf } from "../../run/best-effort.ts";
 import { parseSettings } from "../../settings/text.ts";
 import { makeDirectory } from "../../store/run-directory.ts";
 import { writeWhole } from "../../store/run-files.ts";
-import { hidden, restored } from "../../store/secrets/placeholders.ts";
+import { restored } from "../../store/secrets/references.ts";
 import { readText } from "../../store/settings-file.ts";
-import { maskedWithin } from "../../store/stored-json.ts";
+import { withReferences } from "../../store/stored-json.ts";
 import { FoundBy } from "../found-by.ts";
 import { briefly, FindingId, Pattern } from "../pattern.ts";
 import type { FindingRecord } from "../records.ts";
@@ -89,7 +89,7 @@ export function savedFileOf(id: string): string {
 export function writeSaved({ file, patterns, further, ...bug }: SavedBug): void {
   const fields = { ...bug, patterns: patterns.map(briefly), scripts: bug.scripts };
   const document = new Document(
-    maskedWithin(SavedBug, { ...fields, ...(further.length > 0 && { further }) }, hidden),
+    withReferences(SavedBug, { ...fields, ...(further.length > 0 && { further }) }),
     {
       aliasDuplicateObjects: false,
     },

@@ -2,15 +2,23 @@
  * The gate before every plan that comes from data: a report, a run directory, a campaign's directory, a task on the
  * queue. A value that could name a program counts only if the project or the command line declares it.
  */
+
 import { z } from "zod";
 import { isObject } from "../../../core/history/json.ts";
 import type { PlanInput } from "../../../core/plan.ts";
+import { declareSettings } from "../../../core/secrets/declared.ts";
 import { withTexts } from "../../../core/secrets/secrets.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import { localPaths } from "../../store/local-paths.ts";
 import { secretVariables, textsOf } from "../../store/masks.ts";
-import { PLACEHOLDER, placeholderOf } from "../../store/secrets/placeholders.ts";
+import {
+  REFERENCE,
+  referenceTo,
+  referringField,
+  restored,
+  withSecrets,
+} from "../../store/secrets/references.ts";
 import type { Untrusted } from "../../store/stored-json.ts";
 import { type Allowance, allowanceFor, allowFlag } from "./allowance.ts";
 import { type Declaration, declaredBy, declaredByWorkloads, loadedSystem, schemaOf } from "./declarations.ts";
@@ -48,7 +56,7 @@ export class Gate {
 
   /** Checks plans as `admit` does, but leaves them unchanged. Their systems need not be loaded. */
   require(plans: readonly PlanInput[], source: string, how = "add"): void {
-    const missing = this.#missing(plans);
+    const missing = this.#missing(plans.map((plan) => this.#withSecrets(plan, source)));
     if (missing.length === 0) return;
     const paths = [...new Set(missing.map(([path]) => path))].join(", ");
     const [values, them] = missing.length === 1 ? ["that value", "it"] : ["those values", "them"];
@@ -110,19 +118,18 @@ export class Gate {
     return known;
   }
 
-  /** A report has placeholders for secrets. Those of the environment and of declared values are put back. */
+  /** Puts back the secrets of the environment and of declared values. In a report, a reference may stand for a whole value. */
   #withSecrets<Plan extends PlanInput>(plan: Plan, source: string): Plan {
-    const secretOf = (placeholder: string, field: string | undefined): string => {
-      const declared = textsOf([...this.#knownFor(plan).values()].map((values) => [...values.values()]));
-      const found = [...secretVariables(), ...declared].find(
-        ([, text]) => placeholderOf(text) === placeholder,
-      );
-      if (found !== undefined) return found[1];
-      throw new UsageError(
-        `${source}: the plan needs a secret for ${field}, which reports do not hold; set the variables that the run had, and use the command in the report`,
-      );
-    };
-    return withTexts(plan, (text, field) => text.replace(PLACEHOLDER, (found) => secretOf(found, field)));
+    if (referringField(plan) === undefined) return plan;
+    const known = [...this.#knownFor(plan)].map(([path, values]) => ({
+      [path.replace(/^.*\./, "")]: [...values.values()],
+    }));
+    declareSettings(known);
+    const values = [...secretVariables(), ...textsOf(known)].map(([, text]) => text);
+    const whole = withTexts(restored(plan), (text) =>
+      text.replace(REFERENCE, (found) => values.find((each) => referenceTo(each) === found) ?? found),
+    );
+    return withSecrets(whole, `${source}: the plan`);
   }
 
   /** A report has ./server and ~/server in place of this machine's paths. Those of declared values are put back. */

@@ -1,4 +1,5 @@
 /** The entry point of the thread that checks and plots the journal of a run that is going on. */
+
 import { statSync } from "node:fs";
 import { parentPort } from "node:worker_threads";
 import { threadCpuSeconds } from "../../../cluster/proc.ts";
@@ -10,11 +11,13 @@ import type { RunResult } from "../../../core/result.ts";
 import { checkPrefix, type PrefixResult } from "../../../core/runner/early-check.ts";
 import type { Circumstances } from "../../../core/runner/excuses.ts";
 import { MEGABYTE } from "../../../core/runtime/heap.ts";
+import { declareSecret } from "../../../core/secrets/declared.ts";
 import { masked } from "../../../core/secrets/masking.ts";
 import { Secrets } from "../../../core/secrets/secrets.ts";
 import { type RunningState, renderRunning } from "../../../reports/pages/running.ts";
 import type { Project } from "../../project/config.ts";
 import { loadProject, type Sources } from "../../project/load.ts";
+import { checkable } from "../../store/history-file.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { checkersOfPlan } from "../assemble.ts";
 
@@ -29,6 +32,8 @@ interface Subject {
 
 export interface CheckJob extends Subject {
   readonly sources: Sources;
+  /** Those for which the journal may have references. */
+  readonly secrets: readonly string[];
   readonly checkers: readonly string[];
   readonly recovery: Parameters<Required<Checker>["withRecovery"]>[0];
 }
@@ -54,12 +59,14 @@ parentPort?.on("message", async (job: CheckJob | PageJob) => {
   parentPort?.postMessage({ result, cpuSeconds: spent() - before } satisfies Reply<unknown>);
 });
 
-function check({ path, plan, circumstances, checkers: names, recovery }: CheckJob): PrefixResult {
+function check({ path, plan, circumstances, checkers: names, recovery, secrets }: CheckJob): PrefixResult {
   const checkers = Object.values(checkersOfPlan(plan, project))
     .flat()
     .filter(({ name }) => names.includes(name))
     .map((checker) => checker.withRecovery?.(recovery) ?? checker);
-  return checkPrefix(RunDirectory.open(path).readJournal().history, checkers, plan.budget, circumstances);
+  for (const secret of secrets) declareSecret(secret);
+  const { history } = checkable(RunDirectory.open(path).readJournal(), path);
+  return checkPrefix(history, checkers, plan.budget, circumstances);
 }
 
 function page({ path, plan, circumstances, state, secrets, nodeNames }: PageJob): string {

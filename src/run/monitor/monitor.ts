@@ -13,6 +13,7 @@ import { prefixCheckers } from "../../../core/runner/early-check.ts";
 import type { OngoingRun } from "../../../core/runner/ongoing-run.ts";
 import { overallVerdict } from "../../../core/runner/overall-verdict.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
+import { knownSecrets } from "../../../core/secrets/declared.ts";
 import { maskedText } from "../../../core/secrets/masking.ts";
 import type { Secrets } from "../../../core/secrets/secrets.ts";
 import { wordingOf } from "../../../reports/explain/glossary.ts";
@@ -138,6 +139,7 @@ class Monitor {
       const job = {
         ...this.#subject(),
         sources: sources ?? {},
+        secrets: knownSecrets().values(),
         checkers: this.#hasOutage ? checkers : [...checkers, ...OF_OUTAGES],
         recovery,
       };

@@ -1,13 +1,14 @@
 /** One node as a process of this machine, with whatever that starts. */
+
 import { spawn } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { unlessDiskFull } from "../../../cluster/full-disk.ts";
 import { signal } from "../../../cluster/proc.ts";
 import { environmentOf } from "../../../cluster/real/host/mark.ts";
 import { ProcessSet } from "../../../cluster/real/host/process-set.ts";
 import type { RunResources } from "../../../cluster/real/host/resources.ts";
+import { appendLog } from "../../../cluster/services/log-file.ts";
 import type { Json, NodeId } from "../../../core/history/op.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import type { Session } from "../session.ts";
@@ -42,7 +43,7 @@ export class NodeProcess {
   readonly #directory: string;
   /** Finds those that left the process group, too; that takes Linux. */
   readonly #set: ProcessSet | undefined;
-  readonly #log: number | undefined;
+  readonly #log: string | undefined;
   #unlogged: string[] = [];
   #logged = 0;
   #current: Incarnation | undefined;
@@ -54,7 +55,8 @@ export class NodeProcess {
     this.#directory = join(resources.directory, "nodes", name);
     fs.mkdirSync(this.#directory, { recursive: true });
     this.#set = process.platform === "linux" ? new ProcessSet(resources.mark, index, []) : undefined;
-    this.#log = logs === undefined ? undefined : fs.openSync(join(logs, `${name}.log`), "a");
+    this.#log = logs === undefined ? undefined : join(logs, `${name}.log`);
+    if (this.#log !== undefined) appendLog(this.#log, "");
   }
 
   get state(): "running" | "paused" | "dead" {
@@ -139,7 +141,6 @@ export class NodeProcess {
     this.#current = undefined;
     this.#flush();
     this.#isClosed = true;
-    if (this.#log !== undefined) fs.closeSync(this.#log);
     if (incarnation === undefined) return;
     this.#signal(incarnation, "SIGKILL");
     const { stdin, stdout, stderr } = incarnation.pipes;
@@ -164,8 +165,7 @@ export class NodeProcess {
 
   #flush(): void {
     const log = this.#log;
-    if (log !== undefined && !this.#isClosed)
-      unlessDiskFull(() => fs.writeSync(log, this.#unlogged.join("")));
+    if (log !== undefined && !this.#isClosed) appendLog(log, this.#unlogged.join(""));
     this.#unlogged = [];
   }
 }
