@@ -1,5 +1,4 @@
 /** A history in the format of other tools, without its secrets. The checkers of its workload or model give the export the same verdict. */
-import { closeSync, openSync, writeFileSync } from "node:fs";
 import { unlessThrown } from "../../core/attempt.ts";
 import { JepsenPrinter } from "../../core/history/formats/edn-print.ts";
 import { ORIGIN_FIELD, type Origin } from "../../core/history/formats/origin.ts";
@@ -8,9 +7,10 @@ import type { Json, Op } from "../../core/history/op.ts";
 import { declaredSecrets } from "../../core/secrets/declared.ts";
 import { learnFrom, masked, maskedHistory } from "../../core/secrets/masking.ts";
 import type { Secrets } from "../../core/secrets/secrets.ts";
-import { UsageError } from "../../core/usage-error.ts";
 import { allowancesOf, checkersOfPlan } from "../run/assemble.ts";
+import { requireWritable } from "../store/file-errors.ts";
 import { givenSecrets } from "../store/masks.ts";
+import { fillOutput } from "../store/output-file.ts";
 import { requireReplaceable } from "../store/replaceable.ts";
 import type { RunDirectory } from "../store/run-directory.ts";
 import { openHistory } from "./input.ts";
@@ -106,6 +106,7 @@ export function exportHistory(
   const input = openHistory(path, flags);
   if (flags.output !== undefined) {
     requireOtherFile(flags.output, "--output", input.name);
+    requireWritable("--output", flags.output);
     requireReplaceable("--output", flags.output, "export");
   }
   for (const note of input.notes) warn(note);
@@ -115,31 +116,16 @@ export function exportHistory(
     input.run === undefined ? input.read() : ownHistory(input.run, secrets, flags);
   if (torn) warn(`${input.name} ends in the middle of a line, which is left out`);
   const print = (printers[flags.format] as (typeof printers)[string])(masked(origin, secrets));
-  const { write, close } = flags.output === undefined ? { write: show, close() {} } : fileAt(flags.output);
-  let block = "";
-  for (const event of maskedHistory(history, secrets).events) {
-    block += print(masked(event, secrets));
-    if (block.length < BLOCK) continue;
-    write(block);
-    block = "";
-  }
-  write(block);
-  close();
-}
-
-function fileAt(path: string): { write(text: string): void; close(): void } {
-  const writing = <T>(write: () => T): T => {
-    try {
-      return write();
-    } catch (error) {
-      throw new UsageError(
-        `--output: ${path} cannot be written: ${(error as NodeJS.ErrnoException).code ?? String(error)}; name another file`,
-      );
+  const fill = (write: (text: string) => void): void => {
+    let block = "";
+    for (const event of maskedHistory(history, secrets).events) {
+      block += print(masked(event, secrets));
+      if (block.length < BLOCK) continue;
+      write(block);
+      block = "";
     }
+    write(block);
   };
-  const descriptor = writing(() => openSync(path, "w"));
-  return {
-    write: (text) => writing(() => writeFileSync(descriptor, text)),
-    close: () => closeSync(descriptor),
-  };
+  if (flags.output === undefined) fill(show);
+  else fillOutput(flags.output, fill);
 }

@@ -1,5 +1,5 @@
 /** The page of a history of any origin, and where a page may be written. */
-import { lstatSync, realpathSync, statSync, writeFileSync } from "node:fs";
+import { lstatSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { withFaultNames } from "../../core/history/formats/jepsen-faults.ts";
 import type { Nanos } from "../../core/history/op.ts";
@@ -9,6 +9,7 @@ import { renderReport } from "../../reports/pages/run.ts";
 import { hasTimes } from "../../reports/picture/diagram.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { quote } from "../run/repeat-line.ts";
+import { writeOutput } from "../store/output-file.ts";
 import { writeWhole } from "../store/run-files.ts";
 import type { Case } from "./case.ts";
 import type { CheckRequest } from "./request.ts";
@@ -91,7 +92,7 @@ export function writePage(output: string, page: string, given: string | undefine
   requireOtherFile(output, flag, history);
   try {
     if (given === undefined || isLinkBeside(output, history)) writeWhole(output, page);
-    else writeFileSync(output, page);
+    else writeOutput(output, page);
   } catch (error) {
     const reason = (error as NodeJS.ErrnoException).code ?? String(error);
     throw new UsageError(`${output}: cannot be written (${reason}); name another file with ${flag}`);

@@ -5,6 +5,7 @@ import { headOf, statsOf, textOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import { ORIGIN_FIELD } from "../../core/history/formats/origin.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { NOUNS } from "./campaign-files.ts";
 
 const HEAD_BYTES = 65_536;
 /** Later releases name themselves. The pages of all earlier ones begin with the same policy. */
@@ -75,12 +76,29 @@ function isJournal(path: string): boolean {
   return basename(path) === "history.jsonl" && statsOf(resolve(path, "../plan.json")) !== undefined;
 }
 
-/** Throws UsageError if `path` is a file with other content than such a `kind` of Faultline's. */
-export function requireReplaceable(flag: string, path: string, kind: keyof typeof KINDS): void {
+export type OutputKind = keyof typeof KINDS;
+
+/** /dev/stdout is a file if the shell has redirected it. */
+function hasContent(path: string): boolean {
   const stats = statsOf(path);
-  // /dev/stdout is a file if the shell has redirected it.
-  if (!stats?.isFile() || stats.size === 0 || /^\/(dev\/(std|fd\/)|proc\/)/.test(path)) return;
-  if (!KINDS[kind](path, headOf(path, HEAD_BYTES)?.toString() ?? ""))
+  return stats?.isFile() === true && stats.size > 0 && !/^\/(dev\/(std|fd\/)|proc\/)/.test(path);
+}
+
+function isOfKind(path: string, kind: OutputKind): boolean {
+  return KINDS[kind](path, headOf(path, HEAD_BYTES)?.toString() ?? "");
+}
+
+/** Whether an earlier command has written this file for a flag. The files of a stored run or campaign do not count. */
+export function isEarlierOutput(path: string, kind: OutputKind): boolean {
+  const isStored =
+    NOUNS.has(basename(resolve(path, "../../.."))) ||
+    ["plan.json", "history.jsonl"].every((name) => statsOf(resolve(path, "..", name)) !== undefined);
+  return hasContent(path) && !isStored && isOfKind(path, kind);
+}
+
+/** Throws UsageError if `path` is a file with other content than such a `kind` of Faultline's. */
+export function requireReplaceable(flag: string, path: string, kind: OutputKind): void {
+  if (hasContent(path) && !isOfKind(path, kind))
     throw new UsageError(
       `${flag}: ${path} exists, and is no ${kind} that Faultline has written; name another file, or delete that file first`,
     );

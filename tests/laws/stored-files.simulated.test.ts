@@ -211,6 +211,20 @@ describe("a store whose bug is fixed", () => {
     }
   });
 
+  it("passes although a full disk has left nights without a trial", async () => {
+    const store = copy();
+    const leftovers = [
+      { "trials.jsonl": "" },
+      { "suite.json": "", "begun.jsonl": "", "trials.jsonl": '{"ce' },
+    ];
+    for (const [i, files] of leftovers.entries()) {
+      const directory = join(store, dirname(places.oldest), `2020-01-0${i + 1}-020000`);
+      fs.mkdirSync(directory);
+      for (const [name, text] of Object.entries(files)) fs.writeFileSync(join(directory, name), text);
+    }
+    await expectValid(store);
+  });
+
   it.each(["oldest", "interrupted", "newest"])(
     "passes although a night that has ended is damaged: %s",
     async (place) => {

@@ -8,7 +8,7 @@ import { unreadHistory } from "../../findings/set/removed.ts";
 import { saveCommand, whySaveAgain } from "../../findings/set/save.ts";
 import { builtins, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
-import { renderHeldReports } from "../../run/held-reports.ts";
+import { areReportsHeld, hold, holdReports, renderHeldReports } from "../../run/held-reports.ts";
 import { withDefaults } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
@@ -23,7 +23,7 @@ import type { SuiteDirectory } from "./directory.ts";
 import { requireTestable } from "./idle.ts";
 import { checkLimits, type FurtherRuns } from "./limits/night.ts";
 import { withFigures, withLimits } from "./measured-night.ts";
-import { writeNight } from "./night.ts";
+import { relinkNights, writeNight } from "./night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { pageOfNight } from "./page.ts";
 import { reviewSuite } from "./review.ts";
@@ -115,6 +115,7 @@ export async function concludeSuite(
     linked.filter((report) => report !== undefined),
   );
   // A night keeps copies of its reports.
+  const wereHeld = areReportsHeld();
   await renderHeldReports();
   const { page, markdown } =
     (await bestEffort("the page", async () => {
@@ -124,6 +125,10 @@ export async function concludeSuite(
         ? writeNight(directory, shown, reports, session.page)
         : writeSummary(directory, shown, session.page);
     })) ?? {};
+  // The pages of earlier nights wait until the command has given its verdict.
+  const relink = (): Promise<void> => relinkNights(directory, suite.name, session);
+  if (wereHeld) holdReports();
+  if (isWhole && !hold(path, relink)) await relink();
   return { ...summary, directory: path, page, markdown, resume: resumeLine("suite", path, plans, session) };
 }
 

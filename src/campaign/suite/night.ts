@@ -1,9 +1,12 @@
 /** Writes the files of a night so that its links, and those of earlier nights, work without the runs of the store. */
 
 import { basename, dirname, join, resolve } from "node:path";
+import querystring from "node:querystring";
+import { setImmediate } from "node:timers/promises";
 import { linksIn } from "../../../reports/pages/pack.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { quote } from "../../run/repeat-line.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignFiles, keptIn } from "../../store/campaign-files.ts";
 import { dropOldReports, keepExamples, keepReports, REPORT } from "../../store/night-reports.ts";
 import { writeWhole } from "../../store/run-files.ts";
@@ -18,19 +21,17 @@ import type { SuiteSummary } from "./summary.ts";
 
 /** How many nights of a suite a page reads. It is more than are shown, so that experiments do not push the nights out. */
 export const MOST_READ = 5 * NIGHTS;
+/** Each night makes one page lose its reports, so the next nights catch up with any further pages. */
+const MOST_RELINKED = 3;
 
 /** `reports` are those of its cells. The page is also written to `copy`. */
-export async function writeNight(
+export function writeNight(
   directory: CampaignFiles,
   summary: Summary,
   reports: readonly string[],
   copy?: string,
-): Promise<Paths> {
+): Paths {
   const { findings = [] } = summary;
-  const siblings = CampaignFiles.below(dirname(resolve(directory.path)));
-  // A directory that was moved lies among the user's own folders, which are left alone.
-  const isInStore = resolve(directory.path, "..").endsWith(join(SUITES.folder, summary.subject));
-  const nights = isInStore ? siblings : [directory];
   bestEffort("the copies of the reports", () => {
     const runs = findings
       .flatMap((each) => [each, ...(each.onRealBackends ?? [])])
@@ -40,12 +41,25 @@ export async function writeNight(
       runs.map((run) => run.directory),
     );
     keepExamples(directory.path, reports.map(dirname));
-    dropOldReports(nights);
+    dropOldReports(nightsOf(directory, summary.subject));
   });
-  const paths = writeSummary(directory, summary, copy, (path) => fileOf(directory, path));
-  for (const night of nights)
-    await bestEffort(`the links of ${night.path}`, async () => hasLostReports(night) && rewriteNight(night));
-  return paths;
+  return writeSummary(directory, summary, copy, (path) => fileOf(directory, path));
+}
+
+/** Draws the pages of earlier nights again if their reports are gone, the newest first. It does not reject. */
+export async function relinkNights(directory: CampaignFiles, name: string, session: Session): Promise<void> {
+  for (const night of nightsOf(directory, name).values().filter(hasLostReports).take(MOST_RELINKED)) {
+    // Drawing never waits, so a signal arrives only here.
+    await setImmediate();
+    if (isInterrupted(session)) return;
+    await bestEffort(`the links of ${night.path}`, () => rewriteNight(night));
+  }
+}
+
+/** The nights of the suite, newest first. A directory that was moved lies among the user's folders, which are left alone. */
+function nightsOf(directory: CampaignFiles, name: string): readonly CampaignFiles[] {
+  const parent = dirname(resolve(directory.path));
+  return parent.endsWith(join(SUITES.folder, name)) ? CampaignFiles.below(parent) : [directory];
 }
 
 /** Draws the night's page again from its summary. Resolves to the page's path, unless the night has no summary. */
@@ -83,6 +97,6 @@ function fileOf(directory: CampaignFiles, path: string): string | undefined {
 
 function hasLostReports({ path }: CampaignFiles): boolean {
   return linksIn(textOfPage(join(path, PAGE)) ?? "").some(
-    (link) => link.endsWith(REPORT) && !isRegular(join(path, decodeURIComponent(link))),
+    (link) => link.endsWith(REPORT) && !isRegular(join(path, querystring.unescape(link))),
   );
 }

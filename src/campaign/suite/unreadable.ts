@@ -4,10 +4,12 @@
  * one: files are written atomically, and a torn last line of trials.jsonl is ignored.
  */
 import { join } from "node:path";
+import { z } from "zod";
 import { slashed } from "../../../cluster/files.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
 import { FindingRecords } from "../../findings/records.ts";
 import { quote } from "../../run/repeat-line.ts";
-import { type CampaignFiles, type JsonFile, TRIALS } from "../../store/campaign-files.ts";
+import type { CampaignFiles, JsonFile } from "../../store/campaign-files.ts";
 import { readPart } from "../../store/run-files.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { PAGE } from "../output/files.ts";
@@ -43,14 +45,19 @@ export function problemOfNight(night: CampaignFiles): string | undefined {
   }
   const needed = [
     ...(summary === undefined && hasPage && wasFinished(night) ? [SUITES] : []),
-    ...(summary === undefined && night.has(TRIALS) ? [BEGUN] : []),
+    ...(summary === undefined && hasTrials(night) ? [BEGUN] : []),
     ...(summary?.trend ? [BEGUN, READINGS] : []),
   ];
   const missing = needed.find(({ file }) => !night.has(file));
   if (missing !== undefined) return `${join(night.path, missing.file)}: is missing`;
   if (summary !== undefined) return undefined;
   // The failures of an unfinished night can be reviewed only with its suite.
-  return problemOf(night.path, () => night.has(TRIALS) && SuiteDirectory.open(night.path).finished());
+  return problemOf(night.path, () => hasTrials(night) && SuiteDirectory.open(night.path).finished());
+}
+
+/** A full disk leaves the file of trials empty, or with a part of its first line. A damaged file may have trials. */
+export function hasTrials(night: CampaignFiles): boolean {
+  return unlessThrown(() => [...night.trials(z.unknown())].length) !== 0;
 }
 
 /** For a night with a page. Releases 0.4 and 0.5 marked an interrupted night only by the command on its page. */

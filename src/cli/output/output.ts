@@ -1,12 +1,13 @@
 /** `--json` and `--verbose`: what a command writes for a program, and how much for a person. */
-import { writeFileSync } from "node:fs";
 import { stderr, stdout } from "node:process";
 import { type Command, Help, Option } from "commander";
 import { unlessDiskFull } from "../../../cluster/full-disk.ts";
 import { masker } from "../../../core/secrets/declared.ts";
 import { requireWritable } from "../../store/file-errors.ts";
+import { writeOutput } from "../../store/output-file.ts";
 import { requireReplaceable } from "../../store/replaceable.ts";
 import { beforeEachCommand } from "../command-state.ts";
+import { removingEarlier } from "./earlier-output.ts";
 import { writeAsItIs } from "./secrets.ts";
 
 /** Set once `--json` has taken standard output for itself. */
@@ -32,7 +33,7 @@ const JSON_FORMS = [
 export function addJsonOption(command: Command, { isGreedy = false } = {}): Command {
   const option = new Option("--json [file]", "print the result as JSON, or write it to a file");
   if (!isGreedy) yieldToArguments(command);
-  return command
+  return removingEarlier(command, "json", "result", !isGreedy)
     .addOption(option)
     .configureHelp({
       visibleOptions: (shown) =>
@@ -81,7 +82,7 @@ export function printJson(value: unknown): void {
 /** Writes the file of `--json` ahead of a step that may be interrupted. */
 export function draftJson(value: unknown): void {
   const file = jsonFile;
-  if (file !== undefined) unlessDiskFull(() => writeFileSync(file, jsonOf(value, 2)));
+  if (file !== undefined) unlessDiskFull(() => writeOutput(file, jsonOf(value, 2)));
 }
 
 function jsonOf(value: unknown, indent?: number): string {

@@ -1,6 +1,6 @@
 /** `--page` and `--open`: where a command's page is written, and the browser that shows it. */
 import { spawn } from "node:child_process";
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { env, platform, stdout } from "node:process";
@@ -12,10 +12,12 @@ import { renderHeldReports } from "../../run/held-reports.ts";
 import { runReport } from "../../run/run-report.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import { requireWritable } from "../../store/file-errors.ts";
+import { writeOutput } from "../../store/output-file.ts";
 import { requireReplaceable } from "../../store/replaceable.ts";
 import { deferSignals } from "../interrupt.ts";
 import { warnIfGiven } from "../options/options.ts";
 import { project } from "../project.ts";
+import { removingEarlier } from "./earlier-output.ts";
 import { printable, warn } from "./terminal.ts";
 
 interface PageFlags {
@@ -40,7 +42,7 @@ export function openOption(): Option {
  * file that cannot be written, unless the command `checksFile` itself.
  */
 export function addPageOptions(command: Command, { checksFile = false } = {}): Command {
-  return command
+  return removingEarlier(command, "page", "page")
     .option("--page <file>", "write the HTML report to this file")
     .addOption(openOption())
     .hook("preAction", () => {
@@ -91,7 +93,7 @@ export async function printReport({ directory, report, repeat }: StoredRun): Pro
 }
 
 function writePage(file: string, page: string): void {
-  writeFileSync(file, page);
+  writeOutput(file, page);
   written = file;
   stdout.write(`page: ${printable(file)}\n`);
 }

@@ -11,7 +11,8 @@ import { reasonOf } from "../../../run/best-effort.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import { withDefaults } from "../../../run/resolve.ts";
 import type { Session } from "../../../run/session.ts";
-import { type CampaignFiles, TRIALS } from "../../../store/campaign-files.ts";
+import type { CampaignFiles } from "../../../store/campaign-files.ts";
+import { problemOf } from "../../../store/stored-json.ts";
 import { reopenRun } from "../../executor/abandoned-run.ts";
 import { type BegunRun, BegunRuns } from "../../executor/begun-runs.ts";
 import { PAGE } from "../../output/files.ts";
@@ -24,7 +25,7 @@ import { type Cell, cellsOf, plansOf, type Suite } from "../suite.ts";
 import { canonical, findingsIn, summarize, type Unreadable } from "../summary.ts";
 import { keyOf, type Trial } from "../trial.ts";
 import { keptOf } from "../trial-kind.ts";
-import { problemOfNight } from "../unreadable.ts";
+import { hasTrials, problemOfNight } from "../unreadable.ts";
 import { nightsBeside } from "./appeared.ts";
 import { heirAmong } from "./tonight.ts";
 
@@ -49,8 +50,12 @@ export async function reviewKilledNights(
   for (const night of unfinished.reverse())
     try {
       // A night that has written its page has also recorded its findings.
-      const problem = night.has(TRIALS) && !night.has(PAGE) ? problemOfNight(night) : undefined;
-      if (problem !== undefined) throw new UsageError(problem);
+      if (!night.has(PAGE)) {
+        if (!hasTrials(night) && (await BegunRuns.open(night.path, withoutRuns)).failed.length === 0)
+          continue;
+        const problem = problemOfNight(night) ?? problemOf(night.path, () => SuiteDirectory.open(night.path));
+        if (problem !== undefined) throw new UsageError(problem);
+      }
       const opened = unlessThrown(() => SuiteDirectory.open(night.path));
       if (opened && opened.started < tonight.started) {
         const project = withFormerNames(session.project, opened.suite, tonight.suite);

@@ -5,6 +5,7 @@ import { Command, Option } from "commander";
 import { type ExportFlags, exportHistory, printers } from "../../../check/export.ts";
 import { guardingHeap } from "../../heap-guard.ts";
 import { requestOf, withReadFlags } from "../../options/history-flags.ts";
+import { removingEarlier } from "../../output/earlier-output.ts";
 import { writeAsItIs } from "../../output/secrets.ts";
 
 /** The history is masked already, in a way that keeps its verdict. */
@@ -22,7 +23,7 @@ export function exportCommand(): Command {
         .default("edn"),
     )
     .option("-o, --output <file>", "output file (default: stdout)");
-  return withReadFlags(command).action(
+  return removingEarlier(withReadFlags(command), "output", "export").action(
     guardingHeap((path, flags: ExportFlags) => exportHistory(path, requestOf(flags), show)),
   );
 }
