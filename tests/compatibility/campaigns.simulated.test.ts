@@ -2,10 +2,8 @@
  * A team's nights, study and comparison of commits, and its unfinished hunts, as the last commit of 0.8.0 stored them, work
  * with the packed package. How a night finds the reference for its limits may change, so no test here depends on that.
  */
-import { execFileSync } from "node:child_process";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { fieldsIn } from "./testing/fields.ts";
@@ -30,11 +28,6 @@ describe("four nights with limits", () => {
   /** The project at the commit of its last night, with all the commits that its nights name. */
   function project() {
     const copy = open(`${RELEASE}/projects/nights`);
-    const bundle = fileURLToPath(new URL(`testdata/${RELEASE}/projects/nights.bundle`, import.meta.url));
-    const git = (...words: string[]) => execFileSync("git", words, { cwd: copy.path, stdio: "pipe" });
-    git("init", "--initial-branch=main");
-    git("fetch", bundle, "main");
-    git("reset", "--hard", "FETCH_HEAD");
     const write = (file: string, text: string) => writeFileSync(join(copy.path, file), text);
     return {
       ...copy,

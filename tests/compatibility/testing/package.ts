@@ -1,9 +1,10 @@
 /** The packed package, at work in copies of what releases wrote. */
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 import { beforeAll, expect } from "vitest";
 import { type Ended, faultline, started } from "./command-line.ts";
@@ -46,6 +47,15 @@ function copy(folder: string, { home, main }: Installed): Copy {
   for (const file of readdirSync(path, { recursive: true, encoding: "utf8" }))
     if (file.endsWith(".gz"))
       writeFileSync(join(path, file.slice(0, -3)), gunzipSync(readFileSync(join(path, file))));
+  // A project with a bundle beside it is at the last of the commits that its nights name.
+  const bundle = fileURLToPath(new URL(`../testdata/${folder}.bundle`, import.meta.url));
+  if (existsSync(bundle))
+    for (const words of [
+      ["init", "--initial-branch=main"],
+      ["fetch", bundle, "main"],
+      ["reset", "--hard", "FETCH_HEAD"],
+    ])
+      execFileSync("git", words, { cwd: path, stdio: "pipe" });
   const text = (file: string): string => readFileSync(join(path, file), "utf8");
   return {
     path,

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 
 type Lists = Record<string, string[]>;
 
@@ -30,11 +30,13 @@ export const releases = [
   "0.8.0",
   "0.8.0-561ac6f9",
   "0.9.0",
+  "0.9.0-36ef486e",
 ];
 
-export const surfaces: readonly Surface[] = releases.map((release) =>
-  JSON.parse(readFileSync(new URL(`../testdata/${release}/surface.json`, import.meta.url), "utf8")),
-);
+export const surfaces: readonly Surface[] = releases
+  .map((release) => new URL(`../testdata/${release}/surface.json`, import.meta.url))
+  .filter((file) => existsSync(file))
+  .map((file) => JSON.parse(readFileSync(file, "utf8")));
 
 /** What any release had in a list. */
 export function ever(list: (surface: Surface) => readonly string[] | undefined): string[] {
