@@ -1,13 +1,15 @@
 /**
- * Node's modules as one guest sees them. Most are Node's own, patched in place where they need it. Each guest gets a
- * copy of their exports, so what it assigns there ends with it. A module that is not listed is refused.
+ * Node's modules as one guest sees them: the imitations, which the review completes. Each guest gets exports of its
+ * own, so what it assigns there ends with it.
  */
 
 import assert from "node:assert";
 import crypto from "node:crypto";
+import dns from "node:dns";
 import { EventEmitter } from "node:events";
 import http from "node:http";
-import { createRequire } from "node:module";
+import net from "node:net";
+import { posix } from "node:path";
 import util from "node:util";
 import v8 from "node:v8";
 import vm from "node:vm";
@@ -15,34 +17,43 @@ import { fsConstants, osConstants } from "../files/constants.ts";
 import { childProcessOf, clusterOf } from "./children/modules.ts";
 import type { Method } from "./current.ts";
 import { createFs } from "./fs/index.ts";
+import { DatedFile } from "./globals.ts";
 import type { Guest } from "./guest.ts";
 import { osOf } from "./os.ts";
 import { domainOf, hookOf } from "./patches/async-hooks.ts";
 import { getRandomValues } from "./patches/crypto.ts";
-import { REPLACE } from "./patches/refusals.ts";
+import { CLASS_MODULES } from "./patches/refusals.ts";
 import { fileURLToPath, pathToFileURL } from "./paths.ts";
 import { perfHooksOf } from "./performance.ts";
-import { Realm } from "./realm.ts";
-import { patchAtomics } from "./threads/atomics.ts";
+import { zeroed } from "./process.ts";
+import { defineLazily, Realm } from "./realm.ts";
+import { REPLACE, realModule, refuser, withReviewed } from "./review/exports.ts";
+import { REVIEWS } from "./review/list.ts";
+import { namesOf } from "./review/names.ts";
 import { workerThreadsOf } from "./threads/module.ts";
-import { portsOf } from "./threads/ports.ts";
 import { deprecateOf } from "./warnings.ts";
 
-const real = createRequire(import.meta.url) as (name: string) => object;
-const COMPARISONS = ["deepStrictEqual", "notDeepStrictEqual", "partialDeepStrictEqual"];
+type Imitations = { readonly [module: string]: (guest: Guest) => object };
 
-/** They compute, or are patched in place. */
-const PLAIN = new Set(
-  `_http_agent _http_client _http_common _http_incoming _http_outgoing _http_server _stream_duplex _stream_passthrough
-  _stream_readable _stream_transform _stream_writable buffer dgram diagnostics_channel dns
-  dns/promises events http2 https punycode querystring readline readline/promises stream stream/consumers
-  stream/promises stream/web string_decoder timers timers/promises tls util/types`.split(/\s+/),
-);
-
-/** What replaces exports of Node's module. */
-const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
+/** The exports that the review lists as imitated. */
+const IMITATIONS: Imitations = {
+  _http_agent: (guest) => ({ globalAgent: guest.agent }),
+  assert: (guest) => assertOf(guest, assert),
+  "assert/strict": (guest) => assertOf(guest, assert.strict),
   async_hooks: (guest) => ({ createHook: (callbacks: object) => hookOf(guest, callbacks) }),
-  crypto: () => ({ getRandomValues }),
+  buffer: () => ({ File: DatedFile }),
+  child_process: childProcessOf,
+  cluster: clusterOf,
+  constants: () => {
+    const { dlopen, errno, priority, signals } = osConstants;
+    return { ...dlopen, ...errno, ...priority, ...signals, ...fsConstants, ...crypto.constants };
+  },
+  crypto: () => ({ getRandomValues, prng: crypto.randomBytes, rng: crypto.randomBytes }),
+  dns: (guest) => ({ ...guest.local(resultOrderOf) }),
+  "dns/promises": (guest) => ({ ...guest.local(resultOrderOf) }),
+  domain: domainOf,
+  fs: (guest) => guest.local(createFs).fs,
+  "fs/promises": (guest) => guest.local(createFs).promises,
   http: (guest) => ({
     get globalAgent() {
       return guest.agent;
@@ -50,25 +61,36 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
     set globalAgent(agent) {
       guest.agent = http.globalAgent = agent;
     },
+    get CloseEvent() {
+      return guest.globals.CloseEvent;
+    },
+    get MessageEvent() {
+      return guest.globals.MessageEvent;
+    },
+    get WebSocket() {
+      return guest.globals.WebSocket;
+    },
   }),
   inspector: (guest) => ({
-    ...refusing(guest, "inspector", ["open", "waitForDebugger"], REPLACE),
+    url() {},
+    close() {},
     // Error reporters make a session that they use only if they are configured to.
     Session: class Session extends EventEmitter {
-      readonly post = refuserOf(guest, "inspector.Session", REPLACE);
+      readonly post = refuser(guest, "inspector.Session");
       connect(): void {}
       connectToMainThread(): void {}
       disconnect(): void {}
     },
   }),
-  net: (guest) => refusing(guest, "net", ["BoundSocket"], "give the address to listen or connect"),
+  net: () => ({
+    ...settingOf(net, "DefaultAutoSelectFamily"),
+    ...settingOf(net, "DefaultAutoSelectFamilyAttemptTimeout"),
+  }),
   os: osOf,
   path: pathOf,
-  perf_hooks: (guest) => guest.local(perfHooksOf),
-  tty: (guest) => ({
-    ...refusing(guest, "tty", ["ReadStream", "WriteStream"], REPLACE),
-    isatty: () => false,
-  }),
+  perf_hooks: (guest) => ({ ...guest.local(perfHooksOf) }),
+  test: (guest) => refuser(guest, "the module node:test"),
+  tty: () => ({ isatty: () => false }),
   url: (guest) => ({
     fileURLToPath,
     pathToFileURL: (path: string, options?: { windows?: boolean }) =>
@@ -77,6 +99,9 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
   util: (guest) => ({
     deprecate: deprecateOf(guest),
     isDeepStrictEqual: acrossRealms(guest, util.isDeepStrictEqual as Method),
+    isPartialDeepStrictEqual: acrossRealms(guest, Reflect.get(util, "isPartialDeepStrictEqual")),
+    styleText: (...[format, text, options]: Parameters<typeof util.styleText>) =>
+      util.styleText(format, text, { stream: guest.process.stdout, ...options }),
     parseArgs: (config: object) =>
       guest.adopt(
         util.parseArgs({ args: guest.process.argv.slice("file" in guest.command.main ? 2 : 1), ...config }),
@@ -85,6 +110,8 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
   v8: (guest) => ({
     deserialize: (bytes: Buffer) => guest.adopt(v8.deserialize(bytes)),
     getHeapStatistics: () => ({
+      ...zeroed(v8.getHeapStatistics()),
+      total_available_size: guest.heapLimit - 16e6,
       total_heap_size: 32e6,
       used_heap_size: 16e6,
       heap_size_limit: guest.heapLimit,
@@ -95,101 +122,64 @@ const CHANGED: { readonly [name: string]: (guest: Guest) => object } = {
   }),
   vm: vmOf,
   worker_threads: workerThreadsOf,
-  zlib: (guest) => refusing(guest, "zlib", ["ZipFile", "zipFiles"], "use ZipBuffer and fs"),
 };
 
-/** Nothing of Node's module is left. */
-const REPLACED: { readonly [name: string]: (guest: Guest) => unknown } = {
-  assert: (guest) => guest.local(assertOf),
-  "assert/strict": (guest) => Reflect.get(guest.local(assertOf), "strict"),
-  child_process: childProcessOf,
-  cluster: clusterOf,
-  console: (guest) => guest.globals.console,
-  constants: () => {
-    const { dlopen, errno, priority, signals } = osConstants;
-    return { ...dlopen, ...errno, ...priority, ...signals, ...fsConstants, ...crypto.constants };
-  },
-  domain: domainOf,
-  "inspector/promises": (guest) => guest.loader.builtin("inspector"),
-  fs: (guest) => guest.local(createFs).fs,
-  "fs/promises": (guest) => guest.local(createFs).promises,
+/** Modules that the guest has in any case, or under another name. */
+const EXISTING: Imitations = {
+  console: (guest) => guest.console,
+  "inspector/promises": (guest) => guest.loader.builtin("inspector") as object,
   module: (guest) => guest.loader.Module,
-  "path/posix": (guest) => guest.loader.builtin("path"),
-  "path/win32": () => real("node:path/win32"),
+  "path/posix": (guest) => guest.loader.builtin("path") as object,
   process: (guest) => guest.process,
-  sys: (guest) => guest.loader.builtin("util"),
-};
-
-/** Libraries import these for features that a server does not use. Node's own have effects as they load. */
-const UNUSABLE: { readonly [name: string]: readonly string[] } = {
-  repl: ["start", "REPLServer", "Recoverable"],
-  sqlite: ["DatabaseSync", "StatementSync", "backup"],
-  trace_events: ["createTracing", "getEnabledCategories"],
-  wasi: ["WASI"],
+  sys: (guest) => guest.loader.builtin("util") as object,
 };
 
 /** `name` is without "node:". */
-export function builtinOf(guest: Guest, name: string): unknown {
-  const replaced = REPLACED[name];
-  if (replaced !== undefined) return replaced(guest);
-  const unusable = UNUSABLE[name];
-  if (unusable !== undefined)
-    return Object.fromEntries(unusable.map((each) => [each, refuserOf(guest, `${name}.${each}`, REPLACE)]));
-  const changes = CHANGED[name]?.(guest);
-  if (changes === undefined && !PLAIN.has(name)) guest.refuse(`the module node:${name}`, REPLACE);
-  const exports = real(`node:${name}`);
-  if (typeof exports === "function") return exports;
-  const properties = {
-    ...Object.getOwnPropertyDescriptors(exports),
-    ...Object.getOwnPropertyDescriptors(changes ?? {}),
-  };
-  return Object.create(Object.getPrototypeOf(exports), properties);
+export function builtinOf(guest: Guest, name: string): object {
+  if (!Object.hasOwn(REVIEWS, name)) guest.refuse(`the module node:${name}`, REPLACE);
+  if (CLASS_MODULES.includes(name)) return realModule(name);
+  const existing = EXISTING[name]?.(guest);
+  if (existing !== undefined) return existing;
+  const exports = withReviewed(guest, name, IMITATIONS[name]?.(guest) ?? {});
+  // Such as `dns.promises`, which is the module `dns/promises`.
+  const [parent] = name.split("/");
+  for (const key of Object.keys(exports))
+    if (Object.hasOwn(REVIEWS, `${parent}/${key}`))
+      defineLazily(exports, key, () => guest.loader.builtin(`node:${parent}/${key}`));
+  return exports;
 }
 
-/** The globals that differ from guest to guest. */
-export function defineGlobals(guest: Guest): void {
-  const { realm } = guest;
-  realm.define("process", guest.process);
-  // The last three only speak to a profiler.
-  const { Console, profile, profileEnd, timeStamp } = console;
-  realm.define("console", Object.assign(guest.console, { Console, profile, profileEnd, timeStamp }));
-  for (const name of ["performance", "PerformanceObserver"] as const)
-    realm.defineLazily(name, () => guest.local(perfHooksOf)[name]);
-  for (const name of ["MessageChannel", "MessagePort", "BroadcastChannel"] as const)
-    realm.defineLazily(name, () => guest.local(portsOf)[name]);
-  patchAtomics(guest);
-}
-
-function refuserOf(guest: Guest, what: string, remedy: string): Method {
-  return function refused() {
-    guest.refuse(what, remedy);
+/**
+ * The functions `getNAME` and `setNAME` of a setting that Node keeps for the whole process, and that chooses among the
+ * addresses of a name. A guest's names have one address each, so the setting only has to be remembered.
+ */
+function settingOf(module: object, name: string): object {
+  const [get, set] = ["get", "set"].map((verb) => Reflect.get(module, verb + name)) as [Method, Method];
+  const usual = get();
+  let own = usual;
+  return {
+    [`get${name}`]: () => own,
+    [`set${name}`](value: unknown) {
+      // Node checks and rounds the value.
+      set(value);
+      own = get();
+      set(usual);
+    },
   };
 }
 
-/** Functions that refuse to be called or constructed. To import or extend them is harmless. */
-function refusing(guest: Guest, module: string, names: readonly string[], remedy: string): object {
-  const refuser = (name: string): Method => refuserOf(guest, `${module}.${name}`, remedy);
-  const exports = real(`node:${module}`);
-  const withStatics = (name: string): Method => {
-    const original = Reflect.get(exports, name);
-    const statics = Object.getOwnPropertyNames(original).filter((key) => typeof original[key] === "function");
-    return Object.assign(refuser(name), Object.fromEntries(statics.map((key) => [key, refuser(name)])));
-  };
-  return Object.fromEntries(names.filter((name) => name in exports).map((name) => [name, withStatics(name)]));
+function resultOrderOf(): object {
+  return settingOf(dns, "DefaultResultOrder");
 }
 
 /** Node's functions would ask the real process for its working directory. */
 function pathOf(guest: Guest): object {
-  const { posix } = real("node:path") as typeof import("node:path");
   const resolve = (...parts: string[]): string => posix.resolve(guest.cwd, ...parts);
   return {
     ...posix,
     resolve,
     relative: (from: string, to: string) => posix.relative(resolve(from), resolve(to)),
     parse: (path: string) => guest.adopt(posix.parse(path)),
-    get posix() {
-      return guest.loader.builtin("path");
-    },
   };
 }
 
@@ -198,20 +188,12 @@ function acrossRealms(guest: Guest, compare: Method): Method {
 }
 
 /** Strict comparisons look at prototypes. */
-function assertOf(guest: Guest): object {
-  const bridged = (module: object, names: readonly string[], rest: object): object => {
-    const present = names.filter((name) => name in module);
-    const own = Object.fromEntries(
-      present.map((name) => [name, acrossRealms(guest, Reflect.get(module, name))]),
-    );
-    Object.assign(own, rest);
-    return new Proxy(module, {
-      get: (target, name) => (Object.hasOwn(own, name) ? own[name as string] : Reflect.get(target, name)),
-    });
-  };
-  return bridged(assert, COMPARISONS, {
-    strict: bridged(assert.strict, [...COMPARISONS, "deepEqual", "notDeepEqual"], {}),
-  });
+function assertOf(guest: Guest, real: typeof assert.ok): object {
+  const comparisons = namesOf("assert").imitated.map((name) => [
+    name,
+    acrossRealms(guest, Reflect.get(real, name)),
+  ]);
+  return Object.assign(real.bind(undefined), Object.fromEntries(comparisons));
 }
 
 /** "This context" is the guest's, and new ones have its clock and randomness. */
@@ -235,6 +217,7 @@ function vmOf(guest: Guest): object {
   return {
     Script,
     createContext,
+    createScript: (code: string, options?: object) => new Script(code, options),
     runInThisContext: (code: string, options?: object) => vm.runInContext(code, guest.realm.context, options),
     runInNewContext: (code: string, sandbox?: vm.Context, options?: object) =>
       vm.runInContext(code, createContext(sandbox), options),

@@ -84,6 +84,8 @@ export class EventLoop {
   ticks: (() => void)[] = [];
   /** The instances of AsyncLocalStorage and the async hooks in use. Without any, callbacks need no context. */
   readonly storages = new Set<{ disable(): unknown }>();
+  /** For how long the process has blocked, in all. */
+  blocked: Nanos = 0;
   /** `http.globalAgent`, with Node's settings. */
   agent = new Agent({ keepAlive: true, scheduling: "lifo", timeout: 5_000 });
   /** `--max-http-header-size`. */
@@ -373,6 +375,7 @@ export class EventLoop {
   /** The process blocks: its clock moves on, and its next callback waits. */
   block(duration: Nanos): void {
     this.#busyUntil = this.now + Math.ceil(duration);
+    this.blocked += duration;
   }
 
   /** The program reads the monotonic clock. */

@@ -86,6 +86,38 @@ it.each([
   expect(lines).toEqual(expect.arrayContaining(expected.map((line) => `n1 ${line}`)));
 });
 
+it("keeps locks, storage and settings within one life of one node", async () => {
+  const source = `navigator.locks.request("a", () => new Promise(() => {
+      console.log(sessionStorage.length, require("dns").getDefaultResultOrder());
+      sessionStorage.setItem("a", "b");
+      require("dns").setDefaultResultOrder("ipv6first");
+    }));
+    setInterval(() => {}, 1e6);`;
+  const during = async ({ can }) => {
+    await can.processes.kill("n1");
+    await can.processes.start("n1");
+  };
+  const { lines } = await play(source, { plan: { nodes: 2 }, during });
+  expect(lines.sort()).toEqual(["n1 0 verbatim", "n1 0 verbatim", "n2 0 verbatim"]);
+});
+
+it("repeats signatures and ciphertexts that have random numbers in them", async () => {
+  const source = `const c = require("crypto"), rsa = c.generateKeyPairSync("rsa", { modulusLength: 512 });
+    const { privateKey } = c.generateKeyPairSync("ec", { namedCurve: "P-256" });
+    console.log(c.createSign("sha1").update("a").sign(privateKey, "hex"));
+    console.log(c.sign("sha1", "a", { key: rsa.privateKey, padding: 6 }).toHex(), c.publicEncrypt(rsa.publicKey, "a").toHex());`;
+  const { lines } = await play(source);
+  expect(lines).toHaveLength(2);
+  expect((await play(source)).lines).toEqual(lines);
+});
+
+it.each(["--trace-atomics-wait", "--no-experimental-fetch"])(
+  "does not start with %s, which Node rejects",
+  async (option) => {
+    await expect(play("", { options: [option] })).rejects.toThrow(`does not start the program of n1`);
+  },
+);
+
 it("lets a program dispose of a directory", async () => {
   const { lines } = await play(`const folder = require("fs").opendirSync(".");
     folder[Symbol.asyncDispose]().then(() => folder.read()).catch(({ code }) => console.log(code));`);
@@ -804,8 +836,12 @@ describe("what is not simulated", () => {
        require("tls").connect(443, "n1", { ${options} })`,
       message,
     ]),
+    ['new (require("node:sqlite").Database)("a")', /uses sqlite\.Database,/],
+    ['require("fs").openAsBlob("a")', /uses fs\.openAsBlob,/],
+    ['require("v8").promiseHooks.onInit(() => {})', /uses v8\.promiseHooks\.onInit,/],
+    ['require("stream").setDefaultHighWaterMark(false, 1)', /uses stream\.setDefaultHighWaterMark,/],
     ['require("repl").start()', /uses repl\.start/],
-    ['setTimeout(() => require("repl").start(), 500); require("node:test")', /node:test.*\n.*repl\.start/],
+    ['setTimeout(() => require("repl").start(), 500); require("node:test")()', /node:test.*\n.*repl\.start/],
   ])("is refused although the program catches it: %s", async (source, message) => {
     await expect(play(`try { ${source} } catch {}`)).rejects.toMatchObject({
       name: "UsageError",

@@ -50,6 +50,22 @@ export function internalBinding<Binding>(name: string): Binding {
   return found.internalBinding(name) as Binding;
 }
 
+/** One of Node's own errors, by its code. */
+export function nodeError(code: string, ...args: unknown[]): Error {
+  const { codes } = internalModule<{ readonly codes: object }>("internal/errors");
+  return Reflect.construct(Reflect.get(codes, code), args);
+}
+
+/** One of Node's own checks of an argument. `name` is what the error calls it. */
+export function validate(
+  type: "Array" | "Boolean" | "Int32" | "Integer" | "OneOf" | "String" | "Uint32",
+  value: unknown,
+  name: string,
+  ...limits: unknown[]
+): void {
+  Reflect.get(internalModule<object>("internal/validators"), `validate${type}`)(value, name, ...limits);
+}
+
 /** Evaluates one of Node's modules once more. */
 export function copyOfModule<Exports>(id: string, substitutes: Substitutes): Exports {
   found ??= find();

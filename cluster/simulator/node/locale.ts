@@ -2,7 +2,7 @@
 import { wrap } from "./current.ts";
 import { patchLocalTime, TimeZone } from "./time-zone.ts";
 
-const LOCALE = "en-US";
+export const LOCALE = "en-US";
 
 let machine: Intl.ResolvedDateTimeFormatOptions | undefined;
 /** The realms that are patched. */

@@ -1,11 +1,12 @@
 /** The machine as a guest sees it: the same on every real one. */
+import { machine } from "node:os";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { osConstants } from "../files/constants.ts";
 import { LOOPBACK } from "../network/addresses.ts";
 import type { Guest } from "./guest.ts";
 import { USER } from "./process.ts";
 
-const CORES = 2;
+export const CORES = 2;
 
 /** The exports of `node:os` that differ from Node's. */
 export function osOf(guest: Guest): object {
@@ -26,7 +27,7 @@ export function osOf(guest: Guest): object {
     devNull: "/dev/null",
     platform: () => guest.process.platform,
     type: () => "Linux",
-    ...(process.arch === "arm64" && { machine: () => "aarch64" }),
+    machine: () => (process.arch === "arm64" ? "aarch64" : machine()),
     hostname: () => guest.host.project?.hostname ?? runtime.node,
     homedir: () => (guest.image ? guest.process.env.HOME : directory),
     tmpdir: () => (guest.image ? (guest.process.env.TMPDIR ?? "/tmp") : directory),

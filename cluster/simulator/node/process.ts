@@ -1,11 +1,11 @@
-/** The `process` of a guest. It has only what is listed here: the real one leads out of the simulation. */
+/** The `process` of a guest. The real one leads out of the simulation. */
 
 import { kMaxLength, kStringMaxLength } from "node:buffer";
 import { EventEmitter } from "node:events";
 import { builtinModules } from "node:module";
 import { resolve } from "node:path/posix";
 import { Readable, Writable } from "node:stream";
-import { types } from "node:util";
+import { format, types } from "node:util";
 import { noteSetting } from "../../../core/secrets/secrets.ts";
 import { execArgvOf } from "../../services/command.ts";
 import { errno, osConstants } from "../files/constants.ts";
@@ -16,8 +16,9 @@ import { modeOf } from "./fs/arguments.ts";
 import { systemError } from "./fs/errors.ts";
 import { directoryAt } from "./fs/system.ts";
 import type { Guest } from "./guest.ts";
+import { validate } from "./internals.ts";
 import { fixLocale } from "./locale.ts";
-import { REPLACE } from "./patches/refusals.ts";
+import { REPLACE, refuser, withReviewed } from "./review/exports.ts";
 import { warningsOf } from "./warnings.ts";
 
 export interface GuestProcess extends EventEmitter {
@@ -32,12 +33,6 @@ export interface GuestProcess extends EventEmitter {
   mainModule?: unknown;
 }
 
-/** Facts about Node, and functions that are patched in place. */
-const SHARED = [
-  ...["version", "versions", "arch", "release", "features", "config"],
-  ...["allowedNodeEnvironmentFlags", "hrtime", "uptime", "ref", "unref"],
-];
-const REFUSED = ["execve", "addUncaughtExceptionCaptureCallback"];
 const MEMORY = { rss: 64e6, heapTotal: 32e6, heapUsed: 16e6, external: 2e6, arrayBuffers: 1e6 };
 const EXEC_PATH = process.platform === "win32" ? "/usr/local/bin/node" : process.execPath;
 export const USER = 1000;
@@ -50,17 +45,9 @@ export function createProcess(
   const { command } = guest;
   const parent = guest.parentage?.parent;
   const main = "file" in command.main ? [resolve(guest.cwd, command.main.file)] : [];
-  const own = new EventEmitter();
-  for (const name of SHARED) Reflect.set(own, name, Reflect.get(process, name));
-  const refusal = (name: string) => () => guest.refuse(`process.${name}`, REPLACE);
-  for (const name of REFUSED) Reflect.set(own, name, refusal(name));
+  const own = withReviewed(guest, "process", new EventEmitter());
   for (const name of ["getuid", "geteuid", "getgid", "getegid"]) Reflect.set(own, name, () => USER);
   Reflect.set(own, "threadCpuUsage", () => guest.adopt({ user: 0, system: 0 }));
-  const finalization = ["register", "registerBeforeExit", "unregister"].map((name) => [
-    name,
-    refusal(`finalization.${name}`),
-  ]);
-  Reflect.set(own, "finalization", guest.adopt(Object.fromEntries(finalization)));
   for (const name of ["setuid", "seteuid", "setgid", "setegid", "setgroups", "initgroups"])
     Reflect.set(own, name, (id: unknown) => {
       // A user who is not root can only stay who it is.
@@ -70,6 +57,18 @@ export function createProcess(
     get: () => (parent?.alive ? parent.process.pid : 1),
     enumerable: true,
     configurable: true,
+  });
+  Object.defineProperty(own, "_exiting", { get: () => guest.isExiting, set() {}, configurable: true });
+  let exitCode: unknown;
+  Object.defineProperty(own, "exitCode", {
+    get: () => exitCode,
+    set(code: unknown) {
+      const value =
+        typeof code === "string" && code !== "" && !Number.isNaN(Number(code)) ? Number(code) : code;
+      validate("Integer", value ?? 0, "code");
+      exitCode = value ?? undefined;
+    },
+    enumerable: true,
   });
   // `fork` uses this to know what to leave out of `execArgv`.
   if ("source" in command.main) Reflect.set(own, "_eval", command.main.source);
@@ -85,6 +84,11 @@ export function createProcess(
     execArgv: guest.adopt(execArgvOf(command)),
     env: environment(guest, env),
     exitCode: undefined,
+    domain: null,
+    sourceMapsEnabled: false,
+    moduleLoadList: guest.adopt([]),
+    _preload_modules: guest.adopt([]),
+    _rawDebug: (...args: unknown[]) => guest.print(2, `${format(...args)}\n`),
     stdin: input(guest),
     openStdin: () => guest.process.stdin.resume(),
     stdout: output(guest, 1),
@@ -106,8 +110,11 @@ export function createProcess(
     emitWarning: (...args: unknown[]) => guest.local(warningsOf).emitWarning(...args),
     memoryUsage: Object.assign(() => guest.adopt({ ...MEMORY }), { rss: () => MEMORY.rss }),
     cpuUsage: () => guest.adopt({ user: 0, system: 0 }),
-    report: guest.adopt({ getReport: () => report(guest), writeReport: refusal("report.writeReport") }),
-    resourceUsage: () => guest.adopt({ userCPUTime: 0, systemCPUTime: 0, maxRSS: MEMORY.rss / 1_000 }),
+    report: guest.adopt({
+      getReport: () => report(guest),
+      writeReport: refuser(guest, "process.report.writeReport"),
+    }),
+    resourceUsage: () => guest.adopt({ ...zeroed(process.resourceUsage()), maxRSS: MEMORY.rss / 1_000 }),
     constrainedMemory: () => 0,
     availableMemory: () => 4 * 2 ** 30,
     getgroups: () => guest.adopt([USER]),
@@ -127,6 +134,11 @@ export function createProcess(
         ? { isTTY: () => false, TTY: Object(guest.loader.builtin("tty")).ReadStream }
         : (BINDINGS.get(name) ?? guest.refuse(`process.binding("${name}")`, REPLACE)),
   });
+}
+
+/** The fields of real statistics, without their values. */
+export function zeroed(statistics: object): object {
+  return Object.fromEntries(Object.keys(statistics).map((name) => [name, 0]));
 }
 
 /** A machine without Linux shows that of Debian 12. */
@@ -213,6 +225,7 @@ function output(guest: Guest, fd: 1 | 2): Writable {
 
 /** A guest sees the processes of its node. */
 function kill(guest: Guest, pid: number, signal: string | number): true {
+  if (!Number.isInteger(Number(pid))) validate("Int32", pid, "pid");
   const targets = guest.processes.find(guest, Number(pid));
   if (targets.length === 0) {
     const fields = { errno: -errno.ESRCH, code: "ESRCH", syscall: "kill" };

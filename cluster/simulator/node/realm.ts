@@ -14,30 +14,26 @@ import { fixLocale } from "./locale.ts";
 import { withoutCounters } from "./modules/instrument.ts";
 import { noteShared } from "./modules/prototypes.ts";
 import { patchRealmClocks } from "./patches/clocks.ts";
+import { namesOf } from "./review/names.ts";
 import { asTester } from "./watchdog.ts";
 
 const ERRORS = ["Error", "TypeError", "RangeError", "SyntaxError", "ReferenceError", "URIError", "EvalError"];
 /** Each realm needs its own, since the language makes instances by itself or programs extend their prototypes. */
 const TWINS = [
   ...ERRORS,
-  ...["AggregateError", "Object", "Array", "Function", "Promise", "RegExp", "Date", "Map", "Set"],
+  ...[
+    "AggregateError",
+    "SuppressedError",
+    "Object",
+    "Array",
+    "Function",
+    "Promise",
+    "RegExp",
+    "Date",
+    "Map",
+    "Set",
+  ],
 ];
-/** A Buffer has to be a Uint8Array. */
-const BINARY = Object.getOwnPropertyNames(globalThis).filter((name) =>
-  /^(\w+\d+(Clamped)?Array|(Shared)?ArrayBuffer|DataView|WebAssembly)$/.test(name),
-);
-/** Node's globals that are the same for all guests, or are patched to know whose they are. */
-const SHARED = `AbortController AbortSignal Blob Buffer ByteLengthQueuingStrategy CloseEvent CompressionStream
-  CountQueuingStrategy Crypto CryptoKey CustomEvent DOMException DecompressionStream Event EventSource EventTarget File
-  FormData Headers MessageEvent Navigator Performance PerformanceEntry PerformanceMark PerformanceMeasure
-  ReadableByteStreamController ReadableStream ReadableStreamBYOBReader ReadableStreamBYOBRequest
-  ReadableStreamDefaultController ReadableStreamDefaultReader Request Response SubtleCrypto TextDecoder
-  TextDecoderStream TextEncoder TextEncoderStream TransformStream TransformStreamDefaultController URL URLPattern
-  URLSearchParams WebSocket WritableStream WritableStreamDefaultController WritableStreamDefaultWriter atob btoa
-  clearImmediate clearInterval clearTimeout crypto fetch navigator queueMicrotask setImmediate setInterval setTimeout
-  ErrorEvent QuotaExceededError`
-  .split(/\s+/)
-  .filter((name) => name in globalThis);
 
 type Constructor = (abstract new (...args: never[]) => object) & { readonly prototype: object };
 const isInstance = Function.prototype[Symbol.hasInstance];
@@ -124,13 +120,11 @@ export class Realm {
       onShared(value);
       return value;
     };
-    for (const name of BINARY) this.define(name, sharedGlobal(name));
+    // The classes for binary data replace those that the context came with.
+    for (const name of namesOf("globalThis").passed)
+      if (name in globals) this.define(name, sharedGlobal(name));
+      else if (name in globalThis) this.defineLazily(name, () => noteShared(sharedGlobal(name), this.shared));
     onShared(Object.getPrototypeOf(Uint8Array));
-    for (const name of SHARED) this.defineLazily(name, () => noteShared(sharedGlobal(name), this.shared));
-    // Before the language had these symbols, Node defined them, but only in its main realm.
-    for (const name of ["dispose", "asyncDispose"])
-      if (name in Symbol && !(name in globals.Symbol))
-        Object.defineProperty(globals.Symbol, name, { value: Reflect.get(Symbol, name) });
     this.define("global", globals);
     if (debugging.active) this.define("faultline", debugging.active.view);
     this.define("WeakRef", StrongRef);
@@ -155,15 +149,7 @@ export class Realm {
   }
 
   defineLazily(name: string, make: () => unknown): void {
-    Object.defineProperty(this.globals, name, {
-      configurable: true,
-      get: () => {
-        const value = make();
-        this.define(name, value);
-        return value;
-      },
-      set: (value) => this.define(name, value),
-    });
+    defineLazily(this.globals, name, make);
   }
 
   /** Gives a fresh value of the tester's realm, and the plain data in it, the prototypes of this one. */
@@ -209,6 +195,15 @@ export class Realm {
       },
     });
   }
+}
+
+/** The property becomes an ordinary one at its first use. It stays enumerable if it was. */
+export function defineLazily(owner: object, name: string, make: () => unknown): void {
+  const set = <Value>(value: Value): Value => {
+    Object.defineProperty(owner, name, { value, writable: true, configurable: true });
+    return value;
+  };
+  Object.defineProperty(owner, name, { configurable: true, get: () => set(make()), set });
 }
 
 function partsOf(value: object): unknown[] {

@@ -104,9 +104,7 @@ export function bindingsOf(guest: Guest): { readonly [name: string]: object } {
       super(guest);
     }
 
-    /** Node 26.1 passes an object of options, and Node 26.15 passes them as arguments. */
     override spawn(...given: unknown[]): number {
-      if (given.length === 1) return super.spawn(given[0] as SpawnOptions);
       const [file, args, cwd, envPairs, stdio, flags, uid, gid] = given;
       const detached = (Number(flags) & Object(constantsOf("process_wrap")).kProcessFlagDetached) !== 0;
       return super.spawn({ file, args, cwd, envPairs, stdio, detached, uid, gid } as SpawnOptions);

@@ -1,5 +1,6 @@
 /** The signatures and ciphertexts that have random numbers in them, with those from the event loop's seeded stream. */
 import crypto, { type KeyObject } from "node:crypto";
+import { integer, sequence } from "../../../services/tls/der.ts";
 import type { EventLoop } from "../event-loop.ts";
 import { bytesOfInteger, integerOf, inverse, randomBelow, randomBytes } from "./integers.ts";
 import { type Curve, curveOf, pointOf } from "./keys.ts";
@@ -24,6 +25,12 @@ export function signEcdsa(
   const s =
     ((inverse(nonce, order) as bigint) * ((integerOf(digest) >> BigInt(excess)) + r * secret)) % order;
   return Buffer.concat([bytesOfInteger(r, x.length), bytesOfInteger(s, x.length)]);
+}
+
+/** The two halves of an ECDSA signature as a sequence of integers. */
+export function inDer(halves: Buffer): Buffer {
+  const middle = halves.length / 2;
+  return sequence(...[halves.subarray(0, middle), halves.subarray(middle)].map(integerOf).map(integer));
 }
 
 /** RFC 8017, section 9.1.1. */
@@ -60,6 +67,13 @@ export function encryptOaep(
     { key, padding },
     Buffer.concat([Buffer.of(0), masked(hash, block, seed), block]),
   );
+}
+
+/** RFC 8017, section 7.2.1. */
+export function encryptPkcs1(loop: Pick<EventLoop, "fill">, key: KeyObject, data: Uint8Array): Buffer {
+  const length = Math.ceil((key.asymmetricKeyDetails?.modulusLength as number) / 8);
+  const filler = randomBytes(loop, length - data.length - 3).map((byte) => byte || 1);
+  return crypto.publicEncrypt({ key, padding }, Buffer.concat([Buffer.of(0, 2), filler, Buffer.of(0), data]));
 }
 
 /** `bytes` under the mask that MGF1 makes of `seed`. */

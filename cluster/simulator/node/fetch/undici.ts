@@ -47,7 +47,17 @@ export interface Parts extends ResponseParts {
 }
 
 /** The globals that come from undici. */
-export const FETCH_CLASSES = ["Headers", "Request", "Response", "FormData", "WebSocket", "EventSource"];
+export const FETCH_CLASSES = [
+  "Headers",
+  "Request",
+  "Response",
+  "FormData",
+  "WebSocket",
+  "EventSource",
+  "CloseEvent",
+  "ErrorEvent",
+  "MessageEvent",
+];
 
 const SOURCE = "internal/deps/undici/undici";
 /** The versions that cluster/simulator/node/testdata/conformance/fetch.mjs has been compared on. */

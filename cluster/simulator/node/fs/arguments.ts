@@ -5,6 +5,7 @@ import type { Transfer } from "../../files/descriptors.ts";
 import { Errno } from "../../files/errno.ts";
 import type { Attributes } from "../../files/tree.ts";
 import { fileURLToPath } from "../paths.ts";
+import { fsUtils } from "./checks.ts";
 import { invalid } from "./errors.ts";
 import { OWNER } from "./stats.ts";
 
@@ -34,6 +35,7 @@ export interface Options {
   readonly interval?: number;
   readonly bigint?: boolean;
   readonly throwIfNoEntry?: boolean;
+  readonly ignore?: unknown;
 }
 
 export function pathOf(value: unknown, cwd: string): Path {
@@ -47,11 +49,7 @@ export function pathOf(value: unknown, cwd: string): Path {
 }
 
 export function optionsOf(value: unknown): Options {
-  const options: Options = typeof value === "string" ? { encoding: value as BufferEncoding } : (value ?? {});
-  const { encoding } = options;
-  if (encoding && encoding !== "buffer" && !Buffer.isEncoding(encoding))
-    throw invalid("encoding", "a valid encoding", "ERR_INVALID_ARG_VALUE");
-  return options;
+  return fsUtils().getOptions(value);
 }
 
 /** A view, not a copy. */

@@ -16,6 +16,7 @@ import {
   timesOf,
   transferOf,
 } from "./arguments.ts";
+import { fsUtils } from "./checks.ts";
 import { call, invalid, systemError } from "./errors.ts";
 import { sizeOf, statsOf } from "./stats.ts";
 import type { Barrier, Steps } from "./steps.ts";
@@ -105,7 +106,8 @@ export function fileOperations({ tree, descriptors, path, barrier }: FileContext
     const options = optionsOf(given);
     return using(target, "r", options, (fd) =>
       on("read", fd, (file) => {
-        const room = Buffer.alloc(Math.max(0, sizeOf(file.node) - file.position));
+        const size = Math.max(0, sizeOf(file.node) - file.position);
+        const room = fsUtils().getReadFileBuffer(options, size) ?? Buffer.alloc(size);
         const bytes = room.subarray(0, descriptors.read(file, { bytes: room, position: undefined }));
         return options.encoding && options.encoding !== "buffer" ? bytes.toString(options.encoding) : bytes;
       }),

@@ -211,7 +211,7 @@ it("returns a write error once through each descriptor that was open", () => {
   for (const fd of [writer, reader, fs.openSync("f", "r")]) fs.fsyncSync(fd);
 });
 
-it("changes no file of this machine, and refuses what it does not simulate", () => {
+it("changes no file of this machine", () => {
   const home = real.mkdtempSync(join(tmpdir(), "faultline-fs-"));
   onTestFinished(() => real.rmSync(home, { recursive: true }));
   const [old, fresh] = [join(home, "old"), join(home, "fresh")];
@@ -226,7 +226,6 @@ it("changes no file of this machine, and refuses what it does not simulate", () 
   ]);
   fs.renameSync(old, "moved");
   expect([fs.readdirSync(home), fs.statSync("moved").size]).toEqual([["fresh"], 18]);
-  expect(() => fs.openAsBlob(fresh)).toThrow("refused: fs.openAsBlob");
   expect([real.readFileSync(old, "utf8"), real.readdirSync(home)]).toEqual(["real", ["old"]]);
 });
 

@@ -4,10 +4,12 @@ import { posix } from "node:path";
 import { promisify } from "node:util";
 import { fsConstants as constants } from "../../files/constants.ts";
 import { pathOf } from "./arguments.ts";
+import { checkArguments, checkData } from "./checks.ts";
 import { invalid } from "./errors.ts";
 import type { Operations } from "./file-operations.ts";
 import { Dir, fileHandle, type Perform, withBuffer } from "./handles.ts";
-import { runLater, runNow } from "./steps.ts";
+import { addLibraries } from "./libraries.ts";
+import { runLater, runNow, type Steps } from "./steps.ts";
 import { type Streams, streamsOn } from "./streams.ts";
 import { type FileSystem, type FsProcess, fileSystemOf } from "./system.ts";
 
@@ -22,7 +24,7 @@ const TRANSFERS: { readonly [name: string]: readonly [count: string, data: strin
   writev: ["bytesWritten", "buffers"],
 };
 
-type User = Pick<FsProcess, "globals" | "cwd" | "adopt" | "after" | "refuse" | "stalls" | "ignore"> &
+type User = Pick<FsProcess, "globals" | "cwd" | "adopt" | "after" | "stalls" | "ignore"> &
   Partial<Pick<FsProcess, "disk">>;
 
 export interface FsModules {
@@ -34,30 +36,24 @@ export function createFs(guest: FsProcess): FsModules {
   const system = guest.local(fileSystemOf);
   const { changes, ...watching } = system.watchers;
   const { fs, promises } = modulesOn(system, guest);
-  return { fs: Object.assign(fs, watching), promises: Object.assign(promises, { watch: changes }) };
+  Object.assign(fs, watching);
+  Object.assign(promises, { watch: changes });
+  addLibraries(guest, { fs, promises });
+  return { fs, promises };
 }
 
 export function modulesOn(
   { operations, scheduler }: Pick<FileSystem, "operations" | "scheduler">,
   guest: User,
 ): FsModules {
-  const { Stats, Dirent } = real;
-  const { F_OK, R_OK, W_OK, X_OK } = constants;
-  const promises: Exports = { ...refusals(guest, "fs.promises", real.promises), constants };
-  const fs: Exports = {
-    ...refusals(guest, "fs", real),
-    constants,
-    F_OK,
-    R_OK,
-    W_OK,
-    X_OK,
-    Stats,
-    Dirent,
-    Dir,
-    promises,
-  };
+  const promises: Exports = { constants };
+  // Linux cannot change the mode of a link.
+  const fs: Exports = { constants, Dir, promises, lchmod: undefined, lchmodSync: undefined };
   const streams: Streams = streamsOn(fs, guest.stalls);
-  const stepsOf = (name: string, given: unknown[]) => (operations[name] as Operations[string])(...given);
+  const stepsOf = (name: string, given: unknown[]): Steps<unknown> => {
+    checkArguments(name, given);
+    return (operations[name] as Operations[string])(...given);
+  };
   const start = (name: string, given: unknown[], done: Callback): void =>
     runLater(stepsOf(name, given), scheduler, done, guest.stalls?.gate(name));
 
@@ -70,6 +66,7 @@ export function modulesOn(
 
   function now(name: string, given: unknown[]): unknown {
     try {
+      checkData(name, given);
       return guest.adopt(runNow(stepsOf(name, given), scheduler));
     } catch (error) {
       throw guest.adopt(error);
@@ -79,6 +76,7 @@ export function modulesOn(
   function later(name: string, given: unknown[]): void {
     const callback = (typeof given.at(-1) === "function" ? given.pop() : undefined) as Callback | undefined;
     if (callback === undefined && name !== "close") throw invalid("cb", "of type function");
+    checkData(name, given);
     const all = name === "read" ? [given[0], ...withBuffer(given.slice(1))] : given;
     start(name, all, (error, result) => {
       if (name in TRANSFERS) callback?.(guest.adopt(error), result ?? 0, all[1]);
@@ -138,19 +136,6 @@ export function modulesOn(
     fs: Object.assign(fs, streams, { exists, existsSync, FileReadStream, FileWriteStream }),
     promises,
   };
-}
-
-/** For all functions and classes of a module. Those that are simulated take their places. */
-function refusals(guest: User, module: string, original: object): Exports {
-  const functions = Object.entries(Object.getOwnPropertyDescriptors(original)).filter(
-    ([, { value, get }]) => typeof (value ?? get) === "function",
-  );
-  const refuser = (name: string) =>
-    function refused(): never {
-      const remedy = name.startsWith("glob") ? "use readdir with recursive" : "use another function of fs";
-      return guest.refuse(`${module}.${name}`, remedy);
-    };
-  return Object.fromEntries(functions.map(([name]) => [name, refuser(name)]));
 }
 
 function promisifyAs(

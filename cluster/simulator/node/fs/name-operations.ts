@@ -44,7 +44,9 @@ export function nameOperations({ tree, random, path }: NameContext): Operations 
       try {
         return statsOf(tree.volume, tree.get(name, follow), bigint);
       } catch (error) {
-        if (throwIfNoEntry === false && error instanceof Errno && error.code === "ENOENT") return undefined;
+        const code = error instanceof Errno && error.code;
+        const isAbsent = code === "ENOENT" || (code === "ENOTDIR" && syscall === "stat");
+        if (throwIfNoEntry === false && isAbsent) return undefined;
         throw error;
       }
     });
@@ -141,6 +143,7 @@ export function nameOperations({ tree, random, path }: NameContext): Operations 
         const numbers = {
           type: 0xef53,
           bsize: 4096,
+          frsize: 4096,
           blocks: BLOCKS,
           bfree: free,
           bavail: free,

@@ -101,8 +101,6 @@ export function recursiveOperations(simple: Operations, path: (value: unknown) =
   return {
     mkdir,
     rm,
-    rmdir: (target, options) =>
-      optionsOf(options).recursive === true ? rm(target, options) : step("rmdir", target),
     cp: (from, to, options) => cp(path(from).given, path(to).given, optionsOf(options)),
   };
 }

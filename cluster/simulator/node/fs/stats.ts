@@ -11,9 +11,9 @@ const ENTRY_TYPES = { file: 1, directory: 2, symlink: 3, socket: 5, device: 6 };
 const BLOCK = 4_096;
 export const OWNER = 1000;
 
-/** Each time is also a `Temporal.Instant`, though not yet in Node 26.1. Node's own getters read fields that only its constructor sets. */
+/** Each time is also a `Temporal.Instant`. Node's own getters read fields that only its constructor sets. */
 const PROTOTYPE: object = Object.create(fs.Stats.prototype);
-for (const name of ["atime", "mtime", "ctime", "birthtime"].filter((each) => `${each}Instant` in PROTOTYPE))
+for (const name of ["atime", "mtime", "ctime", "birthtime"])
   Object.defineProperty(PROTOTYPE, `${name}Instant`, {
     get() {
       // Node can be built without Temporal, and its own getter then throws the right error.

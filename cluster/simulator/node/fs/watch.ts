@@ -12,7 +12,7 @@ import { encoded, type Options, optionsOf, type Path } from "./arguments.ts";
 import { call, invalid } from "./errors.ts";
 import { statsOf } from "./stats.ts";
 
-export type Watching = Pick<EventLoop, "handles" | "timer" | "run" | "bound" | "adopt">;
+export type Watching = Pick<EventLoop, "handles" | "timer" | "run" | "bound" | "adopt" | "refuse">;
 type Listener = (...given: unknown[]) => void;
 
 /** The delay from a change to its event. */
@@ -152,6 +152,7 @@ export function watchersOf(loop: Watching, tree: FileTree, path: (value: unknown
   function watch(target: unknown, ...rest: unknown[]): FSWatcher {
     const name = path(target);
     const [options, listener] = split(rest);
+    if (options.ignore !== undefined) loop.refuse("the option ignore of fs.watch", "filter in the listener");
     let node: Vnode;
     try {
       node = call("watch", [name], () => tree.get(name.absolute));

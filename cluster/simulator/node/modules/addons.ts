@@ -3,7 +3,7 @@ import { basename, relative, resolve } from "node:path";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { hostPath } from "../../files/host-paths.ts";
 import type { Guest } from "../guest.ts";
-import { REPLACE } from "../patches/refusals.ts";
+import { REPLACE } from "../review/exports.ts";
 import { openAddon } from "./native.ts";
 
 type Refusal = UsageError & { readonly what: string };

@@ -3,12 +3,13 @@
  * replace: `require`, `_load`, `_resolveFilename`, `load`, `_extensions` and `_compile`.
  */
 
-import real, { createRequire, isBuiltin } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import { hostPath } from "../../files/host-paths.ts";
 import type { Method } from "../current.ts";
 import type { Guest } from "../guest.ts";
 import type { Paths } from "../paths.ts";
+import { withReviewed } from "../review/exports.ts";
 
 interface CommonJsModule {
   id: string;
@@ -68,15 +69,6 @@ export interface Steps {
 
 const WRAPPER = ["(function (exports, require, module, __filename, __dirname) { ", "\n});"];
 const USUAL_ENDINGS = [".js", ".json", ".node"];
-/** These depend on no loader. */
-const SHARED = [
-  "builtinModules",
-  "isBuiltin",
-  "SourceMap",
-  "constants",
-  "stripTypeScriptTypes",
-  "findPackageJSON",
-];
 /** Imports are always live, and each file is compiled once anyway. */
 const IDLE = [
   "syncBuiltinESMExports",
@@ -163,12 +155,8 @@ export function createModuleClass(owner: ModuleOwner, naming: Paths, steps: Step
     },
   });
 
-  const refused = Object.keys(real)
-    .filter((name) => typeof Reflect.get(real, name) === "function")
-    .map((name) => [name, () => owner.refuse(`module.${name}`, "compile the program beforehand")]);
-  const shared = SHARED.filter((name) => name in real).map((name) => [name, Reflect.get(real, name)]);
-  const idle = IDLE.filter((name) => name in real).map((name) => [name, () => {}]);
-  return Object.assign(Module, Object.fromEntries([...refused, ...shared, ...idle]), {
+  const idle = Object.fromEntries(IDLE.map((name) => [name, () => {}]));
+  return Object.assign(withReviewed(owner, "module", Module), idle, {
     Module,
     wrap,
     wrapper: [...WRAPPER],

@@ -1,5 +1,6 @@
 /** One ES module in one realm, or the view that ES modules have of any other. */
 import type { Method } from "../current.ts";
+import type { Attributes } from "./imports.ts";
 import type { Link } from "./rewrite.ts";
 import type { CompiledModule } from "./sources.ts";
 
@@ -19,29 +20,38 @@ export interface ModuleContext {
   readonly instantiate: Method;
   /** Whether it is TypeScript whose imports of types are not removed unless they say `type`. */
   readonly keepsImports: boolean;
-  dependency(specifier: string): ImportedModule;
+  dependency(specifier: string, attributes?: Attributes): ImportedModule;
   dynamicImport(specifier: unknown): Promise<object>;
   /** Runs the module's body, up to its first `await`. */
   during(body: () => void): void;
 }
 
-/** CommonJS, JSON and Node's own modules: `default` is their exports, and each property of these has a name. */
+/** CommonJS, JSON and Node's own modules: `default` is their exports, and properties of these have names. */
 export class ForeignModule implements ImportedModule {
   readonly namespace = newNamespace();
-  readonly isStatic = false;
-  readonly #load: () => unknown;
+  readonly isStatic: boolean;
+  #load: (() => unknown) | undefined;
+  #exports: unknown;
 
-  constructor(load: () => unknown) {
+  /** Without `names`, each property has one. */
+  constructor(load: () => unknown, names: readonly string[] | undefined) {
     this.#load = load;
+    this.isStatic = names !== undefined;
+    if (names !== undefined) this.#expose(names);
   }
 
   evaluate(): undefined {
-    if ("default" in this.namespace) return;
-    const exports = this.#load();
-    const names = typeof exports === "string" ? [] : Object.keys(Object(exports));
+    if (this.#load === undefined) return;
+    this.#exports = this.#load();
+    this.#load = undefined;
+    if (!this.isStatic)
+      this.#expose(typeof this.#exports === "string" ? [] : Object.keys(Object(this.#exports)));
+  }
+
+  #expose(names: readonly string[]): void {
     for (const name of [...names, "default"].sort())
       expose(this.namespace, name, () =>
-        name === "default" ? exports : Reflect.get(exports as object, name),
+        name === "default" || name === "module.exports" ? this.#exports : Object(this.#exports)[name],
       );
   }
 }
@@ -52,7 +62,6 @@ export class EsModule implements ImportedModule {
   #dependencies: readonly ImportedModule[] = [];
   #steps: Steps | undefined;
   #during: ModuleContext["during"] | undefined;
-  #keepsImports = false;
   #isStatic = false;
   #started = false;
   #pending: Promise<void> | undefined;
@@ -69,9 +78,8 @@ export class EsModule implements ImportedModule {
   /** Loads what it imports and declares its exports. A cycle finds it before it is linked. */
   link({ meta, instantiate, dependency, dynamicImport, during, keepsImports }: ModuleContext): void {
     this.#during = during;
-    this.#keepsImports = keepsImports;
-    this.#dependencies = this.#code.requests.map(dependency);
-    this.#requireExports(({ isStatic, namespace }, name) => !isStatic || name in namespace);
+    this.#dependencies = this.#code.requests.map((each, i) => dependency(each, this.#code.attributes[i]));
+    this.#requireExports(keepsImports);
     const link: Link = {
       meta,
       unbound: (value) => value,
@@ -90,12 +98,12 @@ export class EsModule implements ImportedModule {
     this.#isStatic = this.#code.stars.every((position) => this.#dependencies[position]?.isStatic);
   }
 
-  #requireExports(provides: (module: ImportedModule, name: string) => boolean): void {
+  #requireExports(keepsImports: boolean): void {
     const { requests, names } = this.#code;
     for (const [i, module] of this.#dependencies.entries()) {
-      const missing = names[i]?.find((name) => !provides(module, name));
+      const missing = names[i]?.find((name) => module.isStatic && !(name in module.namespace));
       if (missing === undefined) continue;
-      const hint = this.#keepsImports ? "; if it is a type, import it with `import type`" : "";
+      const hint = keepsImports ? "; if it is a type, import it with `import type`" : "";
       const message = `The requested module '${requests[i]}' does not provide an export named '${missing}'${hint}`;
       throw Object.defineProperty(new SyntaxError(message), "isLoadFailure", { value: true });
     }
@@ -117,14 +125,6 @@ export class EsModule implements ImportedModule {
 
   #run(): Promise<void> | undefined {
     this.#exposeStars();
-    // The exports of CommonJS and of Node's modules are known only now.
-    if (this.#keepsImports)
-      this.#requireExports(
-        (module, name) =>
-          !(module instanceof ForeignModule) ||
-          name in module.namespace ||
-          name in Object(Reflect.get(module.namespace, "default")),
-      );
     let step: unknown;
     this.#during?.(() => {
       step = this.#steps?.next();

@@ -39,11 +39,11 @@ export interface Instrumented {
 export function instrument(
   file: string,
   source: string,
-  sourceType: "module" | "script",
+  sourceType: "module" | "commonjs",
 ): Instrumented | undefined {
   if (!isUsers(file) || source.length > LONGEST || !existsSync(hostPath(file))) return undefined;
   const count = (): Pick<Instrumenter, "edits" | "blocks"> => {
-    const program = programOf(source, { allowReturnOutsideFunction: true, locations: true, sourceType });
+    const program = programOf(source, { locations: true, sourceType });
     return program ? new Instrumenter(file, source, program) : { edits: [], blocks: [] };
   };
   const { edits, blocks } =

@@ -13,6 +13,7 @@ import type { Guest } from "../guest.ts";
 import { fileURLToPath, GUEST_PATHS } from "../paths.ts";
 import { Addons } from "./addons.ts";
 import type { ModuleSources } from "./image-sources.ts";
+import type { Attributes } from "./imports.ts";
 import { type How, Linker } from "./linker.ts";
 import { isolatePrototypes, notePrototypes } from "./prototypes.ts";
 import { IMPORT } from "./rewrite.ts";
@@ -52,7 +53,9 @@ export class Loader extends Linker {
     const guest = this.#guest;
     const failed = (error: unknown): void => {
       // A file that is missing or malformed is a mistake in the test's setup, not a bug that the test found.
-      const isMistake = /MODULE_NOT_FOUND$/.test(Object(error).code) || Object(error).isLoadFailure === true;
+      const isMistake =
+        /MODULE_NOT_FOUND$|DIR_IMPORT$|^ERR_(IMPORT_ATTRIBUTE|UNKNOWN_FILE)/.test(Object(error).code) ||
+        Object(error).isLoadFailure === true;
       if (error instanceof UsageError) guest.surroundings.scheduler.abort(error);
       else if (isMistake && this.addons.causeOf(error) === undefined)
         guest.cannotStart(
@@ -83,8 +86,7 @@ export class Loader extends Linker {
       function* run(this: Loader): Generator<unknown, void, void> {
         try {
           yield;
-          for (const { specifier } of imports)
-            yield this.import(this.resolve(specifier, origin, "import")).evaluate();
+          for (const { specifier } of imports) yield this.request(specifier, origin).evaluate();
           yield this.import(this.main).evaluate();
         } catch (error) {
           failed(error);
@@ -122,6 +124,7 @@ export class Loader extends Linker {
   /** As `--enable-source-maps`. The stacks of findings are mapped in any case. */
   mapStacks(): void {
     Object.assign(this.#guest.globals.Error, { prepareStackTrace: mappedStack });
+    Object.assign(this.#guest.process, { sourceMapsEnabled: true });
   }
 
   protected during(file: string, body: () => void): void {
@@ -143,7 +146,7 @@ export class Loader extends Linker {
   }
 
   #hint(error: unknown): string {
-    if (Object(error).isLoadFailure === true) return "";
+    if (!/MODULE_NOT_FOUND$/.test(Object(error).code)) return "";
     if (this.#guest.image !== undefined)
       return "; install and build the project, and check that the Dockerfile copies it";
     if (this.main === "" && this.#guest.host.project !== undefined)
@@ -199,6 +202,10 @@ export class Loader extends Linker {
     return isTypeScript(file) && isNative(this.#dialectOf(file));
   }
 
+  protected override checksImports(file: string): boolean {
+    return isNative(this.#dialectOf(file));
+  }
+
   /** Modules on the simulated disk are found by their paths only. */
   #locate(specifier: string, parent: string, how: How): string {
     if (specifier === this.main) return specifier;
@@ -248,6 +255,8 @@ export class Loader extends Linker {
       return this.#sources.compile(file, text, this.#dialectOf(file));
     } catch (error) {
       if (error instanceof UsageError) this.#guest.surroundings.scheduler.abort(error);
+      if (error instanceof SyntaxError && /\bimport(\.source\s*\(|\s+source\s+\w+\s+from\b)/.test(text))
+        this.#guest.refuse("import source", "use WebAssembly.compile");
       throw error instanceof SyntaxError
         ? Object.defineProperty(error, "isLoadFailure", { value: true })
         : error;
@@ -260,14 +269,19 @@ export class Loader extends Linker {
     return counters === undefined ? made : (made(...counters) as Method);
   }
 
-  protected importFrom(file: string): (specifier: unknown) => Promise<object> {
-    return (specifier) => this.#guest.realm.awaiting(this.#importLater(specifier, file));
+  protected importFrom(file: string): (specifier: unknown, options?: ImportCallOptions) => Promise<object> {
+    return (specifier, options) =>
+      this.#guest.realm.awaiting(this.#importLater(specifier, file, options?.with));
   }
 
-  *#importLater(specifier: unknown, parent: string): Generator<unknown, object, void> {
+  *#importLater(
+    specifier: unknown,
+    parent: string,
+    attributes?: Attributes,
+  ): Generator<unknown, object, void> {
     const guest = this.#guest;
     yield new guest.globals.Promise<void>((resolve) => guest.after(0, resolve));
-    const module = this.import(this.resolve(String(specifier), parent, "import"));
+    const module = this.request(String(specifier), parent, attributes);
     yield module.evaluate();
     return module.namespace;
   }

@@ -6,12 +6,20 @@
  * module's body. An import is read from its namespace at each use, so bindings are live.
  */
 
-import { type AnyNode, type Identifier, type Literal, type Program, parse } from "acorn";
+import {
+  type AnyNode,
+  type Identifier,
+  type ImportAttribute,
+  type Literal,
+  type Program,
+  parse,
+} from "acorn";
 import { analyze, type Scope, type ScopeManager } from "eslint-scope";
 import { eachChild, isFunction } from "../../../../checkers/syntax.ts";
 import { debugging } from "../debugger.ts";
 import { cached, WORTH_CACHING } from "./cache.ts";
 import { type Edit, Edited } from "./edited.ts";
+import type { Attributes } from "./imports.ts";
 
 /** Stands for the keyword `import`, and is as long. */
 export const IMPORT = "$$load";
@@ -29,6 +37,8 @@ export interface RewrittenModule {
   readonly requests: readonly string[];
   /** The names that it imports from each of `requests`. */
   readonly names: readonly (readonly string[])[];
+  /** Those of each of `requests`. */
+  readonly attributes: readonly Attributes[];
   /** Positions in `requests` of `export * from`. */
   readonly stars: readonly number[];
   readonly awaits: boolean;
@@ -48,7 +58,7 @@ export function rewriteScript(source: string): Edited {
   const imports = /\bimport\s*\(/.test(source) && /^(?![ \t]*(\/?\*|\/\/)).*\bimport\s*\(/m.test(source);
   const filled = filledClassesIn(source);
   if (!imports && filled.length === 0) return new Edited(source, []);
-  const options = { ecmaVersion: "latest", allowReturnOutsideFunction: true } as const;
+  const options = { ecmaVersion: "latest", sourceType: "commonjs" } as const;
   return new Edited(
     source,
     cached(["script", source], () => {
@@ -97,6 +107,7 @@ class Rewriter {
   readonly #edits: Edit[] = [];
   readonly #requests: string[] = [];
   readonly #names: string[][] = [];
+  readonly #attributes: Attributes[] = [];
   readonly #stars: number[] = [];
   /** Expressions by local names. */
   readonly #imports = new Map<string, string>();
@@ -140,12 +151,20 @@ class Rewriter {
       evaluates || debugging.active
         ? `(function (${parameters}) { with ({__proto__: null, ${imports}}) return ${generator}(${parameters}); })`
         : generator;
-    return { code, body, requests: this.#requests, names: this.#names, stars: this.#stars, awaits };
+    return {
+      code,
+      body,
+      requests: this.#requests,
+      names: this.#names,
+      attributes: this.#attributes,
+      stars: this.#stars,
+      awaits,
+    };
   }
 
   #declare(node: AnyNode): void {
     if (node.type === "ImportDeclaration") {
-      const from = this.#request(node.source);
+      const from = this.#request(node.source, node.attributes);
       for (const specifier of node.specifiers) {
         const name = specifier.type === "ImportSpecifier" ? nameOf(specifier.imported) : "default";
         const isWhole = specifier.type === "ImportNamespaceSpecifier";
@@ -153,12 +172,12 @@ class Rewriter {
       }
       this.#replace(node.start, node.end, ";");
     } else if (node.type === "ExportAllDeclaration") {
-      const from = this.#request(node.source);
+      const from = this.#request(node.source, node.attributes);
       if (node.exported) this.#exports.set(nameOf(node.exported), `$$${from}`);
       else this.#stars.push(from);
       this.#replace(node.start, node.end, ";");
     } else if (node.type === "ExportNamedDeclaration") {
-      const from = node.source ? this.#request(node.source) : undefined;
+      const from = node.source ? this.#request(node.source, node.attributes) : undefined;
       for (const { exported, local } of node.specifiers)
         this.#exports.set(
           nameOf(exported),
@@ -195,7 +214,10 @@ class Rewriter {
     }
   }
 
-  #request({ value }: Literal): number {
+  #request({ value }: Literal, attributes: readonly ImportAttribute[]): number {
+    this.#attributes.push(
+      Object.fromEntries(attributes.map((each) => [nameOf(each.key), nameOf(each.value)])),
+    );
     this.#names.push([]);
     return this.#requests.push(String(value)) - 1;
   }
@@ -252,7 +274,11 @@ function survey(program: Program): Survey {
       if (name === "eval" || name === "Function")
         found.edits.push(...node.arguments.flatMap(importsInString));
     } else if (node.type === "ExportSpecifier") found.specifiers.add(start);
-    else if (node.type === "AwaitExpression" || (node.type === "ForOfStatement" && node.await))
+    else if (
+      node.type === "AwaitExpression" ||
+      (node.type === "ForOfStatement" && node.await) ||
+      (node.type === "VariableDeclaration" && node.kind === "await using")
+    )
       found.awaits ||= !inFunction;
     const within = inFunction || isFunction(node);
     eachChild(node, (child) => visit(child, within));

@@ -2,7 +2,7 @@
  * The changes to Node's classes that `prototypes.ts` cannot give to one guest alone. They are looked for only when the
  * run ends, which names them and undoes them.
  */
-import { createRequire } from "node:module";
+import { namesOf } from "../review/names.ts";
 import { forgetValue, nameOfOwner, realmOf } from "./prototypes.ts";
 
 type Properties = { readonly [key: PropertyKey]: PropertyDescriptor | undefined };
@@ -12,8 +12,6 @@ interface Change {
   readonly key: PropertyKey;
   readonly before: PropertyDescriptor | undefined;
 }
-
-const require = createRequire(process.execPath);
 
 export class SharedChanges {
   /** The properties of each class and prototype, from before the run's first guest got it. */
@@ -30,10 +28,8 @@ export class SharedChanges {
   /** `exports` is a built-in module as a guest gets it. The classes that each guest has to itself are left out. */
   noteModule(name: string, exports: unknown): void {
     if (this.#modules.size === this.#modules.add(name).size) return;
-    const shared = require(`node:${name}`);
-    for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(Object(exports))))
-      if (/^[A-Z]/.test(key) && value === Object.getOwnPropertyDescriptor(shared, key)?.value)
-        this.note(value);
+    for (const key of namesOf(name).passed)
+      if (/^[A-Z]/.test(key)) this.note(Object.getOwnPropertyDescriptor(exports, key)?.value);
   }
 
   /** A sentence on the first change, if there is any. */

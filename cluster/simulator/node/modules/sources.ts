@@ -5,7 +5,6 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, extname, join } from "node:path/posix";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { Script } from "node:vm";
-import { resolve as resolveImport } from "import-meta-resolve";
 import type { Block } from "../../../../core/cluster/coverage.ts";
 import type { Plan } from "../../../../core/plan.ts";
 import { noteGuestCode } from "../../../../core/runtime/heap.ts";
@@ -13,11 +12,13 @@ import { UsageError } from "../../../../core/usage-error.ts";
 import { used } from "../../../used-files.ts";
 import { guestPath, hostPath } from "../../files/host-paths.ts";
 import { debugging } from "../debugger.ts";
+import { nodeError } from "../internals.ts";
 import { GUEST_PATHS } from "../paths.ts";
 import { asTester } from "../watchdog.ts";
 import type { Counters } from "./counters.ts";
 import { debuggable, withImports } from "./debuggable.ts";
 import { Edited } from "./edited.ts";
+import { resolveImport } from "./imports.ts";
 import { COUNTS, FIRST, type Instrumented, instrument, isUsers } from "./instrument.ts";
 import { IMPORT, type RewrittenModule, rewriteModule, rewriteScript } from "./rewrite.ts";
 import { noteEdits, noteSourceMap } from "./source-maps.ts";
@@ -153,12 +154,11 @@ function find(specifier: string, parent: string, how: "require" | "import", dial
 
 function imported(specifier: string, parent: string): string {
   const url = resolveImport(specifier, pathToFileURL(parent).href);
-  if (url.startsWith("node:")) return url;
-  const file = fileURLToPath(url);
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() === true) return file;
-  throw Object.assign(new Error(`Cannot find module '${file}' imported from ${parent}`), {
-    code: "ERR_MODULE_NOT_FOUND",
-  });
+  if (url.startsWith("file:")) return fileURLToPath(url);
+  if (isBuiltin(url)) return url;
+  throw url.startsWith("node:")
+    ? nodeError("ERR_UNKNOWN_BUILTIN_MODULE", url)
+    : nodeError("ERR_UNSUPPORTED_ESM_URL_SCHEME", new URL(url), ["file", "data", "node"]);
 }
 
 /** A file that `isPlain` gets no counters, and leaves the positions alone that were noted for a guest. */
@@ -184,7 +184,7 @@ function compile(file: string, text: string, dialect: Dialect, isPlain: boolean)
   // Runners turn imports into `require`, where Node would go by the syntax.
   const asScript = (): Compiled => {
     const source = javaScript(dialect.runner !== undefined || type === "commonjs" ? "cjs" : undefined);
-    const counted = isPlain ? undefined : instrument(file, source, "script");
+    const counted = isPlain ? undefined : instrument(file, source, "commonjs");
     const body = rewriteScript(counted?.edited.text ?? source);
     const head = `(function (exports, require, module, __filename, __dirname, ${IMPORT}) {`;
     const wrapper = `${head}\n${body.text}\n})`;

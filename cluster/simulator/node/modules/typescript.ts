@@ -43,14 +43,9 @@ export function isTypeScript(file: string): boolean {
   return /\.([cm]?ts|[jt]sx)$/.test(file);
 }
 
-/** What a Node with these flags does. Throws UsageError. */
+/** What a Node with these flags does. */
 export function strippingOf(flags: NodeCommand["flags"]): Stripping {
-  const last = (pattern: RegExp): string => flags.findLast(([name]) => pattern.test(name))?.[0] ?? "";
-  if (!last(/transform-types$/).startsWith("experimental"))
-    return last(/strip-types$/).startsWith("no-") ? "off" : "strip";
-  throw new UsageError(
-    `Node ${process.versions.node} has no option --experimental-transform-types; start the program with tsx, or compile it beforehand`,
-  );
+  return flags.findLast(([name]) => name.endsWith("strip-types"))?.[0].startsWith("no-") ? "off" : "strip";
 }
 
 /** Whether Node's own rules for TypeScript hold: each import stays, and names its file exactly. */
@@ -186,8 +181,8 @@ export function resolveAsRunner(specifier: string, parent: string, dialect: Dial
 /** The same within a package. Node's `error` names the file that `exports`, `imports` or `main` lead to. */
 export function resolveInPackage(specifier: string, parent: string, error: unknown): string | undefined {
   const { code, message } = Object(error);
-  if (!/MODULE_NOT_FOUND$/.test(code) || /^[./]/.test(specifier)) return undefined;
-  const named = /^Cannot find \w+ '((?:\/|\w:\\)[^']+)'/.exec(message)?.slice(1) ?? [];
+  if (!/(MODULE_NOT_FOUND|DIR_IMPORT)$/.test(code) || /^[./]/.test(specifier)) return undefined;
+  const named = /^(?:Cannot find \w+|Directory import) '((?:\/|\w:\\)[^']+)'/.exec(message)?.slice(1) ?? [];
   const folders = createRequire(parent).resolve.paths(specifier) ?? [];
   return fileAt([...named, ...folders.map((folder) => resolve(folder, specifier))]);
 }

@@ -1,15 +1,29 @@
 /** Every clock that a program can read is its host's. */
-import { MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
-import { current, intercept, interceptGetter, interceptInput, type Method } from "../current.ts";
+import { createHistogram, type RecordableHistogram } from "node:perf_hooks";
+import type { Nanos } from "../../../../core/history/op.ts";
+import { MICROSECOND, MILLISECOND, SECOND } from "../../../../core/runtime/runtime.ts";
+import { current, type Inputs, intercept, interceptGetter, interceptInput, type Method } from "../current.ts";
+import type { EventLoop } from "../event-loop.ts";
+import { validate } from "../internals.ts";
 import { zoneOf } from "../locale.ts";
+
+const lastRead = new WeakMap<Inputs, Nanos>();
+
+/** Code takes no virtual time, but no two readings of a real clock with nanoseconds are equal. */
+function nextNanosecond(loop: Inputs): Nanos {
+  const time = Math.max(loop.monotonic(), (lastRead.get(loop) ?? -1) + 1);
+  lastRead.set(loop, time);
+  return time;
+}
 
 export function patchClocks(): void {
   patchRealmClocks(globalThis);
   interceptInput(process, "uptime", (loop) => loop.uptimeMs() / 1_000);
-  interceptInput(process.hrtime, "bigint", (loop) => BigInt(loop.monotonic()));
+  interceptInput(process.hrtime, "bigint", (loop) => BigInt(nextNanosecond(loop)));
   interceptInput(process, "hrtime", (loop, [since]) => {
+    if (since !== undefined) validate("Array", since, "time");
     const [seconds = 0, nanos = 0] = (since ?? []) as number[];
-    const time = loop.monotonic() - seconds * SECOND - nanos;
+    const time = nextNanosecond(loop) - seconds * SECOND - nanos;
     return loop.adopt([Math.floor(time / SECOND), ((time % SECOND) + SECOND) % SECOND]);
   });
   const prototype = Object.getPrototypeOf(performance) as object;
@@ -17,6 +31,12 @@ export function patchClocks(): void {
   interceptGetter(prototype, "timeOrigin", (loop) => loop.wallMs() - loop.uptimeMs());
   // One buffer for the whole process would carry state from run to run.
   intercept(prototype, "markResourceTiming", () => {});
+  const deltas = new WeakMap<RecordableHistogram, Nanos>();
+  intercept(Object.getPrototypeOf(createHistogram()) as RecordableHistogram, "recordDelta", function (loop) {
+    const [last, now] = [deltas.get(this), nextNanosecond(loop)];
+    if (last !== undefined) this.record(Math.ceil(now - last));
+    deltas.set(this, now);
+  });
   const stamps = new WeakMap<Event, number>();
   interceptGetter(Event.prototype, "timeStamp", function (loop) {
     if (!stamps.has(this)) stamps.set(this, loop.uptimeMs());
@@ -60,18 +80,22 @@ export function patchRealmClocks(realm: typeof globalThis): void {
 interface Temporal {
   readonly Now: object;
   readonly Instant: {
-    fromEpochMilliseconds(ms: number): {
+    fromEpochNanoseconds(nanoseconds: bigint): {
       toZonedDateTimeISO(zone: unknown): { readonly [name: string]: Method };
     };
   };
 }
 
 function patchTemporal({ Now, Instant }: Temporal, ownZone: () => string): void {
-  const instant = () => Instant.fromEpochMilliseconds(Date.now());
-  const zoned = (zone: unknown = ownZone()) => instant().toZonedDateTimeISO(zone);
+  // Node's clock counts microseconds, and reading it takes one.
+  const instant = (loop: EventLoop) => {
+    loop.block(MICROSECOND);
+    return Instant.fromEpochNanoseconds(BigInt(Math.round(loop.wallMs() * 1_000)) * 1_000n);
+  };
+  const zoned = (loop: EventLoop, zone: unknown = ownZone()) => instant(loop).toZonedDateTimeISO(zone);
   intercept(Now, "instant", instant);
   intercept(Now, "timeZoneId", ownZone);
-  intercept(Now, "zonedDateTimeISO", (_, [zone]) => zoned(zone));
+  intercept(Now, "zonedDateTimeISO", (loop, [zone]) => zoned(loop, zone));
   for (const part of ["DateTime", "Date", "Time"])
-    intercept(Now, `plain${part}ISO`, (_, [zone]) => zoned(zone)[`toPlain${part}`]?.());
+    intercept(Now, `plain${part}ISO`, (loop, [zone]) => zoned(loop, zone)[`toPlain${part}`]?.());
 }

@@ -99,10 +99,11 @@ function patchKeys(): void {
     const { publicKey, privateKey } = keyPair(loop, args.slice(0, -1));
     loop.pooled("generateKeyPair", POOL_TIME, () => (args.at(-1) as Method)(null, publicKey, privateKey));
   });
-  for (const name of ["generatePrime", "generatePrimeSync"])
-    intercept(crypto, name, (loop) => loop.refuse(`crypto.${name}`, "pass a fixed prime to the program"));
-  intercept(crypto, "encapsulate", (loop) => loop.refuse("crypto.encapsulate", "use --place processes"));
-  const agreements = { ECDH: crypto.ECDH, DiffieHellman: crypto.DiffieHellman };
+  const agreements = {
+    ECDH: crypto.ECDH,
+    DiffieHellman: crypto.DiffieHellman,
+    DiffieHellmanGroup: crypto.DiffieHellmanGroup,
+  };
   for (const [name, { prototype }] of Object.entries(agreements))
     intercept(prototype, "generateKeys", (loop) => loop.refuse(`crypto.${name}.generateKeys`, FIXED_KEYS));
 }

@@ -2,6 +2,7 @@
 import dns from "node:dns";
 import { isIP } from "node:net";
 import { MICROSECOND } from "../../../../core/runtime/runtime.ts";
+import { LOOPBACK } from "../../network/addresses.ts";
 import { intercept, type Method } from "../current.ts";
 import type { EventLoop } from "../event-loop.ts";
 
@@ -43,7 +44,10 @@ export function patchDns(): void {
   ];
   for (const name of Object.keys(dns).filter((key) => /^(lookup|resolve|reverse)/.test(key)))
     for (const [owner, promises] of owners)
-      intercept(owner, name, (loop, args) => {
+      intercept(owner, name, (loop, args, real) => {
+        // Node rejects this before it asks anybody.
+        if (name === "lookup" && (typeof args[0] !== "string" || args[0] === ""))
+          return real.apply(owner, args);
         const query = QUERIES[name] ?? refuse(loop, name);
         if (!promises) return answer(loop, query, args.slice(0, -1), args.at(-1) as Method);
         const promise = new Promise((resolve, reject) =>
@@ -54,10 +58,12 @@ export function patchDns(): void {
         );
         return loop.adopt(promise);
       });
-  for (const [owner] of owners)
+  for (const [owner] of owners) {
+    intercept(owner, "getServers", (loop) => loop.adopt([LOOPBACK]));
     intercept(owner, "setServers", (loop) =>
       loop.ignore("dns.setServers", "only the nodes' names were resolved"),
     );
+  }
 }
 
 function answer(loop: EventLoop, query: Query, args: unknown[], callback: Method): void {

@@ -40,6 +40,6 @@ function filesOf(loop: EventLoop): FsModules {
   const after = loop.after.bind(loop);
   return modulesOn(
     { operations, scheduler: { alive: () => loop.alive, latency: () => LATENCY, after } },
-    { cwd: process.cwd(), adopt: (value) => value, after, refuse: loop.refuse.bind(loop) },
+    { cwd: process.cwd(), adopt: (value) => value, after },
   );
 }

@@ -17,6 +17,7 @@ import { patchHttp } from "./http.ts";
 import { patchHttp2 } from "./http2.ts";
 import { patchNet } from "./net.ts";
 import { patchRefusals } from "./refusals.ts";
+import { patchSignatures } from "./signatures.ts";
 import { patchSubtle } from "./subtle.ts";
 import { patchTicks } from "./ticks.ts";
 import { patchTimers } from "./timers.ts";
@@ -32,6 +33,8 @@ export function patchNode(): void {
   patchTimers();
   patchClocks();
   interceptInput(Math, "random", (loop) => loop.random());
+  // The forms with a callback, which `patchCrypto` makes, call these.
+  patchSignatures();
   patchCrypto();
   patchSubtle();
   patchCompute();

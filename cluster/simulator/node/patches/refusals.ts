@@ -1,29 +1,25 @@
-/** What would leave the simulation, and the way around each. */
+/** The refusals in what guests and clients get from Node itself, and not as a copy. */
 
 import childProcess from "node:child_process";
-import dgram from "node:dgram";
-import net from "node:net";
-import v8 from "node:v8";
-// This module keeps the real `spawnSync`, so it has to load before the patches.
-import "../../host-process.ts";
 import { intercept } from "../current.ts";
+import { REPLACE, realModule } from "../review/exports.ts";
+import { namesOf } from "../review/names.ts";
 
-export const REPLACE = "replace the module that needs it (--set modules.NAME=FILE), or use --place processes";
+/** These modules are classes, which all guests share. */
+export const CLASS_MODULES = ["events", "stream"];
 
-const REFUSED: readonly [module: string, owner: object, functions: readonly string[], remedy: string][] = [
-  [
+export function patchRefusals(): void {
+  const refuse = (module: string, owner: object, names: readonly string[], remedy = REPLACE): void => {
+    for (const name of names) intercept(owner, name, (loop) => loop.refuse(`${module}.${name}`, remedy));
+  };
+  for (const module of CLASS_MODULES) refuse(module, realModule(module), namesOf(module).refused);
+  // Node keeps one table of these URLs, with random keys.
+  refuse("URL", URL, ["createObjectURL"]);
+  refuse("child_process", childProcess.ChildProcess.prototype, ["spawn"]);
+  refuse(
     "child_process",
     childProcess,
     ["spawn", "spawnSync", "fork", "exec", "execSync", "execFile", "execFileSync"],
     "only guests can start processes; start it before the run, or use --place processes",
-  ],
-  ["child_process", childProcess.ChildProcess.prototype, ["spawn"], REPLACE],
-  ["net", net, ["_createServerHandle"], REPLACE],
-  ["dgram", dgram, ["_createSocketHandle"], REPLACE],
-  ["v8", v8, ["writeHeapSnapshot", "getHeapSnapshot", "takeCoverage", "setFlagsFromString"], REPLACE],
-];
-
-export function patchRefusals(): void {
-  for (const [module, owner, functions, remedy] of REFUSED)
-    for (const name of functions) intercept(owner, name, (loop) => loop.refuse(`${module}.${name}`, remedy));
+  );
 }

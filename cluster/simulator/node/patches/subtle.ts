@@ -87,10 +87,8 @@ function load(): Subtle {
 /** A class of jobs that run at once, and report in a later callback. */
 function immediate(real: Binding, name: string): object {
   return class {
-    /** Set by Node, unless the job is to be synchronous or to return a promise. */
-    ondone: ((...outcome: Outcome) => void) | undefined;
     readonly #job: InstanceType<NativeJob>;
-    /** The jobs of `crypto.subtle` return promises and make keys by themselves, though not yet in Node 26.1. */
+    /** The jobs of `crypto.subtle` return promises and make keys by themselves. */
     readonly #promises: boolean;
 
     constructor(mode: number, ...args: unknown[]) {
@@ -103,13 +101,13 @@ function immediate(real: Binding, name: string): object {
 
     run(): unknown {
       const outcome = this.#job.run();
-      if (this.ondone === undefined && !this.#promises) return outcome;
-      current.loop?.pooled("crypto.subtle", POOL_TIME, () => this.ondone?.(...outcome));
-      if (!this.#promises) return undefined;
-      return new Promise((resolve, reject) => {
-        this.ondone = (cause, result) =>
-          cause ? reject(new DOMException(FAILED, { name: "OperationError", cause })) : resolve(result);
-      });
+      if (!this.#promises) return outcome;
+      const [cause, result] = outcome;
+      return new Promise((resolve, reject) =>
+        current.loop?.pooled("crypto.subtle", POOL_TIME, () =>
+          cause ? reject(new DOMException(FAILED, { name: "OperationError", cause })) : resolve(result),
+        ),
+      );
     }
   };
 }

@@ -69,6 +69,11 @@ export function patchTls(): void {
   intercept(tls, "setDefaultCACertificates", (loop, [pems]) => {
     loop.local(defaultAuthorities).pems = (pems as unknown[]).flatMap(certificatesIn).map(String);
   });
+  intercept(tls, "getCACertificates", (loop, [type = "default"], real) => {
+    if (type === "system" || type === "extra")
+      loop.refuse(`tls.getCACertificates("${type}")`, "pass a file as ca");
+    return type === "default" ? loop.adopt([...loop.local(defaultAuthorities).pems]) : real.call(tls, type);
+  });
   patchAgent();
 }
 

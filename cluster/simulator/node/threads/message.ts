@@ -2,7 +2,7 @@
 import { types } from "node:util";
 import type { EventLoop } from "../event-loop.ts";
 import type { Guest } from "../guest.ts";
-import { REPLACE } from "../patches/refusals.ts";
+import { REPLACE } from "../review/exports.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { threadsOf } from "./threads.ts";
 

@@ -1,14 +1,10 @@
 /** What replaces the exports of `node:worker_threads`. */
-import real from "node:worker_threads";
 import type { Guest } from "../guest.ts";
-import { REPLACE } from "../patches/refusals.ts";
 import { Agenda } from "./agenda.ts";
+import { locksOf } from "./locks.ts";
 import { portsOf } from "./ports.ts";
 import type { Thread } from "./thread.ts";
 import { workerClassOf } from "./worker.ts";
-
-/** They only mark objects, or are constants. */
-const KEPT = /^(SHARE_ENV|markAs\w+|isMarkedAs\w+|isInternalThread)$/;
 
 export function workerThreadsOf(guest: Guest): object {
   // Only programs that may start threads pay for the list of their timers.
@@ -16,11 +12,10 @@ export function workerThreadsOf(guest: Guest): object {
   const { portFor, open, ...ports } = guest.local(portsOf);
   const data = guest.mainThread === guest ? undefined : (guest as Thread).data;
   const environmentData = (data ? open(data.environmentData) : new Map()) as Map<unknown, unknown>;
-  const refuser = (name: string) => () => guest.refuse(`worker_threads.${name}`, REPLACE);
-  const refused = Object.keys(real).filter((name) => !KEPT.test(name));
   return {
-    ...Object.fromEntries(refused.map((name) => [name, refuser(name)])),
-    locks: { request: refuser("locks"), query: refuser("locks") },
+    get locks() {
+      return guest.local(locksOf);
+    },
     threadName: data?.name ?? "",
     ...ports,
     Worker: workerClassOf(guest, environmentData),

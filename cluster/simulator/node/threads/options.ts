@@ -3,8 +3,9 @@ import { isAbsolute, resolve } from "node:path/posix";
 import { SHARE_ENV, type WorkerOptions } from "node:worker_threads";
 import { parseCommand } from "../../../services/command.ts";
 import type { Guest, GuestProgram } from "../guest.ts";
+import { nodeError } from "../internals.ts";
+import { sourceIn } from "../modules/imports.ts";
 import { fileURLToPath } from "../paths.ts";
-import { nodeError } from "./ports.ts";
 
 /** Options of the parent that say what it runs, or that have been applied to its environment. */
 const OF_THE_PARENT = /^(-e|--eval|--input-type|--env-file(-if-exists)?)(=|$)/;
@@ -63,14 +64,7 @@ function mainOf(parent: Guest, filename: unknown, options: WorkerOptions): strin
   }
   if (filename instanceof URL) {
     if (filename.protocol !== "data:") return [fileURLToPath(filename)];
-    const [type = "", body = ""] = filename.href.split(/,(.*)/s);
-    const text = decodeURIComponent(body);
-    return [
-      "--input-type=module",
-      "-e",
-      type.endsWith(";base64") ? Buffer.from(text, "base64").toString() : text,
-      "--",
-    ];
+    return ["--input-type=module", "-e", sourceIn(filename.href), "--"];
   }
   if (typeof filename !== "string")
     throw nodeError("ERR_INVALID_ARG_TYPE", "filename", ["string", "URL"], filename);

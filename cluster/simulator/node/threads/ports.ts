@@ -1,7 +1,7 @@
 /** `MessageChannel`, `MessagePort` and `BroadcastChannel` of one thread, on Node's own event targets. */
 import type { EventEmitter } from "node:events";
 import type { EventLoop } from "../event-loop.ts";
-import { internalModule } from "../internals.ts";
+import { internalModule, nodeError } from "../internals.ts";
 import { poll } from "./atomics.ts";
 import { Endpoint } from "./endpoint.ts";
 import { endpointOf, isPort, type Message, pack, registerPort, unpack } from "./message.ts";
@@ -29,14 +29,6 @@ interface EventTargets {
   readonly kNewListener: symbol;
   readonly kRemoveListener: symbol;
   defineEventHandler(prototype: object, event: string): void;
-}
-
-type Errors = { readonly [code: string]: new (...args: unknown[]) => Error };
-
-/** One of Node's errors, with its code and its wording. */
-export function nodeError(code: string, ...args: unknown[]): Error {
-  const { codes } = internalModule<{ readonly codes: Errors }>("internal/errors");
-  return new (codes[code] as Errors[string])(...args);
 }
 
 /** The names of a process's open broadcast channels. */

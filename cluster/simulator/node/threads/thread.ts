@@ -4,10 +4,10 @@ import type { Nanos } from "../../../../core/history/op.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import type { LoopRuntime } from "../event-loop.ts";
 import { Guest, type GuestProgram } from "../guest.ts";
+import { nodeError } from "../internals.ts";
 import { Agenda } from "./agenda.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { Message } from "./message.ts";
-import { nodeError } from "./ports.ts";
 import { microtasksOf } from "./promises.ts";
 import { threadsOf } from "./threads.ts";
 

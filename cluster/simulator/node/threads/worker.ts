@@ -5,7 +5,7 @@ import type { WorkerOptions } from "node:worker_threads";
 import type { Handle } from "../event-loop.ts";
 import type { Guest } from "../guest.ts";
 import { internalModule } from "../internals.ts";
-import { REPLACE } from "../patches/refusals.ts";
+import { REPLACE } from "../review/exports.ts";
 import { Endpoint } from "./endpoint.ts";
 import { pack } from "./message.ts";
 import { applyOptions, programFor } from "./options.ts";

@@ -3,9 +3,8 @@
  * the version, the suite, the protocol and the certificates. No session is ever resumed. Node calls the public methods.
  */
 
-import { createHash, type KeyObject, type X509Certificate } from "node:crypto";
+import { createHash, type KeyObject } from "node:crypto";
 import type { EventLoop } from "../event-loop.ts";
-import { internalModule } from "../internals.ts";
 import type { Carrier } from "../stream-handle.ts";
 import { ClientBridge } from "./bridge/client.ts";
 import { Channel, TLS_ELSEWHERE } from "./channel.ts";
@@ -137,11 +136,11 @@ export class TlsHandle extends Channel {
   }
 
   getPeerX509Certificate(): unknown {
-    return nativeOf(this.#peer?.chain[0]);
+    return this.#peer?.chain[0]?.raw;
   }
 
   getX509Certificate(): unknown {
-    return nativeOf(this.#credentials.chain[0]);
+    return this.#credentials.chain[0]?.raw;
   }
 
   getProtocol(): string | undefined {
@@ -261,10 +260,4 @@ for (const [name, what] of Object.entries(REFUSED))
 
 function versionsOf(context: NativeContext): [min: number, max: number] {
   return [context.getMinProto(), context.getMaxProto() || TLS_1_3];
-}
-
-/** A certificate has a handle in Node 26.1. In Node 26.15 it has none, and is made from its bytes. */
-function nativeOf(certificate: X509Certificate | undefined): unknown {
-  const { kHandle } = internalModule<{ readonly kHandle: symbol }>("internal/crypto/util");
-  return certificate && (Reflect.get(certificate, kHandle) ?? certificate.raw);
 }

@@ -1,8 +1,6 @@
 /** Key exchange and signatures without random numbers: a simulated connection must repeat, and has no secret to keep. */
 import crypto, { type KeyObject } from "node:crypto";
-import { integer, sequence } from "../../../../services/tls/der.ts";
-import { integerOf } from "../../crypto/integers.ts";
-import { signEcdsa, signPss } from "../../crypto/randomized.ts";
+import { inDer, signEcdsa, signPss } from "../../crypto/randomized.ts";
 import { uint16, vector } from "./encoding.ts";
 
 export interface KeyShare {
@@ -74,10 +72,4 @@ export function signatureOf(key: KeyObject, accepted: readonly number[], data: B
 /** Bytes that stand in for random ones. */
 export function derivedFrom(seed: Buffer | string, outputLength: number): Buffer {
   return crypto.createHash("shake256", { outputLength }).update(seed).digest();
-}
-
-/** The two halves of an ECDSA signature as a sequence of integers. */
-function inDer(halves: Buffer): Buffer {
-  const middle = halves.length / 2;
-  return sequence(...[halves.subarray(0, middle), halves.subarray(middle)].map(integerOf).map(integer));
 }

@@ -1,0 +1,1 @@
+export const instance = (globalThis.instances = (globalThis.instances ?? 0) + 1);
