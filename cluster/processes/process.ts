@@ -233,7 +233,7 @@ export class ProcessMember implements Member {
     const view = launch.project
       ? await this.#views?.open(launch, cwd, this.#unfinished)
       : coverCommands().length > 0 && (await mountedView(host, cwd, []));
-    if (!view || view.enter.length === 0) uncovered(launch.commands);
+    if (!view || view.isUnmounted) uncovered(launch.commands);
     if (view) life.session = { ...life.session, view, cwd: view.folder };
   }
 

@@ -1,6 +1,7 @@
 /** Lets a node read its project's files by relative paths, without changing them. */
 import fs from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { UsageError } from "../../core/usage-error.ts";
 import { mountsIn } from "../fuse/mounts.ts";
 import { hasCapabilities, lacksCommands } from "../installation.ts";
 import { isCopiedBeside, type ProjectEntry, projectEntries, someOf } from "../real/project/copy.ts";
@@ -11,6 +12,7 @@ import { coverCommands } from "../used-files.ts";
 import { createDirectory, syncDirectory } from "./directory.ts";
 import type { Host } from "./host.ts";
 import { holdNamespaces } from "./ipc.ts";
+import { withoutWritesIn } from "./landlock.ts";
 import { copyProject, moveAmongNeighbours } from "./project-copy.ts";
 
 type Commands = readonly (readonly string[])[];
@@ -22,6 +24,8 @@ export interface View {
   readonly copy?: string;
   /** The words before a command that has this view. */
   readonly enter: readonly string[];
+  /** Set if the node sees the real project too, and can only read that. */
+  readonly isUnmounted?: boolean;
   close(): void;
 }
 
@@ -66,10 +70,15 @@ export class ProjectViews {
     const { path: copy, bulk, canMount } = this.#copy;
     const uncopied = namesOf(bulk);
     if (!canMount) {
+      const enter = withoutWritesIn(folder, dirname(scratch));
+      if (enter === undefined)
+        throw new UsageError(
+          "it could change the project's real files, since this machine allows neither mounts nor Landlock (Linux 5.19); allow user namespaces, or use --place docker",
+        );
       remark(
-        `Nodes work in copies of the project, since Faultline may mount nothing here. A write ${uncopied && `within ${uncopied}, or `}by a hard-coded absolute path changes the project itself; --place docker prevents that.`,
+        `Nodes cannot write ${uncopied && `within ${uncopied}, or `}to the project by an absolute path, since Faultline may mount nothing here.`,
       );
-      return { folder: copy, copy, enter: [], close() {} };
+      return { folder: copy, copy, enter, isUnmounted: true, close() {} };
     }
     const binds = bulk.map(({ path }) => bind(join(folder, path), join(copy, path)));
     const filled = needsCopy && (await this.#overlay(`${scratch}-upper`, [...binds, bind(copy, folder)]));

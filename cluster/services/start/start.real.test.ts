@@ -21,6 +21,9 @@ const FILES = {
   "api/config/value": "given",
   "api/main.js": `const fs = require("fs"), { match, equal } = require("assert"), { env } = process;
     fs.writeFileSync("logs/out", env.A);
+    if (env.PLACE === "processes")
+      for (const path of ["../node_modules/framework/package.json", Buffer.from(env.REAL, "hex") + "/new"])
+        fs.appendFile(path, "+", () => {});
     const files = ["config/own", env.DATA + "/api/logs/out", "config/value"];
     match(files.map((file) => fs.readFileSync(file)).join(), /^own,b,given.*\\+$/s);
     equal(fs.existsSync("../.env"), env.PLACE !== "ssh");
@@ -45,7 +48,7 @@ const FILES = {
   "system.mjs": `import { defineSystem } from ${JSON.stringify(program("src/index"))};
     const program = (line, files) => ({ listen, directory, plan }) => ({
       command: line.split(" "),
-      env: { HOST: listen, DATA: directory, PLACE: plan.place, FAULTS: String(plan.faults), BUG: process.env.BUG ?? "" },
+      env: { REAL: Buffer.from(process.cwd()).toString("hex"), HOST: listen, DATA: directory, PLACE: plan.place, FAULTS: String(plan.faults), BUG: process.env.BUG ?? "" },
       files,
     });
     export default defineSystem({
@@ -118,7 +121,7 @@ describe.skipIf((lacksNamespaces() ?? lacksFuse()) !== undefined)("as root", () 
     expect(run("--place processes", ["unshare", "--mount", "sh", "-c", script, "sh"])).toContain("overlayfs");
   });
 
-  it("nor is it where nothing can be mounted, and the run says what is left open", () => {
+  it("nor is it where nothing can be mounted, and the run says what is read-only", () => {
     const weak = ["setpriv", "--inh-caps=-net_admin,-sys_admin", "--bounding-set=-net_admin,-sys_admin"];
     expect(run("--place processes", weak)).toContain("node_modules");
   });
