@@ -25,6 +25,7 @@ import { checkVersions, NO_UPGRADE } from "../services/versions.ts";
 import { machineLacks } from "./abilities.ts";
 import { loopback } from "./loopback.ts";
 import { lacksNamespaces, Namespaces } from "./namespaces.ts";
+import { privateSockets } from "./private-sockets.ts";
 import { checkLaunch } from "./programs.ts";
 
 const REAPER = "cluster/processes/reaper";
@@ -93,7 +94,13 @@ async function machinesFor(
   const fabric =
     lacksNamespaces() === undefined
       ? await Namespaces.create(nodes, resources.mark)
-      : await loopback(nodes, resources.mark, ports.length > 0 ? ports : undefined, proxied);
+      : await loopback(
+          nodes,
+          resources.mark,
+          ports.length > 0 ? ports : undefined,
+          proxied,
+          privateSockets(system, plan, resources.directory),
+        );
   const aliases = new Map(
     servicesOf(system, plan)
       .flatMap(({ layout }) => [...(layout?.() ?? [])])

@@ -10,24 +10,29 @@ import { namesIn, targetOf } from "../files.ts";
 import { readProc } from "../proc.ts";
 import { tagged } from "../real/host/process-set.ts";
 
-/** A row of a table: the local port, the remote end, and the inode of a socket that some process has open. */
-const ROW = /^ *\d+: \w+:(\w+) \w*(\w{8}:\w+) (?:\S+ +){6}([1-9]\d*)/gm;
+/** A row of a table: both ends, the user and the inode of a socket that some process has open. IPv6 may hold IPv4. */
+const ROW =
+  /^ *\d+: (?:0{16}\w{8})?(\w{8}:\w+) (?:0{16}\w{8})?(\w{8}:\w+) (?:\S+ +){4}(\d+) +\S+ +([1-9]\d*)/gm;
 /** Each table is tried twice, since a reading may skip a row if other sockets close meanwhile. */
 const TABLES = ["tcp", "tcp6", "tcp", "tcp6"];
 
 /** Identifies the other end of an accepted connection, in the notation of the tables. */
-export function otherEndOf({ remotePort = 0, localPort = 0, localAddress = "" }: Socket): string {
+export function otherEndOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
+  return `${notationOf(remoteAddress, remotePort)} ${notationOf(localAddress, localPort)}`;
+}
+
+function notationOf(host = "", port = 0): string {
   const hex = (value: number, digits: number): string =>
     value.toString(16).toUpperCase().padStart(digits, "0");
   const bytes = new Uint8Array(4);
-  bytes.set(localAddress.split(".", 4).map(Number));
+  bytes.set(host.split(".", 4).map(Number));
   const [address = 0] = new Uint32Array(bytes.buffer);
-  return `${hex(remotePort, 4)} ${hex(address, 8)}:${hex(localPort, 4)}`;
+  return `${hex(address, 8)}:${hex(port, 4)}`;
 }
 
 /** The owner of each of these `ends`: one of the `nodes` of the run with this mark, or else the clients. */
 export function dialersOf(ends: readonly string[], mark: string, nodes: readonly NodeId[]): NodeId[] {
-  const sought = socketsOf(ends);
+  const sought = new Map(socketsOf(ends).map(({ name, end }) => [name, end]));
   const owners = new Map<string, NodeId>();
   const search = (pid: number, owner: NodeId): void => {
     // New sockets tend to have high descriptors.
@@ -44,14 +49,22 @@ export function dialersOf(ends: readonly string[], mark: string, nodes: readonly
   return ends.map((end) => owners.get(end) ?? CLIENTS);
 }
 
-/** The ends that are still open, by the name that their sockets have among the files of a process. */
-function socketsOf(ends: readonly string[]): Map<string, string> {
+interface OpenEnd {
+  readonly end: string;
+  readonly uid: number;
+  /** The name that the socket has among the files of a process. */
+  readonly name: string;
+}
+
+/** The ends that are still open. */
+export function socketsOf(ends: readonly string[]): OpenEnd[] {
   const missing = new Set(ends);
-  const sockets = new Map<string, string>();
+  const sockets: OpenEnd[] = [];
   for (const table of TABLES) {
     if (missing.size === 0) break;
-    for (const [, port, remote, inode] of readProc(process.pid, `net/${table}`).matchAll(ROW))
-      if (missing.delete(`${port} ${remote}`)) sockets.set(`socket:[${inode}]`, `${port} ${remote}`);
+    for (const [, local, remote, uid, inode] of readProc(process.pid, `net/${table}`).matchAll(ROW))
+      if (missing.delete(`${local} ${remote}`))
+        sockets.push({ end: `${local} ${remote}`, uid: Number(uid), name: `socket:[${inode}]` });
   }
   return sockets;
 }

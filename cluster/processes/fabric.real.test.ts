@@ -215,3 +215,25 @@ it.skipIf(missing !== undefined)("breaks links for root who may make no networks
   expect(stdout).toMatch(/^VALID /);
   expect(status).toBe(0);
 });
+
+it.skipIf(process.getuid?.() !== 0)("only the tester's user reaches a node at a private socket", async () => {
+  const folder = fs.mkdtempSync(join(tmpdir(), "faultline-socket-"));
+  const path = join(folder, "socket");
+  const server = net.createServer((socket) => socket.on("error", () => {}).pipe(socket)).listen(path);
+  const fabric = await loopback(NODES, "", [PORT], false, new Map([["n1", { port: PORT, path }]]));
+  onTestFinished(async () => {
+    await fabric.close();
+    server.close();
+    fs.rmSync(folder, { recursive: true });
+  });
+  const askAs = async (uid: number, host = fabric.address("n1")) =>
+    (await once(spawn(process.execPath, ["-e", ask(host, 60_000)], { uid, cwd: "/" }), "exit"))[0];
+  expect([await askAs(0), await askAs(0, `::ffff:${fabric.address("n1")}`), await askAs(65_534)]).toEqual([
+    0, 0, 2,
+  ]);
+  expect([fabric.listen("n1"), fabric.listen("n2"), fabric.links]).toEqual([
+    path,
+    fabric.address("n2"),
+    undefined,
+  ]);
+});

@@ -25,7 +25,20 @@ export interface Fronts {
   /** The mark of the run whose processes the nodes are. Without one, every caller counts as a client. */
   readonly mark?: string;
   /** Where callers look for a node, and where it is. A front's port 0 stands for any that is free. */
-  readonly routes: readonly { readonly node: NodeId; readonly front: Socket; readonly back: Socket }[];
+  readonly routes: readonly Route[];
+}
+
+export interface Route {
+  readonly node: NodeId;
+  readonly front: Socket;
+  /** Only the tester's user is let through to a Unix socket. */
+  readonly back: Socket | { readonly path: string };
+}
+
+/** The Unix socket at which a node listens in place of a port. */
+export interface PrivateSocket {
+  readonly port: number;
+  readonly path: string;
 }
 
 interface Socket {
@@ -55,24 +68,30 @@ export async function loopback(
   mark: string,
   ports: readonly number[] | undefined,
   proxied: boolean = ports !== undefined,
+  sockets: ReadonlyMap<NodeId, PrivateSocket> = new Map(),
 ): Promise<Fabric> {
   await reapAbandoned([], async () => {});
   const hosts = [FIRST, BEHIND].flatMap((first) => nodes.map((_, i) => first + i));
   const network = await freeNetwork(hosts, ports ?? PROBED);
   const at = (first: number) => (node: NodeId) => `${network}.${first + nodes.indexOf(node)}`;
-  const [address, listen] = [at(FIRST), at(BEHIND)];
-  if (ports === undefined || !proxied)
-    return { address, inside: (_, command) => command, close: async () => {} };
-  const routes = nodes.flatMap((node) =>
-    ports.map((port) => ({ node, front: { host: address(node), port }, back: { host: listen(node), port } })),
-  );
-  const links = await ProxiedLinks.open({ mark, routes });
+  const address = at(FIRST);
+  const listen = (node: NodeId): string => sockets.get(node)?.path ?? at(proxied ? BEHIND : FIRST)(node);
+  const routes = nodes.flatMap((node): Route[] => {
+    const [host, socket] = [address(node), sockets.get(node)];
+    if (socket) return [{ node, front: { host, port: socket.port }, back: { path: socket.path } }];
+    return ((proxied && ports) || []).map((port) => ({
+      node,
+      front: { host, port },
+      back: { host: listen(node), port },
+    }));
+  });
+  const links = routes.length > 0 ? await ProxiedLinks.open({ mark, routes }) : undefined;
   return {
     address,
     listen,
     inside: (_, command) => command,
-    links,
-    close: () => links.close(),
+    ...(proxied && links && { links }),
+    close: async () => links?.close(),
   };
 }
 

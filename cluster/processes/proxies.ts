@@ -16,8 +16,8 @@ import { seededRandom } from "../../core/runtime/random.ts";
 import { MILLISECOND } from "../../core/runtime/runtime.ts";
 import { ActiveFault, aimAt, isDelaying, refuses } from "../link-faults.ts";
 import { delayUnder, lossUnder, Retransmissions } from "../retransmission.ts";
-import { dialersOf, otherEndOf } from "./dialers.ts";
-import type { Effects, Fronts, Order } from "./loopback.ts";
+import { dialersOf, otherEndOf, socketsOf } from "./dialers.ts";
+import type { Effects, Fronts, Order, Route } from "./loopback.ts";
 import { reset } from "./reset.ts";
 
 /** How many chunks may be in flight in one direction before the sender has to wait. */
@@ -42,6 +42,8 @@ const linkOf = (from: NodeId, to: NodeId): string => `${from}>${to}`;
 const faults = new Map<number, { readonly links: ReadonlySet<string>; readonly active: ActiveFault }>();
 const streams = new Set<Stream>();
 const unidentified = new Set<Connection>();
+/** New connections to a Unix socket, whose user is not known yet. */
+const unscreened: (readonly [net.Socket, Route])[] = [];
 /** Each forwards a new connection that has to be identified first. */
 const waiting: (() => void)[] = [];
 /** New connections are not identified before this time, so that most of the thread's time goes to forwarding. */
@@ -205,7 +207,7 @@ function identify(): void {
   for (const forward of waiting.splice(0)) forward();
 }
 
-function accept(near: net.Socket, { node, back }: Fronts["routes"][number]): void {
+function accept(near: net.Socket, { node, back }: Route): void {
   const connection: Connection = { from: CLIENTS, to: node, otherEnd: otherEndOf(near) };
   unidentified.add(connection);
   near.on("error", () => {}).on("close", () => unidentified.delete(connection));
@@ -224,6 +226,16 @@ function accept(near: net.Socket, { node, back }: Fronts["routes"][number]): voi
   const rest = restsUntil - performance.now();
   if (rest <= 0) identify();
   else if (waiting.length === 1) setTimeout(identify, rest);
+}
+
+/** Accepts the connections of the tester's user, and resets the others. */
+function screen(): void {
+  const batch = unscreened.splice(0);
+  const sockets = socketsOf(batch.map(([near]) => otherEndOf(near)));
+  const own = new Set(sockets.flatMap(({ end, uid }) => (uid === process.getuid?.() ? end : [])));
+  for (const [near, route] of batch)
+    if (own.has(otherEndOf(near)) && !near.destroyed) accept(near, route);
+    else reset(near);
 }
 
 function obey(order: Order): Effects {
@@ -250,7 +262,10 @@ const nodes = [...new Set(routes.map(({ node }) => node))];
 const ports = await Promise.all(
   routes.map((route) => {
     const options = { allowHalfOpen: true, noDelay: true, pauseOnConnect: true };
-    const server = net.createServer(options, (near) => accept(near, route));
+    const server = net.createServer(options, (near) => {
+      if (!("path" in route.back)) accept(near, route);
+      else if (unscreened.push([near.on("error", () => {}), route]) === 1) setImmediate(screen);
+    });
     return new Promise<number>((resolve, reject) => {
       server.once("error", reject);
       server.listen({ ...route.front, exclusive: true }, () =>

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
+import { isSocket, TAKES_SOCKET } from "../../cluster/services/socket.ts";
 import { markOption } from "../../core/plan/option-marks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { defineSystem } from "../define.ts";
@@ -99,7 +100,9 @@ function program({
     // A version that lacks it must not start if it is asked for.
     options.snapshotIsolation ? "--innodb-snapshot-isolation=ON" : "--loose-innodb-snapshot-isolation=OFF",
   ];
-  const command = server.toSpliced(3, 0, `--bind-address=${listen}`, `--port=${port}`);
+  const command = isSocket(listen)
+    ? [...server, "--skip-networking", `--socket=${listen}`]
+    : server.toSpliced(3, 0, `--bind-address=${listen}`, `--port=${port}`);
   const isSimulated = plan.place === "simulated";
   const migration = migrationOf(options, server, isSimulated);
   const { files, install, steps = [] } = migration ?? {};
@@ -112,6 +115,8 @@ function program({
     command,
   };
 }
+
+program[TAKES_SOCKET] = (): boolean => true;
 
 export const mariadb = defineSystem<MariadbOptions>({
   name: "mariadb",

@@ -1,7 +1,8 @@
 /** What a node of PostgreSQL runs: n1 is the primary, n2 its standby. */
 import { existsSync, readdirSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { Command, NodeContext, Program } from "../../cluster/services/program.ts";
+import { isSocket, TAKES_SOCKET } from "../../cluster/services/socket.ts";
 import { quoted } from "../../cluster/shell.ts";
 import type { Plan } from "../../core/plan.ts";
 import { migrateInNode } from "../sql/migrations/command.ts";
@@ -48,11 +49,12 @@ export function program(node: NodeContext<PostgresOptions>): Program {
     ...[...UNTIL_IT_WORKS, join(bin, "pg_basebackup"), "--no-sync", "--checkpoint=fast"],
     ...["--write-recovery-conf", `--host=${nodes[0].address}`, `--port=${port}`, ...CLUSTER],
   ];
+  const sockets = isSocket(listen) ? dirname(listen) : "";
   const settings = {
     ...settingsOf(node.plan, options),
-    listen_addresses: listen,
+    listen_addresses: sockets ? "" : listen,
     port,
-    unix_socket_directories: "",
+    unix_socket_directories: sockets,
     hba_file: `${directory}/hba.conf`,
     ...(nodes.length > 1 && replication(node)),
   };
@@ -61,12 +63,12 @@ export function program(node: NodeContext<PostgresOptions>): Program {
   );
   // A simulation of its own prepares a simulated node, and has no address but loopback.
   const isSimulated = node.plan.place === "simulated";
-  const host = isSimulated ? "127.0.0.1" : listen;
+  const host = isSimulated ? "127.0.0.1" : sockets || listen;
   // At a port of its own, which no client knows.
   const early = {
     ...settings,
     ...UNHURRIED,
-    listen_addresses: host,
+    listen_addresses: sockets ? "" : host,
     port: PORT + 1,
     synchronous_standby_names: "",
   };
@@ -85,7 +87,9 @@ export function program(node: NodeContext<PostgresOptions>): Program {
   return {
     user: "nobody",
     files: {
-      "hba.conf": "host all all all trust\nhost replication all all trust\n",
+      "hba.conf": ["all", "replication"]
+        .map((database) => (sockets ? `local ${database} all trust\n` : `host ${database} all all trust\n`))
+        .join(""),
       ...Object.fromEntries(scripts),
     },
     ...(id === 1 ? primary : { init: [backup] }),
@@ -93,6 +97,8 @@ export function program(node: NodeContext<PostgresOptions>): Program {
     stopSignal: STOP_SIGNAL,
   };
 }
+
+program[TAKES_SOCKET] = (): boolean => true;
 
 /** Empty for the PATH. */
 export function binOf({ bin }: ServerOptions): string {

@@ -7,6 +7,7 @@ import type { ServiceContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { PROBE_PAUSE, Requests, TIMEOUT, TIMEOUTS_PER_PROBE } from "../../services/admin/requests.ts";
 import { addressesOf, contextIn, portsAt } from "../../services/services.ts";
+import { isSocket } from "../../services/socket.ts";
 import type { Nodes } from "./nodes.ts";
 
 /** A tunnel accepts every connection, and closes it if nothing listens behind it. */
@@ -113,7 +114,10 @@ export class Probes extends Requests {
 }
 
 function accepts(host: string, port: number, timeout: Nanos): Promise<void> {
-  const socket = net.connect({ host, port, timeout: timeout / MILLISECOND });
+  const socket = net.connect({
+    ...(isSocket(host) ? { path: host } : { host, port }),
+    timeout: timeout / MILLISECOND,
+  });
   return new Promise<void>((resolve, reject) => {
     const refused = (): void => reject(new Error(`nothing accepts connections at ${host}:${port}`));
     socket.on("error", refused).once("close", refused).once("timeout", refused);
