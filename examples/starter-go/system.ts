@@ -1,4 +1,4 @@
-/** A Go service on etcd. Run `go build` after each change to it. Replace it with your service. */
+/** A Go service on etcd. Replace it with your service. */
 import { defineSystem, defineWorkload, etcd, z } from "faultline";
 
 const sales = defineWorkload({
@@ -13,6 +13,7 @@ export default defineSystem({
   name: "tickets",
   summary: "a Go service on etcd",
   options: z.object({ bug: z.boolean().default(false) }),
+  build: ["go", "build"],
   defaults: { place: "simulated", rate: 10 },
   services: {
     store: etcd({ replicas: 1 }),
@@ -20,7 +21,6 @@ export default defineSystem({
       replicas: 2,
       ports: [8080],
       ready: "/sold",
-      install: "go mod tidy && go build",
       program: ({ listen, services, options }) => ({
         command: [
           "./tickets",

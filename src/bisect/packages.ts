@@ -336,8 +336,3 @@ function hasExcludedVersion(top: string, folder: string): boolean {
       return excludes(String(range), installedVersion(path) ?? "", "npm");
     });
 }
-
-/** The script `build` of a folder's package.json. */
-export function buildScriptIn(folder: string): string | undefined {
-  return Object(manifestIn(folder).scripts).build?.toString();
-}

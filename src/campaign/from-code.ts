@@ -17,6 +17,7 @@ import type { HuntOutcome } from "./hunt/conclusion.ts";
 import { runCampaign } from "./lifecycle.ts";
 import { type Merged, mergeShards, type OwnEvent } from "./merge.ts";
 import { rechecking } from "./recheck/rechecking.ts";
+import { afterBuild } from "./suite/build/fresh-build.ts";
 import { runSuite } from "./suite/campaign.ts";
 import type { SuiteOutcome } from "./suite/conclusion.ts";
 import { checkOptionalTests, idleInSuite } from "./suite/idle.ts";
@@ -182,7 +183,7 @@ export async function suite(given: string | SuiteInput, options: SuiteOptions = 
   };
   return runSuite(
     { ...session, saveReference: options.saveReference },
-    fresh,
+    () => afterBuild(session, fresh),
     options.budget,
     overrides,
     named,

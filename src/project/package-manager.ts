@@ -136,6 +136,11 @@ export function buildIn(folder: string): string {
   return `${availableIn(folder)} run build`;
 }
 
+/** The script `build` of a folder's package.json. */
+export function buildScriptIn(folder: string): string | undefined {
+  return unlessThrown(() => Object(fieldsOf(join(folder, "package.json")).scripts).build?.toString());
+}
+
 /** npm stands in for a package manager that this machine lacks. */
 function availableIn(folder: string): ManagerName {
   const name = unlessThrown(() => packageManager(folder).name) ?? "npm";

@@ -70,7 +70,8 @@ export function sourcesOf(project: Project): ReadonlyMap<string, string> {
   );
 }
 
-function entriesOf({ configFile, systemFiles = {} }: Project): readonly string[] {
+/** The files that the command line has named as the project's code. */
+export function entriesOf({ configFile, systemFiles = {} }: Project): readonly string[] {
   return [configFile ?? [], Object.values(systemFiles)].flat().flatMap(entriesIn);
 }
 

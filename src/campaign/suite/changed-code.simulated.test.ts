@@ -37,7 +37,7 @@ export default defineConfig({ systems: [defineSystem({
 `;
 const SOURCE = "export const stored = (value) => value;\n";
 
-it("names built code that the config imports, and is not resumed with other packages or sources", async () => {
+it("stops if its build changes what the config has imported, and is not resumed with other code", async () => {
   const history = new History(join(home, "project"));
   history.commit("Begin", {
     ".gitignore": "built.mjs\nstore\nnode_modules\n",
@@ -46,10 +46,11 @@ it("names built code that the config imports, and is not resumed with other pack
     "server.txt": SOURCE,
     "suite.json": JSON.stringify({ name: "s", matrices: [{ name: "m" }] }),
   });
-  history.write({ "built.mjs": SOURCE });
+  history.write({ "built.mjs": `${SOURCE}// Old\n` });
   const call = (line: string) => commandLine.run(line.split(" "), { cwd: history.top, node: NODE });
-  const { directory, unbuilt } = JSON.parse((await call("suite suite.json --jobs 1 --json")).out);
-  expect(unbuilt).toEqual(["built.mjs"]);
+  const night = () => call("suite suite.json --jobs 1 --json");
+  expect(await night()).toMatchObject({ code: 254, err: expect.stringContaining("has changed built.mjs") });
+  const { directory } = JSON.parse((await night()).out);
   const resume = () => call(`suite --jobs 1 --resume ${directory}`);
   expect(await resume()).toMatchObject({ code: 0 });
 
@@ -58,6 +59,44 @@ it("names built code that the config imports, and is not resumed with other pack
 
   history.write({ "package-lock.json": "{}", "server.txt": `${SOURCE}// Changed\n` });
   expect(await resume()).toMatchObject({ code: 254, err: expect.stringContaining("built.mjs differs") });
+});
+
+const NAMED = `services: { api: { ports: [8080], program: () => ({ command: ["npm", "start"] }) } }`;
+const COMPOSED = `compose: { file: "compose.yaml" }`;
+
+it.each([
+  ["a start script", NAMED, ""],
+  ["a Dockerfile that copies the build", COMPOSED, ""],
+  ["a Dockerfile whose build is skipped", COMPOSED, "RUN npm run build"],
+])("builds before a night, or stops: %s", async (name, nodes, step) => {
+  const server = (reply: string) =>
+    `require("http").createServer((_, response) => { ${reply} }).listen(8080);`;
+  const manifest = (scripts: object) =>
+    JSON.stringify({ scripts: { start: "node dist/server", ...scripts } });
+  const history = new History(join(home, name.replaceAll(" ", "-")));
+  history.commit("Add a bug", {
+    ".gitignore": "dist\nstore\nnode_modules\n",
+    "faultline.config.mjs": `import { defineConfig, defineSystem, defineWorkload } from "faultline";
+      const ping = defineWorkload({ name: "ping", operations: ({ read }) => ({ get: read({ run: ({ http }) => http.get("/") }) }) });
+      export default defineConfig({ systems: [defineSystem({
+        name: "app", workloads: [ping], defaults: { place: "simulated", duration: 1, rate: 20, faults: [] }, ${nodes},
+      })] });`,
+    "compose.yaml": "services: { api: { build: ., ports: [8080] } }",
+    Dockerfile: `FROM node:26\nWORKDIR /app\nCOPY . .\n${step}\nCMD ["npm", "start"]\n`,
+    "package.json": manifest({}),
+    "server.txt": server('throw new Error("bug")'),
+    "suite.json": JSON.stringify({ name: "s", matrices: [{ name: "m" }] }),
+  });
+  history.write({ "dist/server.js": server('response.end("null")') });
+  const night = (...flags: string[]) =>
+    commandLine.run(["suite", "suite.json", "--jobs=1", "--shrink-budget=0", ...flags], {
+      cwd: history.top,
+      node: NODE,
+    });
+  expect(await night()).toMatchObject({ code: 254, err: expect.stringContaining("old build") });
+  expect(await night("--build=true")).toMatchObject({ code: 0 });
+  history.write({ "package.json": manifest({ build: "cp server.txt dist/server.js" }) });
+  expect(await night()).toMatchObject({ code: 1 });
 });
 
 it("warns if a program outside the project or a variable has changed since the start", async () => {

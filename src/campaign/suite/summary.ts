@@ -138,7 +138,7 @@ export const SuiteSummary = z
     started: z.string(),
     /** The Git commit that it tested: its `hash`, and `isDirty` if the tree had changes. Missing outside a repository. */
     commit: Commit.exactOptional(),
-    /** The project's files that Git ignores and that Faultline has not built. They may be older than the commit. */
+    /** Only before release 0.10: the files that Git ignored and that Faultline had not built. */
     unbuilt: z.array(z.string()).readonly().exactOptional(),
     /**
      * Set if Faultline's own build was out of date with its source code, and says why. The suite's result then has no

@@ -56,7 +56,7 @@ export async function applicationIn(root: string): Promise<Application | undefin
   };
   const app = [
     `ports: [${port}]`,
-    ...(project.language !== "Node" && toolchain.build ? [`install: ${literal(toolchain.build)}`] : []),
+    ...(project.language === "Python" && toolchain.build ? [`install: ${literal(toolchain.build)}`] : []),
     program(
       flags.length > 0 ? [...command, { code: "...flags(node)" }] : command,
       ...(tables.command ? [["init", `[${literal(tables.command)}]`] as const] : []),
@@ -87,6 +87,9 @@ export async function applicationIn(root: string): Promise<Application | undefin
     "});\n",
     "const system = defineSystem({",
     `  name: ${literal(nameOf(project.name))},`,
+    ...(project.language === "Go" && toolchain.build
+      ? [`  build: ${literal(wordsOf(toolchain.build))},`]
+      : []),
     ...(defaults.length > 0 ? [`  defaults: ${objectOf(defaults)},`] : []),
     ...(worker ? ['  entry: "app",'] : []),
     "  services: {",
@@ -105,6 +108,7 @@ export async function applicationIn(root: string): Promise<Application | undefin
   return { files: written, notes, toolchain, databases: uses };
 }
 
+const wordsOf = (line: string): string[] => (/['"]/.test(line) ? ["sh", "-c", line] : line.split(" "));
 const fileOf = (name: string): string => `faultline.${name}.mjs`;
 const shown = (words: readonly Word[]): string =>
   words.map((word) => (typeof word === "string" ? word : (word.text ?? word.code))).join(" ");

@@ -13,10 +13,17 @@ export const EXAMPLES = {
   java: { folder: "examples/languages", system: "java", build: buildJava },
 };
 
-/** Debian 12 has the client of etcd 3.4, under its earlier import path. `.ci/install` makes GO_LIBRARIES. */
+/**
+ * Debian 12 has the client of etcd 3.4, under its earlier import path. `.ci/install` makes GO_LIBRARIES. This build takes
+ * the place of a definition's own, which would download modules.
+ */
 export function buildGo(cwd: string, program: string): void {
-  for (const file of readdirSync(cwd).flatMap((name) => (name.endsWith(".go") ? [join(cwd, name)] : [])))
-    writeFileSync(file, readFileSync(file, "utf8").replaceAll("etcd/client/v3", "etcd/clientv3"));
+  const rewrite = (names: RegExp, from: RegExp, to: string): void => {
+    for (const file of readdirSync(cwd).flatMap((name) => (names.test(name) ? join(cwd, name) : [])))
+      writeFileSync(file, readFileSync(file, "utf8").replace(from, to));
+  };
+  rewrite(/\.go$/, /etcd\/client\/v3/g, "etcd/clientv3");
+  rewrite(/^(system|faultline\.config)\.(ts|mjs)$/, /build: \["go", .*\]/, 'build: ["true"]');
   const GOPATH = [process.env.GO_LIBRARIES, "/usr/share/gocode"].filter(Boolean).join(":");
   // The libraries compile faster unoptimized, and Gin without MessagePack.
   const quickly = ["go.", "google.", "golang.", "github.", "gopkg."].map(

@@ -6,6 +6,7 @@ import { merged } from "../../../../core/plan/layers.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { AS_SIDE } from "../../../against/side.ts";
+import { afterBuild } from "../../../campaign/suite/build/fresh-build.ts";
 import { builtinSuites } from "../../../campaign/suite/builtin.ts";
 import { runSuite } from "../../../campaign/suite/campaign.ts";
 import type { SuiteOutcome } from "../../../campaign/suite/conclusion.ts";
@@ -22,7 +23,7 @@ import { findConfig } from "../../../project/load.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { hideLatestFromArtifact } from "../../../store/latest-link.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
-import { allowOption, storeOption, systemOption, warnIfGiven } from "../../options/options.ts";
+import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addOlderRange, addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
@@ -75,7 +76,7 @@ export function suiteCommand(): Command {
     )
     .option(
       "--build <command>",
-      "builds the commit of --against or of the reference (default: the system's build, or the script build of package.json)",
+      "builds the project, and the commit of --against or of the reference (default: the system's build, or the script build of package.json)",
     )
     .option(
       "--save-reference <file>",
@@ -109,10 +110,7 @@ export function suiteCommand(): Command {
           throw new UsageError(
             `suite: this folder has no suite.yaml; name a file or a built-in suite (${BUILTIN_NAMES}), or run npx faultline init to write one`,
           );
-        const chosen = chosenSuite(name, command);
-        if (flags.against === undefined && chosen.maxSlowdown === undefined)
-          warnIfGiven({ "--build": flags.build }, "there is neither --against nor a maxSlowdown");
-        return chosen;
+        return chosenSuite(name, command);
       };
       if (flags.against !== undefined)
         return suiteAgainst(command, () => ({
@@ -128,7 +126,13 @@ export function suiteCommand(): Command {
       const notify: typeof session.notify = (event) =>
         session.notify(event.kind === "shrunk" ? { kind: "stopped" } : event);
       await finishing(
-        runSuite({ ...session, notify }, suite, seconds("--budget", flags.budget), overridesIn(flags), name),
+        runSuite(
+          { ...session, notify },
+          () => afterBuild(session, suite),
+          seconds("--budget", flags.budget),
+          overridesIn(flags),
+          name,
+        ),
         finishSuite,
       ).finally(() => hideLatestFromArtifact(session.store, env));
     });
