@@ -3,11 +3,12 @@ import { UsageError } from "../../core/usage-error.ts";
 import { quote } from "../run/repeat-line.ts";
 import { type Acceptance, writeAccepted } from "./accepted.ts";
 import { type KnownBug, requireBug } from "./set/bug-set.ts";
+import { widened } from "./severity.ts";
 
 /** What the printed command has in the place of a reason. */
 const PLACEHOLDER = "TEXT";
 
-/** Gives the entries. Accepting a finding again records how severe it is now. Throws UsageError. */
+/** Gives the entries. Accepting a finding again records its present script and severity. Throws UsageError. */
 export function accept(names: readonly string[], reason: string, store: string): readonly Acceptance[] {
   const bugs = names.map((name) => requireBug(name, store));
   const entries = [...new Map(bugs.map((bug) => [bug.record.id, entryFor(bug)])).values()];
@@ -25,11 +26,6 @@ export function acceptCommand(id: string, store: string): string {
 /** An entry has one plan, which is a script if the finding has one. */
 function entryFor({ record, acceptance }: KnownBug): Acceptance {
   const { id, headline, system, backend, patterns, plans, reproducers = [], severity } = record;
-  if (acceptance !== undefined)
-    return {
-      ...acceptance,
-      severity: severity ? { ...acceptance.severity, ...severity } : acceptance.severity,
-    };
   const kept = reproducers.find(
     ({ plan, keepsTimings }) => keepsTimings || !plan.script === !plans[0]?.script,
   );
@@ -42,7 +38,7 @@ function entryFor({ record, acceptance }: KnownBug): Acceptance {
     system,
     backend,
     patterns,
-    severity: { ...severity, script },
+    severity: widened(acceptance?.severity, { ...severity, script }),
     plan: kept?.plan ?? plans[0],
     rate: kept && { failed: kept.failed, runs: kept.runs, keepsTimings: kept.keepsTimings },
   };

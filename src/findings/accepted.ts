@@ -56,7 +56,7 @@ export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
   }
 }
 
-/** Adds the entries, or updates the reason, the date and the severity of existing ones. Comments in the file are kept. Throws UsageError. */
+/** Adds the entries, or updates existing ones except for their patterns. Comments in the file are kept. Throws UsageError. */
 export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): void {
   const before = readAccepted(file).map(({ id }) => id);
   const text = existsSync(file) ? withLineFeeds(readText(file)) : "";
@@ -68,13 +68,14 @@ export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): 
   const inline = (value: object | undefined) =>
     value && document.createNode(value, { flow: true, aliasDuplicateObjects: false });
   for (const { patterns, severity, plan, rate, ...entry } of entries) {
-    const { id, reason, date } = entry;
-    if (before.includes(id)) {
-      for (const [field, value] of Object.entries({ reason, date, severity: inline(severity) }))
-        if (value !== undefined) list.setIn([before.indexOf(id), field], value);
+    const details = { severity: inline(severity), plan: inline(plan), rate: inline(rate) };
+    const position = before.indexOf(entry.id);
+    if (position >= 0) {
+      for (const [field, value] of Object.entries({ ...entry, ...details }))
+        if (value === undefined) list.deleteIn([position, field]);
+        else list.setIn([position, field], value);
       continue;
     }
-    const details = { severity: inline(severity), plan: inline(plan), rate: inline(rate) };
     list.add(document.createNode({ ...entry, patterns: patterns.map(briefly).map(inline), ...details }));
   }
   writeWhole(existsSync(file) ? realpathSync(file) : file, document.toString({ lineWidth: 0 }));

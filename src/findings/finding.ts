@@ -16,6 +16,7 @@ import type { Rechecked } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
 import type { KnownBug } from "./set/bug-set.ts";
 import { type Sighting, StoredFinding, trialsOf } from "./sightings.ts";
+import type { Need } from "./strength.ts";
 import { Violation, ViolationFields } from "./violation.ts";
 
 export interface Bug {
@@ -26,6 +27,10 @@ export interface Bug {
   reduction?: Reduction | undefined;
   /** The same on a real backend. */
   crossChecked?: CrossChecked | undefined;
+  /** The needs of its acceptance that no run of this campaign could test. */
+  untested?: readonly Need[];
+  /** Why its acceptance does not cover its failures, if so. */
+  excess?: string | undefined;
   /** What earlier campaigns knew of it. A new bug has none of the fields from here on. */
   readonly known?: KnownBug;
   readonly record?: FindingRecord;
@@ -120,9 +125,9 @@ const OnOneBackend = z.object({
   accepted: z.string().exactOptional(),
   /** Its headline at the time when it was accepted, if that differs from `headline`. */
   acceptedAs: z.string().exactOptional(),
-  /** If it is accepted, but fails because it has become much worse: in what way. */
+  /** If it is accepted, but fails because its failures were not shown to be the accepted bug: why not. */
   excess: z.string().exactOptional(),
-  /** If it is accepted: what else the acceptance has excused, or may hide, in words. */
+  /** Only in the results of release 0.9: what else its acceptance has excused, or may hide, in words. */
   acceptanceGaps: z.array(z.string()).readonly().exactOptional(),
   /** If it is gone, but under a higher limit than the one that it exceeded: that change, in words. */
   raisedLimit: z.string().exactOptional(),

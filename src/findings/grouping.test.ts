@@ -42,10 +42,11 @@ async function grouped(
     shrink: async ({ plans: [{ seed }] }) =>
       shrinks ? { shows: minimal(seed), isMinimal: true, isProven, shrunk: { result: {} } } : undefined,
     without: async () => [],
-    withKills: async ({ plans: [{ seed }] }) =>
-      shrinks && !minimal(seed)[0].traits.faults.includes("power")
-        ? [{ ...minimal(seed)[0], plans: [{ seed }] }]
-        : [],
+    remaining: async ({ cases: [first] }, need) => {
+      const [shrunk] = minimal(first?.plans[0].seed);
+      const remains = first && need.every((fault) => !shrunk.traits.faults.includes(fault));
+      return remains ? [{ ...first, ...shrunk }] : [];
+    },
     withOnly: async ({ plans: [{ seed }] }, effects) =>
       minimal(seed)[0].traits.faults.every((fault) => effects.includes(fault)) ? minimal(seed) : [],
     hasOwnFunctions: () => false,
@@ -160,10 +161,7 @@ describe("outages that were not shrunk", () => {
   const lab: Lab = {
     shrink: async () => undefined,
     without: async () => [],
-    withKills: async ({ plans: [{ seed }] }) =>
-      shrinks && !minimal(seed)[0].traits.faults.includes("power")
-        ? [{ ...minimal(seed)[0], plans: [{ seed }] }]
-        : [],
+    remaining: async () => [],
     withOnly: async () => [],
     hasOwnFunctions: () => false,
   };
@@ -333,6 +331,16 @@ describe("an accepted finding", () => {
     expect(await grouped([own, ["set: lost", "kill power", "kill power", [2]]], known)).toEqual([
       "old 1",
       "new 2",
+    ]);
+  });
+
+  it("hides no bug whose trial also has the faults that it needs", async () => {
+    const [bug] = accepted("set: lost", "kill", "fail") as [Bug];
+    const known = [{ ...bug, acceptance: { ...bug.acceptance, severity: { needs: [["kill"]] } } }];
+    expect(await grouped([own], known, false)).toEqual(["old 1"]);
+    expect(await grouped([["set: lost", "clock kill", "clock", [1]]], known, false)).toEqual([
+      "old 1",
+      "new 1",
     ]);
   });
 

@@ -21,13 +21,15 @@ import {
   patternOf,
   seemsApart,
 } from "./pattern.ts";
+import type { SameBug } from "./same-bug.ts";
 import type { Sighting } from "./sightings.ts";
 import type { Simulator } from "./simulator.ts";
-import { cutsPower, isBeyond, mayJoin, onlyKills, withGraceful } from "./strength.ts";
+import { cutsPower, isBeyond, mayJoin, withGraceful } from "./strength.ts";
 import { NO_TRAITS } from "./traits.ts";
 import { areSynonyms, isInvariant, kindOf, namesSite } from "./violation.ts";
 
-export type Lab = Pick<Simulator, "shrink" | "without" | "withOnly" | "withKills" | "hasOwnFunctions">;
+export type Lab = Pick<Simulator, "shrink" | "without" | "withOnly" | "hasOwnFunctions"> &
+  Pick<SameBug, "remaining">;
 
 /** How many cases of each kind are shrunk. Later ones are grouped as on real backends. */
 const MOST_SHRUNK = 4;
@@ -42,7 +44,7 @@ export async function group(cases: readonly Sighting[], known: readonly Bug[], l
   for (const each of [...grouping.bugs]) {
     await grouping.tryOtherFunctions(each);
     if (each.acceptance) await grouping.tryMoreFaults(each);
-    if (each.acceptance) await grouping.tryKills(each);
+    if (each.acceptance) await grouping.tryWithoutNeeds(each);
   }
   // The example needs no more than the others. A real run cannot be made again, so one that was stored comes next.
   const rank = ({ traits, stored }: Sighting): number => (cutsPower(traits) ? 2 : 0) + (stored ? 0 : 1);
@@ -93,19 +95,8 @@ class Grouping {
   /** A rough finding stands for the bug of its first case. */
   async #refine(rough: Bug, failing: Sighting): Promise<void> {
     const reduction = await this.#shrink(failing);
-    const isMinimal = reduction?.isMinimal === true;
-    // The acceptance of a power loss does not grow into that of a kill.
-    if (
-      rough.acceptance &&
-      isMinimal &&
-      onlyKills(reduction.shows[0].traits) &&
-      rough.patterns.every(cutsPower)
-    ) {
-      rough.cases.pop();
-      return this.#add(failing, reduction);
-    }
     rough.reduction = reduction;
-    if (!isMinimal) return;
+    if (reduction?.isMinimal !== true) return;
     const others = rough.patterns.filter((each) => !isOfKind(each, failing.violation));
     rough.patterns = [...this.#learnable(rough, this.#patternsOf(failing, reduction)), ...others];
   }
@@ -161,25 +152,29 @@ class Grouping {
     }
   }
 
-  /** A power loss also shows every bug that needs only a kill, so the pattern of one explains the trials of the other. */
-  async tryKills({ cases, failing, patterns }: Bug): Promise<void> {
-    if (!patterns.every(cutsPower)) return;
-    for (const source of [cases[0], failing].flatMap((each) => each ?? []))
-      for (const evidence of await this.#lab.withKills(source)) {
-        if (kindOf(evidence.violation) !== kindOf(source.violation) || cutsPower(evidence.traits)) continue;
-        const other = { ...evidence, workload: source.workload, trials: source.trials.slice(0, 1) };
-        if (this.#explaining(other) === undefined) this.#add(other, await this.#shrink(other));
-      }
+  /** A failure that remains without what the accepted bug needs is another bug. */
+  async tryWithoutNeeds(bug: Bug): Promise<void> {
+    const { acceptance, record } = bug;
+    // Where nothing was measured, a power loss at least must not stand for a kill.
+    for (const need of acceptance?.severity?.needs ??
+      (record?.patterns.every(cutsPower) ? [["power"]] : [])) {
+      const remaining = await this.#lab.remaining(bug, need);
+      if (remaining === undefined) bug.untested = [...(bug.untested ?? []), need];
+      for (const other of remaining ?? [])
+        if (!record?.patterns.some((its) => explains(its, other)) && !this.#explaining(other, bug))
+          this.#add(other, await this.#shrink(other), bug);
+    }
   }
 
   /**
    * A finding whose plans pass may be fixed, so a case that looks like it is examined again, unless its signature
    * names the place in the code.
    */
-  #explaining(evidence: Sighting): Bug | undefined {
+  #explaining(evidence: Sighting, except?: Bug): Bug | undefined {
     const explaining = this.bugs.filter((bug) => {
       const { passes, acceptance, patterns, cases } = bug;
       return (
+        bug !== except &&
         (!passes || namesSite(evidence.violation.failure) || (!acceptance && cases.length > 0)) &&
         patterns.some((its) => explains(its, evidence) && !isBeyond(bug, its, evidence, this.#cases))
       );
@@ -204,7 +199,7 @@ class Grouping {
     );
   }
 
-  #add(failing: Sighting, reduction: Reduction | undefined): void {
+  #add(failing: Sighting, reduction: Reduction | undefined, except?: Bug): void {
     const isMinimal = reduction?.isMinimal === true;
     const [pattern, ...symptoms] = isMinimal
       ? this.#patternsOf(failing, reduction)
@@ -215,7 +210,8 @@ class Grouping {
         (its) => explains(its, failing) && !isBeyond(bug, its, failing, this.#cases),
       ) === true;
     const open = this.bugs.filter(
-      (bug) => (!bug.acceptance || (bug.isRough && isCovered(bug))) && mayJoin(bug, pattern),
+      (bug) =>
+        bug !== except && (!bug.acceptance || (bug.isRough && isCovered(bug))) && mayJoin(bug, pattern),
     );
     const besides = (isMinimal && !isExact(failing) ? reduction.shows : []).filter(
       (each) => kindOf(each.violation) !== kindOf(pattern) && !isExact(each),

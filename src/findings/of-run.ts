@@ -27,10 +27,14 @@ export async function recordFailure(
   sightings.add(0, plan.workload, plan, { ...seen, stored: locationOf(run), shrunk });
   const origin = { started, shard: WHOLE };
   const review = await bestEffort("the finding", async () =>
-    reviewFindings(sightings.all, scopeOf(plan.system, plan.place, given, origin), {
-      ...session,
-      shrinkBudget: 0,
-    }),
+    reviewFindings(
+      sightings.all,
+      { ...scopeOf(plan.system, plan.place, given, origin), skipsProof: true },
+      {
+        ...session,
+        shrinkBudget: 0,
+      },
+    ),
   );
   return review?.findings ?? [];
 }

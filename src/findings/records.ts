@@ -2,7 +2,7 @@
  * What campaigns remember of their findings: `STORE/findings/ID.json`. As in the corpus, each has its own file, so that
  * campaigns can share the directory, and damage to a file affects only one record.
  */
-import { lstatSync, readdirSync } from "node:fs";
+import { lstatSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { Cause } from "../../core/result/cause.ts";
@@ -147,6 +147,10 @@ export class FindingRecords {
   write(record: FindingRecord): void {
     makeDirectory(this.path);
     writeStored(this.fileOf(record.id), FindingRecord, record, 0);
+  }
+
+  remove(id: string): void {
+    for (const file of [this.fileOf(id), this.laterFileOf(id)]) rmSync(file, { force: true });
   }
 
   /** `key` is the id of a finding, or stands for a scenario or a run. */

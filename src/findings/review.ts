@@ -6,18 +6,19 @@ import { isDeterministic } from "../registry.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
+import type { Acceptance } from "./accepted.ts";
 import { RealFindings } from "./backends/real-findings.ts";
 import { figureOf } from "./figure.ts";
 import { type Bug, type Finding, findingOf, type TrackedFinding } from "./finding.ts";
 import { group, type Lab } from "./grouping.ts";
-import { idOf, type Pattern } from "./pattern.ts";
+import { explains, idOf, type Pattern } from "./pattern.ts";
 import { FindingRecords } from "./records.ts";
-import { acceptanceGaps } from "./review/acceptance-gaps.ts";
 import { keptOf } from "./review/kept.ts";
 import { nextRecord } from "./review/next-record.ts";
 import { recall } from "./review/recall.ts";
 import { runsAgain, type Scope } from "./review/scope.ts";
 import { givenTo, trackedOf } from "./review/tracked.ts";
+import { SameBug } from "./same-bug.ts";
 import { scriptFile } from "./script.ts";
 import { keepRecord, readBugs } from "./set/bug-set.ts";
 import { settingsOf } from "./settings.ts";
@@ -61,6 +62,7 @@ export async function reviewFindings(
   const simulator = new Simulator(session, runsAgain(scope) ? budget : 0);
   const records = new FindingRecords(session.store);
   const real = new RealFindings(scope, session, records, budget);
+  const sameBug = new SameBug(scope, session);
   const set = scope.set ?? readBugs(session.store, scope.accepted);
   const cases = sightings.map((each): Sighting => {
     const given = { ...scope.given, ...each.given };
@@ -75,14 +77,15 @@ export async function reviewFindings(
     shrink: (failing, isForeign) => simulator.shrink(failing, isForeign),
     without: (plan, f, given) => simulator.without(plan, f, given),
     withOnly: (failing, effects) => simulator.withOnly(failing, effects),
-    withKills: (failing) => (isDeterministic(scope) ? simulator : real).withKills(failing),
+    remaining: async (bug, need) => (sameBug.isDue ? sameBug.remaining(bug, need) : []),
   };
   const taken = new Set(set.taken);
   const findings: Review["findings"][number][] = [];
   const [earlier, quiet]: [TrackedFinding[], TrackedFinding[]] = [[], []];
   const pictures = new Map<string, Html>();
   const shownBy = new Map<number, TrackedFinding[]>();
-  for (const bug of await group([...cases, ...straysOf(remembered, cases)], remembered, lab)) {
+  const bugs = await group([...cases, ...straysOf(remembered, cases)], remembered, lab);
+  for (const bug of bugs) {
     const { record: before, retest, known } = bug;
     const [example] = bug.cases;
     if (example === undefined && retest === undefined) continue;
@@ -90,11 +93,21 @@ export async function reviewFindings(
     if (example === undefined && bug.failing === undefined && isInterrupted(session)) continue;
     const id = before?.id ?? idOf(identityOf(bug, scope), taken);
     taken.add(id);
-    const severity = await severityOf(bug, scope, simulator);
-    const excess = bug.acceptance?.severity && excessOf(bug.acceptance.severity, severity);
+    const observed = await severityOf(bug, scope, simulator);
+    const beyond = (its: Acceptance | undefined) => its?.severity && excessOf(its.severity, observed);
+    bug.excess = bug.acceptance && (beyond(bug.acceptance) ?? (await sameBug.doubtOf(bug)));
     bug.crossChecked = await real.crossCheck(bug);
     const sameAs = real.sameAs(bug, bug.crossChecked);
-    const acceptance = excess ? undefined : (bug.acceptance ?? real.acceptanceOf(sameAs));
+    const entry = bug.acceptance ?? real.acceptanceOf(sameAs);
+    const excess = bug.excess ?? beyond(entry);
+    const acceptance = excess ? undefined : entry;
+    // The runs of other campaigns on real nodes take a user's time, and seldom lead to an acceptance.
+    const measures = scope.command === "suite" || (scope.shrinks && isDeterministic(scope) && budget > 0);
+    const isMeasured =
+      measures && !isInterrupted(session) && example && !acceptance && (excess || !before?.severity?.needs);
+    const isOthers = (evidence: Sighting): boolean =>
+      bugs.some((other) => other !== bug && other.patterns.some((each) => explains(each, evidence)));
+    const severity = { ...observed, ...(isMeasured && { needs: await sameBug.needsOf(bug, isOthers) }) };
     const { stored, shrunk, script, ...kept } = await keptOf(
       bug,
       scope,
@@ -119,13 +132,11 @@ export async function reviewFindings(
     const said = (figure?.account?.explanation ?? Object.values(plain.conditions ?? {})).join(" ");
     const otherSettings =
       shown && bestEffort(`the settings of ${id}`, () => drawnSettings(shown, stored, said, session.project));
-    const gaps = acceptance ? acceptanceGaps(bug, runsAgain(scope) && budget > 0) : [];
     const tracked = {
       ...plain,
       ...(figure?.isFaultless && { isFaultless: true }),
       ...(otherSettings && { otherSettings }),
       ...(excess && { excess }),
-      ...(gaps.length > 0 && { acceptanceGaps: gaps }),
       ...(bug.crossChecked && { crossCheck: bug.crossChecked.crossCheck }),
       ...(bug.crossChecked?.simulated && { simulated: locationOf(bug.crossChecked.simulated) }),
       ...(sameAs && { sameAs }),
@@ -146,7 +157,10 @@ export async function reviewFindings(
     for (const trial of trials) shownBy.set(trial, [...(shownBy.get(trial) ?? []), tracked]);
     // A script that has failed may give way to its own smaller form.
     const replaced = bug.failing && !known?.saved ? undefined : known?.stored;
-    if (scope.isWhole && (record.campaigns > 0 || record.isSaved))
+    // A shard may never be merged, so it keeps each failure that the known scripts would not show again.
+    const isFind =
+      scope.command === "suite" && example && !acceptance && (excess || !bug.failing || !known?.stored);
+    if ((scope.isWhole || isFind) && (record.campaigns > 0 || record.isSaved))
       bestEffort(`the record of ${id}`, () => keepRecord(records, record, replaced));
   }
   const rank = ({ state, accepted }: TrackedFinding): number =>
@@ -177,8 +191,10 @@ async function severityOf(bug: Bug, scope: Scope, simulator: Simulator): Promise
   const { cases, failing, acceptance, patterns } = bug;
   const accepted = acceptance?.severity?.script;
   const isMeasured = acceptance && failing && accepted && canGrow(accepted) && runsAgain(scope);
+  const violations = [...cases, failing].flatMap((each) => each?.violation ?? []);
   return {
-    ...largest([...cases, failing].map((each) => each?.violation.size)),
+    ...largest(violations.map(({ size }) => size)),
+    followed: sorted(violations.flatMap(({ consequences = [] }) => consequences)),
     test: scope.shareOf?.(trialsOf(cases)),
     script: isMeasured ? await simulator.rateOfAccepted(acceptance, patterns, failing.given) : undefined,
   };

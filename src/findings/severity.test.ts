@@ -8,7 +8,8 @@ const share = (failed, runs) => ({ failed, runs });
 
 it.each([
   [{ seconds: 2 }, { seconds: 50 }, /lasts 50 s/],
-  [{ affected: 1 }, { affected: 40 }, /affects 40/],
+  [{ affected: 1 }, { affected: 3 }, /affects 3/],
+  [{ followed: [] }, { followed: ["liveness: no recovery"] }, /followed by/],
   [{ script: share(8, 45) }, { script: share(16, 16) }, /16 of 16 runs of its script/],
   [{ test: share(1, 12) }, { test: share(12, 12) }, /12 of 12 runs of a test/],
 ])("an acceptance of %j does not cover %j", (accepted, now, words) => {
@@ -18,9 +19,10 @@ it.each([
 it.each([
   [{ seconds: 2 }, { seconds: 5 }],
   [{ seconds: 0.01 }, { seconds: 0.5 }],
-  [{ affected: 1 }, { affected: 6 }],
+  [{ affected: 1 }, { affected: 2 }],
+  [{ followed: ["a: b", "c: d"] }, { followed: ["c: d"] }],
   [{ test: share(1, 12) }, { test: share(2, 2) }],
-  [{}, { seconds: 50, affected: 40, test: share(12, 12) }],
+  [{}, { seconds: 50, affected: 40, test: share(12, 12), followed: ["a: b"] }],
 ])("an acceptance of %j covers %j", (accepted, now) => {
   expect(excessOf(accepted, now)).toBeUndefined();
 });

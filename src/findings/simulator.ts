@@ -16,7 +16,6 @@ import { resolve, resolveAll } from "../run/resolve.ts";
 import { isInterrupted, type Session, shrinkIn } from "../run/session.ts";
 import { runAndStore, runInMemory, type StoredRun, storeCallSites } from "../run/stored-run.ts";
 import { compare } from "../search/shrink/comparison.ts";
-import { cutsPower, withKills } from "../search/shrink/kills.ts";
 import { commitOf } from "../store/commit.ts";
 import { ACCEPTED, type Acceptance } from "./accepted.ts";
 import { Attribution } from "./attribution.ts";
@@ -39,7 +38,7 @@ import { isTimed, passesNeeded, type Rate, type Reproducer } from "./reproducer.
 import { smallScriptFor } from "./script.ts";
 import type { KnownBug } from "./set/bug-set.ts";
 import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "./sightings.ts";
-import { effectOf } from "./traits.ts";
+import { declaredEffect } from "./traits.ts";
 import { kindOf, partsOf } from "./violation.ts";
 
 /** A script with at most this many calls counts as minimal. */
@@ -151,20 +150,12 @@ export class Simulator {
 
   /** What its plan shows with only those of its faults that have these effects. */
   async withOnly({ plans: [whole], given }: Sighting, effects: readonly string[]): Promise<Sighting[]> {
-    const isKept = (name: string): boolean => {
-      const fault = this.#session.project.faults.find((each) => each.name === name);
-      const halt = fault?.effect === "down" ? "kill" : fault?.effect === "paused" ? "pause" : undefined;
-      return [name, halt ?? (fault && effectOf(fault))].some((each) => each && effects.includes(each));
-    };
+    const isKept = (name: string): boolean =>
+      [name, declaredEffect(name, this.#session.project.faults)].some(
+        (each) => each && effects.includes(each),
+      );
     const change = { faults: whole.faults?.filter(isKept) };
     return this.#budget === 0 ? [] : this.#experiment(whole, change, given, effects.includes("power"));
-  }
-
-  /** What its plan shows with a kill in place of each power loss. */
-  async withKills({ plans: [plan], given }: Sighting): Promise<Sighting[]> {
-    if (this.#budget === 0) return [];
-    const whole = { ...resolve(plan, this.#session.project), swarm: false };
-    return cutsPower(whole) ? this.#experiment(whole, withKills(whole), given) : [];
   }
 
   /** What the plan shows if it never calls `f`. Only a defined workload takes the weight of an operation as an option. */

@@ -10,11 +10,14 @@ import { STOPS, traitOf } from "./traits.ts";
 /** A pattern, or the traits of a run. */
 type Faulted = Pick<Pattern, "faults">;
 
+/** Faults, by their effect, without which a bug's runs pass. Where a bug needs `power`, a kill is not enough. */
+export type Need = readonly string[];
+
 export function cutsPower({ faults }: Faulted): boolean {
   return faults.includes("power");
 }
 
-export function onlyKills(faulted: Faulted): boolean {
+function onlyKills(faulted: Faulted): boolean {
   return faulted.faults.includes("kill") && !cutsPower(faulted);
 }
 

@@ -107,11 +107,7 @@ export const DISK_TRAITS: readonly string[] = sorted([...OF_DISKS.values()]);
  * Undefined for a fault that may kill, pause or isolate a node: the trace says what it did. A fault whose declaration says
  * nothing of its kind is a kind of its own.
  */
-export function effectOf({
-  name,
-  effect,
-  needs,
-}: Pick<Fault, "name" | "effect" | "needs">): string | undefined {
+function effectOf({ name, effect, needs }: Pick<Fault, "name" | "effect" | "needs">): string | undefined {
   if (needs.includes("disks")) return OF_DISKS.get(name) ?? name;
   if (haltsNodes(effect) || needs.includes("processes")) return undefined;
   // Every other fault of links only delays or drops messages. Even a corrupted message is never delivered.
@@ -120,6 +116,12 @@ export function effectOf({
   if (effect === "stalled") return "stall";
   const [only, ...others] = needs;
   return (only && others.length === 0 && OF_ABILITIES[only]) || name;
+}
+
+/** The same for one of these faults, with "kill" or "pause" for a fault that declares it. */
+export function declaredEffect(name: string, faults: readonly Fault[]): string | undefined {
+  const fault = faults.find((each) => each.name === name);
+  return fault?.effect === "down" ? "kill" : fault?.effect === "paused" ? "pause" : fault && effectOf(fault);
 }
 
 /** The trait or alias that a run has if this fault has taken effect in it. Undefined if the fault has several ways to do so. */

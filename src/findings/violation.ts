@@ -72,6 +72,7 @@ interface Instance {
 }
 
 const LOGS = "logs";
+const BROKEN_CONNECTION = "broken connection";
 
 export function signatureOf({ checker, anomaly }: Failure): string {
   return `${checker}: ${anomaly}`;
@@ -101,17 +102,14 @@ export function violationsOf(run: Checked, withConsequences = false): readonly V
     const requests = same.flatMap(({ anomaly }) =>
       typeof anomaly?.facts?.request === "string" ? anomaly.facts.request : [],
     );
-    const size = sizeOf(same.flatMap(({ anomaly }) => anomaly ?? []));
+    const following = all.filter((each) => same.some((cause) => causes.get(each) === cause));
+    const size = sizeOf([...same, ...following].flatMap(({ anomaly }) => anomaly ?? []));
     const { stalled: _, ...violation } = (same[0] as Instance).violation;
     const stalled = stalledIn(same.map((each) => each.violation));
-    // The last log entry of a crash, or a loss that two checkers have seen, is only a second name for its cause.
-    const consequences = all
-      .filter((each) => same.some((cause) => causes.get(each) === cause))
-      .flatMap(({ violation: { failure, signature } }) =>
-        failure.checker === LOGS || (failure.checker === DURABILITY && !isInvariant(violation.failure))
-          ? []
-          : signature,
-      );
+    // The last log entry of a crash, and the connections that it breaks, are the crash itself.
+    const consequences = following.flatMap(({ violation: { failure, signature } }) =>
+      failure.checker === LOGS || failure.anomaly === BROKEN_CONNECTION ? [] : signature,
+    );
     return {
       ...violation,
       ...(consequences.length > 0 && { consequences: sorted(consequences) }),
@@ -286,7 +284,7 @@ function causeOf(effect: Instance, all: readonly Instance[], run: Checked): Inst
   const fatal = all.find(({ violation }) => namesSite(violation.failure));
   const time = timeOf(effect, run) ?? Number.POSITIVE_INFINITY;
   // Clients see the connections of a real process break before its end is recorded.
-  const follows = time >= (fatal?.end?.time ?? 0) || failure.anomaly === "broken connection";
+  const follows = time >= (fatal?.end?.time ?? 0) || failure.anomaly === BROKEN_CONNECTION;
   if (fatal !== undefined && follows && isOutage(effect)) return fatal;
   // Like assertions, the plain "invariants" are a user's, and may be about anything.
   const broken = all.find(

@@ -171,7 +171,9 @@ export function changesOf(finding: TrackedFinding): string[] {
     finding;
   return [
     acceptedAs ? `when accepted, it was "${acceptedAs}"` : [],
-    excess ? `the bug is much worse than when you accepted it: ${excess}` : [],
+    excess
+      ? `your acceptance does not cover this failure: ${excess}. If it is the same bug, accept it again${finding.accept ? `: ${finding.accept}` : ""}`
+      : [],
     finding.formerSettings
       ? `an earlier command found it with ${listed(finding.formerSettings)}, which this command does not set`
       : [],

@@ -35,6 +35,7 @@ import { withMeasuredLoad } from "../measured-load.ts";
 import type { Progress, Tally } from "../progress.ts";
 import { requireSameProject, requireSameSetup } from "../same-code.ts";
 import type { Sighted } from "../sighted.ts";
+import { withoutDrafts } from "./bugs/of-shards.ts";
 import { requireFolderOfBugs } from "./bugs/other-folders.ts";
 import { secondsForRealScripts } from "./bugs/script-runs.ts";
 import { concludeSuite, type SuiteOutcome } from "./conclusion.ts";
@@ -420,10 +421,11 @@ export const suiteShards: Merging<Suite, Trial, SuiteOutcome> = {
         const trials = canonical(cells, adopted);
         for (const trial of trials) merged.append(Trial, trial);
         for (const { path } of shards) adoptBugs(CampaignDirectory.open(path).store, session.store);
-        return concludeSuite(merged, cells, trials, session, {
-          shards: parts.map(({ summary }) => summary),
-          runCells: furtherRuns(merged, session),
-        });
+        const summaries = parts.map(({ summary }) => summary);
+        const terms = { shards: summaries, runCells: furtherRuns(merged, session) };
+        return withoutDrafts(summaries, session.store, () =>
+          concludeSuite(merged, cells, trials, session, terms),
+        );
       },
     };
   },

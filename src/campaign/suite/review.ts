@@ -135,9 +135,11 @@ class SuiteReview {
     const byId = new Map(own.map((cell) => [cell.id, cell]));
     const cellOf = (trial: Trial): Written => byId.get(trial.cell) as Written;
     const failing = this.#trials.filter(({ cell, status }) => status === "invalid" && byId.has(cell));
+    // The shards of a merge have made these real runs.
+    const skipsProof = this.#terms.passes !== undefined && !isDeterministic(part);
     const { findings, earlier, quiet, pictures, shownBy } = await reviewFindings(
       sightingsIn(failing, own, this.#directory.path, this.#session).all,
-      { ...part, ...this.#scope(), ...this.#aboutTrials(failing, cellOf) },
+      { ...part, ...this.#scope(), ...this.#aboutTrials(failing, cellOf), skipsProof },
       this.#session,
     );
     for (const [id, picture] of pictures) this.#pictures.set(id, picture);

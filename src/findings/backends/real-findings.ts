@@ -2,24 +2,18 @@
 
 import { unlessThrown } from "../../../core/attempt.ts";
 import { symptomsAmong } from "../../../core/result/failure.ts";
-import type { Run } from "../../../core/runner/run.ts";
-import { asTask } from "../../../core/runner/tasks.ts";
-import { Cutoff } from "../../../core/runtime/cutoff.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { resolve } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { type CrossChecked, crossCheck, isCrossCheckable } from "../../run/shrinking/cross-check.ts";
 import type { ShrunkRun } from "../../run/shrunk-run.ts";
-import { runAndStoreIf } from "../../run/stored-run.ts";
-import { cutsPower, withKills } from "../../search/shrink/kills.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Acceptance } from "../accepted.ts";
 import type { Bug } from "../finding.ts";
 import { explains, withFaultsOf } from "../pattern.ts";
 import type { FindingRecord, FindingRecords } from "../records.ts";
 import type { Scope } from "../review/scope.ts";
-import { locationOf, type Sighting, seenIn, sightingsOf } from "../sightings.ts";
-import { kindOf } from "../violation.ts";
+import { seenIn, sightingsOf } from "../sightings.ts";
 
 /** Each finding costs several real runs, so a campaign shrinks at most so many. */
 const MOST_SHRUNK = 5;
@@ -39,11 +33,12 @@ export class RealFindings {
     this.#budget = scope.shrinks && isCrossCheckable(scope, session.project) ? budget : 0;
   }
 
-  /** Undefined unless a trial on a real backend has shown the bug, and nobody has accepted the bug. */
-  async crossCheck({ cases, acceptance }: Bug): Promise<CrossChecked | undefined> {
+  /** Undefined unless a trial on a real backend has shown the bug, and no acceptance covers it. */
+  async crossCheck({ cases, acceptance, excess }: Bug): Promise<CrossChecked | undefined> {
     const [example] = cases;
     const session = this.#session;
-    if (example === undefined || acceptance || this.#budget === 0 || isInterrupted(session)) return undefined;
+    if (example === undefined || (acceptance && !excess) || this.#budget === 0 || isInterrupted(session))
+      return undefined;
     const { project, store, signal, queue } = session;
     const { plans, stored } = example;
     return bestEffort("the shrunk run", async () => {
@@ -68,27 +63,6 @@ export class RealFindings {
     });
   }
 
-  /** What a real run of its plan shows with a kill in place of each power loss. The run is stored if it fails in the same way. */
-  async withKills({ plans: [failed], violation, given }: Sighting): Promise<Sighting[]> {
-    const { project, store, signal, queue, shrinkBudget } = this.#session;
-    // With a queue, real clusters run only on its workers.
-    if (queue || shrinkBudget === 0 || isInterrupted(this.#session)) return [];
-    const shown = await bestEffort("the run with kills in place of power losses", async () => {
-      const whole = { ...resolve(failed, project), swarm: false };
-      if (!cutsPower(whole)) return [];
-      const plan = withKills(whole);
-      const alikeIn = (run: Run): Sighting[] =>
-        sightingsOf(seenIn(run), plan, given).filter((each) => kindOf(each.violation) === kindOf(violation));
-      const cutoff = new Cutoff();
-      const stopFollowing = cutoff.follow(signal);
-      const run = await asTask("repeating an accepted failure with kills", () =>
-        runAndStoreIf(plan, project, store, (each) => alikeIn(each).length > 0, { cutoff }),
-      ).finally(stopFollowing);
-      return run ? alikeIn(run).map((each) => ({ ...each, stored: locationOf(run) })) : [];
-    });
-    return shown ?? [];
-  }
-
   /**
    * The id of the simulated finding that is the same bug. An equal signature does not show that. The evidence is one short
    * plan that fails on both backends, and whose simulated run belongs to that finding.
@@ -105,7 +79,9 @@ export class RealFindings {
   acceptanceOf(sameAs: string | undefined): Acceptance | undefined {
     const { accepted, command } = this.#scope;
     const entry = command === "suite" ? accepted.find(({ id }) => id === sameAs) : undefined;
-    return entry && this.#open(entry.id) && { ...entry, headline: undefined };
+    // How often the bug fails in the simulator says nothing about real nodes.
+    const severity = entry?.severity && { ...entry.severity, test: undefined, script: undefined };
+    return entry && this.#open(entry.id) && { ...entry, severity, headline: undefined };
   }
 
   #explaining(run: ShrunkRun): FindingRecord | undefined {

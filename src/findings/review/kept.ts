@@ -57,7 +57,8 @@ export async function keptOf(
     if (!example && plan.script !== undefined && (record?.plans.length ?? 0) > 1)
       return { stored: failing?.stored, script: plan };
     const { confirmed } = bug.crossChecked ?? {};
-    const short = confirmed ? [bare(confirmed.plan)] : record?.gone ? [] : (record?.plans.slice(0, -1) ?? []);
+    const earlier = record?.gone || bug.excess ? [] : (record?.plans.slice(0, -1) ?? []);
+    const short = confirmed ? [bare(confirmed.plan)] : earlier;
     const passes = presence && failing ? presence.counted : 0;
     const timings = example ? asWritten : record?.reproducers?.[0]?.keepsTimings && { keepsTimings: true };
     return {

@@ -8,7 +8,7 @@ import { isSubset, type Pattern } from "../pattern.ts";
 import type { FindingRecord } from "../records.ts";
 import { definitionOf } from "../set/definition.ts";
 import { hashOf } from "../settings.ts";
-import { largest, type Severity } from "../severity.ts";
+import { type Severity, widened } from "../severity.ts";
 import { trialsOf } from "../sightings.ts";
 import type { Kept } from "./kept.ts";
 import { hasPassedElsewhere, passToKeep } from "./passed.ts";
@@ -41,7 +41,6 @@ export function nextRecord(
     ...((trial !== undefined && lengthOf?.(trial)) || { cases: 0, trials: 0 }),
     limits: { ...limitsOf(cases[0].given) },
   };
-  const { test = open?.severity?.test, script = open?.severity?.script } = severity;
   return {
     version: 1,
     id,
@@ -60,7 +59,7 @@ export function nextRecord(
     // The limits belong to the plans, so both come from one search.
     foundBy: plans === undefined ? (record?.foundBy ?? foundBy) : (foundBy ?? record?.foundBy),
     suite: trial === undefined ? (record?.suite ?? suite) : (suiteOf?.(trial) ?? record?.suite),
-    severity: { ...largest([severity, open?.severity]), test, script },
+    severity: widened(open?.severity, severity),
     isSaved: record?.isSaved,
     bisection: open?.bisection,
     experiments: plans === undefined ? record?.experiments : experiments,

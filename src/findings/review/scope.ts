@@ -27,7 +27,9 @@ export interface Scope {
   readonly accepted: readonly Acceptance[];
   /** The known bugs, in the order in which their scripts are to run. By default, they are read from the project. */
   readonly set?: BugSet;
-  /** False for a shard, which leaves writing the records to the merge. */
+  /** Set if no verdict of this campaign depends on runs that show a failure to be an accepted bug. */
+  readonly skipsProof?: boolean;
+  /** False for a shard. */
   readonly isWhole: boolean;
   /** Unless set, failing trials are run again and shrunk only if they may be accepted. */
   readonly shrinks?: boolean;

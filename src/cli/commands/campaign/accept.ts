@@ -9,13 +9,11 @@ import { printable } from "../../output/terminal.ts";
 
 const EXAMPLES = `
 The finding is written to ${ACCEPTED} in the working directory; commit that file.
-Hunts, sweeps and suites then show it, and fail for it only if it gets much larger or more
-frequent. To withdraw it, delete its entry.
+Hunts, sweeps and suites then show it, and pass as long as their runs show that a failure is
+this bug, and no worse. To withdraw it, delete its entry.
 
 Examples:
   npx faultline accept F-3fa9c1 --reason "fixed upstream in 3.5.18"`;
-
-const SECOND_BUG = "A second bug that fails in the same way, and no worse, is accepted too.";
 
 export function acceptCommand(): Command {
   return new Command("accept")
@@ -26,7 +24,11 @@ export function acceptCommand(): Command {
     .addHelpText("after", EXAMPLES)
     .action((names: readonly string[], { reason = "", store }: { reason?: string; store: string }) => {
       const entries = accept(names, reason, store);
-      for (const { id, headline = "" } of entries) stdout.write(`accepted ${id}: ${printable(headline)}\n`);
-      stdout.write(`wrote ${ACCEPTED}; commit it\n${SECOND_BUG}\n`);
+      for (const { id, headline = "", severity: { followed = [] } = {} } of entries) {
+        stdout.write(`accepted ${id}: ${printable(headline)}\n`);
+        if (followed.length > 0)
+          stdout.write(`  with what has followed it: ${printable(followed.join(", "))}\n`);
+      }
+      stdout.write(`wrote ${ACCEPTED}; commit it\n`);
     });
 }
