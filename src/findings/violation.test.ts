@@ -69,6 +69,16 @@ describe("the violations of a run", () => {
     ]);
   });
 
+  it("name what has followed them, and take its size", () => {
+    const lost: Row = ["set", "lost", { time: 6, facts: { affected: 4 } }];
+    expect(violations([lost, ["raft-invariants", "x", { time: 5 }]])).toMatchObject([
+      { consequences: ["set: lost"], size: { affected: 4 } },
+    ]);
+    expect(violations([["liveness", "no recovery"]], {})).toMatchObject([
+      { consequences: ["liveness: no recovery"] },
+    ]);
+  });
+
   it("name each fatal log entry by its message, unless the node died of it", () => {
     const rows = [...logged("n1", "lost index 5", "unknown member"), ...logged("n2", "lost index 77")];
     expect(kinds(rows)).toEqual(["logs: lost index #", "logs: unknown member"]);

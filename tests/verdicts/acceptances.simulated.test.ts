@@ -6,7 +6,13 @@ import { simulatorWithGuests } from "../../cluster/simulator/programs/backend.ts
 import { merge } from "../../src/campaign/from-code.ts";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
 import { defineSystem } from "../../systems/define.ts";
-import { type Course, expectVerdict, LUCKY, NightlyProject, UNLUCKY } from "../laws/testing/nightly-project.ts";
+import {
+  type Course,
+  expectVerdict,
+  LUCKY,
+  NightlyProject,
+  UNLUCKY,
+} from "../laws/testing/nightly-project.ts";
 
 /** A set whose nodes share their data. Its backend `processes` is simulated too, but counts as a real one. */
 function storeWith(bugs: readonly string[]) {
@@ -45,33 +51,40 @@ const KILLED = { faultSchedule: [{ at: 2.5, fault: "kill", duration: 0.1 }] };
 describe.each(["simulated", "processes"])("on the backend %s", (place) => {
   it.each<[accepted: string, later: string[], base: object, course: Course, shrinkBudget?: number]>([
     ["drops the third", ["drops the third", "wipes"], {}, "whole"],
-    ["crashes", ["crashes", "hangs"], { nodes: 3, concurrency: 3, availability: { outage: 1 }, timeout: 0.2 }, "whole"],
+    [
+      "crashes",
+      ["crashes", "hangs"],
+      { nodes: 3, concurrency: 3, availability: { outage: 1 }, timeout: 0.2 },
+      "whole",
+    ],
     ["a restart loses one", ["a restart loses one", "drops the third"], KILLED, "whole"],
     ["a restart loses one", ["a restart loses one", "drops the third"], KILLED, "sharded"],
     // Only the accepted script tells these two apart.
     ["drops the third", ["drops the twelfth"], {}, "whole", 600],
-  ])("accepting that it %s does not cover %j with %j in a %s night", (accepted, later, base, course, shrinkBudget = 0) =>
-    NightlyProject.open(async (project) => {
-      project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0, base: { ...base, place } }] });
-      const night = async (bugs: string[], first: number, how: Course = course): Promise<SuiteOutcome> =>
-        (await project.night(how, {
-          first,
-          shrinkBudget,
-          config: { systems: [storeWith(bugs)] },
-        })) as SuiteOutcome;
-      const accept = ({ tracked = [] }: SuiteOutcome) =>
-        project.command(
-          `accept ${tracked.flatMap(({ id, fails }) => (fails ? id : [])).join(" ")} --reason later`,
-          0,
-        );
-      await accept(await night([accepted], 0));
-      for (const first of [0, 10]) expectVerdict(await night([accepted], first), "valid");
-      const second = await night(later, 0);
-      expectVerdict(second, "invalid");
-      // One step settles the night.
-      await accept(second);
-      expectVerdict(await night(later, 0), "valid");
-    }),
+  ])(
+    "accepting that it %s does not cover %j with %j in a %s night",
+    (accepted, later, base, course, shrinkBudget = 0) =>
+      NightlyProject.open(async (project) => {
+        project.writeSuite({ matrices: [{ name: "m", seeds: 2, reruns: 0, base: { ...base, place } }] });
+        const night = async (bugs: string[], first: number, how: Course = course): Promise<SuiteOutcome> =>
+          (await project.night(how, {
+            first,
+            shrinkBudget,
+            config: { systems: [storeWith(bugs)] },
+          })) as SuiteOutcome;
+        const accept = ({ tracked = [] }: SuiteOutcome) =>
+          project.command(
+            `accept ${tracked.flatMap(({ id, fails }) => (fails ? id : [])).join(" ")} --reason later`,
+            0,
+          );
+        await accept(await night([accepted], 0));
+        for (const first of [0, 10]) expectVerdict(await night([accepted], first), "valid");
+        const second = await night(later, 0);
+        expectVerdict(second, "invalid");
+        // One step settles the night.
+        await accept(second);
+        expectVerdict(await night(later, 0), "valid");
+      }),
   );
 });
 
