@@ -6,14 +6,11 @@ import type { FindingRecord } from "../../findings/records.ts";
 import { isUnsaved, readBugs } from "../../findings/set/bug-set.ts";
 import { unreadHistory } from "../../findings/set/removed.ts";
 import { saveCommand, whySaveAgain } from "../../findings/set/save.ts";
-import { builtins, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { areReportsHeld, hold, holdReports, renderHeldReports } from "../../run/held-reports.ts";
 import { withDefaults } from "../../run/resolve.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
-import { ignoredSources } from "../../store/commit.ts";
-import { importsOf } from "../../store/fingerprint.ts";
 import { resumeLine } from "../lifecycle.ts";
 import { linkRuns, writeSummary } from "../output/files.ts";
 import { reviewKilledNights } from "./bugs/killed-nights.ts";
@@ -91,11 +88,9 @@ export async function concludeSuite(
   const measured = withFigures(bare, suite, cells, ordered, session.project);
   const own = limits && !bare.isInterrupted ? withLimits(measured, limits) : measured;
   const notCompared = isWhole && directory.fingerprint === undefined ? [UNVERIFIED] : [];
-  const unbuilt = unbuiltSources(directory, cells, session);
   const summary: SuiteSummary = {
     ...own,
     ...(commit && { commit }),
-    ...(unbuilt.length > 0 && { unbuilt }),
     ...(isWhole && unsavedIn(own, session)),
     ...(overrides && { overrides }),
     ...(methods && { methods }),
@@ -158,20 +153,4 @@ function unsavedIn(
   if (bugs.length === 0) return {};
   const [ids, purpose] = [bugs.map(({ record }) => record.id), whySaveAgain(bugs)];
   return { unsaved: { ids, command: saveCommand(ids, store), ...(purpose && { purpose }) } };
-}
-
-/** Whether an ignored file is stale cannot be told from its time, since nothing says what it was built from. */
-function unbuiltSources(
-  { commit, fingerprint }: SuiteDirectory,
-  cells: readonly Cell[],
-  { project }: Session,
-): readonly string[] {
-  // A built-in system runs no file of the project.
-  const isBuilt = cells
-    .filter(({ impossible }) => impossible === undefined)
-    .map(({ plan }) => systemOf(plan, project))
-    .every((system) => system.build !== undefined || builtins.systems.includes(system));
-  if (commit === undefined || fingerprint === undefined) return [];
-  // A system's build runs only after its definition has been loaded.
-  return ignoredSources(project, isBuilt ? importsOf(project) : Object.keys(fingerprint.files));
 }
