@@ -8,6 +8,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { Ability } from "../../core/cluster.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { run } from "../../core/runner/run.ts";
+import { NO_ANSWER } from "../../core/runner/worker.ts";
+import { SECOND } from "../../core/runtime/runtime.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { MAIN } from "../../src/cli/testing/main.ts";
 import { assemble } from "../../src/run/assemble.ts";
@@ -128,4 +130,34 @@ it.each(places)("a run at place $name ends while faults go on that nobody has he
   const { status, stderr } = spawnSync(process.execPath, words, { encoding: "utf8" });
   // One read proves nothing.
   expect(status, stderr).toBe(2);
+});
+
+it("a run of a study waits for no swallowed request, no quorum alone, and only a few final reads", async () => {
+  const plan = parsePlan({
+    ...base,
+    place: "processes",
+    workload: "set",
+    rate: 10,
+    duration: 3,
+    timeout: 20,
+    concurrency: 60,
+    arrivalProcess: "steady",
+    clientFailover: true,
+    availability: { awaits: "outage" },
+    faults: ["pause"],
+    faultSchedule: [{ at: 1, fault: "pause", target: "follower" }],
+  });
+  const { result, history } = await run(assemble(plan), { record: () => {}, messages: false });
+  expect(result.validity, result.summary).toBe("valid");
+  const waits = history.client.flatMap(({ error, invokeTime, completeTime }) =>
+    error === NO_ANSWER ? (completeTime - invokeTime) / SECOND : [],
+  );
+  expect(Math.min(...waits)).toBeLessThan(plan.timeout);
+  expect(history.nemesis.map(({ f }) => f)).not.toContain("heal-core");
+  expect(result.scope.notTried).toContainEqual(
+    expect.objectContaining({ what: expect.stringMatching(/quorum/) }),
+  );
+  const healed = history.nemesis.findLast(({ f }) => f === "heal-all").index;
+  const readers = history.client.filter(({ type, invokeIndex }) => type === "ok" && invokeIndex > healed);
+  expect(readers.map(({ node }) => node).sort()).toEqual(["n1", "n1", "n2", "n2", "n3", "n3"]);
 });

@@ -21,6 +21,7 @@ export function overKv<S extends Signature, Client>(
     ...(readBack !== undefined && { readBack }),
     ...(settlesWithin !== undefined && { settlesWithin }),
     ...(comparesNodes && { comparesNodes }),
+    ...(workload.hasEqualFinalReads && { hasEqualFinalReads: true }),
     checkers,
     open(api, process, runtime) {
       const client = adapter(api, process, runtime);
