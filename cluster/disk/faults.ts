@@ -155,3 +155,12 @@ export class DiskFaults {
     return false;
   }
 }
+
+/** After these, a node may lack what it has synced, through no fault of its own. */
+export const DESTRUCTIVE: readonly DiskFault["kind"][] = [
+  "sync-error",
+  "lying-sync",
+  "bit-flip",
+  "truncate",
+  "damage",
+];

@@ -244,6 +244,7 @@ export class DockerMachines implements Machines {
       },
       exec: (command, timeoutMs) => member.exec(command, timeoutMs),
       assertions: () => container.assertions(),
+      journal: () => container.journal(),
       kill: (tookEffect) => member.kill(tookEffect),
       stop: () => member.stop(),
       pause: () => member.pause(),

@@ -4,7 +4,9 @@ import fs from "node:fs";
 import { join } from "node:path";
 import type { Json } from "../../core/history/op.ts";
 import { SDK_FILE, sdkEnvironment } from "../../core/result/assertions/antithesis.ts";
+import { JOURNAL_FILE, JOURNAL_VARIABLE } from "../../protocols/raft/journal/file.ts";
 import { countServerCpu } from "../cpu-time.ts";
+import { textOf } from "../files.ts";
 import { cpuSeconds, signal, statusOf } from "../proc.ts";
 import { AssertionFile, SEAL } from "../real/assertion-file.ts";
 import { SANDBOXED } from "../real/clock/preload.ts";
@@ -29,7 +31,7 @@ const FOLLOW_MS = 20;
 export interface ProcessOptions extends MemberOptions {
   readonly host: Host;
   launch(spec: MemberSpec): Launch;
-  /** A directory of its own for its assertions, which no disk fault reaches. */
+  /** A directory of its own for its assertions and its journal, which no disk fault reaches. */
   readonly output: string;
   /** The directory of its `PreloadedClock`, if it has one. */
   readonly clock?: string | undefined;
@@ -102,6 +104,10 @@ export class ProcessMember implements Member {
     return this.#assertions.take();
   }
 
+  async journal(): Promise<string> {
+    return textOf(join(this.#options.output, JOURNAL_FILE)) ?? "";
+  }
+
   async kill(tookEffect?: TookEffect): Promise<Json> {
     const { pid = null } = this;
     const life = this.#life;
@@ -157,6 +163,7 @@ export class ProcessMember implements Member {
     const { output, clock } = this.#options;
     const given = this.#options.launch(spec);
     const env: Launch["env"] = { ...sdkEnvironment(output), ...given.env };
+    if (given.writesJournal) env[JOURNAL_VARIABLE] = join(output, JOURNAL_FILE);
     if (clock !== undefined)
       env.NODE_OPTIONS = withPreload(
         clock,

@@ -6,6 +6,7 @@ import type { Abilities, Ability, Clients, Clocks, Cpus, Power, Processes } from
 import { LINKS_BROKEN, LINKS_HEALED } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { percentOf } from "../../core/plan/quantities.ts";
+import { DESTRUCTIVE } from "../disk/faults.ts";
 import { SPARED } from "../services/admin/nodes.ts";
 import { tracedClocks } from "./clock/traced.ts";
 import type { NodeDisks, Outage, RealLinks } from "./machines.ts";
@@ -136,6 +137,8 @@ function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
     inject: (node, fault) =>
       nodes.inject(node, "disk fault", async (member) => {
         const { disk } = nodes.get(node);
+        if (fault.kind === "loss" || DESTRUCTIVE.includes(fault.kind))
+          await nodes.journals?.end(`disk fault (${fault.kind})`);
         disk.injecting(fault);
         if (fault.kind === "loss") await nodes.wipe(node);
         const evidence = await disks.inject(
@@ -157,16 +160,21 @@ function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
 }
 
 function powerOf(nodes: Nodes, outage: Outage, disks: NodeDisks): Power {
+  async function end(node: NodeId): Promise<Json> {
+    await disks.powerOff(node);
+    const ended = await nodes.get(node).member.kill();
+    await outage.hangUp(node);
+    await disks.powerOn(node);
+    return ended;
+  }
   async function off(node: NodeId, tookEffect: TookEffect): Promise<Json> {
     const own = nodes.get(node);
     const others = nodes.names.filter((other) => other !== node);
     const loss = await disks.powerFails(node);
     own.silence ??= await outage.silence(node, others);
     tookEffect();
-    await disks.powerOff(node);
-    const ended = await own.member.kill();
-    await outage.hangUp(node);
-    await disks.powerOn(node);
+    // From here until its death, the node's syncs succeed without effect, and so its journal is wrong.
+    const ended = await (nodes.journals?.without(node, () => end(node)) ?? end(node));
     return { ended, ...loss };
   }
   return {

@@ -141,6 +141,8 @@ export interface Member {
   exec?(command: readonly string[], timeoutMs: number): Promise<void>;
   /** The assertions that it has written to the file of `sdkEnvironment` since the last call. */
   assertions?(): Promise<string>;
+  /** All that it has written to the file of `JOURNAL_VARIABLE`, in all its incarnations. */
+  journal?(): Promise<string>;
   /** Ends it at once. Resolves when all of it is gone, and may say earlier that it runs no more. */
   kill(tookEffect?: TookEffect): Promise<Json>;
   /** Asks it to end, and kills it if it does not. The evidence lists the exit code or signal of each command in `ends`. */

@@ -99,6 +99,7 @@ class RealStage<Api> implements Stage<Api> {
       return stuck;
     } finally {
       await Promise.all(this.#nodes.names.map((node) => this.#nodes.collectAssertions(node)));
+      await this.#nodes.journals?.collect();
     }
   }
 
@@ -159,13 +160,15 @@ class RealStage<Api> implements Stage<Api> {
     const states = this.#states === undefined ? [] : [this.#states];
     // A node that crashes usually logs a fatal entry too.
     const isExcused = this.#fullDisk() || (soFar.handicap && soFar.hindrance === soFar.handicap.reason);
+    const { verdicts = [], events = [] } = this.#nodes.journals?.check(this.#nodes.now()) ?? {};
     return {
-      verdicts: [...(isExcused ? [] : verdictsOf(this.#nodes)), ...states, ...search.verdicts()],
+      verdicts: [...(isExcused ? [] : verdictsOf(this.#nodes)), ...verdicts, ...states, ...search.verdicts()],
       omissions: {
         notCompared: this.#nodes.names.flatMap((node) => this.#nodes.get(node).disk.omissions(node)),
         notTried: [...search.notTried(this.#nodes.plan), ...this.#alterations()],
       },
       ...soFar,
+      trace: [...soFar.trace, ...events].sort((a, b) => a.time - b.time),
       messages: [],
       reached: this.#nodes.events.counts,
       assertions: this.#nodes.assertions,

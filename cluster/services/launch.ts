@@ -12,6 +12,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { textOf } from "../files.ts";
 import { addressesOf, portsAt, serviceAt, servicesOf } from "../services/services.ts";
 import { usedIn } from "../used-files.ts";
+import { writesJournals } from "./journal.ts";
 import { requireOrder } from "./layout.ts";
 import type { NodeContext, NumberedPeer, Peer, Program, RealSystem, ServiceNodeContext } from "./program.ts";
 import { type Job, stepsOf } from "./start/job.ts";
@@ -100,6 +101,8 @@ export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command" | "
   readonly project?: Project;
   /** Set if it works in the real project, and is not known to leave the project's files alone. */
   readonly mayChangeProject?: boolean;
+  /** Set if it gets the path of its journal. */
+  readonly writesJournal?: true;
   /** See `jobOf`. */
   readonly jobs?: { readonly [command: string]: Job };
   /** What its commands leave out, or do not see. */
@@ -190,6 +193,7 @@ export function launchOf(
     ...others,
     ...(ports.length > 0 && { ports }),
     init: [...prepare, ...init],
+    ...(writesJournals(system, plan) && { writesJournal: true as const }),
     ...(prepare.length > 0 && { prepared: prepare.length }),
     ...(backend === "processes" &&
       !others.createDirectory &&

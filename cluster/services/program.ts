@@ -27,6 +27,11 @@ export interface RealSystem<Options = unknown> extends SystemOfServices<Options>
    */
   readonly build?: Command;
   readonly logs?: LogPatterns;
+  /**
+   * Declares that each node appends the steps of its Raft to the file that the variable `FAULTLINE_JOURNAL` names.
+   * Faultline then checks Raft's invariants on these journals, on the backends `docker`, `processes` and `ssh`.
+   */
+  readonly journal?: "raft";
   /** Events that no log shows, and that clients report by `context.report`. */
   readonly clientEvents?: readonly string[];
   /**

@@ -1,6 +1,6 @@
 /** Shows an observer of Raft what simulated nodes write to each other. Reading takes no turn of the world. */
 import type { Verdict } from "../../core/checker.ts";
-import type { ClusterEvent, DiskFault, Events } from "../../core/cluster.ts";
+import type { ClusterEvent, Events } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import { MEMBER_STANDING } from "../../core/runner/members.ts";
 import type { Omission } from "../../core/scope.ts";
@@ -10,20 +10,12 @@ import { RaftObserver } from "../../protocols/raft/observer.ts";
 import { RAFT_EVENTS } from "../../protocols/raft/roles.ts";
 import { LOG_SHOWN } from "../../protocols/raft/shown-log.ts";
 import { ProtoFiles } from "../../protocols/wire/proto-files.ts";
+import { DESTRUCTIVE } from "../disk/faults.ts";
 import { textOf } from "../files.ts";
 import type { RealSystem } from "../services/program.ts";
 import { afterTheCall } from "./events.ts";
 import type { Machines } from "./machines.ts";
 import type { End } from "./network/stream.ts";
-
-/** After these, a node may lack what it has synced, through no fault of its own. */
-const DESTRUCTIVE: readonly DiskFault["kind"][] = [
-  "sync-error",
-  "lying-sync",
-  "bit-flip",
-  "truncate",
-  "damage",
-];
 
 export class SimulatedRaft {
   readonly events: Events;

@@ -51,6 +51,10 @@ export class RemoteMember implements Member {
     return this.#host.channel.call("assertions", this.#node);
   }
 
+  journal(): Promise<string> {
+    return this.#host.channel.call("journal", this.#node);
+  }
+
   /** A host that is lost kills its nodes itself. */
   kill(): Promise<Json> {
     const { channel } = this.#host;

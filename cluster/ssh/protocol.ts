@@ -97,6 +97,7 @@ export interface NodeCalls extends Clocks, Omit<NodeDisks, "refusals"> {
   signal(node: NodeId, action: "kill" | "stop" | "pause" | "resume"): Promise<Json>;
   exec(node: NodeId, command: readonly string[], timeoutMs: number): Promise<void>;
   assertions(node: NodeId): Promise<string>;
+  journal(node: NodeId): Promise<string>;
   /** Returns the number of the fault. */
   injectLinks(pairs: Pairs, fault: LinkFault): Promise<number>;
   healLinks(fault: number): Promise<Effects>;

@@ -1,11 +1,14 @@
 /** Some settings change what is checked, and not the system. A run that passes because of such a change shows no fix. */
 
+import { writesJournals } from "../../cluster/services/journal.ts";
 import { settingAt } from "../../core/plan/layers.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { ASSERTIONS } from "../../core/result/assertions/verdict.ts";
+import { RAFT_INVARIANTS, RULES } from "../../protocols/raft/breaches.ts";
 import { listed } from "../../reports/html/format.ts";
 import { BOOKKEEPING } from "../../reports/scope/guarantees.ts";
-import type { Registry } from "../registry.ts";
+import { isDeterministic, type Registry, systemOf } from "../registry.ts";
+import type { Pattern } from "./pattern.ts";
 import type { FindingRecord } from "./records.ts";
 import { isCondition, planWith, settingsOf } from "./settings.ts";
 
@@ -29,11 +32,24 @@ export function checkersBehind(signatures: readonly string[]): readonly string[]
 
 /** Why no run with the settings of `given` could show the finding, if that is so. */
 export function whyUnchecked(record: FindingRecord, given: PlanInput, project: Registry): string | undefined {
+  const { backend, system, patterns } = record;
+  const { place = backend } = given;
+  const isUnseen = ({ signature }: Pattern): boolean =>
+    needsSimulator(signature, () => writesJournals(systemOf({ system }, project), { place }));
+  if (place !== backend && !isDeterministic({ place }) && patterns.length > 0 && patterns.every(isUnseen))
+    return `the backend ${place} cannot check for "${patterns[0]?.signature}"; run it again without --place`;
   const check = checkOf(record, given, project);
   if (check === undefined || check.now !== check.off) return undefined;
   // The steps of a script have a time limit even without the minority test.
   if (check.off === false && record.plans[0]?.scriptSteps !== undefined) return undefined;
   return `the check that found the bug is off, since ${check.path} is ${check.off ?? "not set"}; restore that setting to test a fix`;
+}
+
+/** Whether only the simulator's view inside the nodes shows a violation, and the nodes' journals do not. */
+function needsSimulator(signature: string, hasJournals: () => boolean): boolean {
+  const [checker, anomaly = ""] = signature.split(": ");
+  if (checker === "ground-truth" || (checker === RAFT_INVARIANTS && anomaly in RULES)) return true;
+  return (checker === RAFT_INVARIANTS || checker === "progress-invariants") && !hasJournals();
 }
 
 /** Says so if the script runs without an option that the bug was seen with, since its code may then be unchanged. */

@@ -85,6 +85,7 @@ const OF_SYSTEM: Rules<SystemDefinition> = {
   ...SHARED,
   build: [z.array(z.union([z.string(), z.number()])).min(1), '["npm", "run", "build"]'],
   durable: [Switch, "false"],
+  journal: [z.literal("raft"), '"raft"'],
   summary: [z.string(), '"a shop"'],
   entry: [z.string(), '"api"'],
   defaults: [some(), "{ duration: 10 }"],

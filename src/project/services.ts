@@ -55,7 +55,7 @@ export function requireServices(system: SystemDefinition): void {
   };
   if (typeof services !== "object" || Array.isArray(services) || Object.keys(services ?? {}).length === 0)
     refuse("services is not a map of services by name; write services: { db: postgres(), api: { … } }");
-  const misplaced = [...OF_NODES, "quorum", "places"].find((field) => field in system);
+  const misplaced = [...OF_NODES, "quorum", "places", "journal"].find((field) => field in system);
   if (misplaced !== undefined)
     refuse(
       `it has services, and so no ${misplaced}; ${(OF_NODES as readonly string[]).includes(misplaced) ? "move that into a service" : "leave that out"}`,

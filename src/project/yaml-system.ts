@@ -51,6 +51,7 @@ export const SystemFile = z.strictObject({
     .union([z.literal("raft"), Fields], "expected raft, or its name, fields, proto and membership")
     .optional()
     .describe("`raft`, or `name: raft` with `fields`, `proto` and `membership`"),
+  journal: z.literal("raft").optional().describe("`raft` if each node writes a journal of its Raft"),
   versions: z
     .strictObject({ isFinal: z.boolean() })
     .optional()

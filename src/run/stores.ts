@@ -1,5 +1,6 @@
 /** Recognises a user's replicated store, and reads what it declares. */
 
+import { whyNoJournals } from "../../cluster/services/journal.ts";
 import { simulatedBackend } from "../../cluster/simulator/backend.ts";
 import type { Plan } from "../../core/plan.ts";
 import type { StoreTraits } from "../../core/runner/interfaces.ts";
@@ -58,18 +59,21 @@ export function uncomparedReplicas(
   ];
 }
 
-/** What a system that keeps nothing on disk is spared, and whether its protocol goes unchecked. */
+/** What a system that keeps nothing on disk is spared, and whether its protocol or its journals go unchecked. */
 export function scopeOfStore(system: SystemDefinition, plan: Plan): Omissions {
-  const [{ durable, protocol }, { place, nodes }] = [system, plan];
+  const [{ durable, protocol, journal, simulation }, { place, nodes }] = [system, plan];
   const unseen =
     place !== simulatedBackend.name
       ? { why: `backend ${place} does not show the nodes' messages`, remedy: "Run with `--place simulated`." }
       : nodes === 1 && { why: "a single node sends no messages" };
+  // A store that is written for the simulator hands over its journals itself.
+  const unwritten = journal && !(simulation && place === simulatedBackend.name) && whyNoJournals(plan);
   const notTried = [
     ...(durable === false
       ? [{ what: "restarts and disk faults", why: "the system declares durable: false" }]
       : []),
     ...(protocol && unseen ? [{ what: "Raft's rules", ...unseen }] : []),
+    ...(unwritten ? [{ what: "Raft's invariants", ...unwritten }] : []),
     ...notTriedOfCompose(system, plan),
   ];
   return notTried.length > 0 ? { notTried } : {};

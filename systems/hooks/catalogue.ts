@@ -137,6 +137,7 @@ export const OF_SYSTEM: Group = {
   defaults: "data",
   bugs: "data",
   durable: "data",
+  journal: "data",
   build: "data",
   entry: "data",
   clientEvents: "data",

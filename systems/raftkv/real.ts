@@ -63,6 +63,7 @@ export const real: Omit<ContainerSystem<RaftKvOptions>, "name"> = {
   ready,
   leads,
   quorum: "majority",
+  journal: "raft",
   syncsDirectories: true,
   failoverMs: ({ tickMs, electionTicks }) => 2 * tickMs * electionTicks,
   admin: {

@@ -8,6 +8,7 @@ import type Docker from "dockerode";
 import { SDK_FILE, sdkEnvironment } from "../../../core/result/assertions/antithesis.ts";
 import type { Omission } from "../../../core/scope.ts";
 import { noteSetting } from "../../../core/secrets/secrets.ts";
+import { JOURNAL_FILE, JOURNAL_VARIABLE } from "../../../protocols/raft/journal/file.ts";
 import { AssertionFile, SEAL } from "../../real/assertion-file.ts";
 import { withPreload } from "../../real/clock/preloaded.ts";
 import type { Launch } from "../../services/launch.ts";
@@ -44,9 +45,10 @@ export interface Parts {
   readonly clock: string | undefined;
 }
 
-/** Where a program writes its assertions: outside the volumes, so that no disk fault reaches them. */
+/** Where a program writes its assertions and its journal: outside the volumes, so that no disk fault reaches them. */
 const OUTPUT = "/.faultline-assertions";
 const FILE = `${OUTPUT}/${SDK_FILE}`;
+const JOURNAL = `${OUTPUT}/${JOURNAL_FILE}`;
 /** The least pause between two reads of them. */
 const FOLLOW_MS = 250;
 
@@ -57,6 +59,8 @@ export class ServiceContainer {
   #parts: Parts;
   #made: { readonly container: Docker.Container; readonly options: string } | undefined;
   #outsideWrites: ((isStore: boolean) => Promise<Omission[]>) | undefined;
+  /** What the containers before this one have written to their journals. Undefined unless the node writes one. */
+  #earlierJournal: string | undefined;
   #mounted = false;
   #initialised = false;
   #owner: Owner = ROOT;
@@ -92,6 +96,7 @@ export class ServiceContainer {
   /** The container to start; undefined if a step of the program's `init` did not succeed. */
   async prepare(launch: Launch, run: RunStep): Promise<Docker.Container | undefined> {
     const options = this.#options(launch);
+    if (launch.writesJournal) this.#earlierJournal ??= "";
     // A node that joins the cluster as a new member is started with other words.
     if (this.#made?.options !== JSON.stringify(options)) {
       await this.#discard();
@@ -175,6 +180,13 @@ export class ServiceContainer {
     return this.#assertions.take();
   }
 
+  async journal(): Promise<string> {
+    const [earlier = "", made] = [this.#earlierJournal, this.#made];
+    const own = made && (await readText(made.container, JOURNAL));
+    // The container may have been replaced during the read.
+    return made === this.#made ? earlier + (own ?? "") : this.journal();
+  }
+
   /** A step has a container of its own, and so a file of assertions of its own. */
   async #runStep(step: Docker.Container, run: RunStep): Promise<boolean> {
     const file = new AssertionFile(() => assertionsIn(step));
@@ -190,8 +202,10 @@ export class ServiceContainer {
 
   async #discard(): Promise<void> {
     await this.#assertions.close();
-    if (this.#made !== undefined) await unlessMissing(removeContainer(this.#made.container));
+    if (this.#earlierJournal !== undefined) this.#earlierJournal = await this.journal();
+    const made = this.#made;
     this.#made = undefined;
+    if (made !== undefined) await unlessMissing(removeContainer(made.container));
     this.#outsideWrites = undefined;
   }
 
@@ -259,6 +273,7 @@ export class ServiceContainer {
       (needsDirectory || (launch.commands.length > 0 && ["", "/"].includes(workdir ?? "")));
     const env = [
       ...Object.entries(sdkEnvironment(OUTPUT)).map((entry) => entry.join("=")),
+      ...(launch.writesJournal ? [`${JOURNAL_VARIABLE}=${JOURNAL}`] : []),
       ...(settings.Env ?? []),
       ...Object.entries(launch.env).map(([name, value]) => `${name}=${value}`),
     ];

@@ -21,6 +21,7 @@ export function backupStoreOf(nodes: Nodes): BackupStore {
       return fs.statSync(saved()).size;
     },
     async restore(node, command) {
+      await nodes.journals?.end("restore from a backup");
       const directory = join(machines.scratch, `restored-${node}`);
       for (const [path, text] of Object.entries(nodes.launch(node).files)) {
         fs.mkdirSync(dirname(join(directory, path)), { recursive: true });

@@ -34,6 +34,7 @@ import {
   mayBeRemoved,
   SPARED,
 } from "../../services/admin/nodes.ts";
+import { writesJournals } from "../../services/journal.ts";
 import { type Launch, launchOf } from "../../services/launch.ts";
 import type { NodeContext, Peer, RealSystem } from "../../services/program.ts";
 import { type Service, serviceAt, servicesOf } from "../../services/services.ts";
@@ -45,6 +46,7 @@ import { lacksClocks } from "../clock/trial.ts";
 import type { Machines, Member, NodeClocks } from "../machines.ts";
 import type { RealRuntime, TookEffect } from "../runtime.ts";
 import { NodeEvents } from "./events.ts";
+import { NodeJournals } from "./journals.ts";
 import { NodeLog } from "./node-log.ts";
 
 export interface RealNode extends ManagedNode {
@@ -94,6 +96,8 @@ export class Nodes implements ManagedNodes {
   readonly assertions = new AssertionLog();
   /** The assertions that may have been erased before they were read, by `what`. */
   readonly unreadAssertions = new Map<string, Omission>();
+  /** Undefined unless the nodes write journals in this run. */
+  readonly journals: NodeJournals | undefined;
   /** The ends whose cause is in doubt. */
   readonly unusualShutdowns = new Map<NodeId, Omission>();
   /** Nodes that no fault may touch: those that have to recover. */
@@ -131,6 +135,11 @@ export class Nodes implements ManagedNodes {
         isRunning: (node) => this.get(node).member.state === "running",
       });
     this.events = new NodeEvents(system, runtime);
+    if (writesJournals(system, plan))
+      this.journals = new NodeJournals(
+        this.names,
+        async (node) => (await this.get(node).member.journal?.()) ?? "",
+      );
     let announce: (end: Awaited<Nodes["firstEnd"]>) => void;
     this.firstEnd = new Promise((resolve) => {
       announce = resolve;
@@ -180,7 +189,8 @@ export class Nodes implements ManagedNodes {
 
   readonly traceAt: Trace = (...event) => this.runtime.traceAt(...event);
 
-  wipe(node: NodeId): Promise<unknown> {
+  async wipe(node: NodeId): Promise<unknown> {
+    await this.journals?.wiping(node);
     return this.machines.storage(node).wipe();
   }
 

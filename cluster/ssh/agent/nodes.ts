@@ -91,6 +91,7 @@ export async function serveNodes(
     },
     exec: async (node, command, timeoutMs) => memberOf(node).exec?.(command, timeoutMs),
     assertions: async (node) => (await memberOf(node).assertions?.()) ?? "",
+    journal: async (node) => (await memberOf(node).journal?.()) ?? "",
     injectLinks: async (pairs, fault) => linkFaults.push(await fabric.links.inject(pairs, fault)) - 1,
     healLinks: (fault) => (linkFaults[fault] as LinkHandle).heal(),
     hangUp: (node, other) =>

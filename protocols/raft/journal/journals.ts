@@ -34,6 +34,8 @@ export interface Journals {
   readonly endedBy?: string | undefined;
   /** Further parts of the journals that were not read. */
   readonly unread?: readonly Omission[];
+  /** Why the journals could not be collected, if that is so. */
+  readonly failure?: string | undefined;
 }
 
 export interface CheckedJournals {
@@ -48,9 +50,10 @@ export function checkJournals({
   duration,
   endedBy,
   unread = [],
+  failure,
 }: Journals): CheckedJournals {
   let now: Nanos = 0;
-  let problem: string | undefined;
+  let problem = failure;
   const report = (text: string): void => {
     problem ??= text;
   };

@@ -1,7 +1,7 @@
 /** The nodes' replicated logs at a violation. */
 import type { Nanos, NodeId } from "../../../core/history/op.ts";
 import { LOG_SHOWN, type LogChange, ShownLog } from "../../../protocols/raft/shown-log.ts";
-import type { Incident, Recording } from "../incident.ts";
+import { factsOf, type Incident, type Recording } from "../incident.ts";
 import { breachIn, verdictIn } from "../raft.ts";
 
 export interface NodeLog {
@@ -23,14 +23,18 @@ export interface Logs {
   readonly isFromMessages?: true;
 }
 
-/** Those of a store that declares Raft: at its first breach, or else at the violation. */
+/** Those that journals or messages have shown: at the first breach among the messages, or else at the violation. */
 export function shownLogs(incident: Incident<Recording>): Logs | undefined {
   const { run, scene, window } = incident;
-  if (verdictIn(run) === undefined) return undefined;
+  const isFromMessages = verdictIn(run) !== undefined;
   const breach = breachIn(incident);
   const time = breach?.time ?? incident.until;
   const logs = new Map(scene.nodes.map((node) => [node, new ShownLog()]));
-  const write = window.against?.type === "ok" && window.against.f === "write" ? window.against : undefined;
+  // The events of a journal are too coarse to tell which entry appeared during a write.
+  const write =
+    isFromMessages && window.against?.type === "ok" && window.against.f === "write"
+      ? window.against
+      : undefined;
   /** The entries that first appeared while that write ran. If there is only one, it has the write. */
   const during = new Set<number>();
   const known = new Set<string>();
@@ -47,7 +51,7 @@ export function shownLogs(incident: Incident<Recording>): Logs | undefined {
     }
   }
   const [written] = during.size === 1 && Number(write?.completeTime) <= time ? during : [];
-  const index = breach?.facts?.index;
+  const index = isFromMessages ? breach?.facts?.index : factsOf(incident).index || undefined;
   const marked =
     typeof index === "number"
       ? { index, label: "at fault" }
@@ -61,7 +65,9 @@ export function shownLogs(incident: Incident<Recording>): Logs | undefined {
     commit,
     snapshot,
   }));
-  return nodes.some(({ last }) => last > 0) ? { time, nodes, marked, isFromMessages: true } : undefined;
+  return nodes.some(({ last }) => last > 0)
+    ? { time, nodes, marked, ...(isFromMessages && { isFromMessages }) }
+    : undefined;
 }
 
 /** Whether the nodes differ in the marked entry, or without one in how their logs end. */

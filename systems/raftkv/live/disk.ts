@@ -98,7 +98,11 @@ class Syncs {
 /** Called for each sync of a file, with how long it took. */
 type Synced = (path: string, seconds: number) => void;
 
+type Durable = (path: string, length: number) => void;
+
 export class LiveDisk implements Disk {
+  /** Called when a sync has made the first `length` bytes of a file durable, before whoever waits for it. */
+  onDurable: Durable | undefined;
   readonly #root: string;
   readonly #loop: EventLoop;
   readonly #directories = new Map<string, Syncs>();
@@ -152,6 +156,7 @@ export class LiveDisk implements Disk {
       const file = new LiveFile(path, this.#at(path), descriptor, this.#loop, this.#synced, (closed) =>
         this.#files.delete(closed),
       );
+      file.onDurable = this.onDurable;
       this.#files.add(file);
       return file;
     });
@@ -231,6 +236,7 @@ interface Held {
 }
 
 class LiveFile implements DiskFile {
+  onDurable: Durable | undefined;
   readonly path: string;
   readonly #fullPath: string;
   readonly #descriptor: number;
@@ -311,7 +317,12 @@ class LiveFile implements DiskFile {
   }
 
   sync(done: Done): void {
-    if (this.#usable()) this.#syncs.ask(done);
+    if (!this.#usable()) return;
+    const length = this.#size;
+    this.#syncs.ask((error) => {
+      if (error === undefined) this.onDurable?.(this.path, length);
+      done(error);
+    });
   }
 
   close(): void {

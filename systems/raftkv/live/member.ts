@@ -28,6 +28,7 @@ import { changesToStandAlone, commitChanges } from "./force-new-cluster.ts";
 import { foundedId, founders, nodeOf } from "./founding.ts";
 import { hexId, type Identity, readIdentity, writeIdentity } from "./identity.ts";
 import { ask, askMembers, MEMBERS_LIMIT, MEMBERS_PORT, membersProtocol } from "./join.ts";
+import { type JournalSettings, type Observers, observersOf } from "./journal.ts";
 import { type DirectoryLock, lockDirectory } from "./lock.ts";
 import { LOGGED, type Log } from "./log.ts";
 import { Loopback } from "./loopback.ts";
@@ -72,6 +73,8 @@ export interface MemberOptions {
   readonly forceNewCluster?: boolean;
   /** Whether it stands for the first election of a new cluster without waiting for a timeout. */
   readonly standsFirst?: boolean;
+  /** Set if a tester wants its journal. */
+  readonly journal?: JournalSettings;
   readonly token: string;
   readonly peerTls: TlsFiles | undefined;
   readonly tuning: Tuning;
@@ -182,6 +185,7 @@ class RunningMember implements LiveMember {
   readonly #lock: DirectoryLock;
   readonly #loop: EventLoop;
   readonly #disk: LiveDisk;
+  readonly #observers: Observers | undefined;
   readonly #network: LiveNetwork;
   readonly #runtime: LiveRuntime;
   readonly #loopbacks = new Set<Loopback>();
@@ -211,6 +215,7 @@ class RunningMember implements LiveMember {
     });
     this.metrics = new MemberMetrics(() => this.#node, options.tuning);
     this.#disk = new LiveDisk(directory, this.#loop, this.metrics.synced);
+    this.#observers = options.journal && observersOf(options.journal, this, this.#disk, () => this.node);
     const node = nodeOf(options.advertisePeerUrls);
     this.#network = new LiveNetwork({
       loop: this.#loop,
@@ -230,7 +235,10 @@ class RunningMember implements LiveMember {
       loop: this.#loop,
       disk: this.#disk,
       network: this.#network,
-      trace: (kind, detail) => this.log[NOTABLE.has(kind) ? "info" : "debug"](withHexIds(detail), kind),
+      trace: (kind, detail) => {
+        this.#observers?.trace(kind, detail);
+        this.log[NOTABLE.has(kind) ? "info" : "debug"](withHexIds(detail), kind);
+      },
       exit: (reason) => this.#exit(reason),
     });
   }
@@ -317,6 +325,7 @@ class RunningMember implements LiveMember {
       join,
       peerTransport: "stream",
       started: this.#started,
+      ...this.#observers?.ofNode,
     };
     const recover = () => this.#gradually(recoverNode(this.#disk, options));
     let recovered = await recover();

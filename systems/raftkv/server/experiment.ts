@@ -6,6 +6,7 @@ import { z } from "zod";
 import { parse } from "../../../core/plan.ts";
 import { MILLISECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
+import { JOURNAL_VARIABLE } from "../../../protocols/raft/journal/file.ts";
 import { mutants } from "../bugs/catalogue.ts";
 import { PROGRESS_TICKS } from "../node/server.ts";
 import { RaftKvOptions } from "../options.ts";
@@ -25,8 +26,12 @@ const schema = z.strictObject({
 });
 export type Experiment = z.infer<typeof schema>;
 
-/** The configuration as the experiment, if there is one, wants it. Throws UsageError. */
-export function withExperiment(configuration: Configuration, text: string | undefined): Configuration {
+/** The configuration as the experiment, if there is one, wants it, with a journal in `file`. Throws UsageError. */
+export function withExperiment(
+  configuration: Configuration,
+  text: string | undefined,
+  file = process.env[JOURNAL_VARIABLE],
+): Configuration {
   if (text === undefined) return configuration;
   const { bug, raftkv, standsFirst } = parse(schema, parseJson(text), EXPERIMENT);
   const { tickMs, requestTimeoutMs, leaseCheckpointMs, ...settings } = raftkv;
@@ -44,7 +49,12 @@ export function withExperiment(configuration: Configuration, text: string | unde
   };
   return {
     ...configuration,
-    member: { ...configuration.member, tuning, ...(standsFirst && { standsFirst }) },
+    member: {
+      ...configuration.member,
+      tuning,
+      ...(standsFirst && { standsFirst }),
+      ...(file && { journal: { file, options: { ...raftkv, peerTransport: "stream" } } }),
+    },
   };
 }
 

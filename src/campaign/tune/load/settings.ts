@@ -1,4 +1,5 @@
 /** The load of a study: requests that are due at a steady rate, and enough clients to send them when they are due. */
+import { writesJournals } from "../../../../cluster/services/journal.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { parsePlan } from "../../../../systems/plan.ts";
 import { metricOf } from "../../../metrics/table.ts";
@@ -29,7 +30,8 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
   const needsThreads =
     awaits !== undefined ||
     (countsRequests && plan.place !== "attached" && !WORKLOADS_OF_SESSIONS.includes(workload));
-  const { services, clients } = systemOf(plan, registry);
+  const system = systemOf(plan, registry);
+  const { services, clients } = system;
   const most =
     services !== undefined || "transaction" in clients ? MAX_THREADS.withDatabase : MAX_THREADS.other;
   const hanging = Math.ceil(rate * timeout * (awaits === undefined ? 1 : ATTEMPTS_IN_OUTAGE));
@@ -40,6 +42,7 @@ export function withStudyLoad(plan: PlanInput, metrics: readonly string[], regis
     ...(movesSessions && { clientFailover: true }),
     ...(isSteady && !WORKLOADS_OF_SESSIONS.includes(workload) && { clientFailover: true }),
     ...(isSteady && { arrivalProcess: "steady" }),
+    ...(!isSteady && writesJournals(system, parsed) && { measuredLoad: true }),
     ...(needsThreads && { concurrency: threads }),
     ...plan,
     ...(awaits && { availability: { awaits, ...plan.availability } }),

@@ -119,7 +119,7 @@ export async function reproduceFinding(name: string, command: Command): Promise<
     if (otherCluster !== undefined && !found.failing)
       return { ...found, state: "unknown", counted: 0, why: `${otherCluster}; run it again on that cluster` };
     const why = `the bug was found on the backend ${record.backend}, so passing runs on ${place} do not prove a fix; run it again without --place`;
-    return isElsewhere && !found.failing ? { ...found, state: "unknown", why } : found;
+    return isElsewhere && !found.failing && found.runs > 0 ? { ...found, state: "unknown", why } : found;
   };
   const answer = await isGone(question, script, allowance, session, record.id).finally(() => status.clear());
   const presence = { ...answer, ...keepFailure(answer, located, session) };
