@@ -139,7 +139,7 @@ it("a swarm draws every fault that the simulator has, but those that it excepts 
       can.filter(
         (name) =>
           !beyond.has(name) &&
-          ![...swarm.allFaultsExcept, "bandwidth", "cpu-slow", "slow-commit"].includes(name),
+          ![...swarm.allFaultsExcept, "bandwidth", "cpu-slow", "slow-commit", "watch-outage"].includes(name),
       ),
     ),
   );

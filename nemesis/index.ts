@@ -11,6 +11,7 @@ import { transfer, transferCut } from "./consensus/transfer.ts";
 import { callFaults } from "./dependency/calls.ts";
 import { slowCommit } from "./dependency/slow-commit.ts";
 import { staleFaults } from "./dependency/stale.ts";
+import { watchOutage } from "./dependency/watch-outage.ts";
 import { quota } from "./disk/quota.ts";
 import { diskFaults, diskLoss, rotFaults } from "./disk/storage.ts";
 import { limitFaults } from "./limits.ts";
@@ -48,6 +49,7 @@ export const faults: readonly Fault[] = [
   ...callFaults,
   slowCommit,
   ...staleFaults,
+  watchOutage,
   ...diskFaults,
   ...rotFaults,
   diskLoss,

@@ -166,7 +166,7 @@ function takenBy(fault: string, value: Fields): readonly Taken[] {
     [/^lost-/, [...ENDS, "nth"]],
     [/^late-reply$/, [...ENDS, "nth", "delayMs"]],
     [/^slowdown$/, [...ENDS, "delayMs"]],
-    [/^(outage|new-address)$/, ENDS],
+    [/^(outage|watch-outage|new-address)$/, ENDS],
     [/^error-reply$/, [...ENDS, "nth", "error"]],
     [/^split-reply$/, [...ENDS, "nth", "byte"]],
     [/^cut-reply$/, [...ENDS, "nth", "byte", "whole"]],

@@ -77,7 +77,7 @@ export class ClockLog {
   request(text: string): void {
     const seconds = LOGIN.request.test(text) ? LOGIN.seconds : leaseIn(text);
     if (seconds > 0) this.#seen.leases.add(outlasting(seconds));
-    this.#hasWatches ||= WATCH.test(text);
+    this.#hasWatches ||= isWatch(text);
   }
 
   /** A program has dialled a server, or has sent it a request of some kind. */
@@ -108,7 +108,7 @@ function outlasting(seconds: number): number {
 
 /** A login to etcd names no expiry, but its token has one. */
 const LOGIN = { request: /^Auth\/Authenticate\b/, seconds: 300 };
-const WATCH = /^(?:Watch\/Watch\b|[PS]?SUBSCRIBE |LISTEN )/i;
+const WATCH = /^(?:Watch\/Watch\b|POST \/v3\w*\/watch\b|[PS]?SUBSCRIBE |LISTEN )/i;
 const LEASES: readonly (readonly [pattern: RegExp, seconds: number])[] = [
   [/^(?:SET .* EX|(?:SETEX|EXPIRE) \S+) (\d+)/i, 1],
   [/^(?:SET .* PX|(?:PSETEX|PEXPIRE) \S+|X(?:AUTO)?CLAIM \S+ \S+ \S+) (\d+)/i, 0.001],
@@ -116,6 +116,11 @@ const LEASES: readonly (readonly [pattern: RegExp, seconds: number])[] = [
   [/'(\d+) ?min/i, 60],
   [/'(\d+) ?hour/i, 3_600],
 ];
+
+/** Whether the text of a call is that of a watch or a subscription. */
+export function isWatch(text: string): boolean {
+  return WATCH.test(text);
+}
 
 /** The seconds of the expiry or the interval that the text of a call names; 0 if it names none. */
 export function leaseIn(text: string): number {

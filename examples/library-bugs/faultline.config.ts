@@ -1,9 +1,9 @@
 /**
- * Three correct programs on libraries with a public bug. `faultline hunt --system NAME` finds each; with
- * `--set control=true` the program uses a library without it. No fault or latency is named: see docs/guides/services.md.
+ * Four correct programs on libraries with a bug. `faultline hunt --system NAME` finds each; with
+ * `--set control=true` the program avoids the bug. No fault or latency is named: see docs/guides/services.md.
  */
 import { fileURLToPath } from "node:url";
-import { defineConfig, defineSystem, defineWorkload, postgres, redis, uniqueId, z } from "faultline";
+import { defineConfig, defineSystem, defineWorkload, etcd, postgres, redis, uniqueId, z } from "faultline";
 
 const options = z.object({ control: z.boolean().default(false) });
 const file = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
@@ -34,6 +34,20 @@ const jobs = defineWorkload({
     },
     // A job whose worker was killed is handed out again after its lock and two checks for stalled jobs, of 30 s each.
     withinMs: 120_000,
+  },
+});
+
+const flags = defineWorkload({
+  name: "flags",
+  operations: ({ write }) => ({
+    set: write({ args: { flag: uniqueId }, run: ({ http }, query) => http.get("/set", { query }) }),
+  }),
+  final: {
+    read: ({ http }) => http.get<string[]>("/flags"),
+    check: {
+      "every replica has every flag": (known, { set }) =>
+        set.acknowledged.every(({ args }) => known.includes(args.flag)),
+    },
   },
 });
 
@@ -78,10 +92,29 @@ const bullmq = defineSystem({
   workloads: [jobs],
 });
 
+const etcd3 = defineSystem({
+  name: "etcd3",
+  options,
+  services: {
+    store: etcd({ lacks: { backups: "the API is restarted after a restore" } }),
+    api: {
+      replicas: 2,
+      ports: [8080],
+      ready: "/flags",
+      program: ({ listen, services, options }) => ({
+        command: ["node", file("flags.mjs"), ...(options.control ? ["repaired"] : [])],
+        env: { HOST: listen, ETCD: services.store.url },
+      }),
+    },
+  },
+  workloads: [flags],
+});
+
 export default defineConfig({
   systems: [
     bank("postgres-js", "postgres-buggy", "postgres-fixed"),
     bank("drizzle", "drizzle", "kysely"),
     bullmq,
+    etcd3,
   ],
 });

@@ -32,6 +32,7 @@ const EFFECTS = new Map<string, (nodes: string) => string>([
 /** For faults that cut one caller off. */
 const LINKS = new Map<string, (caller: string) => string>([
   ["outage", (caller) => `as seen from ${caller}`],
+  ["watch-outage", (caller) => `in which ${caller} loses its watch twice`],
   ["compact", (caller) => `while ${caller} is cut off`],
 ]);
 

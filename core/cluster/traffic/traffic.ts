@@ -70,6 +70,12 @@ export interface WireCall extends WireMessage {
   readonly holdCommit?: (() => () => Nanos) | undefined;
   /** Calls `listener` within the write that completes the first reply. */
   onReply(listener: (reply: WireReply) => void): void;
+  /**
+   * Like `onReply`, but the body of an HTTP response need only have begun. `hangUp` closes the connection after that write.
+   *
+   * @hidden
+   */
+  onFirstReply?(listener: (hangUp: () => void) => void): void;
 }
 
 /** An open connection that `from` has dialled. */
@@ -80,6 +86,12 @@ export interface WireConnection {
   /** How long it has carried nothing, not even a keepalive probe of either end. */
   readonly idle: Nanos;
   readonly isDemoted: boolean;
+  /**
+   * Whether `from` has asked for a watch or a subscription on it.
+   *
+   * @hidden
+   */
+  readonly hasWatch?: boolean;
   /** Lets nothing through, in silence. After the function returned is called, an end that sends gets a reset. */
   drop(): () => void;
   /** Makes the server act as a standby on this connection. Returns false if its protocol has no such state. */

@@ -52,6 +52,16 @@ it("opens with the lease and the watches of a program, but only if it watches or
   expect(opening({ services: { store: etcd(), api } }, { leases: [8] })).toEqual(["outage 8"]);
 });
 
+it("breaks a resumed watch again, if the program watches and nothing rules that fault out", () => {
+  const breaks = (system, input, seen = { watches: [0] }) =>
+    hunted(system, input, 12, clocks(seen)).some(({ faults }) => faults.includes("watch-outage"));
+  expect(breaks(service, {})).toBe(true);
+  expect(breaks(service, {}, {})).toBe(false);
+  expect(breaks(service, { faults: ["outage"] })).toBe(false);
+  for (const fault of ["outage", "watch-outage"])
+    expect(breaks({ ...service, swarm: { allFaultsExcept: [fault] } }, {})).toBe(false);
+});
+
 it("has many long waits once the hunt can pay for them, and only those that it has seen", () => {
   const waits = hunted(service, {}, 150, clocks({ timers: [40, 150] })).map(({ choices }) => choices.wait);
   expect(new Set(waits.slice(0, 10))).toEqual(new Set([undefined]));

@@ -18,6 +18,7 @@ import { optionsOf } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import type { WorkloadFactory } from "../../../core/workload.ts";
 import { SLOW_COMMIT } from "../../../nemesis/dependency/slow-commit.ts";
+import { watchOutage } from "../../../nemesis/dependency/watch-outage.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { HookError } from "../../../systems/hooks/settings.ts";
 import { parsePlan } from "../../../systems/plan.ts";
@@ -52,6 +53,8 @@ export interface Space {
   readonly faults: readonly Fault[];
   /** Whether a store's scripts may hold single threads, although `faults` has only `pause`. Random trials do not. */
   readonly mayStall?: boolean;
+  /** The further faults for the trials that break a program's watches. Random trials do not have them. */
+  readonly faultsOfWatches?: readonly Fault[];
   /** Whether the user named the faults. */
   readonly namedFaults: boolean;
   /** Sizes of the cluster. */
@@ -161,7 +164,19 @@ export function spaceOf(input: PlanInput, registry: Registry): Space {
     ),
     leftOut: [],
   };
-  return withStalls(withFaults(withRunnableWorkloads(open), input.faults));
+  return withWatchOutages(withStalls(withFaults(withRunnableWorkloads(open), input.faults)));
+}
+
+/** A system of services that survives `outage` survives two in a row, unless `swarm.allFaultsExcept` names that fault. */
+function withWatchOutages(space: Space): Space {
+  const { system, faults, workloads, namedFaults, deterministic } = space;
+  const has = (fault: string): boolean => faults.some(({ name }) => name === fault);
+  if (!system.services || !deterministic || namedFaults || !has("outage") || has(watchOutage.name))
+    return space;
+  if (system.swarm?.allFaultsExcept?.includes(watchOutage.name)) return space;
+  return whyImpossible(space, workloads, [watchOutage]) === undefined
+    ? { ...space, faultsOfWatches: [watchOutage] }
+    : space;
 }
 
 /** A stall is a pause of one thread, so whoever allows `pause` allows it, unless `swarm.allFaultsExcept` names it. */
@@ -300,7 +315,8 @@ function withFaults(space: Space, named: readonly string[] | undefined): Space {
   const leftOut = [...space.leftOut];
   for (const fault of offered) {
     // A system without a database has no commits, so the fault is not even left out.
-    if (isSlowCommit(fault) && !survived.includes(fault.name)) continue;
+    // Only the runs show whether a system has watches.
+    if ((isSlowCommit(fault) || fault === watchOutage) && !survived.includes(fault.name)) continue;
     const reason = whyNot(fault);
     if (reason === undefined) faults.push(fault);
     else leftOut.push({ kind: "fault", name: fault.name, reason });

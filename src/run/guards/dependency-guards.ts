@@ -6,7 +6,15 @@ import type { Registry } from "../../registry.ts";
 import { frameOf } from "../resolve.ts";
 
 /** The faults that hit the calls from one service to another. */
-const BETWEEN_SERVICES = ["error-reply", "split-reply", "cut-reply", "idle-drop", "demote", "slow-commit"];
+const BETWEEN_SERVICES = [
+  "error-reply",
+  "split-reply",
+  "cut-reply",
+  "idle-drop",
+  "demote",
+  "slow-commit",
+  "watch-outage",
+];
 /** The built-in servers that have no standby. A program of the project's own may be any server. */
 const NO_STANDBY = ["effects", "etcd", "raftkv", "zookeeper"];
 

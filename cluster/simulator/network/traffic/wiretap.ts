@@ -2,6 +2,7 @@
 
 import { summaryOf } from "../../../../core/cluster/traffic/text.ts";
 import type { WireCall, WireConnection, WireReply } from "../../../../core/cluster/traffic/traffic.ts";
+import { isWatch } from "../../../../core/cluster/waits.ts";
 import type { Nanos, NodeId } from "../../../../core/history/op.ts";
 import type { Split } from "../../../../protocols/wire/commits/commit.ts";
 import { Conversation, type Message } from "../../../../protocols/wire/conversation.ts";
@@ -43,6 +44,8 @@ export interface Shared {
 
 interface Exchange {
   readonly listeners: ((reply: WireReply) => void)[];
+  /** They wait for the first write of the reply. */
+  readonly earlyListeners: ((hangUp: () => void) => void)[];
   /** The error that is injected. */
   error?: string;
   /** It waits for the server's frame that it replaces. */
@@ -72,6 +75,7 @@ export class Wiretap implements WireConnection {
   readonly to: NodeId;
   protocol: WireCall["protocol"] = "tcp";
   isDemoted = false;
+  hasWatch = false;
   readonly #world: World;
   readonly #shared: Shared;
   readonly #flows: Record<Side, Flow>;
@@ -141,6 +145,9 @@ export class Wiretap implements WireConnection {
     const flow = this.#flows[side];
     if (!this.#conversation.isOpaque) this.#conversation.push(side, bytes, undefined);
     if (this.#conversation.isOpaque) this.#opaque(side, bytes);
+    // A response that is a stream is never complete.
+    if (side === "server" && this.protocol === "http" && !isOnlyHead(bytes))
+      for (const exchange of this.#open.values()) this.#replyBegins(exchange);
     flow.written += bytes.length;
     this.#lastWrite = this.#world.now;
     return bytes;
@@ -277,7 +284,7 @@ export class Wiretap implements WireConnection {
     const possible = this.#session?.request({ source, frame, isAlone, stream }) ?? {};
     if (this.#session?.loophole !== undefined) this.#shared.loopholes.add(this.#session.loophole);
     const failures = flow.isLastOnItsWay ? possible : {};
-    const exchange: Exchange = { listeners: [] };
+    const exchange: Exchange = { listeners: [], earlyListeners: [] };
     const fail: WireCall["fail"] = (error, took) => {
       if (!Object.hasOwn(failures, error) || exchange.error !== undefined || exchange.isHeld) return;
       const failure = failures[error]?.() as Failure;
@@ -292,6 +299,7 @@ export class Wiretap implements WireConnection {
       if (failure.substitute !== undefined) replace?.(failure.substitute);
     };
     this.#shared.observer.attempted(this.from, this.to, operation, text);
+    this.hasWatch ||= isWatch(text);
     this.#open.set(number, exchange);
     const message = this.#shared.listeners.size > 0 && flow.message(text);
     const holdCommit = message ? this.#commitHolder(exchange) : undefined;
@@ -316,6 +324,7 @@ export class Wiretap implements WireConnection {
           fail,
           holdCommit,
           onReply,
+          onFirstReply: (listener) => void exchange.earlyListeners.push(listener),
         });
     });
   }
@@ -334,12 +343,25 @@ export class Wiretap implements WireConnection {
     exchange.isRejected = isError;
     if (!isError) this.#shared.observer.served(this.from, this.to);
     if (this.#state?.until === exchange) this.#state = undefined;
+    if (!isError) this.#replyBegins(exchange);
     if (listeners.length === 0) return;
     const reply = {
       ...this.#flows.server.message(isReplaced ? error : text),
       isError: isError || isReplaced,
     };
     this.#announcements.push(() => this.#tell(listeners, reply));
+  }
+
+  #replyBegins({ earlyListeners }: Exchange): void {
+    if (earlyListeners.length === 0) return;
+    const listeners = earlyListeners.splice(0);
+    const { client, server } = this.#flows;
+    const hangUp = (): void => {
+      client.discard(client.written);
+      server.discard(server.written);
+      server.end.send({ data: "FIN" });
+    };
+    this.#announcements.push(() => this.#tell(listeners, hangUp));
   }
 
   /** Replies in the server's place, and closes the connection. */
@@ -361,4 +383,9 @@ export class Wiretap implements WireConnection {
     server.discard(server.decoded);
     this.#announcements.push(() => server.end.send({ data: "FIN" }));
   }
+}
+
+/** A server may send the head of a response before it has any of the body. */
+function isOnlyHead(bytes: Buffer): boolean {
+  return bytes.toString("latin1", 0, 5) === "HTTP/" && bytes.indexOf("\r\n\r\n") === bytes.length - 4;
 }

@@ -1,12 +1,19 @@
 /** Outlasts the timers, leases and retries that the simulator has seen in the programs, and breaks their watches. */
 import { type ClockKind, NO_WAIT } from "../../../../core/cluster/waits.ts";
+import { WATCH_OUTAGE } from "../../../../nemesis/dependency/watch-outage.ts";
 import type { Hunter } from "../hunter.ts";
-import { drawOutlasting, type IsAllowed, mayOutlast, type Outlasting } from "./outlasting.ts";
+import {
+  drawOutlasting,
+  type IsAllowed,
+  mayOutlast,
+  type Outlasting,
+  outlastingFaults,
+} from "./outlasting.ts";
 import type { Strategy } from "./strategy.ts";
 
 /** What may go wrong when each kind of clock runs out, the likeliest first. */
 const FAULTS: { readonly [kind in ClockKind]: readonly (string | undefined)[] } = {
-  watches: ["compact", "partition", "power"],
+  watches: ["compact", "partition", "power", WATCH_OUTAGE],
   retries: ["outage", "partition"],
   leases: ["partition", "pause", undefined, "outage"],
   timers: [undefined, "partition", "pause"],
@@ -21,7 +28,8 @@ const SHORT_LEASE = 40;
 export function watches(hunter: Hunter): Strategy {
   const { space, outlaster } = hunter;
   const listsKeys = Object.values(space.system.services ?? {}).some(({ admin }) => admin?.keys);
-  const has = (name: string | undefined): boolean => space.faults.some((fault) => fault.name === name);
+  const has = (name: string | undefined): boolean =>
+    outlastingFaults(space).some((fault) => fault.name === name);
   const begun: Outlasting[] = [];
   const due = (): Outlasting | undefined => {
     const { watches, leases } = outlaster.clocks;

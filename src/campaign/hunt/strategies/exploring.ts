@@ -25,7 +25,7 @@ import type { Proposal, Strategy, Turn } from "./strategy.ts";
  */
 const LEAST = { runs: 10, cases: 10 };
 /** At most so many trials of a program with watches come before exploring. */
-const OPENING = 4;
+const OPENING = 5;
 /**
  * The rounds that a verdict needs go before further scripts once this share of the budget is spent, so a hunt with enough
  * time keeps its order. A store whose random runs stay undecided gets only so many of them in that way.

@@ -4,6 +4,7 @@ import { type ClockKind, NO_WAIT } from "../../../../core/cluster/waits.ts";
 import type { Fault } from "../../../../core/fault.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
+import { WATCH_OUTAGE } from "../../../../nemesis/dependency/watch-outage.ts";
 import { namesLeaders } from "../../../../nemesis/network/partition.ts";
 import { zonedIn } from "../../../../nemesis/network/zone.ts";
 import { ZONE } from "../../../../nemesis/targets.ts";
@@ -39,7 +40,12 @@ const FAILOVER = { rate: 10, mostOperations: 400 };
 /** A later write repairs what a watch has missed. So each fault lasts to the end of a short round, and its check. */
 const WATCHED = { duration: 1.5, rate: 10, faultInterval: 1, faultDuration: 1.5 };
 /** After a partition, a minority is broken once for each round. Four are enough to cut off each of three members. */
-const ROUNDS: { readonly [fault: string]: number } = { compact: 20, partition: 4, power: 8 };
+const ROUNDS: { readonly [fault: string]: number } = {
+  compact: 20,
+  partition: 4,
+  power: 8,
+  [WATCH_OUTAGE]: 8,
+};
 
 const waits = (): Set<number> => new Set();
 
@@ -90,6 +96,10 @@ export function mayOutlast(space: Space, what: "clock" | "failover"): boolean {
   return applies && settingsAgainstWaits(space, what).length === 0;
 }
 
+export function outlastingFaults({ faults, faultsOfWatches = [] }: Space): Fault[] {
+  return [...faults, ...faultsOfWatches];
+}
+
 /** Undefined if nothing is chosen, or its plan cannot be run. */
 export function drawOutlasting(
   { space, seed: huntSeed }: Hunter,
@@ -102,7 +112,7 @@ export function drawOutlasting(
   const workload =
     space.workloads.find(({ name }) => name === recalled?.workload) ?? random.pick(space.workloads);
   const named = (name: string | undefined): Fault[] =>
-    space.faults.filter((fault) => fault.name === name && applies(space, fault, workload.name));
+    outlastingFaults(space).filter((fault) => fault.name === name && applies(space, fault, workload.name));
   const mayIdle = !space.namedFaults || space.faults.length === 0;
   const { wait, fault, target } =
     choose((name) => (name === undefined ? mayIdle : named(name).length > 0)) ?? {};
