@@ -1,5 +1,7 @@
 /** The helper image: Node and the tools for networks, so that the images under test need neither. */
 
+import { setTimeout as delay } from "node:timers/promises";
+import { locks } from "node:worker_threads";
 import type Docker from "dockerode";
 import { asTask } from "../../../core/runner/tasks.ts";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -20,9 +22,24 @@ const INSTALL = [
   "|| { command -v apk && apk add --no-cache nftables iproute2; }",
   "|| { apt-get update && apt-get install -y --no-install-recommends nftables iproute2; }; }",
 ].join(" ");
+const RETRY_MS = 50;
 
-/** Makes it if it is not there. Throws UsageError. */
+/**
+ * Makes it if it is not there. Threads take turns, since a second image would take the first one's name and leave it
+ * dangling. Throws UsageError.
+ */
 export async function helperImage(docker: Docker, baseImage: string | undefined): Promise<Inspected> {
+  for (;;) {
+    // Node does not wake a request that waits for a lock whose thread is terminated.
+    const image = await locks.request("faultline helper image", { ifAvailable: true }, (lock) =>
+      lock === null ? undefined : findOrMake(docker, baseImage),
+    );
+    if (image !== undefined) return image;
+    await delay(RETRY_MS);
+  }
+}
+
+async function findOrMake(docker: Docker, baseImage: string | undefined): Promise<Inspected> {
   if (baseImage !== undefined) return withTools(docker, baseImage);
   const isForeign = foreignPlatform(process.execPath, [(await docker.version()).Arch]) !== undefined;
   const local = isForeign ? undefined : localImage();
