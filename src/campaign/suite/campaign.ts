@@ -52,7 +52,7 @@ import { type Decided, realScenarioTrial, type ScenarioTask, scenarioTrial } fro
 import { type Hands, schedule } from "./scheduler.ts";
 import { type ExploredCell, exploreCell } from "./searches/exploring.ts";
 import { HuntedCell } from "./searches/hunting.ts";
-import { runsSideBySide } from "./side-by-side.ts";
+import { jobsOf, runsSideBySide } from "./side-by-side.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
 import { type Attempt, keyOf, Trial } from "./trial.ts";
@@ -180,6 +180,7 @@ function conductSuite(
 class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   readonly plans: readonly PlanInput[];
   readonly budget: number | undefined;
+  readonly jobs: number | undefined;
   readonly fewestJobs: number | undefined;
   /** How many of the jobs of a machine may be real clusters. */
   readonly #clusters: number;
@@ -205,7 +206,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
     this.plans = plansOf(directory.suite);
     this.budget = budget;
     this.#clusters = runsSideBySide(cells, session) ? (session.jobs ?? MOST_CLUSTERS) : 1;
-    this.fewestJobs = cells.some(isSimulated) ? undefined : 1;
+    ({ jobs: this.jobs, fewestJobs: this.fewestJobs } = jobsOf(directory.suite, cells, session));
     this.#directory = directory;
     this.#cells = cells;
     this.#due = cells.map((cell) =>
