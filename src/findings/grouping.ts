@@ -21,7 +21,7 @@ import {
   patternOf,
   seemsApart,
 } from "./pattern.ts";
-import type { SameBug } from "./same-bug.ts";
+import type { SameBug } from "./review/same-bug.ts";
 import type { Sighting } from "./sightings.ts";
 import type { Simulator } from "./simulator.ts";
 import { cutsPower, isBeyond, mayJoin, withGraceful } from "./strength.ts";

@@ -3,29 +3,29 @@
  * accepted one, it ends without the faults that the bug needs, and the bug's script still fails. The runs that show
  * this are the same on every backend.
  */
-import type { PlanInput } from "../../core/plan.ts";
-import type { Run } from "../../core/runner/run.ts";
-import { asTask } from "../../core/runner/tasks.ts";
-import { Cutoff } from "../../core/runtime/cutoff.ts";
-import { playOf, withoutFault } from "../../core/script/play.ts";
-import { withPlayableSchedule } from "../../core/script/schedule.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { listed } from "../../reports/html/format.ts";
-import { isDeterministic } from "../registry.ts";
-import { bestEffort } from "../run/best-effort.ts";
-import { resolve } from "../run/resolve.ts";
-import { isInterrupted, type Session } from "../run/session.ts";
-import { runAndStoreIf, runInMemory } from "../run/stored-run.ts";
-import { withKills } from "../search/shrink/kills.ts";
-import { ACCEPTED } from "./accepted.ts";
-import type { Bug } from "./finding.ts";
-import { faultInWords, isSubset } from "./pattern.ts";
-import { recheck } from "./recheck.ts";
-import type { Scope } from "./review/scope.ts";
-import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "./sightings.ts";
-import { cutsPower, type Need } from "./strength.ts";
-import { declaredEffect, traitsOf } from "./traits.ts";
-import { kindOf, namesSite } from "./violation.ts";
+import type { PlanInput } from "../../../core/plan.ts";
+import type { Run } from "../../../core/runner/run.ts";
+import { asTask } from "../../../core/runner/tasks.ts";
+import { Cutoff } from "../../../core/runtime/cutoff.ts";
+import { playOf, withoutFault } from "../../../core/script/play.ts";
+import { withPlayableSchedule } from "../../../core/script/schedule.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { listed } from "../../../reports/html/format.ts";
+import { isDeterministic } from "../../registry.ts";
+import { bestEffort } from "../../run/best-effort.ts";
+import { resolve } from "../../run/resolve.ts";
+import { isInterrupted, type Session } from "../../run/session.ts";
+import { runAndStoreIf, runInMemory } from "../../run/stored-run.ts";
+import { withKills } from "../../search/shrink/kills.ts";
+import { ACCEPTED } from "../accepted.ts";
+import type { Bug } from "../finding.ts";
+import { faultInWords, isSubset } from "../pattern.ts";
+import { recheck } from "../recheck.ts";
+import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "../sightings.ts";
+import { cutsPower, type Need } from "../strength.ts";
+import { declaredEffect, traitsOf } from "../traits.ts";
+import { kindOf, namesSite } from "../violation.ts";
+import type { Scope } from "./scope.ts";
 
 /** How many failing plans of a bug are repeated, and how many runs its script gets to fail. */
 const MOST = { plans: 2, scriptRuns: 16 };
