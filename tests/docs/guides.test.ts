@@ -8,6 +8,7 @@ import type { Op } from "../../core/history/op.ts";
 import { readAssertions } from "../../core/result/assertions/antithesis.ts";
 import { AssertionLog } from "../../core/runtime/assertions.ts";
 import { runTally } from "../../examples/run-tally.ts";
+import { checkJournals } from "../../protocols/raft/journal/journals.ts";
 import { builtins } from "../../src/registry.ts";
 import { maelstromWorkloads } from "../../workloads/maelstrom/index.ts";
 import { blocks, firsts, names, read, rows } from "./testing/pages.ts";
@@ -67,6 +68,12 @@ it("docs/guides/raft.md has a line that fails an assertion", () => {
   const log = new AssertionLog();
   readAssertions(log, "n1", undefined, example.body);
   expect(log.failures).toMatchObject([{ kind: "always", details: { term: 7 } }]);
+});
+
+it("docs/guides/journals.md has a valid journal", () => {
+  const [{ body: text }] = blocks(read("docs/guides/journals.md"), /^json journal$/);
+  const { verdicts } = checkJournals({ stretches: new Map([["kv1", [{ text }]]]), began: 0, duration: 1 });
+  expect(verdicts).toMatchObject([{ validity: "valid", checked: 6 }]);
 });
 
 describe("the examples", () => {

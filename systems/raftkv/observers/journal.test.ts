@@ -724,6 +724,32 @@ describe("reads", () => {
     });
   });
 
+  it("get from the leader what it had committed when they were first asked", () => {
+    const { n1, n2 } = committed();
+    const ask = (context: number) =>
+      n1.journal.received({ ...envelope(3, 1, 0), type: "read-index", context });
+    const give = (context: number) =>
+      n1.journal.sent({ ...envelope(1, 3, 1), type: "read-index-response", context, index: 2 });
+    ask(7);
+    n1.store([entry(3, 1)]);
+    n2.store([entry(3, 1)]);
+    n1.commitTo(3);
+    ask(7);
+    give(7);
+    give(7);
+    ask(8);
+    expect(violation(() => give(8))).toMatchObject({ invariant: "read-linearizable", member: 1 });
+  });
+
+  it("use no lower index than the leader has given", () => {
+    const { n3 } = trio();
+    n3.journal.readRequested(7, false);
+    n3.journal.received({ ...envelope(1, 3, 1), type: "read-index-response", context: 7, index: 2 });
+    expect(() => n3.ready({ readStates: [{ context: 7, index: 1 }] })).toThrow(
+      "its leader has given it index 2",
+    );
+  });
+
   it("need not see what is committed later", () => {
     const { observer, n1, n2 } = committed();
     observer.of(1).readRequested(7, false);
