@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { slashed } from "../../cluster/files.ts";
 import { textOf } from "../../cluster/services/start/files.ts";
 import { fieldsOf, upwards } from "../../cluster/services/start/packages.ts";
-import { LEAST_NODE } from "../../core/version.ts";
+import { isOldNode, LEAST_NODE, LEAST_NODE_RELEASE } from "../../core/version.ts";
 
 export type NodeVersion =
   { readonly "node-version": string | number } | { readonly "node-version-file": string };
@@ -18,8 +18,7 @@ interface Choice {
 const LEAST: NodeVersion = { "node-version": LEAST_NODE };
 
 /** The names of the releases with long-term support are in alphabetical order, and that of Node 26 begins with L. */
-const isTooOld = (version: string): boolean =>
-  Number.parseInt(version, 10) < LEAST_NODE || /^lts\/[a-k]/i.test(version);
+const isTooOld = (version: string): boolean => isOldNode(version) || /^lts\/[a-k]/i.test(version);
 
 const VERSION = String.raw`v?(\d+(?:\.\d+){0,2}|lts/[a-z*]+|lts|latest|node)`;
 const ALONE = new RegExp(String.raw`^[ \t]*${VERSION}[ \t]*(#.*)?$`, "im");
@@ -47,7 +46,7 @@ export function raisedNode(folder: string = process.cwd()): string | undefined {
   const { tooOld } = choiceIn(folder);
   return (
     tooOld &&
-    `Your project asks for Node ${tooOld}, but Faultline needs Node ${LEAST_NODE}. So the workflow builds and tests your project with Node ${LEAST_NODE}.`
+    `Your project asks for Node ${tooOld}, but Faultline needs Node ${LEAST_NODE_RELEASE}. So the workflow builds and tests your project with Node ${LEAST_NODE}.`
   );
 }
 
