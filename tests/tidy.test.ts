@@ -294,6 +294,8 @@ const excused: { readonly [path: string]: readonly string[] } = {
   "cluster/simulator/world/world.ts": ["timers"],
   // It ends runs from outside, and changes none.
   "src/run/cpu-budget.ts": ["timers"],
+  // Yields to the event loop so that a signal can arrive; takes no time and no value from it.
+  "src/campaign/suite/night.ts": ["timers"],
   // Restores recorded Dates, and reads no clock.
   "checkers/properties/values.ts": ["Date"],
   // Parses the times in results.
