@@ -134,6 +134,14 @@ describe("a run", () => {
     expect(JSON.parse(latest("members/n3/settings.json"))).toMatchObject({ takeOver: true });
   });
 
+  it("fetches the journals of the Raft KV", async () => {
+    const ended = await cli("run --system raftkv --hosts h1,h2 -w register -f none -d 1 -s 1");
+    expect(ended, ended.output).toMatchObject({ status: 0 });
+    expect(result().verdicts).toContainEqual(
+      expect.objectContaining({ checker: "raft-invariants", validity: "valid" }),
+    );
+  });
+
   it("finds a crash during a stop", async () => {
     const faults = "--faults stop --fault-interval 1s --seed 1 --shrink-budget 0";
     const { status, output } = await cli(`run ${REGISTERS} ${faults} --set registers.version=fragile`);
