@@ -13,7 +13,10 @@ export function hastenFirstElection(
   raft: Pick<RaftCore, "term" | "campaign">,
   { preVote, tick }: Pick<Tuning, "preVote" | "tick">,
 ): void {
-  if (!preVote || raft.term !== FOUNDED.term) return;
-  raft.campaign();
-  runtime.timer(tick, () => hastenFirstElection(runtime, raft, { preVote, tick }));
+  // The rules of progress watch a node from its first tick, and would miss an earlier pre-vote.
+  runtime.timer(tick, () => {
+    if (!preVote || raft.term !== FOUNDED.term) return;
+    raft.campaign();
+    hastenFirstElection(runtime, raft, { preVote, tick });
+  });
 }
