@@ -214,10 +214,13 @@ export class DockerMachines implements Machines {
 
   member(node: NodeId, options: MemberOptions): Member {
     const container = this.#get(node);
+    let isOnlyProcess = false;
     const prepare = async (spec: MemberSpec): Promise<Launch> => {
       const service = this.#service(spec);
       await container.become(service, this.#images.get(service) as Inspected);
-      return this.#launch(spec);
+      const launch = this.#launch(spec);
+      isOnlyProcess = launch.isOnlyProcess === true;
+      return launch;
     };
     const member = new ContainerMember(container, options);
     this.#members.set(node, member);
@@ -237,7 +240,7 @@ export class DockerMachines implements Machines {
       usage: () => member.usage(),
       async start(spec) {
         const evidence = await startup.start(node, async () => member.start(await prepare(spec)));
-        container.followAssertions();
+        if (!isOnlyProcess) container.followAssertions();
         // Named services, and nodes that join others, start one after the other, so none can wait for all.
         if (!startsInTurn) await startup.complete(node);
         return evidence;

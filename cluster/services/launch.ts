@@ -93,6 +93,9 @@ export type ProgramInImage = Program & { readonly [IN_IMAGE]?: ImagePlace };
 export const SPARES_PROJECT: unique symbol = Symbol.for("faultline.sparesProject");
 export type SparingProgram = Program & { readonly [SPARES_PROJECT]?: true };
 
+/** Marks a built-in program that is its node's only process, so that no other process can erase its assertions. */
+export const ONLY_PROCESS: unique symbol = Symbol.for("faultline.onlyProcess");
+
 /** A `Program` whose `command` is among its `commands`. These are empty where an image's own command is meant. */
 export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command" | "prepare">> & {
   /** How many of the first commands of `init` are the program's `prepare`. */
@@ -101,6 +104,8 @@ export type Launch = Readonly<Omit<z.output<typeof ProgramFields>, "command" | "
   readonly project?: Project;
   /** Set if it works in the real project, and is not known to leave the project's files alone. */
   readonly mayChangeProject?: boolean;
+  /** Set for a container whose file of assertions needs no watching. */
+  readonly isOnlyProcess?: true;
   /** Set if it gets the path of its journal. */
   readonly writesJournal?: true;
   /** See `jobOf`. */
@@ -194,6 +199,7 @@ export function launchOf(
     ...(ports.length > 0 && { ports }),
     init: [...prepare, ...init],
     ...(writesJournals(system, plan) && { writesJournal: true as const }),
+    ...(backend === "docker" && ONLY_PROCESS in Object(program) && { isOnlyProcess: true as const }),
     ...(prepare.length > 0 && { prepared: prepare.length }),
     ...(backend === "processes" &&
       !others.createDirectory &&

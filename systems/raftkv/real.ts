@@ -2,7 +2,7 @@
 
 import type { ContainerSystem } from "../../cluster/docker/definition.ts";
 import { program, serverBundle } from "../../cluster/installation.ts";
-import { SPARES_PROJECT } from "../../cluster/services/launch.ts";
+import { ONLY_PROCESS, SPARES_PROJECT } from "../../cluster/services/launch.ts";
 import type { Plan } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { admin, leads, ready } from "../etcd/admin.ts";
@@ -57,6 +57,7 @@ export const real: Omit<ContainerSystem<RaftKvOptions>, "name"> = {
       env: { [EXPERIMENT]: JSON.stringify(experiment) },
       createDirectory: false,
       [SPARES_PROJECT]: true,
+      [ONLY_PROCESS]: true,
     };
   },
   ports: PORTS,
