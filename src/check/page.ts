@@ -9,7 +9,7 @@ import { renderReport } from "../../reports/pages/run.ts";
 import { hasTimes } from "../../reports/picture/diagram.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { quote } from "../run/repeat-line.ts";
-import { writeOutput } from "../store/output-file.ts";
+import { writeOutput } from "../store/outputs/output-file.ts";
 import { writeWhole } from "../store/run-files.ts";
 import type { Case } from "./case.ts";
 import type { CheckRequest } from "./request.ts";

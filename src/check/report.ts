@@ -5,7 +5,7 @@ import { limitsOf } from "../flags/limits.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { runReport } from "../run/run-report.ts";
 import { seconds } from "../settings/spellings.ts";
-import { requireReplaceable } from "../store/replaceable.ts";
+import { requireReplaceable } from "../store/outputs/replaceable.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { keepOriginal } from "../store/stored-page.ts";
 import { caseOf, prepared } from "./case.ts";

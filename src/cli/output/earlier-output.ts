@@ -6,7 +6,7 @@ import { realpathSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { unlessThrown } from "../../../core/attempt.ts";
-import { isEarlierOutput, type OutputKind } from "../../store/replaceable.ts";
+import { isEarlierOutput, type OutputKind } from "../../store/outputs/replaceable.ts";
 
 /**
  * Makes `command` remove the file of the flag `--name`. If the flag `yields`, the word after it is an argument

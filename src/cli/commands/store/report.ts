@@ -14,7 +14,7 @@ import { megabytes, pack, SIZE_LIMIT } from "../../../pack/pack.ts";
 import { campaignAt, findingIn, type Subject } from "../../../pack/subject.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import { campaignName } from "../../../store/campaign-files.ts";
-import { requireReplaceable } from "../../../store/replaceable.ts";
+import { requireReplaceable } from "../../../store/outputs/replaceable.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { guardingHeap } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";

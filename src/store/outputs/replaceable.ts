@@ -1,11 +1,11 @@
 /** A flag that names a file replaces only what Faultline has written there before, so that a slip loses no file. */
 import { basename, resolve } from "node:path";
 import { z } from "zod";
-import { headOf, statsOf, textOf } from "../../cluster/files.ts";
-import { unlessThrown } from "../../core/attempt.ts";
-import { ORIGIN_FIELD } from "../../core/history/formats/origin.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { NOUNS } from "./campaign-files.ts";
+import { headOf, statsOf, textOf } from "../../../cluster/files.ts";
+import { unlessThrown } from "../../../core/attempt.ts";
+import { ORIGIN_FIELD } from "../../../core/history/formats/origin.ts";
+import { UsageError } from "../../../core/usage-error.ts";
+import { NOUNS } from "../campaign-files.ts";
 
 const HEAD_BYTES = 65_536;
 /** Later releases name themselves. The pages of all earlier ones begin with the same policy. */
@@ -73,7 +73,7 @@ const KINDS = {
 };
 
 function isJournal(path: string): boolean {
-  return basename(path) === "history.jsonl" && statsOf(resolve(path, "../plan.json")) !== undefined;
+  return basename(path) === "history.jsonl" && statsOf(resolve(path, "../../plan.json")) !== undefined;
 }
 
 export type OutputKind = keyof typeof KINDS;
@@ -91,7 +91,7 @@ function isOfKind(path: string, kind: OutputKind): boolean {
 /** Whether an earlier command has written this file for a flag. The files of a stored run or campaign do not count. */
 export function isEarlierOutput(path: string, kind: OutputKind): boolean {
   const isStored =
-    NOUNS.has(basename(resolve(path, "../../.."))) ||
+    NOUNS.has(basename(resolve(path, "../../../.."))) ||
     ["plan.json", "history.jsonl"].every((name) => statsOf(resolve(path, "..", name)) !== undefined);
   return hasContent(path) && !isStored && isOfKind(path, kind);
 }

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, expect, it } from "vitest";
-import { htmlDocument } from "../../reports/html/document.ts";
-import { html } from "../../reports/html/html.ts";
+import { htmlDocument } from "../../../reports/html/document.ts";
+import { html } from "../../../reports/html/html.ts";
 import { requireReplaceable } from "./replaceable.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-replaceable-"));
