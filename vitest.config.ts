@@ -24,6 +24,7 @@ const MOCKING = [
   "cluster/privileges.test.ts",
   "cluster/services/prepared/results.test.ts",
   "cluster/simulator/elsewhere.test.ts",
+  "cluster/simulator/node/review/exports.test.ts",
   "core/runner/memory.test.ts",
   "core/runtime/heap.test.ts",
   "systems/etcd/downgrade.test.ts",

@@ -4,22 +4,14 @@
  */
 import type { Plan } from "../../core/plan.ts";
 
-/**
- * A property of a built-in `program`, which tells from a service's plan and options whether the program takes the path of
- * a socket as `listen`.
- */
-export const TAKES_SOCKET: unique symbol = Symbol.for("faultline.takesSocket");
-
-interface Marked {
-  readonly [TAKES_SOCKET]?: (plan: Plan, options: unknown) => boolean;
+/** The function `program` of a definition. */
+interface Declared {
+  /** Tells from a service's plan and options whether the program takes the absolute path of a socket as `listen`. */
+  readonly takesSocket?: (plan: Plan, options: unknown) => boolean;
 }
 
 export function takesSocket(program: object | undefined, plan: Plan, options: unknown): boolean {
-  return (program as Marked | undefined)?.[TAKES_SOCKET]?.(plan, options) === true;
-}
-
-export function isSocket(listen: string): boolean {
-  return listen.startsWith("/");
+  return (program as Declared | undefined)?.takesSocket?.(plan, options) === true;
 }
 
 /** PostgreSQL insists on this name, and the other servers take any. */

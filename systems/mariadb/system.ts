@@ -1,8 +1,9 @@
 /** MariaDB: one server with InnoDB. */
+
 import { existsSync } from "node:fs";
+import { isAbsolute } from "node:path";
 import { z } from "zod";
 import type { NodeContext, Program } from "../../cluster/services/program.ts";
-import { isSocket, TAKES_SOCKET } from "../../cluster/services/socket.ts";
 import { markOption } from "../../core/plan/option-marks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { defineSystem } from "../define.ts";
@@ -100,7 +101,7 @@ function program({
     // A version that lacks it must not start if it is asked for.
     options.snapshotIsolation ? "--innodb-snapshot-isolation=ON" : "--loose-innodb-snapshot-isolation=OFF",
   ];
-  const command = isSocket(listen)
+  const command = isAbsolute(listen)
     ? [...server, "--skip-networking", `--socket=${listen}`]
     : server.toSpliced(3, 0, `--bind-address=${listen}`, `--port=${port}`);
   const isSimulated = plan.place === "simulated";
@@ -116,7 +117,7 @@ function program({
   };
 }
 
-program[TAKES_SOCKET] = (): boolean => true;
+program.takesSocket = (): boolean => true;
 
 export const mariadb = defineSystem<MariadbOptions>({
   name: "mariadb",

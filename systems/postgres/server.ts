@@ -1,8 +1,7 @@
 /** What a node of PostgreSQL runs: n1 is the primary, n2 its standby. */
 import { existsSync, readdirSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, isAbsolute, join } from "node:path";
 import type { Command, NodeContext, Program } from "../../cluster/services/program.ts";
-import { isSocket, TAKES_SOCKET } from "../../cluster/services/socket.ts";
 import { quoted } from "../../cluster/shell.ts";
 import type { Plan } from "../../core/plan.ts";
 import { migrateInNode } from "../sql/migrations/command.ts";
@@ -49,7 +48,7 @@ export function program(node: NodeContext<PostgresOptions>): Program {
     ...[...UNTIL_IT_WORKS, join(bin, "pg_basebackup"), "--no-sync", "--checkpoint=fast"],
     ...["--write-recovery-conf", `--host=${nodes[0].address}`, `--port=${port}`, ...CLUSTER],
   ];
-  const sockets = isSocket(listen) ? dirname(listen) : "";
+  const sockets = isAbsolute(listen) ? dirname(listen) : "";
   const settings = {
     ...settingsOf(node.plan, options),
     listen_addresses: sockets ? "" : listen,
@@ -98,7 +97,7 @@ export function program(node: NodeContext<PostgresOptions>): Program {
   };
 }
 
-program[TAKES_SOCKET] = (): boolean => true;
+program.takesSocket = (): boolean => true;
 
 /** Empty for the PATH. */
 export function binOf({ bin }: ServerOptions): string {

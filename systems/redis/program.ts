@@ -1,6 +1,6 @@
 /** What a node runs: a server, and beside it a Sentinel if the topology has them. */
+import { isAbsolute } from "node:path";
 import type { LogPatterns, Program, NodeContext as ProgramContext } from "../../cluster/services/program.ts";
-import { isSocket, TAKES_SOCKET } from "../../cluster/services/socket.ts";
 import type { Plan } from "../../core/plan.ts";
 import { type RedisOptions, topologyOf } from "./options.ts";
 
@@ -34,11 +34,11 @@ export function program(node: ProgramContext<RedisOptions>): Program {
 }
 
 // Sentinels and replicas tell each other the ports at which they listen.
-program[TAKES_SOCKET] = (plan: Plan, options: RedisOptions): boolean =>
+program.takesSocket = (plan: Plan, options: RedisOptions): boolean =>
   topologyOf(plan, options) !== "sentinel";
 
 function serverConfig({ listen, port = PORT, options }: ProgramContext<RedisOptions>): string[] {
-  const where = isSocket(listen)
+  const where = isAbsolute(listen)
     ? ["port 0", `unixsocket ${JSON.stringify(listen)}`]
     : [`bind ${listen}`, `port ${port}`];
   return [...where, "protected-mode no", ...PERSISTENCE[options.persistence]];

@@ -1,5 +1,7 @@
 /** The tester's own requests to real nodes, and whether they serve. */
+
 import net from "node:net";
+import { isAbsolute } from "node:path";
 import type { Nanos, NodeId, Process } from "../../../core/history/op.ts";
 import type { ServiceAddresses } from "../../../core/plan/services.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
@@ -7,7 +9,6 @@ import type { ServiceContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { PROBE_PAUSE, Requests, TIMEOUT, TIMEOUTS_PER_PROBE } from "../../services/admin/requests.ts";
 import { addressesOf, contextIn, portsAt } from "../../services/services.ts";
-import { isSocket } from "../../services/socket.ts";
 import type { Nodes } from "./nodes.ts";
 
 /** A tunnel accepts every connection, and closes it if nothing listens behind it. */
@@ -115,7 +116,7 @@ export class Probes extends Requests {
 
 function accepts(host: string, port: number, timeout: Nanos): Promise<void> {
   const socket = net.connect({
-    ...(isSocket(host) ? { path: host } : { host, port }),
+    ...(isAbsolute(host) ? { path: host } : { host, port }),
     timeout: timeout / MILLISECOND,
   });
   return new Promise<void>((resolve, reject) => {

@@ -73,7 +73,7 @@ const KINDS = {
 };
 
 function isJournal(path: string): boolean {
-  return basename(path) === "history.jsonl" && statsOf(resolve(path, "../../plan.json")) !== undefined;
+  return basename(path) === "history.jsonl" && statsOf(resolve(path, "../plan.json")) !== undefined;
 }
 
 export type OutputKind = keyof typeof KINDS;
@@ -91,7 +91,7 @@ function isOfKind(path: string, kind: OutputKind): boolean {
 /** Whether an earlier command has written this file for a flag. The files of a stored run or campaign do not count. */
 export function isEarlierOutput(path: string, kind: OutputKind): boolean {
   const isStored =
-    NOUNS.has(basename(resolve(path, "../../../.."))) ||
+    NOUNS.has(basename(resolve(path, "../../.."))) ||
     ["plan.json", "history.jsonl"].every((name) => statsOf(resolve(path, "..", name)) !== undefined);
   return hasContent(path) && !isStored && isOfKind(path, kind);
 }
