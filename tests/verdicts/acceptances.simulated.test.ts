@@ -31,7 +31,7 @@ function storeWith(bugs: readonly string[]) {
           if (has("crashes") && !peers.includes(nodes.at(-1)) && adds === 2) throw new Error("out of room");
           if (has("hangs") && adds > 4) return new Promise(() => {});
           if (has("drops the third") && adds === 3) return;
-          if (has("drops the twelfth") && adds === 12) return;
+          if (has("drops the fourth") && adds === 4) return;
           if (has("wipes") && adds % 10 === 0) elements.length = 0;
           elements.push(element);
         },
@@ -60,7 +60,7 @@ describe.each(["simulated", "processes"])("on the backend %s", (place) => {
     ["a restart loses one", ["a restart loses one", "drops the third"], KILLED, "whole"],
     ["a restart loses one", ["a restart loses one", "drops the third"], KILLED, "sharded"],
     // Only the accepted script tells these two apart.
-    ["drops the third", ["drops the twelfth"], {}, "whole", 600],
+    ["drops the third", ["drops the fourth"], {}, "whole", 600],
   ])(
     "accepting that it %s does not cover %j with %j in a %s night",
     (accepted, later, base, course, shrinkBudget = 0) =>
