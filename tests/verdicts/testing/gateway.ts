@@ -23,7 +23,11 @@ export const REPLICAS: readonly Edit[] = [
     "etcd(),",
     'etcd({ lacks: { backups: "we restart the gateways after a restore" } }),',
   ],
-  ["faultline.config.mjs", "    app: {\n", "    app: {\n      replicas: 2,\n"],
+  [
+    "faultline.config.mjs",
+    'app: { ports: [8080], program: (node) => ({ command: ["./faultline-app"], env: env(node) }) },',
+    'app: { replicas: 2, ports: [8080], program: (node) => ({ command: ["./faultline-app"], env: env(node) }) },',
+  ],
   [
     "faultline.config.mjs",
     "  workloads: [api],",
