@@ -2,11 +2,12 @@
 import { type Duplex, PassThrough, type Readable, Writable } from "node:stream";
 import type Docker from "dockerode";
 import { duplexOf } from "../../real/duplex.ts";
+import { loadClient } from "./client.ts";
 import { endpoint } from "./endpoint.ts";
 
 export async function connect(): Promise<Docker> {
   // Loaded here, because few runs need it, and it takes its time.
-  const { default: Client } = await import("dockerode");
+  const Client = await loadClient();
   const [, socketPath] = /^(?:unix|npipe):\/\/(.+)/.exec(endpoint(process.env)) ?? [];
   // All other kinds come from DOCKER_HOST, which dockerode reads itself.
   return new Client(socketPath === undefined ? {} : { socketPath });
