@@ -403,7 +403,8 @@ describe.skipIf(missing !== undefined)("in containers", () => {
   });
 
   it("a compose file's secrets, links, sysctls and hosts reach the container", () => {
-    const files = "/run/secrets/word /proc/sys/net/core/somaxconn /etc/hosts";
+    const files =
+      "/run/secrets/word /proc/sys/net/core/somaxconn /proc/sys/net/ipv4/conf/eth0/arp_ignore /etc/hosts";
     const read = `'${files}'.split(' ').map((file) => fs.readFileSync(file)).join(' ')`;
     const probe = `console.log(${read}.replace(/[^!-~]+/g, ' ')); process.exit(4)`;
     const file = write(
@@ -411,13 +412,14 @@ describe.skipIf(missing !== undefined)("in containers", () => {
       `{ services: {
           db: { image: "${local?.name}", command: sleep 99 },
           job: { image: "${local?.name}", command: [node, -e, "${probe}"], user: "1001", links: ["db:database"],
-                 secrets: [{ source: word, mode: 0400 }], sysctls: { net.core.somaxconn: 77 }, extra_hosts: [far=10.214.255.1] } },
+                 secrets: [{ source: word, mode: 0400 }], sysctls: { net.core.somaxconn: 77, net.ipv4.conf.eth0.arp_ignore: 2 }, extra_hosts: [far=10.214.255.1] } },
         secrets: { word: { content: "hello\\n" } } }`,
     );
     const { output } = run(
       variant("keys", `image: undefined, program: undefined, compose: { file: "${file}", nodes: ["db"] }`),
       [],
     );
-    for (const line of [/hello 77/, /10\.214\.255\.1\s+far/, /\.11\s+database/]) expect(output).toMatch(line);
+    for (const line of [/hello 77 2 /, /10\.214\.255\.1\s+far/, /\.11\s+database/])
+      expect(output).toMatch(line);
   });
 });

@@ -251,7 +251,7 @@ export class RunNetwork implements Switch {
    * Its interface ends in the switch, which is process 1 to it. Joining the daemon's network would take most of the time
    * of its start. Under Podman it joins all the same, or Podman would not hand its /etc/hosts on.
    */
-  async #anchor({ name, hostname, extraHosts = [], sysctls }: Host, number: number): Promise<Helper> {
+  async #anchor({ name, hostname, extraHosts = [], sysctls = {} }: Host, number: number): Promise<Helper> {
     const hosts = this.#hosts.flatMap((host) =>
       namesOf(host).map((each) => `${each}:${this.address(host.name)}`),
     );
@@ -262,7 +262,7 @@ export class RunNetwork implements Switch {
       HostConfig: {
         PidMode: `container:${this.#switch.container.id}`,
         ExtraHosts: [...extraHosts, ...hosts],
-        Sysctls: { ...this.#sysctls, ...sysctls },
+        Sysctls: { ...this.#sysctls, ...forLaterInterface(sysctls) },
       },
     });
     await anchor.shell.run(
@@ -359,4 +359,14 @@ export class RunNetwork implements Switch {
 
 function namesOf({ name, hostname, aliases }: Host): string[] {
   return [...new Set([name, hostname, ...aliases])];
+}
+
+/** An anchor gets its eth0 only after its start. That interface then takes the settings of `default`. */
+function forLaterInterface(sysctls: NonNullable<Host["sysctls"]>): NonNullable<Host["sysctls"]> {
+  const own = Object.entries(sysctls).filter(([name]) => name.includes(".conf.eth0."));
+  const others = Object.entries(sysctls).filter(([name]) => !name.includes(".conf.eth0."));
+  return Object.fromEntries([
+    ...others,
+    ...own.map(([name, value]) => [name.replace("eth0", "default"), value]),
+  ]);
 }
