@@ -1,6 +1,7 @@
 /** What an operator does during the recovery, and which nodes have to recover by themselves. */
 import type { Members } from "../../../core/cluster.ts";
 import type { NodeId } from "../../../core/history/op.ts";
+import { patienceOf } from "../../../core/plan/patience.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { SETTLING_SECONDS } from "../../../core/script/damage.ts";
 import type { Administration } from "./abilities.ts";
@@ -61,7 +62,7 @@ export class Caretaker {
  */
 async function chooseQuorum(nodes: ManagedNodes, members: Members | undefined): Promise<NodeId[]> {
   const { names, system, runtime } = nodes;
-  const { voters = [] } = (await members?.list().catch(() => undefined)) ?? {};
+  const voters = members === undefined ? [] : await listedVoters(nodes, members);
   // Without a leader the members cannot be listed. A learner is still left out, since it could not elect one.
   const thoughtToVote = names.filter((node) => !nodes.get(node).learning);
   const candidates = (voters.length > 0 ? voters : thoughtToVote).filter((node) => !nodes.get(node).vacant);
@@ -73,4 +74,14 @@ async function chooseQuorum(nodes: ManagedNodes, members: Members | undefined): 
   // Of all nodes: a member whose addition is in progress may count as a voter at any moment, and not be there yet.
   const core = new Set(ranked.slice(0, Math.floor(names.length / 2) + 1));
   return candidates.filter((node) => core.has(node));
+}
+
+/** Empty if the members cannot be listed. Without a leader, a real cluster would let each node's request time out in turn. */
+function listedVoters(nodes: ManagedNodes, members: Members): Promise<readonly NodeId[]> {
+  const listed = members.list().then(
+    ({ voters }) => voters,
+    () => [],
+  );
+  if (nodes.plan.place === "simulated") return listed;
+  return Promise.race([listed, nodes.sleep(patienceOf(nodes.plan, SECOND)).then(() => [])]);
 }
