@@ -8,9 +8,9 @@ const cell = (plan: object) => ({
 });
 const session = { sources: {} };
 
-it("a suite of containers gets a job for each trial, and begins with a cluster for each core", () => {
+it("a suite of containers gets a job for each trial, and begins with one more cluster than there are cores", () => {
   const cells = [cell({}), cell({})];
-  expect(jobsOf({}, cells, session)).toEqual({ jobs: 2, fewestJobs: availableParallelism() });
+  expect(jobsOf({}, cells, session)).toEqual({ jobs: 2, fewestJobs: availableParallelism() + 1 });
   expect(jobsOf({}, cells, { ...session, jobs: 1 }).jobs).toBe(1);
 });
 

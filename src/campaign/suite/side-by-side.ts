@@ -28,5 +28,6 @@ export function jobsOf(
   const { jobs, fewestJobs } = clusterJobs();
   // Each job has a thread, whose start takes a CPU-second from the first boots.
   const trials = cells.reduce((sum, cell) => sum + (cell.untilBudget ? Infinity : cell.seeds.length), 0);
-  return { jobs: session.jobs ?? Math.max(1, Math.min(jobs, trials)), fewestJobs };
+  // A suite often has few runs, so a run that waits for room during the first boots would delay the whole suite.
+  return { jobs: session.jobs ?? Math.max(1, Math.min(jobs, trials)), fewestJobs: fewestJobs + 1 };
 }
