@@ -75,18 +75,21 @@ export function forLimits({ addsSeeds, limits }: Study, own: Figures, seeds: num
   for (const [metric, { value, low, high }] of Object.entries(figures)) {
     const most = own.upperBounds?.[metric] ?? value;
     if (!(metric in limits) || most === 0) continue;
-    const { isMaximum, better, percentile, lagPercentile } = metricOf(metric);
-    const late = isMaximum ? REACH.maximum : REACH.other;
+    const late = metricOf(metric).isMaximum ? REACH.maximum : REACH.other;
     const reach = !addsSeeds ? 1 : seeds < SEEDS_FOR_RARE_EVENTS ? REACH.early : late;
-    // A few slow runs hardly move the median of all requests, or a throughput.
-    const room = better === "less" && (percentile ?? lagPercentile) !== 0.5 ? roomForRareRuns({}, seeds) : 1;
     figures[metric] = possible(metric, {
       value,
       low: value - reach * (value - low),
-      high: Math.max(most + reach * (high - most), room * high),
+      high: Math.max(most + reach * (high - most), roomOf(metric, seeds) * high),
     });
   }
   return { ...own, figures };
+}
+
+/** The room that a limit needs after so many seeds. A few slow runs hardly move the median of all requests, or a throughput. */
+export function roomOf(metric: string, seeds: number): number {
+  const { better, percentile, lagPercentile } = metricOf(metric);
+  return better === "less" && (percentile ?? lagPercentile) !== 0.5 ? roomForRareRuns({}, seeds) : 1;
 }
 
 /** The figures with the intervals that decide limits. */

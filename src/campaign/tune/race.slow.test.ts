@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { conclude } from "./conclusion.ts";
+import { nextRound } from "./race.ts";
 import { race } from "./testing/synthetic.ts";
 
 const raced = (...given: Parameters<typeof race>) => conclude(...race(...given));
@@ -45,4 +46,19 @@ it("calls two goals of 0 equivalent, and lets the changes of leader break the ti
 it("names both of two close configurations that beat a third", () => {
   const { answer } = raced(3, (i, _, seed) => ({ outage: i === 2 ? 9 : 1 + ((i + seed) % 2) }));
   expect(answer).toContain("use c0 or c1");
+});
+
+it("gives a lone winner on real nodes all the seeds that a close limit takes in one round", () => {
+  const draw = (i: number) => ({ outage: 1 + i, "leader-changes": 1 });
+  const roundAfterSeven = (limit: number): number[] => {
+    const [study, measured] = race(2, draw, { limits: { "leader-changes": limit } });
+    const real = measured.map((each) => ({
+      ...each,
+      plan: { place: "docker" },
+      readings: each.readings.slice(0, 7),
+    }));
+    return nextRound(study, real);
+  };
+  expect(roundAfterSeven(1.3)).toEqual([36, 7]);
+  expect(roundAfterSeven(3)).toEqual([10, 7]);
 });

@@ -11,6 +11,7 @@ import { isDeterministic } from "../../registry.ts";
 import { asksForLimits } from "./answer/conditions.ts";
 import { baselineOf, changesOf } from "./baseline.ts";
 import { withEffects } from "./effect.ts";
+import { roomOf } from "./figures.ts";
 import { isUnchecked } from "./rating/flaws.ts";
 import { isUnseen, unprovenLimits } from "./rating/limits.ts";
 import { decisive } from "./rating/order.ts";
@@ -103,10 +104,21 @@ function seedsWanted(study: Study, rated: readonly Rated[], least: number, seeks
   const unsettled = rated.filter(isUnsettled);
   // A configuration that was dropped comes back if the one that beat it turns out to be bad, and then has to catch up.
   const fewest = Math.min(...unsettled.map(seedsOf));
-  const next = Math.min(Math.ceil(GROWTH * fewest), fewest < least ? least : MOST_SEEDS);
+  // Jobs are idle at the end of each round, so a winner without open rivals skips the rounds that cannot prove its limit.
+  const next = unsettled.every((each) => each.standing === "best" && lacksRoom(study, each))
+    ? Math.max(least, SEEDS_FOR_RARE_EVENTS)
+    : Math.min(Math.ceil(GROWTH * fewest), fewest < least ? least : MOST_SEEDS);
   const runs = (each: Rated): boolean =>
     unsettled.includes(each) || ((each.standing === "best" || each === baseline) && unsettled.length > 0);
   return rated.map((each) => Math.max(seedsOf(each), runs(each) ? next : 0));
+}
+
+/** Whether a figure is so close to its limit that only `SEEDS_FOR_RARE_EVENTS` can prove that limit. */
+function lacksRoom({ limits }: Study, { figures, readings }: Rated): boolean {
+  return Object.entries(limits).some(([metric, limit]) => {
+    const value = figures[metric]?.value ?? 0;
+    return value <= limit && limit < value * roomOf(metric, readings.length);
+  });
 }
 
 /** A limit that is too strict to be proven gets as many runs as any looser limit could, or it would look better kept. */
