@@ -4,7 +4,7 @@ import net from "node:net";
 import { isAbsolute } from "node:path";
 import type { Nanos, NodeId, Process } from "../../../core/history/op.ts";
 import type { ServiceAddresses } from "../../../core/plan/services.ts";
-import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
+import { MILLISECOND, SECOND, type Timer } from "../../../core/runtime/runtime.ts";
 import type { ServiceContext } from "../../../core/system.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { PROBE_PAUSE, Requests, TIMEOUT, TIMEOUTS_PER_PROBE } from "../../services/admin/requests.ts";
@@ -78,10 +78,27 @@ export class Probes extends Requests {
     const nodes = this.#nodes;
     const began = nodes.now();
     try {
-      await this.#probe(node, this.#timeouts.get(node) ?? TIMEOUT);
+      await this.#acrossElections(() => this.#probe(node, this.#timeouts.get(node) ?? TIMEOUT));
     } finally {
       const next = Math.min(2 * (nodes.now() - began), nodes.plan.timeout * SECOND);
       this.#timeouts.set(node, Math.max(TIMEOUT, Math.round(next)));
+    }
+  }
+
+  /** An election may swallow a probe, which then hangs until its timeout. So each new leader gets a probe of its own. */
+  async #acrossElections(probe: () => Promise<void>): Promise<void> {
+    const { events, runtime } = this.#nodes;
+    const served = Promise.withResolvers<void>();
+    let timer: Timer | undefined;
+    const unsubscribe = events.subscribe(["become-leader"], () => {
+      timer?.cancel();
+      timer = runtime.timer(PROBE_PAUSE, () => void probe().then(served.resolve, () => {}));
+    });
+    try {
+      await Promise.race([probe(), served.promise]);
+    } finally {
+      unsubscribe();
+      timer?.cancel();
     }
   }
 
