@@ -296,9 +296,9 @@ export class Tuning
     this.budget = budget;
     if (!candidates.every(({ plan }) => isDeterministic(plan))) {
       const isShared = session?.sources !== undefined && runsSideBySide(study, candidates, session.project);
-      this.jobs = isShared ? (session.jobs ?? clusterJobs().jobs) : 1;
-      // A further cluster starts only while the machine has room for it.
-      this.fewestJobs = 1;
+      const { jobs, fewestJobs } = clusterJobs();
+      this.jobs = isShared ? (session.jobs ?? jobs) : 1;
+      this.fewestJobs = fewestJobs;
     }
     this.#seeds = candidates.map(() => firstRound(study));
     this.#session = session;
