@@ -45,10 +45,10 @@ matrices:
       faults: [partition, kill, pause, membership, transfer]
     untilBudget: true
     required: false # if this machine cannot simulate Linux programs, the suite skips it and says so
-  # The last two matrices run real nodes in Docker, with short scripts and dense faults that hit the leader.
+  # The last two matrices run real nodes in Docker, with short scripts, a fast load on one key, and dense faults.
   - name: containers
     hunt: true
-    base: { place: docker, workload: register, faults: [partition, kill] }
+    base: { place: docker, workload: register, faults: [partition, kill, delay] }
     seeds: 3
     untilBudget: true
     required: false # without Docker, the suite skips this test and says so

@@ -127,19 +127,23 @@ matrices:
     seeds: 10
     untilBudget: true
   # The last two matrices run real nodes in Docker. With a time limit, they run for all of it, beside the simulator.
-  - name: containers # measures real failovers, with faults that hit the leader and outlast an election
+  - name: containers # measures many real failovers on one cluster, with faults that outlast a short election
     base:
       place: docker
       nodes: 3
       duration: 20
-      faults: [partition, kill]
+      rate: 100
+      faults: [partition, kill, delay]
       target: leaders
-      faultInterval: 3
-      faultDuration: 3
+      faultInterval: 1
+      faultDuration: 1.5
+      raftkv: { electionTicks: 5 }
+      faultSchedule: # one slow link keeps a follower behind
+        - { at: 0, duration: 20, fault: delay, target: follower, value: { delayMs: 15, jitterMs: 10 } }
     vary: { workload: [register, watch] }
     untilBudget: true
     required: false # without Docker, the suite skips these tests and says so
-  - name: container-hunt # runs short scripts and dense faults, first on registers, watches and leases
+  - name: container-hunt # runs a fast load on one key, and then short scripts and dense faults
     hunt: true
     base: { place: docker }
     seeds: 4

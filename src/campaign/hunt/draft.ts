@@ -20,8 +20,8 @@ export type Size = z.infer<typeof Size>;
 
 /** What an aimed trial does, and what the hunt knew of the store when it drew that trial. */
 const Aim = z.object({
-  /** Several listed scripts, many outages, one or two outages, or a fast load without any fault. */
-  kind: z.enum(["scripts", "dense", "brief", "calm"]),
+  /** Several listed scripts, many outages, one or two outages, or a fast load without outages: on one node, or on one key. */
+  kind: z.enum(["scripts", "dense", "brief", "calm", "busy"]),
   /** How many such trials its workload has had before. */
   turn: z.number().int().min(0),
   /** The time of a failover, over the time that the system declares. */

@@ -6,13 +6,15 @@
 import type { Fault } from "../../../core/fault.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
-import { drawOutages, durationFor, isOutage, type Timing } from "./outages.ts";
+import { drawOutages, durationFor, isOutage, rounded, type Timing } from "./outages.ts";
 import { drawRequests, isRequest } from "./requests.ts";
 
 export interface DenseOptions extends Partial<Pick<Timing, "failover" | "leader" | "isRealTime">> {
   readonly faults: readonly Fault[];
   /** The load has room for about so many outages, unless the plan has a `duration`. */
   readonly outages?: number;
+  /** Real links are so fast that a follower is hardly ever behind. This delays the messages of one follower. */
+  readonly hasSlowLink?: boolean;
 }
 
 /** Seconds. It also suits a store without a leader, whose timeouts and retries are usually about as long. */
@@ -25,6 +27,7 @@ const BURSTS = [1, 1, 2, 4];
 const INTERVALS = [1, 2, 2, 4];
 /** How long a load may go on if the outages have kept some operation from ever succeeding, in failovers. */
 const OVERTIME = 5;
+const SLOW_LINK = { fault: "delay", value: { delayMs: 15, jitterMs: 10 } };
 /** A longer load stretches all times, since the size of a schedule is limited. */
 const MOST_FAILOVERS = 500;
 const MOST_ENTRIES = 10_000;
@@ -46,8 +49,13 @@ export function densePlan(plan: PlanInput, options: DenseOptions): PlanInput {
   const requests = faults
     .filter(isRequest)
     .flatMap((fault) => drawRequests(fault, outages, timing, random.fork("requests").fork(fault.name)));
+  // The first outage measures the failover, which takes a store without other faults.
+  const [{ at = 0, duration: length = 0 } = {}] = outages;
+  const target = leader === "leader" ? "follower" : "one";
+  const hasSlowLink = options.hasSlowLink && faults.every(({ name }) => name !== SLOW_LINK.fault);
+  const links = hasSlowLink ? [{ ...SLOW_LINK, at: rounded(at + length), target }] : [];
   // An entry may find its victim down already, or be delayed beyond the end of the load.
-  const schedule = [...outages, ...requests]
+  const schedule = [...outages, ...links, ...requests]
     .slice(0, MOST_ENTRIES)
     .map((entry) => ({ ...entry, optional: true }))
     .sort((a, b) => a.at - b.at);
@@ -64,7 +72,8 @@ export function densePlan(plan: PlanInput, options: DenseOptions): PlanInput {
     duration,
     faults: faults
       .filter((each) => others.includes(each) || schedule.some(({ fault }) => fault === each.name))
-      .map(({ name }) => name),
+      .map(({ name }) => name)
+      .concat(links.map(({ fault }) => fault)),
     ...(schedule.length > 0 && { faultSchedule: schedule }),
   };
 }

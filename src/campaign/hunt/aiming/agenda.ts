@@ -1,11 +1,11 @@
 /**
  * The order of a store's trials where time is real, and a hunt of minutes has only a few dozen trials.
  *
- * The main workloads come first, and get the scripts and the long dense trials. Between those, a tour visits every other
- * workload briefly, since many bugs need no fault or a single fault.
+ * A fast load on one key comes first, since it shows races within seconds. Then the main workloads get the scripts and the
+ * long dense trials. Between those, a tour visits every other workload briefly, since many bugs need no fault or one fault.
  */
 
-import type { WorkloadChoice } from "../../space/space.ts";
+import type { Space, WorkloadChoice } from "../../space/space.ts";
 import type { Aim } from "../draft.ts";
 
 export interface Visit extends Pick<Aim, "kind" | "turn"> {
@@ -27,9 +27,9 @@ const KINDS_OF_TOUR = {
 /** A workload of this weight has more kinds of request than can succeed between two outages. */
 const HEAVY = 3;
 
-/** Yields the visits without end. */
+/** Yields the visits without end. Faults that the user has named get a trial before the load on one key. */
 export function* agendaOf(
-  workloads: readonly WorkloadChoice[],
+  { workloads, namedFaults }: Pick<Space, "workloads" | "namedFaults">,
   hasScripts: (workload: WorkloadChoice) => boolean,
 ): Generator<Visit, never> {
   const usual = MAIN_WORKLOADS.flatMap((name) => workloads.filter((each) => each.name === name));
@@ -46,9 +46,11 @@ export function* agendaOf(
       ...(first ? [{ workload: first, kind: "scripts", turn } as const] : []),
       ...dense.map((workload) => ({ workload, kind: "dense", turn }) as const),
     ];
+    if (turn === 0 && main[0])
+      round.splice(Number(namedFaults), 0, { workload: main[0], kind: "busy", turn });
     for (const visit of round) {
       yield visit;
-      if (main.length < all.length) due += VISITS_PER_MAIN_TRIAL;
+      if (main.length < all.length && visit.kind !== "busy") due += VISITS_PER_MAIN_TRIAL;
       if (turn > 0 || visit === round.at(-1)) for (; due >= 1; due--) yield tour.next().value;
     }
   }

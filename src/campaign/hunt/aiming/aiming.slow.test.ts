@@ -23,9 +23,10 @@ const first = tasks[0] as HuntTask;
 const play = async (bug: string) => observe("register", await runInMemory({ ...first.plan, bug }, builtins));
 const [passed, failed] = [await play(""), await play("follower-reads-locally")];
 
-it("begins with scripts, watches, leases and registers, and soon visits every workload", () => {
-  expect(tasks.slice(0, 5).map(labelOf)).toEqual([
+it("begins with scripts of the named faults, one key, watches, leases and registers, and soon visits every workload", () => {
+  expect(tasks.slice(0, 6).map(labelOf)).toEqual([
     "register scripts",
+    "register busy",
     "watch dense",
     "lease dense",
     "register dense",
@@ -35,10 +36,22 @@ it("begins with scripts, watches, leases and registers, and soon visits every wo
   expect([passed.validity, failed.validity]).toEqual(["valid", "invalid"]);
 });
 
+it("begins with one busy key and a slow link if no faults are named", async () => {
+  const [busy, , , , dense] = take(new Hunter(asIfReal({ faults: undefined }), 1), 5);
+  expect(busy.plan).toMatchObject({ nodes: 3, faults: ["delay"], workloadOptions: { keys: 1 } });
+  const { result } = await runInMemory({ ...busy.plan, bug: "read-joins-question" }, builtins);
+  expect(result.validity).toBe("invalid");
+  // The first outage measures the failover.
+  const outage = dense.plan.faultSchedule.find(({ target }) => target === "leader");
+  const link = dense.plan.faultSchedule.find(({ fault }) => fault === "delay");
+  expect(link).toMatchObject({ at: expect.closeTo(outage.at + outage.duration), target: "follower" });
+  expect((await runInMemory(dense.plan, builtins)).result.validity).toBe("valid");
+});
+
 it("goes on after its journal, with outages that outlast the measured failover", () => {
   const hunter = new Hunter(asIfReal({ raftkv: first.plan.raftkv }), 1);
   hunter.absorb(first, { ...passed, failoverSeconds: 9 });
-  const next = hunter.next();
+  const [, next] = take(hunter, 2);
   expect(labelOf(next)).toBe("watch dense");
   expect(next.plan.faultSchedule?.[0]?.duration).toBeGreaterThan(9);
 });
@@ -58,8 +71,8 @@ it("keeps what the user has set", () => {
     maxFaultDuration: 0.4,
     nodes: 5,
   };
-  for (const { plan } of take(new Hunter(asIfReal(limits), 1), 4)) {
-    expect(plan).toMatchObject(limits);
+  for (const { plan, draft } of take(new Hunter(asIfReal(limits), 1), 5)) {
+    expect(plan).toMatchObject(draft.aim?.kind === "busy" ? { ...limits, faults: [] } : limits);
     expect(whyBeyondLimits(plan.script ?? plan.faultSchedule ?? [], limits)).toBeUndefined();
   }
   const { plan } = new Hunter(asIfReal({ workload: "register", faultInterval: 7 }), 1).next();

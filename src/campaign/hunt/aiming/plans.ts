@@ -1,4 +1,5 @@
 /** Makes the plan of an aimed trial. The plan follows from the trial's draft, so that a later hunt can repeat the trial. */
+import { settingsOf } from "../../../../core/plan/hints.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
 import { seededRandom } from "../../../../core/runtime/random.ts";
 import { playedFaults } from "../../../../core/script/play.ts";
@@ -14,11 +15,13 @@ import type { Trial, Turn } from "../strategies/strategy.ts";
 import { joinedScripts } from "./scripts.ts";
 
 /** The operations per second of a workload's successive trials. Leases get old under a slow load, and a fast load has races. */
-const RATES = { dense: [80, 30, 200], brief: [120], calm: [400] };
+const RATES = { dense: [80, 30, 200], brief: [120], calm: [400], busy: [400] };
 /** For how many outages a load has room. */
 const OUTAGES = { dense: 11, brief: 2 };
 /** The seconds of a load without faults grow with the weight of its workload. */
 const CALM = { least: 3, perWeight: 1.5 };
+/** The seconds of the load on one key. */
+const BUSY = 4;
 /** Seconds. Even a store that fails over slowly gets several trials in a few minutes. */
 const LONGEST_LOAD = 25;
 /** The choices that waste the least time. A client whose request hangs tests nothing, and a run ends by outwaiting its leases. */
@@ -46,7 +49,11 @@ export function aimedTrial(space: Space, draft: Draft, { weight }: Pick<Turn, "w
   const faults = (playedFaults({ script }) ?? draft.faults).flatMap((name) =>
     space.faults.filter((fault) => fault.name === name && applies(space, fault, workload.name)),
   );
-  const preferred: Preferred = { ...PREFERRED, timeout: aim.kind === "calm" || aim.isPatient ? [5] : [1] };
+  const preferred: Preferred = {
+    ...PREFERRED,
+    ...(aim.kind === "busy" && { [`${workload.name}.keys`]: [1] }),
+    timeout: aim.kind === "calm" || aim.kind === "busy" || aim.isPatient ? [5] : [1],
+  };
   const choiceWeight = (label: string, value: unknown): number =>
     preferred[label]?.includes(value) === false ? 0 : (weight?.(choiceKey(label, value)) ?? 1);
   const preferences = { faults, faultWeight: () => 1, choiceWeight, calm: true, longest: 0 };
@@ -129,12 +136,19 @@ function loaded(
   const rate = RATES[kind][aim.turn % RATES[kind].length];
   const seconds = (outages: number): number => durationFor(outages, failover, space.fixed.faultDuration);
   const [least, wanted] =
-    kind === "calm" ? [CALM.least, CALM.perWeight * weight] : [seconds(1), seconds(OUTAGES[kind])];
+    kind === "calm" || kind === "busy"
+      ? [CALM.least, kind === "busy" ? BUSY : CALM.perWeight * weight]
+      : [seconds(1), seconds(OUTAGES[kind])];
   const duration = Math.max(least, Math.min(wanted, LONGEST_LOAD));
-  return madeDense(
-    space,
-    drawn,
-    { duration, rate },
-    { failover, leader: aim.hasLeader ? "leader" : "leaders" },
-  );
+  const leader = aim.hasLeader ? "leader" : "leaders";
+  // Drawn options may throttle a fast load, or answer its reads without a round trip.
+  const options = kind === "busy" && { [space.system.name]: settingsOf(space.fixed, space.system.name) };
+  const hasSlowLink = (kind === "busy" || kind === "dense") && mayDelay(space);
+  return madeDense(space, { ...drawn, ...options }, { duration, rate }, { failover, leader, hasSlowLink });
+}
+
+/** Whether a link may be slow for a whole load, which the user's limits on faults would forbid. */
+function mayDelay({ faults, fixed }: Space): boolean {
+  const isLimited = (fixed.target ?? fixed.faultDuration ?? fixed.maxFaultDuration) !== undefined;
+  return !isLimited && faults.some(({ name }) => name === "delay");
 }

@@ -64,7 +64,7 @@ export class Aiming implements Strategy {
   #hasLeader: boolean | undefined;
 
   constructor({ space, recalled, ledger, failover }: Hunter) {
-    const { system, workloads } = space;
+    const { system } = space;
     this.#space = space;
     this.#ledger = ledger;
     this.#failover = failover;
@@ -72,7 +72,7 @@ export class Aiming implements Strategy {
     if (system.leads ?? system.logs?.events?.["become-leader"]) this.#hasLeader = true;
     const allowsScripts = settingsAgainstScripts(space).length === 0;
     this.#agenda = agendaOf(
-      workloads,
+      space,
       ({ name }) =>
         allowsScripts && !!unlessThrown(() => joinedScripts(space, name, sizeOf(space), true).length),
     );
@@ -137,7 +137,7 @@ export class Aiming implements Strategy {
       for (const name of names) this.#uses.set(name, (this.#uses.get(name) ?? 0) + 1);
       return names;
     };
-    if (kind === "calm" || kind === "scripts") return [];
+    if (kind !== "dense" && kind !== "brief") return [];
     const outages = next(kind === "dense" ? 2 : 1, isOutage);
     if (kind === "brief" && outages.length > 0) return outages;
     // A skewed clock costs no service, but some options of a system hold only without it.
