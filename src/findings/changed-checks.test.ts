@@ -6,6 +6,7 @@ import type { FindingRecord } from "./records.ts";
 it.each([
   ["raftkv", "raft-invariants: vote-kept", "docker", true],
   ["raftkv", "progress-invariants: missing heartbeat", "processes", true],
+  ["raftkv", "progress-invariants: missing checkpoint", "processes", false],
   ["raftkv", "linearizable: stale read", "docker", true],
   ["raftkv", "ground-truth: lost write", "simulated", true],
   ["raftkv", "ground-truth: lost write", "docker", false],

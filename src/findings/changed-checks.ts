@@ -45,11 +45,15 @@ export function whyUnchecked(record: FindingRecord, given: PlanInput, project: R
   return `the check that found the bug is off, since ${check.path} is ${check.off ?? "not set"}; restore that setting to test a fix`;
 }
 
+/** These rules of progress count only the time without faults, which a real node cannot know. */
+const NEED_CALM = ["no leader", "stalled apply", "missing checkpoint"];
+
 /** Whether only the simulator's view inside the nodes shows a violation, and the nodes' journals do not. */
 function needsSimulator(signature: string, hasJournals: () => boolean): boolean {
   const [checker, anomaly = ""] = signature.split(": ");
   if (checker === "ground-truth" || (checker === RAFT_INVARIANTS && anomaly in RULES)) return true;
-  return (checker === RAFT_INVARIANTS || checker === "progress-invariants") && !hasJournals();
+  if (checker === "progress-invariants") return NEED_CALM.includes(anomaly) || !hasJournals();
+  return checker === RAFT_INVARIANTS && !hasJournals();
 }
 
 /** Says so if the script runs without an option that the bug was seen with, since its code may then be unchanged. */

@@ -26,11 +26,12 @@ export function passesSentence(answer: Answer): string {
 
 /** Of a script that has failed. A run shows only a symptom, which a second bug may have too. */
 export function failureSentences(answer: Answer): string[] {
-  const { runs, rate, isFallback } = answer;
+  const { runs, rate, isFallback, isUnderLoad } = answer;
+  const what = isUnderLoad ? "faults under random load" : "steps";
   return [
     isFallback
       ? `the bug's ${undecidedSteps(answer)}, but another of its plans broke the same guarantee in run ${runs}`
-      : `the bug's steps broke the same guarantee again in run ${runs}${rate.failed > 0 ? `; ${rateInWords(rate)}` : ""}`,
+      : `the bug's ${what} broke the same guarantee again in run ${runs}${rate.failed > 0 ? `; ${rateInWords(rate)}` : ""}`,
     "if you have fixed the bug, either the fix is partial, or these steps also show another bug",
   ];
 }

@@ -65,6 +65,8 @@ export interface Presence extends Evidence {
   readonly state: "there" | "gone" | "unknown";
   /** The plan that failed. */
   readonly failing?: PlanInput | undefined;
+  /** Set if that plan is not the bug's script, but its faults under random load. */
+  readonly isUnderLoad?: boolean;
   /** Why it is unknown. */
   readonly why?: string | undefined;
   /** Set if it is unknown because the script misses its moment, as when a fix has removed the call that it aims at. */

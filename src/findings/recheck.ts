@@ -15,6 +15,7 @@ import { CpuBudget } from "../run/cpu-budget.ts";
 import { resolve } from "../run/resolve.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
+import { carryOver, symptomsOf } from "./backends/carry-over.ts";
 import { checkersBehind, whyUnchecked } from "./changed-checks.ts";
 import { explains, isSubset, type Pattern } from "./pattern.ts";
 import { type Lab, NO_PLAN, type Presence, presenceAfter, presenceOf } from "./presence.ts";
@@ -40,6 +41,8 @@ export interface Terms {
   readonly passes?: number | undefined;
   /** Set if the caller's hunt stands in for a script that decides nothing. Otherwise the listed cases near it do. */
   readonly isHunted?: boolean;
+  /** Set if a finding of the simulator is to be confirmed on real nodes. Then `trials` must be set too. */
+  readonly isCarriedOver?: boolean;
   /** Chooses the seeds and timings. By default, each campaign that could not decide gets new ones. */
   readonly seed?: number | undefined;
   /** By default, a run stays in memory. */
@@ -67,7 +70,8 @@ const SEEDS = 2 ** 31;
 
 export async function recheck(record: FindingRecord, terms: Terms, session: Session): Promise<Rechecked> {
   const unchecked = whyUnchecked(record, terms.given, session.project);
-  if (unchecked !== undefined) return { ...NO_PLAN, why: unchecked };
+  const hasSymptoms = terms.isCarriedOver && symptomsOf(record).length > 0;
+  if (unchecked !== undefined && !hasSymptoms) return { ...NO_PLAN, why: unchecked };
   const lab = new FindingLab(record, terms, session);
   let presence = NO_PLAN;
   try {
@@ -78,7 +82,11 @@ export async function recheck(record: FindingRecord, terms: Terms, session: Sess
         plan: lab.read(each.plan),
         passes: i === 0 ? terms.passes : 0,
       }));
-      presence = await decide(shrunk, reproducers, lab);
+      const [best] = reproducers;
+      presence =
+        terms.isCarriedOver && best && !lab.keepsTimings
+          ? await carryOver(best, shrunk, lab.read(record.plans.at(-1) ?? record.plans[0]), lab)
+          : await decide(shrunk, reproducers, lab);
     }
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
@@ -247,7 +255,10 @@ class FindingLab implements Lab {
 
   #ownAmong(sightings: readonly Sighting[]): Sighting | undefined {
     const { patterns, plans } = this.#record;
-    const sighting = showing(patterns, sightings);
+    const symptoms = this.#terms.isCarriedOver ? symptomsOf(this.#record) : [];
+    const sighting =
+      showing(patterns, sightings) ??
+      sightings.find(({ violation }) => symptoms.includes(violation.signature));
     // A whole trial may call what the shrunk run does not need, and so fail by another bug of the same name.
     const isForeign = ({ traits, plans: [plan] }: Sighting): boolean =>
       plan.script === undefined &&

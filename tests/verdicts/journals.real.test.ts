@@ -25,6 +25,16 @@ it("an acknowledgement before its fsync is found without a fault, and the report
   expect(project.read("store/latest/report.html")).toContain("Logs at ");
 });
 
+it("repro confirms a broken invariant of the simulator by the stale read that follows it", async () => {
+  const project = open();
+  const { output } = await project.check({
+    args: "hunt read-before-own-commit --blind --seed 1 --jobs 1",
+    code: 1,
+  });
+  const [id] = /F-[0-9a-f]{6}/.exec(output);
+  await project.check({ args: `repro ${id} --place processes`, code: 1, prints: [/THERE .* Stale read/] });
+});
+
 testCases(open, {
   "a real node reports that it has raised its term for a pre-vote": {
     args: `${RAFT_KV} -d 1s --faults none --bug pre-vote-raises-term`,

@@ -43,7 +43,7 @@ export async function confirmationsOf(
 }
 
 /** The shrunk settings, such as a single key, may make the failure likelier, or may have suited only one seed. */
-function underLoad(whole: Plan, short: Plan, steps: readonly Step[]): Plan[] {
+export function underLoad(whole: Plan, short: Plan, steps: readonly Step[]): Plan[] {
   const round: Step[] = [{ wait: WAITS.healed }];
   for (const step of [...steps.filter(({ load }) => load === undefined), { wait: WAITS.calls }]) {
     const before = round.at(-1)?.wait;

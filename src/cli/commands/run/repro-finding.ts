@@ -54,7 +54,7 @@ type Flags = GoneFlags & { readonly only?: string; readonly allow?: readonly str
 /** CPU-seconds for the simulated runs of the finding's script, unless `--trials` limits them. */
 const MOST_CPU_SECONDS = 600;
 /** How many runs are made on another backend or cluster than the finding's, where passes decide nothing. */
-const ELSEWHERE_TRIALS = 3;
+const ELSEWHERE_TRIALS = 6;
 
 /** Also one that is cut short, so that its error names the store's findings. */
 export function isFindingId(text: string): boolean {
@@ -106,6 +106,8 @@ export async function reproduceFinding(name: string, command: Command): Promise<
       seed: allowance.seed ?? 0,
       secondsLeft: limits.secondsLeft,
       isHunted: typeof question !== "string",
+      isCarriedOver:
+        isDeterministic({ place: record.backend }) && !isDeterministic({ place }) && !isShared(place),
       onRun: (runs: number) => status.update(() => `${record.id}  ${counted(runs, "run")}`),
       ...(isDeterministic({ place }) ? !trials && { cpuSeconds: MOST_CPU_SECONDS } : { run: keep }),
     };
