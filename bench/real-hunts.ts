@@ -1,14 +1,15 @@
 /**
  * Measures blind hunts of the Raft KV in containers:
  *
- *   npm run bench -- real-hunts bugs [BUG...]   which bugs they find; by default twelve that `--seed` draws from those that clients can see
+ *   npm run bench -- real-hunts bugs [BUG...]   which bugs they find, and which findings of the simulator `repro` confirms
  *   npm run bench -- real-hunts failovers       how many leaders are elected in a minute, besides each cluster's first leader
  *   npm run bench -- real-hunts clean           `--trials 40` without a bug, half of them beside four busy processes
  *
- * `--against CHECKOUT` measures that built checkout too. Each hunt gets `--budget 180` (in seconds), `--place docker`,
- * `--seed 1`, and any `--faults` and `--jobs`.
+ * `--against CHECKOUT` measures that built checkout too. Each hunt gets `--budget 150` (in seconds), `--place docker`,
+ * `--seed 1`, and any `--faults` and `--jobs`. By default, the seed draws fifteen bugs of the server that a simulated hunt
+ * finds in 20 CPU-seconds, and that need no fault of a disk. Run it without root, so that no hunt has such faults.
  */
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +25,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { against: text, budget: text, place: text, seed: text, faults: text, jobs: text, trials: text },
 });
-const { against, budget = "180", place = "docker", seed = "1", trials = "40", ...passed } = values;
+const { against, budget = "150", place = "docker", seed = "1", trials = "40", ...passed } = values;
 const [mode = "", ...named] = positionals;
 
 /** A hunt deletes the runs that pass, so the nodes' logs are opened while they exist. */
@@ -41,34 +42,52 @@ function openLogs(store: string, logs: Map<number, { run: string; descriptor: nu
   }
 }
 
+function programOf(checkout: string): string {
+  return resolve(checkout, JSON.parse(fs.readFileSync(join(checkout, "package.json"), "utf8")).bin.faultline);
+}
+
+function journalIn(store: string) {
+  const [journal] = fs.globSync("**/trials.jsonl", { cwd: store });
+  if (journal === undefined) throw new Error(`the hunt in ${store} has left no journal`);
+  const lines = fs.readFileSync(join(store, journal), "utf8").trim().split("\n");
+  return lines.map((line) => JSON.parse(line));
+}
+
+/** Whether real nodes confirm the simulator's finding of a bug. Undefined if the bug is none for the sample. */
+function isConfirmed(checkout: string, bug: string): boolean | undefined {
+  using folder = fs.mkdtempDisposableSync(join(tmpdir(), "faultline-bench-"));
+  const faultline = (words: string): string =>
+    spawnSync(process.execPath, [programOf(checkout), ...words.split(" ")], {
+      cwd: folder.path,
+      encoding: "utf8",
+    }).stdout;
+  faultline(`hunt ${bug} --blind --budget 30s --jobs 1 --shard 1/1 --seed ${seed}`);
+  const [file] = fs.globSync(join(folder.path, "store/findings/F-*.json"));
+  if (file === undefined || journalIn(folder.path).some(({ cpuSeconds }) => cpuSeconds > 20))
+    return undefined;
+  const { id, patterns } = JSON.parse(fs.readFileSync(file, "utf8"));
+  if (/power|disk|sync/.test(patterns[0].faults.join())) return undefined;
+  return JSON.parse(faultline(`repro ${id} --place ${place} --json`)).presence === "there";
+}
+
 async function hunt(checkout: string, words: readonly string[], ownSeed = seed) {
   const store = fs.mkdtempSync(join(tmpdir(), "faultline-bench-"));
-  const { bin } = JSON.parse(fs.readFileSync(join(checkout, "package.json"), "utf8"));
   // Only a hunt with shards keeps a journal.
   const flags = Object.entries({ ...passed, place, seed: ownSeed, store, shard: "1/1", "shrink-budget": 0 });
   const command = [
-    resolve(checkout, bin.faultline),
+    programOf(checkout),
     "hunt",
     ...words,
     ...flags.map(([name, value]) => `--${name}=${value}`),
   ];
   const logs: Parameters<typeof openLogs>[1] = new Map();
   const timer = setInterval(() => openLogs(store, logs), 500);
-  const [code] = await once(
+  await once(
     spawn(process.execPath, command, { cwd: store, stdio: ["ignore", "ignore", "inherit"] }),
     "exit",
   );
   clearInterval(timer);
-  const journal = fs
-    .readdirSync(store, { recursive: true, encoding: "utf8" })
-    .find((file) => file.endsWith("trials.jsonl"));
-  if (journal === undefined) throw new Error(`the hunt in ${store} exited with ${code}, and left no journal`);
-  const entries = fs
-    .readFileSync(join(store, journal), "utf8")
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line));
-  const results: (HuntResult & { seconds: number })[] = entries.flatMap(({ result, seconds }) =>
+  const results: (HuntResult & { seconds: number })[] = journalIn(store).flatMap(({ result, seconds }) =>
     result ? { ...result, seconds } : [],
   );
   const elections = [...logs.values()].flatMap(({ run, descriptor }) => {
@@ -83,27 +102,27 @@ async function hunt(checkout: string, words: readonly string[], ownSeed = seed) 
 }
 
 async function bugs(checkout: string): Promise<void> {
-  const visible = plantedBugs.filter(
-    ({ area, checker, plan }) =>
-      area !== "client" && !checker.endsWith("-invariants") && plan?.raftkv?.peerTransport !== "datagram",
-  );
-  const names =
-    named.length > 0
-      ? named
-      : seededRandom(Number(seed))
-          .shuffle(visible)
-          .slice(0, 12)
-          .map(({ name }) => name);
-  let found = 0;
-  for (const name of names) {
+  // Real nodes have neither the simulator's client nor datagrams.
+  const drawn = seededRandom(Number(seed))
+    .shuffle(plantedBugs)
+    .filter(({ area, plan }) => area !== "client" && plan?.raftkv?.peerTransport !== "datagram");
+  const counts = { all: 0, found: 0, confirmed: 0 };
+  for (const name of named.length > 0 ? named : drawn.map((bug) => bug.name)) {
+    const confirmed = isConfirmed(checkout, name);
+    if (confirmed === undefined && named.length === 0) continue;
     const { results } = await hunt(checkout, [name, "--blind", `--budget=${budget}s`]);
     const first = results.find(({ validity }) => validity === "invalid");
-    if (first) found++;
-    console.log(
-      `  ${name}: ${first ? `${first.seconds.toFixed(0)} s, ${first.summary.slice(0, 80)}` : `missed in ${results.length} trials`}`,
-    );
+    if (first) counts.found++;
+    if (confirmed) counts.confirmed++;
+    const outcome = first
+      ? `found after ${first.seconds.toFixed(0)} s, ${first.summary.slice(0, 80)}`
+      : `missed in ${results.length} trials`;
+    console.log(`  ${name}: ${confirmed ? "confirmed" : "not confirmed"}, ${outcome}`);
+    if (++counts.all === (named.length || 15)) break;
   }
-  console.log(`  found ${found} of ${names.length}`);
+  console.log(
+    `  of ${counts.all} bugs, hunts found ${counts.found}, and repro confirmed ${counts.confirmed}`,
+  );
 }
 
 function printVerdicts(label: string, results: readonly HuntResult[]): void {
