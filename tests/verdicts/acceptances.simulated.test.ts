@@ -1,5 +1,5 @@
 /** On every backend, an accepted bug lets a night pass, and a second bug beside it or in its place does not. */
-import { cpSync, globSync } from "node:fs";
+import { cpSync, globSync, rmSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
 import { simulatorWithGuests } from "../../cluster/simulator/programs/backend.ts";
@@ -89,7 +89,7 @@ describe.each(["simulated", "processes"])("on the backend %s", (place) => {
 });
 
 it.each(["simulated", "processes"])(
-  "the rare bug of a shard on %s fails the next night, merged or not",
+  "the rare bug of a shard on %s fails the next night, whether the shard is merged, alone or killed",
   (place) =>
     NightlyProject.open(async (project) => {
       project.writeCode({ bugs: { counter: 2, set: 0 }, isRare: true });
@@ -99,6 +99,10 @@ it.each(["simulated", "processes"])(
       await project.night("whole", { ...options, shard: "1/2" });
       cpSync("store", "lone", { recursive: true });
       expectVerdict(await project.night("whole", { first: LUCKY, store: "lone" }), "invalid");
+      cpSync("store", "killed", { recursive: true });
+      for (const concluded of globSync("killed/{findings,campaigns/*/{finished,summary.*,index.html}}"))
+        rmSync(concluded, { recursive: true });
+      expectVerdict(await project.night("whole", { first: LUCKY, store: "killed" }), "invalid");
       await project.night("whole", { ...options, shard: "2/2" });
       const { outcome } = await merge(["store"], { ...project.options, shrinkBudget: 600 });
       expect(outcome.tracked).toMatchObject([{ id, state: "new" }]);

@@ -1,4 +1,4 @@
-/** A night that was killed has left only its trials and histories. The next night turns the failures among them into findings. */
+/** A killed night or shard has left only its trials and histories. The next night turns the failures among them into findings. */
 
 import { relative } from "node:path";
 import { slashed } from "../../../../cluster/files.ts";
@@ -11,7 +11,7 @@ import { reasonOf } from "../../../run/best-effort.ts";
 import { quote } from "../../../run/repeat-line.ts";
 import { withDefaults } from "../../../run/resolve.ts";
 import type { Session } from "../../../run/session.ts";
-import type { CampaignFiles } from "../../../store/campaign-files.ts";
+import { CampaignFiles } from "../../../store/campaign-files.ts";
 import { problemOf } from "../../../store/stored-json.ts";
 import { reopenRun } from "../../executor/abandoned-run.ts";
 import { type BegunRun, BegunRuns } from "../../executor/begun-runs.ts";
@@ -46,8 +46,13 @@ export async function reviewKilledNights(
   const others = nightsBeside(tonight).filter((night) => night.name !== tonight.name);
   const last = others.find((night) => night.has(SUITES.file));
   const unfinished = others.filter((night) => !night.has(SUITES.file) || (night === last && lacksIds(night)));
+  const shards = CampaignFiles.below(session.store, "campaigns").filter(
+    (shard) =>
+      !shard.has(SUITES.file) &&
+      unlessThrown(() => SuiteDirectory.open(shard.path))?.suite.name === tonight.suite.name,
+  );
   const unreviewed: Unreadable[] = [];
-  for (const night of unfinished.reverse())
+  for (const night of [...unfinished, ...shards].reverse())
     try {
       // A night that has written its page has also recorded its findings.
       if (!night.has(PAGE)) {
