@@ -346,18 +346,21 @@ describe("shrink", () => {
 
 systemTest("does not take an operation that failed by itself for one that was not served", async () => {
   const heal = { at: 0, f: "heal-all", value: null };
-  const late = (f: string, value: Call["value"]) => ({ at: 100, thread: 0, f, value });
+  // A call has to keep failing for the whole bound.
+  const late = (...calls) => [
+    heal,
+    ...[100, 200].flatMap((at) => calls.map((call) => ({ at, thread: 0, ...call }))),
+  ];
+  const release = { f: "release", value: null };
   const stalled = { checker: "liveness", anomaly: "no progress" };
-  const alone = await play(
-    parsePlan({ workload: "lock", faults: [], script: [heal, late("release", null)] }),
-  );
+  const alone = await play(parsePlan({ workload: "lock", faults: [], script: late(release) }));
   const slow = await play(
-    parsePlan({ faults: [], timeout: 0.001, script: [heal, { ...late("write", 1), key: "r0" }] }),
+    parsePlan({ faults: [], timeout: 0.001, script: late({ f: "write", value: 1, key: "r0" }) }),
   );
   expect([alone, slow].map(({ result }) => shows(result, stalled))).toEqual([true, true]);
   expect([alone, slow].map((each) => isUnasked(each, stalled))).toEqual([true, false]);
 
-  const script = [heal, late("release", null), late("acquire", { ttl: 2 })];
+  const script = late(release, { f: "acquire", value: { ttl: 2 } });
   const both = parsePlan({ workload: "lock", faults: [], timeout: 0.001, script });
   const { plan } = await shrink(both, within(150));
   expect(plan.script?.map(({ f }) => f)).toContain("acquire");
