@@ -27,12 +27,16 @@ it("an acknowledgement before its fsync is found without a fault, and the report
 
 it("repro confirms a broken invariant of the simulator by the stale read that follows it", async () => {
   const project = open();
-  const { output } = await project.check({
+  const { out } = await project.check({
     args: "hunt read-before-own-commit --blind --seed 1 --jobs 1",
     code: 1,
+    anomaly: "raft-invariants: read-linearizable",
   });
-  const [id] = /F-[0-9a-f]{6}/.exec(output);
-  await project.check({ args: `repro ${id} --place processes`, code: 1, prints: [/THERE .* Stale read/] });
+  const [id] = /F-[0-9a-f]{6}/.exec(out);
+  expect(await project.run({ args: `repro ${id} --place processes` })).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/THERE .* Stale read/),
+  });
 });
 
 testCases(open, {
