@@ -13,7 +13,8 @@ it("runs the best two configurations on processes, and finds the simulator's ord
   const study = {
     name: "s",
     question: "?",
-    base: { workload: "set", nodes: 3, rate: 10, concurrency: 12, duration: 2, faultSchedule },
+    // Some clients have to be free when the outage ends, while the others wait for the dead leader.
+    base: { workload: "set", nodes: 3, rate: 10, concurrency: 60, duration: 2, faultSchedule },
     vary: { "raftkv.electionTicks": [5, 25] },
     metrics: ["outage"],
     goal: "outage",
