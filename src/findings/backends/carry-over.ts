@@ -38,7 +38,8 @@ export async function carryOver(best: Reproducer, short: Plan, whole: Plan, lab:
   const undecided = { ...NO_PLAN, rate: Rate.parse(best) };
   let refusal: string | undefined;
   for (let next = waiting.shift(); next && lab.limit?.() === undefined; next = waiting.shift()) {
-    const plan = variationOf(next.plan, next.runs++);
+    const plan = variationOf(next.plan, next.runs && next.runs + (lab.first ?? 0));
+    next.runs++;
     try {
       if (lab.shows(await lab.run(plan), plan))
         return { ...undecided, state: "there", why: undefined, isUnderLoad: next.plan !== best.plan };
