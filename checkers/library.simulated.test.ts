@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { tarball } from "../tests/compatibility/testing/installation.ts";
+import { tarball } from "../tests/testing/installation.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 

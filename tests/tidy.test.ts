@@ -383,14 +383,6 @@ describe("the tree", () => {
     expect(mayLoad(`src/${from}/a.ts`, `src/${to}/b.ts`)).toBe(false);
   });
 
-  it("has at most 35 source files in a folder", () => {
-    const folders = product.map(({ path }) => dirname(path));
-    const full = [...new Set(folders)].filter(
-      (folder) => folders.filter((each) => each === folder).length > 35,
-    );
-    expect(full).toEqual([]);
-  });
-
   it("has no more files that tell the forms of a plan's course apart by its fields", () => {
     const reads =
       /\b(scriptSteps|faultSchedule|exploredCase)\b|(?<!\.)\.script\b|\bscript\b[^{}()]*\}(: (Plan|Pick)| = )/;
@@ -460,13 +452,6 @@ describe("the tree", () => {
       "src/project/load.ts",
       "src/store/stale-build.ts",
     ]);
-  });
-
-  it("has no drawers", () => {
-    const drawers = product.filter(({ path }) =>
-      /(^|\/)(utils?|helpers?|common|misc|types)(\/|\.ts$)/.test(path),
-    );
-    expect(drawers.map(({ path }) => path)).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { TSC } from "./compatibility/testing/installation.ts";
+import { TSC } from "./testing/installation.ts";
 
 it("the package's types accept right calls, and reject wrong ones", () => {
   const options = "--ignoreConfig --noEmit --strict --skipLibCheck --module nodenext --types node".split(" ");

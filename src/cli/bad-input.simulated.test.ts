@@ -4,7 +4,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
 import { program } from "../../cluster/installation.ts";
-import { copyOf, faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { copyOf } from "../../tests/stored/testing/copy.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 
 let home: string;
 beforeEach(() => {

@@ -2,7 +2,6 @@ import { tmpdir } from "node:os";
 import type { Command } from "commander";
 import { describe, expect, it } from "vitest";
 import { version } from "../../core/version.ts";
-import { offeredBy } from "../../tests/compatibility/testing/help.ts";
 import { programFor } from "./program.ts";
 import { queuePassword } from "./queue-password.ts";
 import { inProcess } from "./testing/in-process.ts";
@@ -44,7 +43,7 @@ it.each(everyCommand(root))(
     expect(lines.filter(({ length }) => length > SCREEN.columns)).toEqual([]);
     expect(lines.length).toBeLessThanOrEqual(SCREEN.lines);
 
-    const flags = (help: string): string[] => offeredBy(help).map((flag) => flag.replace("=", ""));
+    const flags = (help: string): string[] => help.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gm) ?? [];
     const longs = command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? [])));
     expect(flags((await call(`${path} --help --all`)).out)).toEqual(expect.arrayContaining(longs));
     if (longs.some((long) => !flags(out).includes(long)))

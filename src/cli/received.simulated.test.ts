@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { embedded, extracted } from "../../reports/html/html.ts";
 import { RUN_RECORD } from "../../reports/pages/run.ts";
-import { type Ended, faultline, started } from "../../tests/compatibility/testing/command-line.ts";
+import { type Ended, faultline, started } from "../../tests/testing/command-line.ts";
 import { MAIN } from "./testing/main.ts";
 
 const ETCD = { system: "etcd", swarm: true, faults: ["kill"], etcd: { binary: "./marker.sh" } };

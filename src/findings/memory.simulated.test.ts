@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 import type { HuntOutcome } from "../campaign/hunt/conclusion.ts";
 import type { TrackedFinding } from "./finding.ts";
 

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 import type { SuiteOutcome } from "../campaign/suite/conclusion.ts";
 
 const text = (...path: string[]): string => readFileSync(join(...path), "utf8");

@@ -5,7 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { faultline, started } from "../../tests/compatibility/testing/command-line.ts";
+import { faultline, started } from "../../tests/testing/command-line.ts";
 import type { SuiteOutcome } from "../campaign/suite/conclusion.ts";
 import { commitsOf, labelOf } from "./words.ts";
 

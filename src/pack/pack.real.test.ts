@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { flawsOf } from "../../reports/pages/testing/accessibility.ts";
 import { launchBrowser } from "../../reports/pages/testing/browser.ts";
-import { copyOf } from "../../tests/compatibility/testing/command-line.ts";
+import { copyOf } from "../../tests/stored/testing/copy.ts";
 import { folder } from "../project/testing/folder.ts";
 import { paste } from "./testing/paste.ts";
 

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { htmlDocument } from "../../reports/html/document.ts";
 import { extracted, html } from "../../reports/html/html.ts";
 import { titleOf } from "../../reports/pages/pack.ts";
-import { copyOf } from "../../tests/compatibility/testing/command-line.ts";
+import { copyOf } from "../../tests/stored/testing/copy.ts";
 import { builtins } from "../registry.ts";
 import { recordIn } from "../store/report-file.ts";
 import { pack } from "./pack.ts";

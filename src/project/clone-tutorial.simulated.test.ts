@@ -3,9 +3,9 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
 import { unprinted } from "../../tests/docs/testing/output.ts";
 import { blocks, FOLDERS, read, root } from "../../tests/docs/testing/pages.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 import { folder } from "./testing/folder.ts";
 import { patch } from "./testing/store-tutorial.ts";
 

@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { dirname, join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
 import { root } from "../../tests/docs/testing/pages.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 import { INPUTS, inputsOf, recordInputs } from "../store/stale-build.ts";
 import { folder, init } from "./testing/folder.ts";
 

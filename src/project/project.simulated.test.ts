@@ -16,8 +16,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
-import { tarball } from "../../tests/compatibility/testing/installation.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
+import { tarball } from "../../tests/testing/installation.ts";
 import { init } from "./testing/folder.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));

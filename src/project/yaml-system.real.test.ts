@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
 import { commandLines } from "../../tests/docs/testing/pages.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 
 it.each([
   ["--faults kill --duration 3s --fault-interval 1s", 0, /VALID/],

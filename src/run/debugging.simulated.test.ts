@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { program } from "../../cluster/installation.ts";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 import { JOURNAL, journal } from "./testing/journal.ts";
 
 const CLIENT = fileURLToPath(new URL("testdata/inspector-client.mjs", import.meta.url));

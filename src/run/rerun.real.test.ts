@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 import { JOURNAL, journal } from "./testing/journal.ts";
 
 /** A folder with a journal that refuses the simulator, and the command line for that system. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { onPath } from "../../cluster/installation.ts";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-servers-"));
 afterAll(() => fs.rmSync(home, { recursive: true }));

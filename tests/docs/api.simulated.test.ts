@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { install, TSC } from "../compatibility/testing/installation.ts";
+import { install, TSC } from "../testing/installation.ts";
 import { blocks, pages, read, root } from "./testing/pages.ts";
 
 const reference = pages.filter((page) => /^docs\/reference\/api(\.md|\/)/.test(page));

@@ -87,7 +87,7 @@ it("the index has every page", () => {
   expect(pages.filter((page) => !listed.includes(page) && !page.includes("/api/"))).toEqual([]);
 });
 
-it("messages and comments name pages of the manual, not pointers", () => {
+it("messages and comments name pages of the manual", () => {
   const wrong = sources.flatMap((source) =>
     [...read(source).matchAll(/(?<!\w\/)docs\/[\w/-]+\.md/g)]
       .filter(([page]) => !pages.includes(page))

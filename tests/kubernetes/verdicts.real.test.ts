@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { install } from "../compatibility/testing/installation.ts";
+import { install } from "../testing/installation.ts";
 import { bootKubernetes, type Kubernetes, lacksKubernetes } from "./testing/cluster.ts";
 import { manifest } from "./testing/manifests.ts";
 import { PATIENCE } from "./testing/witnessed-store.ts";

@@ -5,7 +5,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, it, vi } from "vitest";
 import { parse } from "yaml";
-import { started } from "../compatibility/testing/command-line.ts";
+import { started } from "../testing/command-line.ts";
 import { projectsOf, testdata } from "./testing/cases.ts";
 import { PARTIAL_FIXES } from "./testing/partial-fixes.ts";
 import { MISTAKES, plant } from "./testing/styled.ts";

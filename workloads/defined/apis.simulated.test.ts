@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, it } from "vitest";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-apis-"));
 cpSync(fileURLToPath(new URL("../../examples/orders", import.meta.url)), home, { recursive: true });

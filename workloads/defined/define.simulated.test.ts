@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { runPlan } from "faultline";
 import { afterAll, describe, expect, it } from "vitest";
 import bank from "../../examples/transfers/system.ts";
-import { faultline } from "../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../tests/testing/command-line.ts";
 import accounts, { deposits } from "./testdata/system.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-defined-"));

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { projectOf } from "../../../src/project/config.ts";
 import { runInMemory } from "../../../src/run/stored-run.ts";
-import { faultline } from "../../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../../tests/testing/command-line.ts";
 import register from "./testdata/register/system.ts";
 
 const REGISTER = fileURLToPath(new URL("testdata/register/system.ts", import.meta.url));

@@ -6,8 +6,7 @@ import { MORE_TIME } from "../scope.ts";
 import { HuntOutcome } from "./outcome.ts";
 import { pageOfHunt } from "./page.ts";
 
-const FILE =
-  "tests/compatibility/testdata/0.8.0/projects/dense/store/hunts/diary/2027-01-03-094244/summary.json";
+const FILE = "tests/stored/testdata/0.8.0/projects/dense/store/hunts/diary/2027-01-03-094244/summary.json";
 const stored = HuntOutcome.parse(JSON.parse(readFileSync(FILE, "utf8")));
 const [finding] = stored.findings;
 const earlier = { ...finding, id: "F-000000", headline: "Old bug: it is gone", state: "gone", fails: false };

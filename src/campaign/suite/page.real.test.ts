@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { flawsOf } from "../../../reports/pages/testing/accessibility.ts";
 import { launchBrowser } from "../../../reports/pages/testing/browser.ts";
-import { faultline } from "../../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../../tests/testing/command-line.ts";
 import { CampaignFiles } from "../../store/campaign-files.ts";
 import { renderPage } from "../output/page.ts";
 import type { SuiteOutcome } from "./conclusion.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { faultline } from "../../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../../tests/testing/command-line.ts";
 import { folder } from "../../project/testing/folder.ts";
 import { buildGo } from "../../project/testing/languages.ts";
 import { projectWith } from "./testing/guess.ts";

@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect } from "vitest";
-import { type Ended, faultline } from "../../../tests/compatibility/testing/command-line.ts";
+import { type Ended, faultline } from "../../../tests/testing/command-line.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { onTestFinished } from "vitest";
-import { type Ended, faultline } from "../../../tests/compatibility/testing/command-line.ts";
+import { type Ended, faultline } from "../../../tests/testing/command-line.ts";
 
 export const JOURNAL = fileURLToPath(new URL("../testdata/journal/system.mjs", import.meta.url));
 

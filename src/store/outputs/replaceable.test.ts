@@ -16,7 +16,7 @@ function replacing(kind, content) {
 }
 
 it("replaces the pages of this release and of every earlier one", () => {
-  const testdata = "tests/compatibility/testdata";
+  const testdata = "tests/stored/testdata";
   const earlier = readdirSync(testdata, { recursive: true })
     .filter((name) => /\.html(\.gz)?$/.test(name))
     .map((name) => (name.endsWith(".gz") ? gunzipSync : Buffer.from)(readFileSync(join(testdata, name))));
@@ -26,7 +26,7 @@ it("replaces the pages of this release and of every earlier one", () => {
 });
 
 it("replaces the results of every release, but none of its plans and other stored files", () => {
-  const testdata = "tests/compatibility/testdata";
+  const testdata = "tests/stored/testdata";
   const stored = (pattern) =>
     readdirSync(testdata, { recursive: true })
       .filter((name) => pattern.test(name))

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll } from "vitest";
-import { type Ended, faultline } from "../../../tests/compatibility/testing/command-line.ts";
+import { type Ended, faultline } from "../../../tests/testing/command-line.ts";
 
 /** Returns what runs `faultline run` there with more flags. */
 export function project(): (flags: string) => Promise<Ended> {

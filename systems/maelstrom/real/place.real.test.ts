@@ -9,7 +9,7 @@ import { liveThreads } from "../../../cluster/proc.ts";
 import { failuresOf } from "../../../core/result/failure.ts";
 import { exitCode } from "../../../core/result.ts";
 import { example, runLine } from "../../../src/cli/testing/maelstrom.ts";
-import { started } from "../../../tests/compatibility/testing/command-line.ts";
+import { started } from "../../../tests/testing/command-line.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-maelstrom-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));

@@ -10,24 +10,6 @@ const docs = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8"
   .filter((name) => name.endsWith(".md"))
   .map((name) => `docs/${name}`)
   .sort();
-/** The paths that released versions name. Only the package has them. */
-export const pointers =
-  `api assertions bugs check checkers cli clients compare compatibility determinism docker etcd-api
-    etcd-bugs extending faults findings glossary guarantees guests history hunt maelstrom performance plans preflight
-    processes queue raftkv real-clusters redis regions reports scenarios serve server simulated-systems sql suites
-    systems tuning tutorial upgrades workloads yaml-systems zookeeper
-    databases/lockstep evidence/studies guides/compare
-    databases/preflight databases/redis databases/zookeeper debugging/causes debugging/determinism debugging/trust
-    evidence/applications evidence/bugs evidence/gallery evidence/library-bugs guides/apis guides/assertions
-    guides/attached guides/check guides/docker guides/init guides/processes guides/queue guides/regions
-    guides/simulated-systems guides/watches guides/yaml-systems reference/applications reference/backends
-    reference/etcd-api reference/exploring reference/guests reference/history reference/hunts reference/machines
-    reference/maelstrom reference/own-workloads reference/reports reference/server reference/stores
-    reference/studies reference/suites start/comparison start/go
-    internals/backends internals/linux internals/raftkv internals/reports internals/runs internals/search
-    internals/simulator internals/campaigns internals/services internals/snapshots`
-    .split(/\s+/)
-    .map((name) => `docs/${name}.md`);
 export const pages = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md", ...docs];
 export const FOLDERS =
   "src systems core protocols tests workloads nemesis checkers cluster reports bench examples".split(" ");

@@ -18,7 +18,7 @@ import { isDeepStrictEqual } from "node:util";
 import { split } from "shlex";
 import { afterAll, beforeAll, it } from "vitest";
 import { CommandLine, type Ended, NODE } from "../../../src/cli/testing/command-line.ts";
-import { install } from "../../compatibility/testing/installation.ts";
+import { install } from "../../testing/installation.ts";
 import { type Expectation, type Outcome, verify } from "./expectation.ts";
 import { goProgram } from "./go-program.ts";
 import { type Edit, plant } from "./styled.ts";

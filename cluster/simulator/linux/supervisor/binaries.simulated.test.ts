@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, it } from "vitest";
-import { install } from "../../../../tests/compatibility/testing/installation.ts";
+import { install } from "../../../../tests/testing/installation.ts";
 import { sourceDigest } from "./binaries.ts";
 
 const cwd = fs.mkdtempSync(join(tmpdir(), "unbuilt-"));

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { split } from "shlex";
 import { afterAll, expect, it } from "vitest";
-import { faultline, started } from "../../../../tests/compatibility/testing/command-line.ts";
+import { faultline, started } from "../../../../tests/testing/command-line.ts";
 import { init } from "../../../project/testing/folder.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-hunt-"));

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { split } from "shlex";
 import { afterAll, expect, it } from "vitest";
-import { faultline } from "../../../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../../../tests/testing/command-line.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-pairs-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));

@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { failuresOf } from "../../../../core/result/failure.ts";
 import { exitCode } from "../../../../core/result.ts";
 import { extracted } from "../../../../reports/html/html.ts";
-import { faultline } from "../../../../tests/compatibility/testing/command-line.ts";
+import { faultline } from "../../../../tests/testing/command-line.ts";
 import { challenges, example, runLine } from "../../testing/maelstrom.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-maelstrom-"));

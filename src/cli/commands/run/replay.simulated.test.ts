@@ -4,7 +4,8 @@ import { basename, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { embedded, extracted, textOf } from "../../../../reports/html/html.ts";
 import { RUN_RECORD } from "../../../../reports/pages/run.ts";
-import { copyOf, faultline } from "../../../../tests/compatibility/testing/command-line.ts";
+import { copyOf } from "../../../../tests/stored/testing/copy.ts";
+import { faultline } from "../../../../tests/testing/command-line.ts";
 import type { RunRecord } from "../../../store/report-file.ts";
 
 it("replay says when a run came from another build", async () => {

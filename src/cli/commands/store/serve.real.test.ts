@@ -101,7 +101,7 @@ it("opens with the latest night once there is one, and everybody can read its pa
     "0.6.0/projects/kv",
     "0.5.0/projects/kv",
   ]) {
-    const stored = new URL(`../../../../tests/compatibility/testdata/${project}/store`, import.meta.url);
+    const stored = new URL(`../../../../tests/stored/testdata/${project}/store`, import.meta.url);
     cpSync(stored, join(home, "store"), { recursive: true, filter: (path) => !path.endsWith("latest") });
   }
   await page.reload();

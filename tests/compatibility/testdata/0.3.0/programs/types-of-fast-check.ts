@@ -1,1 +1,0 @@
-export type { EtcdOptions, RaftKvOptions } from "faultline/fast-check";

@@ -1,0 +1,85 @@
+/** npm, pnpm and Yarn install the tarball as the manual says. `.ci/install managers` has the last two. */
+import { exec } from "node:child_process";
+import { once } from "node:events";
+import fs from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, it, onTestFinished } from "vitest";
+import { tarball } from "../testing/installation.ts";
+
+const MANUAL = fs.readFileSync(new URL("../../docs/reference/compatibility.md", import.meta.url), "utf8");
+
+const FILES = {
+  "package.json": '{ "private": true, "type": "module" }',
+  "pnpm-workspace.yaml": /`(allowBuilds: .*?)`/.exec(MANUAL)![1]!,
+  "server.ts": `import { createServer } from "node:http";
+    enum Port { Http = 8080 }
+    let last: number = 0;
+    createServer((_, response) => response.end(String(++last))).listen(Port.Http);`,
+  "system.ts": `import { resolve } from "node:path";
+    import { defineSystem } from "faultline";
+    export default defineSystem({
+      name: "ids",
+      defaults: { place: "simulated", nodes: 1, faults: [], duration: 1, rate: 10 },
+      ports: [8080],
+      program: () => ({ command: ["node", "--import", "tsx", resolve("server.ts")] }),
+      clients: { "unique-ids": ({ http }) => ({ generate: () => http.get("/") }) },
+    });`,
+};
+
+it.each([
+  ["npm", "npm install --no-audit --save-dev ", "npx --no", "package-lock.json"],
+  ["pnpm", "pnpm add --store-dir .cache --save-dev ", "pnpm exec", "pnpm-lock.yaml"],
+  ["Yarn", "yarn add --dev faultline@", "yarn", ".pnp.cjs"],
+])(
+  "%s installs a package that runs a TypeScript guest and calls Docker",
+  async (_, add, run, lock) => {
+    const cwd = fs.mkdtempSync(join(tmpdir(), "faultline-managers-"));
+    onTestFinished(() => fs.rmSync(cwd, { recursive: true }));
+    for (const [name, text] of Object.entries(FILES)) fs.writeFileSync(join(cwd, name), text);
+    const env: NodeJS.ProcessEnv = {
+      NODE_EXTRA_CA_CERTS: process.env.INSTALL_CA_CERTS,
+      ...process.env,
+      PATH: `${process.env.PACKAGE_MANAGERS}:${process.env.PATH}`,
+      DOCKER_HOST: `unix://${cwd}/docker.sock`,
+      XDG_CACHE_HOME: join(cwd, ".cache"),
+      // With a folder for Node's headers, the optional addons of ssh2 do not download them.
+      npm_config_nodedir: cwd,
+      YARN_GLOBAL_FOLDER: join(cwd, ".cache/yarn"),
+      YARN_ENABLE_TELEMETRY: "false",
+      // Yarn holds back a release in its first days, so the test would fail just after each update of a dependency.
+      YARN_NPM_MINIMAL_AGE_GATE: "0",
+    };
+    const sh = (line: string) =>
+      promisify(exec)(line, { cwd, env }).then(
+        ({ stdout, stderr }) => stdout + stderr,
+        ({ code, stdout, stderr }) => `exit ${code}: ${stdout}${stderr}`,
+      );
+    // Yarn does not read npm's settings.
+    env.YARN_NPM_REGISTRY_SERVER = (await sh("npm config get registry --silent")).trim();
+
+    expect(await sh(add + tarball(cwd))).not.toMatch(/^exit /);
+    expect(fs.readFileSync(join(cwd, lock), "utf8").includes("ssh2")).toBe(true);
+    expect(await sh(`${run} faultline run --system ./system.ts --seed 1`)).toMatch(/^VALID.*report\.html/s);
+
+    if (lock === ".pnp.cjs") {
+      fs.writeFileSync(join(cwd, ".gitignore"), ".cache\n.yarn\n.pnp.*\nstore\n");
+      fs.writeFileSync(join(cwd, "suite.yaml"), "{ name: s, matrices: [{ name: m }] }");
+      await sh("git init && git add . && git -c user.name=A -c user.email=a@example.invalid commit -m Begin");
+      const compared = await sh(
+        `${run} faultline suite --system ./system.ts --against HEAD --trials 1 --jobs 1`,
+      );
+      expect(compared).toMatch(/NOT WORSE|CANNOT TELL/);
+    }
+
+    const daemon = createServer((_request, response) => response.writeHead(500).end("closed for today"));
+    await once(daemon.listen(join(cwd, "docker.sock")), "listening");
+    onTestFinished(() => void daemon.close());
+    expect(await sh(`${run} faultline run --place docker --faults none`)).toMatch(
+      /^exit 254: .*closed for today/s,
+    );
+  },
+  600_000,
+);

@@ -1,0 +1,13 @@
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { onTestFinished } from "vitest";
+
+/** A scratch copy of what `release` wrote, which is removed after the test. */
+export function copyOf(release: string): string {
+  const home = mkdtempSync(join(tmpdir(), "faultline-stored-"));
+  cpSync(fileURLToPath(new URL(`../testdata/${release}`, import.meta.url)), home, { recursive: true });
+  onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+  return home;
+}

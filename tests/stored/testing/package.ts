@@ -1,0 +1,91 @@
+/** The packed package, at work in copies of what releases wrote. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { gunzipSync } from "node:zlib";
+import { beforeAll, expect } from "vitest";
+import { type Ended, faultline, started } from "../../testing/command-line.ts";
+import { install } from "../../testing/installation.ts";
+
+interface Copy {
+  readonly path: string;
+  call(line: string): Promise<Ended>;
+  text(file: string): string;
+  json(file: string): ReturnType<typeof JSON.parse>;
+  /** Serves the store until the test ends, and returns the origin. */
+  serve(): Promise<string>;
+  /** The value of `expression` in a module of this folder, where `load` imports TypeScript. */
+  evaluate(expression: string): unknown;
+}
+
+export interface Installed {
+  /** The project that has the package. */
+  readonly home: string;
+  /** The path of the package's command. */
+  readonly main: string;
+  /** Copies a folder of testdata/ into the project, and unpacks its compressed files. */
+  open(folder: string): Copy;
+}
+
+/** Installs the package and `libraries` before the tests of a file, and removes them afterwards. */
+export function installed(libraries: readonly string[] = []): Installed {
+  const project = { home: "", main: "", open: (folder: string): Copy => copy(folder, project) };
+  beforeAll(() => {
+    project.home = mkdtempSync(join(tmpdir(), "faultline-installed-"));
+    project.main = install(project.home, libraries);
+    return () => rmSync(project.home, { recursive: true });
+  });
+  return project;
+}
+
+function copy(folder: string, { home, main }: Installed): Copy {
+  const path = mkdtempSync(join(home, "project-"));
+  cpSync(new URL(`../testdata/${folder}`, import.meta.url), path, { recursive: true });
+  for (const file of readdirSync(path, { recursive: true, encoding: "utf8" }))
+    if (file.endsWith(".gz"))
+      writeFileSync(join(path, file.slice(0, -3)), gunzipSync(readFileSync(join(path, file))));
+  // A project with a bundle beside it is at the last of the commits that its nights name.
+  const bundle = fileURLToPath(new URL(`../testdata/${folder}.bundle`, import.meta.url));
+  if (existsSync(bundle))
+    for (const words of [
+      ["init", "--initial-branch=main"],
+      ["fetch", bundle, "main"],
+      ["reset", "--hard", "FETCH_HEAD"],
+    ])
+      execFileSync("git", words, { cwd: path, stdio: "pipe" });
+  const text = (file: string): string => readFileSync(join(path, file), "utf8");
+  return {
+    path,
+    text,
+    json: (file) => JSON.parse(text(file)),
+    call: (line) => faultline(line.split(" "), path, main),
+    async serve() {
+      const [line] = await once(started(["serve", "--port", "0"], path, main).stdout!, "data");
+      return /^http:\/\/[^/]+/.exec(String(line))![0];
+    },
+    evaluate(expression) {
+      const source = `import { createJiti } from "jiti";
+        const load = createJiti(import.meta.url, { nativeModules: ["faultline"] }).import;
+        console.log(JSON.stringify(${expression}));`;
+      writeFileSync(join(path, "evaluate.js"), source);
+      const { stdout, stderr } = spawnSync(process.execPath, ["evaluate.js"], {
+        cwd: path,
+        encoding: "utf8",
+      });
+      expect(stderr).toBe("");
+      return JSON.parse(stdout);
+    },
+  };
+}
+
+/** Expects a page at each path, with all the words that follow the path. */
+export async function expectPages(origin: string, pages: readonly (readonly string[])[]): Promise<void> {
+  for (const [path, ...words] of pages) {
+    const response = await fetch(origin + path);
+    const body = await response.text();
+    expect([path, response.status, words.filter((word) => !body.includes(word))]).toEqual([path, 200, []]);
+  }
+}
