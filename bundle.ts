@@ -25,22 +25,13 @@ const bundled = {
   },
 } satisfies BuildOptions;
 
-/** Libraries that most commands or the server load, and that Node is slow to find and link. */
-const INLINED = [
-  "@bufbuild/protobuf",
-  "commander",
-  "import-meta-resolve",
-  "jose",
-  "picocolors",
-  "pino",
-  "prom-client",
-  "set-cookie-parser",
-  "shlex",
-  "sorted-btree",
-  "vega",
-  "vega-lite",
-  "zod",
-];
+/**
+ * The bundles contain each development dependency that they import, and load the other libraries from the installation.
+ * Zod is installed only for its types, since Node is slow to find and link its modules.
+ */
+const EXTERNAL = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).filter(
+  (name) => name !== "zod",
+);
 
 /** Puts the script of reports in place of the module that builds it, in the bundles and among the single modules. */
 function builtScript(): Plugin {
@@ -56,14 +47,12 @@ function builtScript(): Plugin {
 
 /** Node takes longer to find and link a thousand modules than a short run lasts. The entry points share chunks, and so state. */
 async function bundlePackage(): Promise<Metafile> {
-  // Libraries in dist/node_modules, where a build of 0.5.0 has put some, would hide the installed ones.
-  for (const folder of ["dist/bundle", "dist/node_modules"]) rmSync(folder, { recursive: true, force: true });
-  const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
+  rmSync("dist/bundle", { recursive: true, force: true });
   const { metafile } = await build({
     ...bundled,
     plugins: [builtScript(), deferredLibraries, largeChunks],
     entryPoints: CHUNKED_PROGRAMS.map((path) => `${path}.ts`),
-    external: libraries.filter((name) => !INLINED.includes(name)),
+    external: EXTERNAL,
     splitting: true,
     outbase: ".",
     outdir: "dist",

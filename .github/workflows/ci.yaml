@@ -64,14 +64,14 @@ jobs:
       - run: npm ci
       - run: npm run test:system tests/portable
 
-  # Each bundled library is among these dependencies, at the version of the lock file.
+  # The audit includes the development dependencies, since most bundled libraries are among them.
   audit:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v6
-      - run: npm audit --omit=dev
+      - run: npm audit
 
   # A patch of Node can change what guests rely on, so each night tests the latest one.
   latest-node:
