@@ -76,11 +76,6 @@ export class Findings {
     if (!this.anomalies.some((found) => isSame(found, anomaly))) this.anomalies.push(anomaly);
   }
 
-  /** @deprecated Use `addLazily`. */
-  tell(name: string, guarantee: string, about: () => Omit<Anomaly, "name" | "guarantee">): void {
-    this.addLazily(name, guarantee, about);
-  }
-
   get none(): boolean {
     return this.anomalies.length === 0;
   }

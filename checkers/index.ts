@@ -15,7 +15,20 @@ export type { FaultEffect } from "../core/history/declared.ts";
 export { FormatError } from "../core/history/formats/text-source.ts";
 export { History, MalformedHistory, type Operation } from "../core/history/history.ts";
 export { parseHistory, printHistory } from "../core/history/notation.ts";
-export type * from "../core/history/op.ts";
+export type {
+  Call,
+  Completion,
+  FunctionName,
+  Invocation,
+  Json,
+  Nanos,
+  NodeId,
+  Op,
+  Outcome,
+  Process,
+  Signature,
+  Thread,
+} from "../core/history/op.ts";
 export { checkAll, compose, worst } from "../core/result/compose.ts";
 export { type Conventions, type Specification, specifications } from "./catalogue/catalogue.ts";
 export { guess, mismatch } from "./catalogue/recognition.ts";

@@ -262,13 +262,8 @@ export interface Aim {
 export interface Links {
   /** True if only the connections of clients can be delayed and reset: pairs with {@link CLIENTS} as one end. */
   readonly onlyClients?: boolean;
-  /**
-   * Injects a fault into each directed pair. Several faults on one pair combine. Every built-in backend has this
-   * method, and `linksOf(cluster).inject` works with any backend.
-   */
-  inject?(pairs: readonly (readonly [from: NodeId, to: NodeId])[], fault: LinkFault): Promise<LinkHandle>;
-  /** @deprecated Call `linksOf(cluster).inject`. A backend still implements this method. */
-  spoil(pairs: readonly (readonly [from: NodeId, to: NodeId])[], fault: LinkFault): Promise<LinkHandle>;
+  /** Injects a fault into each directed pair. Several faults on one pair combine. */
+  inject(pairs: readonly (readonly [from: NodeId, to: NodeId])[], fault: LinkFault): Promise<LinkHandle>;
   /** Breaks the open connections between two nodes once, with a reset. */
   reset(a: NodeId, b: NodeId): Promise<Json>;
   /** Breaks the connections of all clients of a node once. */
@@ -353,10 +348,8 @@ export type DiskFault =
   | { readonly kind: "loss" };
 
 export interface Disks {
-  /** Injects a fault into the node's disk. Every built-in backend has it, and `disksOf(cluster).inject` works with any. */
-  inject?(node: NodeId, fault: DiskFault): Promise<Json>;
-  /** @deprecated Call `disksOf(cluster).inject`. A backend still implements this method. */
-  spoil(node: NodeId, fault: DiskFault): Promise<Json>;
+  /** Injects a fault into the node's disk. */
+  inject(node: NodeId, fault: DiskFault): Promise<Json>;
   /**
    * The counts of `heal` so far, if the backend can read them at once.
    *

@@ -1,6 +1,7 @@
 /** The public API: what is needed to test a system of one's own, and to run plans from code. */
 
 export { z } from "zod";
+// That file is the list of another entry point. Its model `etcd` gives way to the service of that name.
 export * from "../checkers/index.ts";
 export type { Phenomenon } from "../checkers/isolation/phenomena.ts";
 export type { Holds } from "../checkers/properties/property.ts";
@@ -13,9 +14,6 @@ export type {
   Tenancy,
 } from "../cluster/attached/definition.ts";
 export type { Compose, ContainerSystem, Image } from "../cluster/docker/definition.ts";
-export { dockerPlace } from "../cluster/docker/place.ts";
-export { processPlace } from "../cluster/processes/place.ts";
-export type { Control, Invocation, MemberSpec, Membership, Peer, System } from "../cluster/real/system.ts";
 export { readEnvFile } from "../cluster/services/env-file.ts";
 export { digestOfInputs } from "../cluster/services/prepared/inputs.ts";
 export { replies } from "../cluster/services/probes.ts";
@@ -26,6 +24,7 @@ export type {
   NamedMember,
   NodeContext as ProgramContext,
   OperatorRequests,
+  Peer,
   Program,
   RealSystem,
   ServiceNodeContext,
@@ -52,10 +51,45 @@ export type {
 export { type RequestTarget, request, type Service, serve } from "../cluster/simulator/models/rpc.ts";
 export type { Client, Handlers, InvokeContext } from "../core/client.ts";
 export { DefiniteError } from "../core/client.ts";
-export { type DiskControl, disksOf, type LinkControl, linksOf } from "../core/cluster/abilities.ts";
+export { disksOf, linksOf } from "../core/cluster/abilities.ts";
 export { type Noter, noter } from "../core/cluster/client-notes.ts";
 export { type Endpoint, type EndpointTls, tlsOf } from "../core/cluster/endpoint.ts";
-export type * from "../core/cluster.ts";
+export type {
+  Abilities,
+  Ability,
+  Admin,
+  Aim,
+  Backups,
+  Clients,
+  Clocks,
+  Cluster,
+  ClusterEvent,
+  Commands,
+  Cpus,
+  DiskFault,
+  Disks,
+  Events,
+  Lag,
+  LinkFault,
+  LinkHandle,
+  Links,
+  Logs,
+  Maintenance,
+  MemberChanges,
+  Members,
+  Power,
+  Processes,
+  Quotas,
+  Recovery,
+  Snapshots,
+  StoredKey,
+  StoredKeys,
+  SystemCall,
+  SystemCalls,
+  Transfers,
+  Turn,
+  Upgrades,
+} from "../core/cluster.ts";
 export type { Fault, FaultEffect, FaultOptions, Injector } from "../core/fault.ts";
 export {
   any,
@@ -78,7 +112,15 @@ export {
   untilOk,
   weightedMix,
 } from "../core/generator/combinators.ts";
-export * from "../core/generator/distributions.ts";
+export {
+  boundary,
+  type Distribution,
+  exponential,
+  geometric,
+  uniform,
+  weighted,
+  zipf,
+} from "../core/generator/distributions.ts";
 export type { Context, OpGenerator, Step } from "../core/generator/generator.ts";
 export {
   concurrentKeys,
@@ -175,6 +217,7 @@ export { type Driver, optionalDriver } from "../systems/driver.ts";
 export { type EffectsOptions, effects } from "../systems/effects/service.ts";
 export type { EtcdOptions } from "../systems/etcd/options.ts";
 export { type EtcdSettings, etcdClients } from "../systems/etcd/own/clients.ts";
+export { etcd } from "../systems/etcd/service.ts";
 export type { MaelstromProgram } from "../systems/maelstrom/real/program.ts";
 export { maelstrom } from "../systems/maelstrom/system.ts";
 export { type MariadbSettings, mariadbClients } from "../systems/mariadb/own.ts";
@@ -224,7 +267,21 @@ export {
   uniqueId,
 } from "../workloads/defined/arguments.ts";
 export { defineWorkload } from "../workloads/defined/define.ts";
-export type * from "../workloads/defined/definition.ts";
+export type {
+  Checks,
+  DefinedOperation,
+  DefinedOperations,
+  FinalDefinition,
+  ModelDefinition,
+  OpenApiDefinition,
+  OperationBuilders,
+  OperationContext,
+  OutcomesByName,
+  ReadDefinition,
+  SetupContext,
+  WorkloadDefinition,
+  WriteDefinition,
+} from "../workloads/defined/definition.ts";
 export { durableRegisters } from "../workloads/durable-registers.ts";
 export type { Effect } from "../workloads/effects/record.ts";
 export type { KvApi } from "../workloads/etcd/client/api.ts";
@@ -243,7 +300,23 @@ export { type ClientProgram, programClient } from "../workloads/program-client/c
 export { type Behaviour, stateful } from "../workloads/stateful.ts";
 export type { ExploreOutcome } from "./campaign/explore/campaign.ts";
 export type { ExploreCoverage } from "./campaign/explore/summary.ts";
-export * from "./campaign/from-code.ts";
+export {
+  type CampaignEvent,
+  type CampaignOptions,
+  type ExploreOptions,
+  explore,
+  type HuntOptions,
+  hunt,
+  merge,
+  type SuiteOptions,
+  type SweepOptions,
+  suite,
+  sweep,
+  type TuneOptions,
+  tune,
+  type ZooOptions,
+  zoo,
+} from "./campaign/from-code.ts";
 export type { HuntOutcome } from "./campaign/hunt/conclusion.ts";
 export type { HuntCoverage, HuntSummary } from "./campaign/hunt/summary.ts";
 export type { Merged } from "./campaign/merge.ts";
@@ -254,10 +327,7 @@ export type { SweepSummary } from "./campaign/sweep/conclusion.ts";
 export type { Conclusion as Tuning } from "./campaign/tune/conclusion.ts";
 export type { StudyInput } from "./campaign/tune/study.ts";
 export type { Zoo } from "./campaign/zoo/matrix.ts";
-export type { Clients } from "./compatibility/clients.ts";
-export { etcd } from "./compatibility/etcd.ts";
 export type { Finding, TrackedFinding } from "./findings/finding.ts";
-export { places } from "./places.ts";
 export { type Config, defineConfig } from "./project/config.ts";
 export type { ProjectChecker } from "./registry.ts";
 export { assemble } from "./run/assemble.ts";

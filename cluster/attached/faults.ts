@@ -1,6 +1,5 @@
 /** The abilities of an attached cluster: what the user's commands and the proxies can do. */
-import { type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
-import type { Abilities, Commands, Processes } from "../../core/cluster.ts";
+import type { Abilities, Commands, Links, Processes } from "../../core/cluster.ts";
 import { NotInjectedError } from "../../core/fault.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
@@ -98,7 +97,7 @@ export class CommandFaults implements Commands {
    * that are `absent` may be no members, and owe no recovery until they are added again.
    */
   abilities(
-    proxies: LinkControl | undefined,
+    proxies: Links | undefined,
     ready: (node: NodeId) => Promise<void>,
     absent: ReadonlySet<NodeId>,
   ): Abilities {
@@ -123,7 +122,7 @@ export class CommandFaults implements Commands {
             ? "paused"
             : "running",
     };
-    const links: LinkControl = {
+    const links: Links = {
       onlyClients: true,
       inject: (pairs, fault) =>
         proxies === undefined || (fault.cut === true && !pairs.flat().includes(CLIENTS))
@@ -138,11 +137,11 @@ export class CommandFaults implements Commands {
       return { core: [...this.#nodes.keys()].filter((node) => !absent.has(node)) };
     };
     const recovery = { bound, patience: bound / 10, healCore, releaseCore: async () => {} };
-    return { processes, links: withAlias(links), connections: true, commands: this, recovery };
+    return { processes, links, connections: true, commands: this, recovery };
   }
 
   /** Runs the partition command for each node that must no longer receive from its peer, on all nodes at once. */
-  async #cut(pairs: readonly (readonly [NodeId, NodeId])[]): ReturnType<LinkControl["inject"]> {
+  async #cut(pairs: readonly (readonly [NodeId, NodeId])[]): ReturnType<Links["inject"]> {
     const { partition } = this.#attached.commands;
     const cut: string[] = [];
     const all = partition !== undefined && scopeOf(partition) === "pair" ? pairs : [];

@@ -28,7 +28,7 @@ import { commandsOfNodes, isLaidOutLocally, layoutOf, sampleSpec, serviceOf } fr
 import type { Layout } from "./service.ts";
 
 /** What its places have in common, whatever the system. */
-export const general = {
+const general = {
   name: "docker",
   summary: "a container per node, in real time: a network and a volume of its own, nothing repeats exactly",
   lacks: (ability: Ability): string | undefined =>

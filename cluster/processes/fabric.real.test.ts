@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import type { LinkControl } from "../../core/cluster/abilities.ts";
+import type { Links } from "../../core/cluster.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { SECOND } from "../../core/runtime/runtime.ts";
 import { program } from "../installation.ts";
@@ -46,7 +46,7 @@ for (const { name, missing: lacking, create } of fabrics)
   describe.skipIf(lacking !== undefined)(`a network of ${name}`, () => {
     let resources: RunResources;
     let fabric: Fabric;
-    let links: LinkControl;
+    let links: Links;
     const servers: ChildProcess[] = [];
     /** What n3 has printed. */
     const heard: string[] = [];
@@ -54,7 +54,7 @@ for (const { name, missing: lacking, create } of fabrics)
     beforeAll(async () => {
       resources = new RunResources("cluster/processes/reaper");
       fabric = await create(resources.mark);
-      links = fabric.links as LinkControl;
+      links = fabric.links as Links;
       for (const node of NODES) {
         const server = start(node, echo(fabric.listen?.(node) ?? fabric.address(node)));
         servers.push(server);

@@ -1,7 +1,6 @@
 /** The network that connects process nodes with each other and with Faultline. */
 
-import type { LinkControl } from "../../core/cluster/abilities.ts";
-import type { Clients } from "../../core/cluster.ts";
+import type { Clients, Links } from "../../core/cluster.ts";
 import type { NodeId } from "../../core/history/op.ts";
 import type { Outage } from "../real/machines.ts";
 
@@ -12,7 +11,7 @@ export interface Fabric {
   listen?(node: NodeId): string;
   /** Wraps a command so that it runs in the node's network. */
   inside(node: NodeId, command: readonly string[]): readonly string[];
-  readonly links?: LinkControl;
+  readonly links?: Links;
   readonly clients?: Clients;
   readonly outage?: Outage;
   close(): Promise<void>;

@@ -5,8 +5,7 @@
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import type { LinkControl } from "../../core/cluster/abilities.ts";
-import type { LinkFault, LinkHandle } from "../../core/cluster.ts";
+import type { LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { program } from "../installation.ts";
@@ -95,7 +94,7 @@ export async function loopback(
   };
 }
 
-export class ProxiedLinks implements LinkControl {
+export class ProxiedLinks implements Links {
   /** Of the fronts, in the order of the routes. */
   ports: readonly number[] = [];
   readonly #proxies: Worker;

@@ -1,8 +1,17 @@
 /** The faults that apply to any node, whatever it runs: those of its processes, links, clock, disk and power. */
 
 import { normalize } from "node:path";
-import { type DiskControl, type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
-import type { Abilities, Ability, Clients, Clocks, Cpus, Power, Processes } from "../../core/cluster.ts";
+import type {
+  Abilities,
+  Ability,
+  Clients,
+  Clocks,
+  Cpus,
+  Disks,
+  Links,
+  Power,
+  Processes,
+} from "../../core/cluster.ts";
 import { LINKS_BROKEN, LINKS_HEALED } from "../../core/history/fault-spans.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { percentOf } from "../../core/plan/quantities.ts";
@@ -18,7 +27,7 @@ export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => stri
   const { links, clients, disks, outage, preloaded } = nodes.machines;
   return {
     processes: processesOf(nodes),
-    ...(links !== undefined && { links: withAlias(linksOf(nodes, links)) }),
+    ...(links !== undefined && { links: linksOf(nodes, links) }),
     ...(clients !== undefined && { clients: clientsOf(nodes, clients) }),
     ...(lacks("packets") === undefined && { packets: true }),
     // Links that the machine itself lacks are those of proxies, which see every connection.
@@ -28,7 +37,7 @@ export function machineAbilities(nodes: Nodes, lacks: (ability: Ability) => stri
     ...((preloaded !== undefined || lacks("clocks") === undefined) && { clocks: clocksOf(nodes) }),
     ...(lacks("cpus") === undefined &&
       nodes.names.every((node) => nodes.get(node).member.limitCpu) && { cpus: cpusOf(nodes) }),
-    ...(disks !== undefined && { disks: withAlias(disksOf(nodes, disks)) }),
+    ...(disks !== undefined && { disks: disksOf(nodes, disks) }),
     ...(disks !== undefined && outage !== undefined && { power: powerOf(nodes, outage, disks) }),
   };
 }
@@ -95,7 +104,7 @@ function cpusOf(nodes: Nodes): Cpus {
   };
 }
 
-function linksOf(nodes: Nodes, links: RealLinks): LinkControl {
+function linksOf(nodes: Nodes, links: RealLinks): Links {
   const { core, linkFaults, runtime } = nodes;
   return {
     async inject(pairs, fault) {
@@ -132,7 +141,7 @@ function clientsOf({ core, linkFaults }: Nodes, clients: Clients): Clients {
   };
 }
 
-function disksOf(nodes: Nodes, disks: NodeDisks): DiskControl {
+function disksOf(nodes: Nodes, disks: NodeDisks): Disks {
   return {
     inject: (node, fault) =>
       nodes.inject(node, "disk fault", async (member) => {

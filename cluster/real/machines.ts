@@ -1,8 +1,7 @@
 /** The machines that nodes run on, as processes or containers. This is all that a cluster knows of its backend. */
 
-import type { LinkControl } from "../../core/cluster/abilities.ts";
 import type { Usage } from "../../core/cluster/usage.ts";
-import type { Ability, Clients, Clocks, LinkFault, LinkHandle } from "../../core/cluster.ts";
+import type { Ability, Clients, Clocks, LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import type { Starvation } from "../../core/runner/starvation.ts";
 import type { Omission } from "../../core/scope.ts";
@@ -103,7 +102,7 @@ export interface Storage {
   keep(directory: string): Promise<void>;
 }
 
-export interface RealLinks extends LinkControl {
+export interface RealLinks extends Links {
   /** Resolves as soon as the fault is in force. */
   inject(pairs: readonly (readonly [from: NodeId, to: NodeId])[], fault: LinkFault): Promise<RealLinkHandle>;
 }

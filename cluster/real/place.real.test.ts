@@ -4,16 +4,16 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { type LinkControl, linksOf } from "../../core/cluster/abilities.ts";
-import type { Ability, Clocks, DiskFault, Disks, Power, Processes } from "../../core/cluster.ts";
+import { linksOf } from "../../core/cluster/abilities.ts";
+import type { Ability, Clocks, DiskFault, Disks, Links, Power, Processes } from "../../core/cluster.ts";
 import type { Place, Stage } from "../../core/place.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import { MILLISECOND, SECOND } from "../../core/runtime/runtime.ts";
-import { places as builtIn } from "../../src/places.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import type { KvApi } from "../../workloads/etcd/client/api.ts";
 import { lacksDocker } from "../docker/abilities.ts";
 import { HOSTS, type TestHosts, testHosts } from "../ssh/testing/hosts.ts";
+import { places as builtIn } from "./testing/built-in-places.ts";
 import { base, combinations, places } from "./testing/places.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-place-"));
@@ -69,7 +69,7 @@ describe.each([...combinations, onHosts])(
     };
     const timer = (delay: number) => new Promise<void>((resolve) => stage.runtime.timer(delay, resolve));
     /** The tests share a cluster: one that fails shall not leave it broken for all after it. */
-    const inject: LinkControl["inject"] = async (pairs, fault) => {
+    const inject: Links["inject"] = async (pairs, fault) => {
       const faulty = await linksOf(stage.cluster).inject(pairs, fault);
       onTestFinished(async () => {
         await faulty.heal();

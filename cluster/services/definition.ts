@@ -30,8 +30,7 @@ export interface ServiceSettings<Options = unknown> {
   /**
    * The port that client libraries assume for this kind of server, such as 5432 for PostgreSQL. In the simulator, on
    * `docker` and on `processes`, this port replaces the first of `ports`. The service keeps its original port if a
-   * server of this machine occupies the usual port, or if another service's program has the original port's number
-   * written out.
+   * server of this machine occupies the usual port.
    */
   readonly usualPort?: number;
   /** Returns the URL that a driver connects to; `http://ADDRESS:PORT` by default, or `https://…` with `tls`. */

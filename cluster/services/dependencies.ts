@@ -78,7 +78,7 @@ function addressesRead(service: Service, addresses: ServiceAddresses): Set<strin
 }
 
 /** The program of the node at this position, as JSON. */
-export function programText(service: Sampled, services: ServiceAddresses, position = 0): string {
+function programText(service: Sampled, services: ServiceAddresses, position = 0): string {
   return unlessThrown(() => JSON.stringify(sampleProgram(service, services, position) ?? null), "");
 }
 

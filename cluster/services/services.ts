@@ -10,7 +10,7 @@ import { type ClientContext, optionsOf, type ServiceContext } from "../../core/s
 import { UsageError } from "../../core/usage-error.ts";
 import { providedAbilities } from "./admin/provided.ts";
 import type { ServiceBase, ServiceSettings, SystemOfServices } from "./definition.ts";
-import { addressedBy, dependenciesOf, programText, sampleProgram, whollyKnown } from "./dependencies.ts";
+import { addressedBy, dependenciesOf, sampleProgram, whollyKnown } from "./dependencies.ts";
 import { type Layout, layoutOf } from "./layout.ts";
 import { isPortFree } from "./ports.ts";
 import { respondsAt } from "./probes.ts";
@@ -132,8 +132,8 @@ export function contextIn(
 }
 
 function namedServices(system: SystemOfServices, plan: Plan): readonly Service[] {
-  const plain = atUsualPorts(
-    Object.entries(system.services ?? {}).map(([name, service]) => serviceOf(name, service, system, plan)),
+  const plain = Object.entries(system.services ?? {}).map(([name, service]) =>
+    atUsualPort(serviceOf(name, service, system, plan)),
   );
   const addresses = addressesOf(plain, (node) => node);
   const dependencies = dependenciesOf(plain, system, addresses);
@@ -149,20 +149,11 @@ function namedServices(system: SystemOfServices, plan: Plan): readonly Service[]
   return linked.map((service) => (service === entry ? asEntry(service, system, plan) : service));
 }
 
-/** A server stays at its own port if a program spells that out, as one written for release 0.2 may. */
-function atUsualPorts(services: readonly Service[]): readonly Service[] {
-  const moved = services.map((service) => {
-    const { usualPort, ports = [] } = service.definition;
-    if (usualPort === undefined || !isPortFree(usualPort, service.plan.place)) return service;
-    return { ...service, definition: { ...service.definition, ports: [usualPort, ...ports.slice(1)] } };
-  });
-  const addresses = addressesOf(moved, (node) => node);
-  const words = services
-    .filter(({ definition }) => definition.usualPort === undefined)
-    .flatMap((service) => programText(service, addresses).split(/\W/));
-  return services.map((own, i) =>
-    words.includes(`${own.definition.ports?.[0]}`) ? own : (moved[i] as Service),
-  );
+/** A server gets the port that drivers assume, unless this machine has a server there. */
+function atUsualPort(service: Service): Service {
+  const { usualPort, ports = [] } = service.definition;
+  if (usualPort === undefined || !isPortFree(usualPort, service.plan.place)) return service;
+  return { ...service, definition: { ...service.definition, ports: [usualPort, ...ports.slice(1)] } };
 }
 
 function serviceOf(name: string, given: ServiceBase, system: SystemOfServices, whole: Plan): Service {

@@ -1,5 +1,4 @@
 /** The abilities of the simulator, and the recovery of a core, which faults must then leave alone. */
-import { type DiskControl, type LinkControl, withAlias } from "../../core/cluster/abilities.ts";
 import type { Abilities, ClusterEvent, LinkFault, LinkHandle, Recovery } from "../../core/cluster.ts";
 import { CLOCK_RESET, CLOCK_SET } from "../../core/history/node-state.ts";
 import type { Json, Nanos, NodeId } from "../../core/history/op.ts";
@@ -106,7 +105,7 @@ class Injector {
       activity: activityOf(machines),
       packets: true,
       connections: true,
-      links: withAlias<LinkControl>({
+      links: {
         inject: async (pairs, fault) => this.#inject(pairs, fault),
         reset: async (a, b) => {
           if (this.#core.has(a) && this.#core.has(b)) return SPARED;
@@ -114,7 +113,7 @@ class Injector {
           return machines.links.reset(a, b);
         },
         resetClients: async (node) => this.#injectAt(node, () => machines.links.reset(node, CLIENTS)),
-      }),
+      },
       clients: {
         stall: async (node) => this.#inject([[node, CLIENTS]], { hold: true }),
       },
@@ -138,7 +137,7 @@ class Injector {
         },
         offset: async (node) => machines.host(node).clock.offset,
       },
-      disks: withAlias<DiskControl>({
+      disks: {
         inject: async (node, fault) =>
           this.#injectAt(node, (host) => {
             const { hooks } = machines.service(node);
@@ -156,7 +155,7 @@ class Injector {
           if (!machines.disk(node).faulty) machines.service(node).hooks.onDiskFault?.(node, undefined);
           return effects;
         },
-      }),
+      },
     };
   }
 

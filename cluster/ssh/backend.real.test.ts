@@ -178,7 +178,7 @@ describe("services, more than there are hosts", () => {
 });
 
 it.each([
-  `sweep ${REGISTERS} --seeds 2 --jobs 2 -d 1`,
+  `sweep ${REGISTERS} --trials 2 --jobs 2 -d 1`,
   `hunt ${REGISTERS} --trials 2 --jobs 2 -w register -f pause -d 2 --fault-interval 0.5 -s 1`,
   // The usual store has the bugs that other tests have planted.
   `suite suite.yaml ${REGISTERS} --jobs 2 --store calm`,

@@ -1,13 +1,12 @@
 /** Links between nodes on several hosts. The host of a packet's sender injects the fault, so each packet meets it once. */
-import type { LinkControl } from "../../core/cluster/abilities.ts";
-import type { Clients, LinkFault, LinkHandle } from "../../core/cluster.ts";
+import type { Clients, LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
 import type { Json, NodeId } from "../../core/history/op.ts";
 import { CLIENTS } from "../../core/plan/regions.ts";
 import type { Outage } from "../real/machines.ts";
 import type { Host } from "./hosts.ts";
 import type { Pairs } from "./protocol.ts";
 
-export class RemoteLinks implements LinkControl, Clients, Outage {
+export class RemoteLinks implements Links, Clients, Outage {
   /** Whether several hosts have counted the requests or replies for one `nth`, each by itself. */
   hasSplitCount = false;
   readonly #hostOf: (node: NodeId) => Host;

@@ -203,8 +203,6 @@ export interface Sink {
   monitor?(run: OngoingRun): () => void;
   /** Called when all events are recorded and checking begins, which may take long without a pause. */
   onChecking?(): void;
-  /** @deprecated Use `onChecking`. */
-  judging?(): void;
 }
 
 /** A finished run: its history and its verdict. */

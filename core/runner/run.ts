@@ -127,7 +127,7 @@ async function bootAndRun<Api>(
     ).finally(endMonitoring);
     tasks.begin("checking the history");
     sink.cutoff?.onMilestone("checking");
-    (sink.onChecking ?? sink.judging)?.call(sink);
+    sink.onChecking?.();
     finished = checkedRun(ongoing, stages, stuck, stray);
     failed = finished.result.validity === "invalid";
   } finally {

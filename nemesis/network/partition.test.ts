@@ -1,6 +1,5 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { withAlias } from "../../core/cluster/abilities.ts";
 import type { Cluster, Links } from "../../core/cluster.ts";
 import { seededRandom } from "../../core/runtime/random.ts";
 import type { Runtime } from "../../core/runtime/runtime.ts";
@@ -131,7 +130,7 @@ describe("flapping", () => {
     const healing: (() => void)[] = [];
     let cuts = 0;
     const links: Partial<Links> = {
-      spoil: async () => {
+      inject: async () => {
         cuts++;
         return { heal: () => new Promise((resolve) => healing.push(() => resolve({ dropped: 1 }))) };
       },
@@ -159,7 +158,7 @@ describe("flapping", () => {
 });
 
 it("records both sides of a zone's partition, and counts only what the links have dropped", async () => {
-  const links = withAlias({ inject: async () => ({ heal: async () => ({ dropped: 0 }) }) });
+  const links = { inject: async () => ({ heal: async () => ({ dropped: 0 }) }) };
   const services = [
     { name: "store", nodes: ["store-1", "store-2"], dependsOn: [] },
     { name: "api", nodes: ["api-1"], dependsOn: ["store"] },

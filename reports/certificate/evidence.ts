@@ -13,12 +13,10 @@ export interface Named extends Certified {
   readonly name: string;
   /** Why it cannot come next if its steps do not fit, where these are too abstract to tell. */
   readonly objection?: string;
-  /** @deprecated Use {@link objection}. */
-  readonly misfit?: string;
 }
 
 export function withObjection(operation: Named, objection: string): Named {
-  return { ...operation, objection, misfit: objection };
+  return { ...operation, objection };
 }
 
 /** What was asked for, in characters; beyond that, the function has to do. */

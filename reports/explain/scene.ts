@@ -15,8 +15,6 @@ export interface Scene {
   readonly spans: readonly FaultSpan[];
   /** Empty if the system has no leaders, or does not say who they were. */
   readonly leaderships: readonly Leadership[];
-  /** @deprecated The same as `leaderships`. */
-  readonly reigns: readonly Leadership[];
   readonly outages: readonly Outage[];
   readonly losses: readonly DataLoss[];
 }
@@ -39,7 +37,7 @@ export function sceneOf<
     !leaders && run.trace.some(({ kind, detail }) => kind === "role" && detail.isElected === true);
   const leaderships = isOnWire ? known.map((each) => endedByLaterTerm(each, run.messages ?? [])) : known;
   const losses = dataLosses(run, spans);
-  return { spans, nodes: membersOf(run, spans), leaderships, reigns: leaderships, outages, losses };
+  return { spans, nodes: membersOf(run, spans), leaderships, outages, losses };
 }
 
 /** Infinite for what lasted beyond the run, whose `until` is only the end of the record. */

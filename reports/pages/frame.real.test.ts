@@ -211,7 +211,7 @@ describe("every kind of page", () => {
       "hunt",
       `hunt --bug ${bug} --workload register --faults partition --seed 1 --trials 2 --jobs 1 --shrink-budget 0`,
     ],
-    ["sweep", "sweep --plan stale.json --seeds 1 --shrink-budget 0 --jobs 1 --store other"],
+    ["sweep", "sweep --plan stale.json --trials 1 --shrink-budget 0 --jobs 1 --store other"],
     ["exploration", "explore --budget 2s --jobs 1 --store other"],
     ["zoo", `zoo ${bug} --trials 1 --control 0 --set duration=5 --budget 2s --shrink-budget 0 --jobs 1`],
   ])("is readable in light and dark mode, and on a phone: %s", async (name, line) => {

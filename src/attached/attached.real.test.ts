@@ -202,7 +202,7 @@ describe("PostgreSQL, with TLS and a password in the URL", () => {
     servers.sh("./server start postgres");
     await until("it serves", async () => servers.sh("sh psql 'select 1' || true") === "1");
     expect(tables()).toContain("_elements");
-    const { status } = await run(`sweep ${postgres} --seeds 2 -d 2`);
+    const { status } = await run(`sweep ${postgres} --trials 2 -d 2`);
     expect([status, tables()]).toEqual([0, "lists|7"]);
   });
 

@@ -142,7 +142,7 @@ describe("a run", () => {
       ["faultInterval", "4", ["--fault-interval", "4s"]],
       ["target", "one", ["--target", "one"]],
       ["system", "raftkv", ["--system", "raftkv"]],
-      ["place", "simulated", ["--backend", "simulated"]],
+      ["place", "simulated", ["--place", "simulated"]],
       ["nodes", "3", ["-n", "3"]],
       ["concurrency", "6", ["--concurrency", "2n"]],
       ["rate", "10", ["--rate", "10"]],
@@ -289,7 +289,7 @@ describe("a failure", () => {
     "found by a sweep %j is repeated by the line it prints, and checked the same again",
     (how) => {
       const { code, out } = faultline([
-        ...["sweep", ...how, "--bug", "quorum-half", "--seeds", "40", "-d", "30s", "--shrink-budget", "0"],
+        ...["sweep", ...how, "--bug", "quorum-half", "--trials", "40", "-d", "30s", "--shrink-budget", "0"],
         ...["--rate", "20", "--jobs", "1"],
       ]);
       expect(code).toBe(1);
@@ -341,7 +341,7 @@ describe("a failure", () => {
   it("of every planted bug is counted in the zoo", () => {
     const file = join(home, "zoo.json");
     const page = join(home, "zoo.html");
-    const few = ["--starts", "2", "--shrink-budget", "0", "--control", "1", "--json", file, "--page", page];
+    const few = ["--trials", "2", "--shrink-budget", "0", "--control", "1", "--json", file, "--page", page];
     expect(
       faultline(["zoo", "txn-sees-own-puts", "lock-skips-queue", ...few, "--jobs", "1", "--require", "100"]),
     ).toMatchObject({
@@ -376,9 +376,9 @@ describe("a failure", () => {
       faultline([
         "zoo",
         "ack-before-fsync",
-        "--starts",
+        "--trials",
         "1",
-        "--limit",
+        "--budget",
         "1",
         "--shrink-budget",
         "0",
@@ -391,7 +391,7 @@ describe("a failure", () => {
   });
 
   it("is no longer hunted by anybody once the zoo was killed", async () => {
-    const zoo = spawn(process.execPath, [...MAIN, "zoo", "ack-before-fsync", "--limit", "600"], {
+    const zoo = spawn(process.execPath, [...MAIN, "zoo", "ack-before-fsync", "--budget", "600"], {
       cwd: home,
     });
     const children = (): string[] =>
@@ -419,7 +419,7 @@ describe("a failure", () => {
 
 it("sweeps clean seeds and says how many there were", () => {
   expect(
-    faultline(["sweep", "--seeds", "6", "-d", "8s", "--rate", "20", "-f", "kill", "--fault-interval", "1s"]),
+    faultline(["sweep", "--trials", "6", "-d", "8s", "--rate", "20", "-f", "kill", "--fault-interval", "1s"]),
   ).toMatchObject({
     code: 0,
     out: expect.stringMatching(/^VALID {2}no violation in 6 runs\n/),
@@ -552,11 +552,10 @@ describe("--json", () => {
   });
 
   it("is there for sweep, list, repro and doctor", () => {
-    expect(json("sweep --seeds 2 -d 2s -f none --jobs 1")).toMatchObject({
+    expect(json("sweep --trials 2 -d 2s -f none --jobs 1")).toMatchObject({
       validity: "valid",
       seeds: { valid: 2, invalid: 0, unknown: 0 },
     });
-    expect(json("list backends")).toEqual(json("list places"));
     expect(json("list backends")[0]).toEqual({ name: "simulated", summary: expect.any(String) });
     expect(json("repro deposed-leader --only broken").forms).toMatchObject([
       { form: "broken", expected: true },
@@ -606,7 +605,7 @@ describe("a mistake", () => {
     [["run", "--store", "/proc/faultline"], /\/proc\/faultline: cannot be written/],
     [["sweep", "--store", "diary"], /diary: cannot be written/],
     [["run", "--trials", "3"], /--trials: this command makes one run; use faultline sweep/],
-    [["sweep", "--seeds", "0"], /--seeds: 0 is not a whole number of at least 1/],
+    [["sweep", "--trials", "0"], /--trials: 0 is not a whole number of at least 1/],
     [["sweep", "-n", "1", "-f", "kill,partition"], /fault partition needs at least 2 nodes/],
     [["check", "diary"], /diary: not a history: expected operations/],
     [

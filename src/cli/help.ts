@@ -1,6 +1,6 @@
 /** The help. It fits one screen, and shows what most people need; `--help --all` shows everything. */
 import { type Command, Help, type Option } from "commander";
-import { AliasOption, OLDER } from "./options/options.ts";
+import { AliasOption } from "./options/options.ts";
 
 const WIDTH = 100;
 
@@ -51,7 +51,7 @@ function format(command: Command, help: Help): string {
 function brief(command: Command, path: string, whole: Help): string {
   const main = MAIN_FLAGS[command.name()]?.split(" ");
   const isMain = (option: Option): boolean =>
-    main?.includes(option.name()) ?? !(option instanceof AliasOption || option.helpGroupHeading === OLDER);
+    main?.includes(option.name()) ?? !(option instanceof AliasOption);
   const [allOptions, allCommands] = [whole.visibleOptions(command), whole.visibleCommands(command)];
   const isRoot = command.parent === null;
   const rank = (option: Option): number => main?.indexOf(option.name()) ?? 0;

@@ -153,7 +153,7 @@ it("a project's workload gets no undeclared text when a stored run is checked", 
 });
 
 it.each([
-  ["sweep", `sweep ${SHORT} --seeds 2`, "input"],
+  ["sweep", `sweep ${SHORT} --trials 2`, "input"],
   ["hunt", `hunt ${SHORT} --trials 2`, "task"],
 ])("the directory of a %s starts nothing when it is resumed or merged", async (command, line, field) => {
   const made = new Home();
@@ -226,7 +226,7 @@ it("no page is written through a link in a run directory", async () => {
   for (const [line, page] of [
     ["report store/latest", "report.html"],
     ["report store/latest/history.jsonl", "report.html.part"],
-    ["futures --cpu-budget 0.1", "futures.html"],
+    ["futures --budget 0.1", "futures.html"],
   ]) {
     home.link(`store/latest/${page}`, "victim");
     await home.call(line);
@@ -234,7 +234,7 @@ it("no page is written through a link in a run directory", async () => {
     expect(home.read(`store/latest/${page.replace(".part", "")}`), line).toMatch(/^<!doctype html>/i);
   }
   home.link("store/latest/report.html", "victim");
-  await home.call("check store/latest --report store/latest/report.html");
+  await home.call("check store/latest --page store/latest/report.html");
   expect(home.read("victim")).toBe(FILES.victim);
 });
 

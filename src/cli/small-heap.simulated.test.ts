@@ -24,7 +24,7 @@ it("a run of five minutes keeps its verdict and its report", () => {
 it("a run of ten minutes is checked and reported without what does not fit", () => {
   const folder = folderWith({ "plan.yaml": "duration: 600\nseed: 1\n" });
   expect(faultline(folder, 2_048, "run", "-c", "plan.yaml").status).toBe(0);
-  const { status, stderr } = faultline(folder, 192, "check", "store/latest", "--report", "page.html");
+  const { status, stderr } = faultline(folder, 192, "check", "store/latest", "--page", "page.html");
   expect(stderr).toContain("The report is without the messages");
   expect(status).toBe(0);
   expect(readFileSync(join(folder, "page.html"), "utf8")).toMatch(/No violation[\s\S]*without the messages/);
@@ -62,7 +62,7 @@ it("check refuses in one line if the heap is full before the verdict", () => {
 
 it("check keeps its exit code if the heap is full after the verdict", () => {
   const folder = folderWith({ history: manyOperations(["write", 1, null], ["read", null, 10]) });
-  const { status, stdout, stderr } = faultline(folder, 64, "check", "history", "--report", "page.html");
+  const { status, stdout, stderr } = faultline(folder, 64, "check", "history", "--page", "page.html");
   expect(stdout).toContain("stale read");
   expect(stderr).toContain("Could not explain the verdict");
   expect(status).toBe(1);

@@ -97,7 +97,7 @@ it("makes one finding of a bug that several faults and functions lead to", async
   expect(await hunt(["recovery"])).toMatchObject({ status: 0, all: [{ accepted: "known" }] });
 });
 
-it.each([`sweep --seeds 4 ${FLAGS}`, "suite hunted.json"])(
+it.each([`sweep --trials 4 ${FLAGS}`, "suite hunted.json"])(
   "%s knows a finding as new, ongoing and accepted, and hides no other of its name",
   async (line) => {
     const { home, call } = project();

@@ -27,7 +27,7 @@ describe("the Raft libraries from npm", () => {
       "skiff",
       // A later write to the register hides that the earlier write is gone for good.
       /Lost write|Stale read/,
-      "sweep --faults kill --nodes 3 --rate 10 --duration 10s --fault-interval 1 --first 1 --seeds 30",
+      "sweep --faults kill --nodes 3 --rate 10 --duration 10s --fault-interval 1 --seed 1 --trials 30",
     ],
   ])("%s is valid without faults, and a search finds %s", async (system, anomaly, search) => {
     expect(await cli(`run --system ${system} --faults none --seed 1 -d 3s`)).toMatchObject({ status: 0 });

@@ -68,7 +68,7 @@ describe("a project", () => {
 
   it("is swept, tuned and put into suites by worker threads", async () => {
     const { home, cli } = await project();
-    expect((await cli("sweep --seeds 2 -d 5s --jobs 2 --set bug=true --shrink-budget 0")).status).toBe(1);
+    expect((await cli("sweep --trials 2 -d 5s --jobs 2 --set bug=true --shrink-budget 0")).status).toBe(1);
     writeFileSync(
       join(home, "s.yaml"),
       "name: s\nmatrices: [{name: m, base: {duration: 10s}, vary: {quorum.bug: [false, true]}}]",

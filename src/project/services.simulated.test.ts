@@ -75,7 +75,7 @@ describe("two services", () => {
       JSON.stringify({ name: "t", question: "?", base, vary, metrics: ["latency"] }),
     );
     const { status, stdout, stderr } = await cli(
-      "tune study.json --system ./system.ts --seeds 2 --jobs 1 --json",
+      "tune study.json --system ./system.ts --trials 2 --jobs 1 --json",
     );
     expect(status, stderr).toBe(0);
     const readings = [0, 1].map((seed) => ({ seed, samples: { latency: { value: expect.any(Number) } } }));
@@ -104,7 +104,7 @@ describe("init service", () => {
     async (fault) => {
       const load = "--set api.replicas=1 --duration 2 --rate 10 --fault-interval 0.5";
       const flags = `--set bug=true ${load} --shrink-budget 300 --jobs 1`;
-      expect(await cli(`sweep --no-swarm --seeds 10 --faults ${fault} ${flags}`)).toMatchObject({
+      expect(await cli(`sweep --no-swarm --trials 10 --faults ${fault} ${flags}`)).toMatchObject({
         status: 1,
       });
       const { script } = JSON.parse(latest("plan.json"));

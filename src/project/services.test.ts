@@ -35,10 +35,8 @@ describe("services", () => {
     expect(services.map(({ dependsOn }) => dependsOn)).toEqual([["c"], ["a"], [], ["c"]]);
   });
 
-  it("have their usual port, unless a program spells out the released one", () => {
-    const portWith = (api) => servicesIn({ cache: redis(), api })[0].definition.ports[0];
-    const spelling = { ports: [80], program: () => ({ command: ["node", "-e", ""], env: { PORT: "6380" } }) };
-    expect([using("cache"), spelling].map(portWith)).toEqual([6379, 6380]);
+  it("have their usual port", () => {
+    expect(servicesIn({ cache: redis(), api: using("cache") })[0].definition.ports[0]).toBe(6379);
   });
 
   it("take clients at the outermost with a port, unless the system names another", () => {

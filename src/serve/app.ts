@@ -13,10 +13,9 @@ import { type Context, Hono } from "hono";
 import { ZipFile } from "yazl";
 import { unlessThrown } from "../../core/attempt.ts";
 import { frameScript } from "../../reports/html/script.ts";
-import { styleSheet } from "../../reports/html/style.ts";
 import { emptyPage } from "../../reports/serve/campaigns.ts";
 import { findingsPage } from "../../reports/serve/findings.ts";
-import { messagePage, SERVE_STYLE, type ServedPage, servedDocument } from "../../reports/serve/layout.ts";
+import { messagePage, type ServedPage, servedDocument } from "../../reports/serve/layout.ts";
 import { replayPage, runPage } from "../../reports/serve/run.ts";
 import { runsPage } from "../../reports/serve/runs.ts";
 import { textPage } from "../../reports/serve/text.ts";
@@ -80,14 +79,6 @@ export function serveApp({ store, names, replays, project = builtins, repeat, co
     if (c.req.method === "GET" || c.req.method === "HEAD" || isFromOurPage(c)) return next();
     return c.text("Only this server's own pages may start or stop anything.\n", 403);
   });
-
-  // Pages hold their own style and script, but these addresses have been released.
-  app.get("/style.css", (c) =>
-    c.body(styleSheet([]) + SERVE_STYLE, 200, { "Content-Type": "text/css; charset=utf-8" }),
-  );
-  app.get("/keys.js", (c) =>
-    c.body(frameScript(), 200, { "Content-Type": "text/javascript; charset=utf-8" }),
-  );
 
   app.on("GET", ["/", "/runs/"], async (c) => {
     const isSearch = [...FILTERS, "page"].some((name) => c.req.query(name) !== undefined);

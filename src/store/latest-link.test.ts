@@ -2,7 +2,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { hideLatestFromArtifact, linkLatest } from "./latest-link.ts";
+import { linkLatest } from "./latest-link.ts";
 
 const { symlinkSync, renameSync } = fs;
 const refuse = () => {
@@ -46,12 +46,4 @@ it("moves aside the copy of a run that a downloaded store has in place of the li
   linkLatest(store, join(store, "b"));
   expect(fs.realpathSync(link)).toBe(join(store, "b"));
   expect(fs.readdirSync(join(store, ".before-b"))).toEqual(["plan.json"]);
-});
-
-it.each([
-  ["faultline", ["a", "b"]],
-  ["other", ["a", "b", "latest"]],
-])("after a night, the workflow %s uploads %j", (GITHUB_WORKFLOW, names) => {
-  hideLatestFromArtifact(store, { GITHUB_WORKFLOW });
-  expect(fs.readdirSync(store)).toEqual(names);
 });

@@ -28,14 +28,6 @@ export function linkLatest(store: string, run: string): void {
   }
 }
 
-/**
- * The workflow that `init` wrote up to release 0.8.0 uploads the link as a folder. Unpacking that artifact into a store
- * would write through the store's own link, over a run.
- */
-export function hideLatestFromArtifact(store: string, env: NodeJS.ProcessEnv): void {
-  if (env.GITHUB_WORKFLOW === "faultline") succeeds(() => removeLink(join(store, "latest")));
-}
-
 function succeeds(change: () => void): boolean {
   return unlessThrown(() => change() === undefined, false);
 }

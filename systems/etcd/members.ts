@@ -1,6 +1,6 @@
 /** What is the same for all whose members take etcd's flags and speak its API. */
 
-import type { MemberSpec } from "../../cluster/real/system.ts";
+import type { MemberSpec } from "../../cluster/services/launch.ts";
 import type { RealSystem } from "../../cluster/services/program.ts";
 import { testCertificate } from "../../cluster/services/tls/certificates.ts";
 import type { Endpoint } from "../../core/cluster/endpoint.ts";

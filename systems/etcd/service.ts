@@ -11,7 +11,13 @@ import { EtcdServiceOptions } from "./options.ts";
 import { descriptors } from "./protocol/generated/descriptors.ts";
 import { etcd as system } from "./system.ts";
 
-/** Users get it through src/compatibility/etcd.ts, which describes it. */
+/**
+ * An etcd cluster. Its `urls` are the endpoints of its members. Among Node programs in the simulator, `raftkv` replaces it,
+ * unless the plan's `linuxPrograms` names it.
+ *
+ * @example
+ * const services = { store: etcd({ replicas: 3 }) };
+ */
 export function etcd(options: ServiceOptions<EtcdServiceOptions> = {}): SharedService {
   return defineService<EtcdServiceOptions>({
     ...serviceOf(system as SystemDefinition<EtcdServiceOptions>, options),

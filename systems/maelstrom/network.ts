@@ -1,7 +1,6 @@
 /** How long a message takes, and what faults do to those between two nodes. */
 
-import type { LinkControl } from "../../core/cluster/abilities.ts";
-import type { LinkFault, LinkHandle } from "../../core/cluster.ts";
+import type { LinkFault, LinkHandle, Links } from "../../core/cluster.ts";
 import type { Nanos, NodeId } from "../../core/history/op.ts";
 import { type Regions, regionsOf } from "../../core/plan/regions.ts";
 import type { Plan } from "../../core/plan.ts";
@@ -32,7 +31,7 @@ interface Link {
   nextSlot: Nanos;
 }
 
-export class Network implements LinkControl {
+export class Network implements Links {
   readonly regions: Regions | undefined;
   readonly #runtime: Runtime;
   readonly #conditions: Plan["network"];

@@ -1,5 +1,4 @@
 /** A session for the runner. What runs the nodes gives the rest: time, and what can be done to processes. */
-import { withAlias } from "../../core/cluster/abilities.ts";
 import type { Abilities, Ability } from "../../core/cluster.ts";
 import type { Fault } from "../../core/fault.ts";
 import type { Stage } from "../../core/place.ts";
@@ -38,7 +37,7 @@ export function stageOf<Api>(
     runtime,
     cluster: {
       nodes: session.names,
-      can: { ...hosts.can, links: withAlias(session.network), packets: true, ...(regions && { regions }) },
+      can: { ...hosts.can, links: session.network, packets: true, ...(regions && { regions }) },
       api: (node, process) =>
         connect({ ...shared, node, process, address: node, addressOf: (other) => other, network: undefined }),
       leaders: async () => [],

@@ -53,7 +53,7 @@ it("starts with defineSystem, and has every value that is exported", () => {
 });
 
 it("has an example of every function", () => {
-  const functions = entries.filter(({ page, isFunction }) => isFunction && !page.endsWith("deprecated.md"));
+  const functions = entries.filter(({ isFunction }) => isFunction);
   expect(functions.length).toBeGreaterThan(50);
   expect(functions.filter(({ examples }) => examples.length === 0).map(({ name }) => name)).toEqual([]);
 });

@@ -1,4 +1,7 @@
-import { describe, expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { testExamples } from "./testing/examples.ts";
 
 testExamples("real");
@@ -6,8 +9,11 @@ testExamples("real");
 describe("the example of a system on real machines", () => {
   const plan = { faults: ["kill"], faultInterval: 1, duration: 6, rate: 100, seed: 1 };
   // It imports all the source, which the other examples do not need.
-  const runNotebook = async (delay: number) =>
-    (await import("../../examples/notebook.ts")).runNotebook(plan, delay);
+  async function runNotebook(delay: number) {
+    const store = mkdtempSync(join(tmpdir(), "faultline-notebook-"));
+    onTestFinished(() => rmSync(store, { recursive: true }));
+    return (await import("../../examples/notebook.ts")).runNotebook(plan, delay, store);
+  }
 
   it("is valid if it writes before it responds", async () => {
     const { result } = await runNotebook(0);

@@ -51,7 +51,7 @@ it.each([
   const { cwd, secret, call } = projectWith(variable, inFile);
   const run = JSON.parse((await call(`run ${SHORT} --shrink-budget 1 -v --json`, 1)).out);
   expect(JSON.stringify(run)).toContain("told ***");
-  await call(`check ${run.directory} -v --report check.html`, 1);
+  await call(`check ${run.directory} -v --page check.html`, 1);
   expect((await call(`replay ${run.directory}`, 1)).out).toContain("IDENTICAL");
   await call(`export ${run.directory} -o history.edn`, 0);
   await call(

@@ -190,8 +190,6 @@ it("a store is served at the same routes", async () => {
   const origin = await serve();
   await expectPages(origin, [
     ["/", VALID],
-    ["/style.css", "{"],
-    ["/keys.js", "key"],
     [`/runs/${INVALID}/`, ANOMALY],
     [`/runs/${INVALID}/report.html`, ANOMALY],
     [`/runs/${REAL}/text/members/n1.log`, "ready to serve clients"],

@@ -17,7 +17,7 @@ testCases(open, {
   "large-document": { args: "run --system ./openapi.mjs -s 1", env: { CASE: "2000" }, code: 0 },
   "large-replies": { args: `${LOAD} --system ./replies.mjs`, env: { BYTES: "10000000" }, ...FULL_HEAP },
   "suite-usage-error": { args: "suite suite.yaml --system ./openapi.mjs --jobs 1", ...MISSPELT },
-  "sweep-usage-error": { args: "sweep --system ./openapi.mjs --seeds 1 --jobs 1", ...MISSPELT },
+  "sweep-usage-error": { args: "sweep --system ./openapi.mjs --trials 1 --jobs 1", ...MISSPELT },
 });
 
 // The collector's timing decides whether the load ends early (2), or the next result is refused first (254).

@@ -16,7 +16,7 @@ testCases(open, {
     anomaly,
   },
   "random faults of a correct election spare the effects service": {
-    args: "sweep --faults partition,one-way,kill --seeds 3 --duration 20 --jobs 1 --set fixed=true",
+    args: "sweep --faults partition,one-way,kill --trials 3 --duration 20 --jobs 1 --set fixed=true",
     code: 0,
     omits: [/could not reach the effects service/, /could not have been seen/],
   },

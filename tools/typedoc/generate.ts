@@ -15,7 +15,7 @@ import {
   TypeScript,
 } from "typedoc";
 import { load } from "typedoc-plugin-markdown";
-import { DEPRECATED, PAGES } from "./pages.ts";
+import { PAGES } from "./pages.ts";
 import { Router, Theme, TYPES } from "./theme.ts";
 
 /** The source file of each entry point, by the name that it is imported with. */
@@ -54,7 +54,7 @@ function arrange(project: ProjectReflection): void {
     const module = new DeclarationReflection(page.file, ReflectionKind.Module, project);
     const rank = (model: DeclarationReflection): number => page.sources.indexOf(sourceOf(model) ?? "");
     module.children = models
-      .filter((model) => (model.isDeprecated() ? page === DEPRECATED : rank(model) >= 0))
+      .filter((model) => rank(model) >= 0)
       .sort((a, b) => Number(a.kindOf(TYPES)) - Number(b.kindOf(TYPES)) || rank(a) - rank(b));
     for (const child of module.children) {
       child.parent = module;

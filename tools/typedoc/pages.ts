@@ -12,13 +12,6 @@ export interface Page {
 
 const block = (code: string): string => `\n\nThe examples assume:\n\n\`\`\`ts\n${code}\n\`\`\``;
 
-export const DEPRECATED: Page = {
-  file: "api/deprecated.md",
-  title: "Deprecated names",
-  introduction: "These names keep working. New code should use their replacements.",
-  sources: [],
-};
-
 export const PAGES: readonly Page[] = [
   {
     file: "api.md",
@@ -47,7 +40,7 @@ export const PAGES: readonly Page[] = [
     sources: [
       "systems/postgres/",
       "systems/redis/",
-      "src/compatibility/etcd.ts",
+      "systems/etcd/service.ts",
       "systems/mariadb/",
       "systems/zookeeper/",
       "systems/effects/",
@@ -193,5 +186,4 @@ const random = seededRandom(1);`,
     introduction: "Most code needs only [`runPlan`](running.md#runplan), which is made of these parts.",
     sources: ["src/run/", "core/", ""],
   },
-  DEPRECATED,
 ];

@@ -16,7 +16,7 @@ import {
   MarkdownThemeContext,
   ModuleRouter,
 } from "typedoc-plugin-markdown";
-import { DEPRECATED, PAGES, type Page } from "./pages.ts";
+import { PAGES, type Page } from "./pages.ts";
 
 export const TYPES = ReflectionKind.Interface | ReflectionKind.TypeAlias;
 const NOTE =
@@ -59,7 +59,6 @@ class Context extends MarkdownThemeContext {
       : [`# ${page.title}`, `Part of the [API reference](../api.md). ${page.introduction}`];
     const parts = [
       ...head,
-      page === DEPRECATED ? this.#deprecatedMembers() : "",
       ...(this.#module.children ?? []).flatMap((child) => this.#entry(child, isFirst ? "###" : "##")),
     ];
     return `${parts.filter((part) => part !== "").join("\n\n")}\n`;
@@ -75,29 +74,13 @@ class Context extends MarkdownThemeContext {
     return `${lines.join("\n")}\n\n${NOTE}`;
   }
 
-  /** The deprecated members and overloads of exports that are not deprecated themselves. */
-  #deprecatedMembers(): string {
-    const lines = exportsIn(this.#module.project).flatMap((model) =>
-      model.isDeprecated()
-        ? []
-        : [...(model.signatures ?? []), ...this.#ownMembers(model)].flatMap((part) => {
-            const { comment } = (part.isDeclaration() && part.signatures?.[0]) || part;
-            const name = part.isSignature() ? "an overload" : `\`${part.name}\``;
-            return part.isDeprecated() ? `* ${name} of ${this.#link(model)}: ${this.#prose(comment)}` : [];
-          }),
-    );
-    return lines.join("\n");
-  }
-
   #ownMembers(model: DeclarationReflection): DeclarationReflection[] {
     return (model.children ?? []).filter((member) => this.#owners.get(placeOf(member)) === model);
   }
 
   #entry(model: DeclarationReflection, heading: string): string[] {
-    const signatures = (model.signatures ?? []).filter(
-      (each) => model.isDeprecated() || !each.isDeprecated(),
-    );
-    const own = this.#ownMembers(model).filter((member) => model.isDeprecated() || !member.isDeprecated());
+    const { signatures = [] } = model;
+    const own = this.#ownMembers(model);
     const comment = signatures[0]?.comment ?? model.comment;
     return [
       `${heading} ${model.name}${model.kindOf(ReflectionKind.Function) ? "()" : ""}`,
@@ -162,8 +145,7 @@ class Context extends MarkdownThemeContext {
   }
 
   #prose(comment: Comment | undefined): string {
-    const deprecated = this.#tag(comment, "@deprecated");
-    return [this.helpers.getCommentParts(comment?.summary ?? []), ...deprecated].join(" ").trim();
+    return this.helpers.getCommentParts(comment?.summary ?? []).trim();
   }
 
   #tag(comment: Comment | undefined, tag: `@${string}`): string[] {

@@ -44,12 +44,12 @@ it("keeps the ids of several users apart, under faults", async () => {
       run: ({ http }, { id }) => http.get("/orders/" + id, { results: { 404: {} } }),
       invariant: (order, { id, user }) => order.id === id && order.owner === user }) })`,
   );
-  expect(await cli("sweep --seeds 3 --jobs 1 --faults pause --fault-interval 1s", file)).toMatchObject({
+  expect(await cli("sweep --trials 3 --jobs 1 --faults pause --fault-interval 1s", file)).toMatchObject({
     status: 0,
   });
 });
 
-it.each(["run --seed 1", "sweep --seeds 2 --jobs 1", "hunt --seed 1 --trials 4 --jobs 1 --faults none"])(
+it.each(["run --seed 1", "sweep --trials 2 --jobs 1", "hunt --seed 1 --trials 4 --jobs 1 --faults none"])(
   "%s names what never succeeded",
   async (line) => {
     const { status, stdout } = await cli(`${line} -w documented`);
@@ -95,5 +95,5 @@ it.each(["ts", "mjs"])("resets the variables of a .%s file for each trial", asyn
     "setup: () => note(), operations: ({ read }) => ({ get: read({ run: ({ state }) => state, invariant: (n) => n === 3 }) })",
     "let n = 0; export const kept = { list: [], set: new Set() }; const note = () => ++n + kept.list.push(1) + kept.set.add({}).size;",
   );
-  expect(await cli("sweep --seeds 2 --jobs 1", file)).toMatchObject({ status: 0 });
+  expect(await cli("sweep --trials 2 --jobs 1", file)).toMatchObject({ status: 0 });
 });

@@ -25,7 +25,7 @@ function edited(file: string, from: string, to: string): string {
 
 describe("a system with a workload of its own", () => {
   it("passes a sweep on worker threads", async () => {
-    expect(await cli(`sweep ${OWN} --seeds 2 --jobs 2`)).toMatchObject({ status: 0 });
+    expect(await cli(`sweep ${OWN} --trials 2 --jobs 2`)).toMatchObject({ status: 0 });
   });
 
   it("runs in a suite", async () => {

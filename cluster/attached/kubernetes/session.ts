@@ -1,7 +1,6 @@
 /** The part of an attached run that is in Kubernetes: the way to the pods, their faults, and what is seen of them. */
 import fs from "node:fs";
 import { join } from "node:path";
-import { type LinkControl, withAlias } from "../../../core/cluster/abilities.ts";
 import type { Abilities, Ability, Clocks, Links, Processes, Recovery } from "../../../core/cluster.ts";
 import { NotInjectedError } from "../../../core/fault.ts";
 import { LINKS_BROKEN, LINKS_HEALED } from "../../../core/history/fault-spans.ts";
@@ -187,7 +186,7 @@ export class KubernetesSession {
     return {
       ...others,
       processes: this.#processes(),
-      links: this.#links(others.links as LinkControl),
+      links: this.#links(others.links as Links),
       ...(clocks && { clocks }),
       recovery: {
         ...recovery,
@@ -348,9 +347,9 @@ export class KubernetesSession {
     return tracedClocks(own, this.#options.runtime);
   }
 
-  #links(ofClients: LinkControl): Links {
+  #links(ofClients: Links): Links {
     const { runtime, set } = this.#options;
-    return withAlias<LinkControl>({
+    return {
       onlyClients: true,
       reset: (a, b) => ofClients.reset(a, b),
       resetClients: (node) => ofClients.resetClients(node),
@@ -364,7 +363,7 @@ export class KubernetesSession {
           .catch(({ message }: Error) => Promise.reject(new NotInjectedError(message)));
         return { heal: () => runtime.traceEffect("tester", LINKS_HEALED, () => handle.heal()) };
       },
-    });
+    };
   }
 
   #nameOf(node: NodeId): string {

@@ -7,10 +7,10 @@ import type { DiskFault, Disks, Power, Processes } from "../../../core/cluster.t
 import type { Place } from "../../../core/place.ts";
 import { SECOND } from "../../../core/runtime/runtime.ts";
 import { completePlan } from "../../../core/system.ts";
-import { places } from "../../../src/places.ts";
 import { parsePlan } from "../../../systems/plan.ts";
 import type { KvApi, KvRequest } from "../../../workloads/etcd/client/api.ts";
 import { processBackend } from "../../processes/backend.ts";
+import { places } from "../testing/built-in-places.ts";
 
 const place = places.find(({ name }) => name === "processes") as Place<KvApi>;
 const missing = place.lacks?.("power") ?? place.lacks?.("disks");

@@ -1,7 +1,7 @@
 /** The places of real members that this machine has. */
 import type { PlanInput } from "../../../core/plan.ts";
-import { places as builtIn } from "../../../src/places.ts";
 import { lacksDocker } from "../../docker/abilities.ts";
+import { places as builtIn } from "./built-in-places.ts";
 
 const withoutDocker = lacksDocker();
 if (withoutDocker !== undefined) console.warn(`SKIPPED: place docker, because ${withoutDocker}`);

@@ -218,7 +218,7 @@ it("loads a replacement of a module, and checks the log", async () => {
   );
   const replaced = await command(
     "sweep",
-    "--seeds",
+    "--trials",
     "1",
     "--jobs",
     "1",

@@ -92,11 +92,10 @@ function ownDisks(disks: Disks, injected: Map<NodeId, DiskFault[]>): Disks {
   const own = (node: NodeId): DiskFault[] => injected.get(node) ?? [];
   const inject = (node: NodeId, fault: DiskFault): Promise<Json> => {
     injected.set(node, [...own(node), fault]);
-    return disks.spoil(node, fault);
+    return disks.inject(node, fault);
   };
   return viewOf(disks, {
     inject,
-    spoil: inject,
     ...(disks.effects && { effects: (node) => disks.effects?.(node, own(node)) ?? {} }),
     heal(node) {
       const healed = disks.heal(node, own(node));

@@ -76,8 +76,6 @@ export const HuntSummaryFields = z.object({
   trials: byName(["valid", "invalid", "unknown", "broken"], z.number()),
   /** The checked rounds. A trial has several if its boot is costly. Missing in the hunts of earlier releases. */
   rounds: z.number().exactOptional(),
-  /** @deprecated No trial begins at a snapshot, so it is never set. */
-  snapshotTrials: z.number().exactOptional(),
   operations: z.number(),
   /** The total duration of all histories, which is virtual time in the simulator. */
   seconds: z.number(),

@@ -46,7 +46,7 @@ it("aims a hunt at a user's bug from --seed on, and its line repeats the run", a
 
 it.each([
   ["--json", "seeds"],
-  ["--system tally --seeds 1 --json", "seeds"],
+  ["--system tally --trials 1 --json", "seeds"],
   ["--system tally --json", "trials"],
   ["--json blind.json", "trials"],
 ])("hunt BUG %s counts %s, with --seed as without", async (flags, counted) => {
@@ -56,12 +56,12 @@ it.each([
 });
 
 it("prints the summary of a sweep's shard that has no seeds", async () => {
-  const { status, stdout } = await call(`sweep ${OWN} --seeds 1 --shard 2/2 --store empty --json`);
+  const { status, stdout } = await call(`sweep ${OWN} --trials 1 --shard 2/2 --store empty --json`);
   expect([status, JSON.parse(stdout)]).toMatchObject([0, { seeds: { valid: 0 }, findings: [] }]);
 });
 
 it("hunts all bugs, and blind those that do not say what exposes them", async () => {
-  const { status, stdout } = await call(`hunt --all --seeds 3 ${OWN}`);
+  const { status, stdout } = await call(`hunt --all --trials 3 ${OWN}`);
   expect([status, stdout]).toEqual([
     1,
     expect.stringMatching(/with the planted bug thrice.*2 of 2 bugs found/s),
@@ -70,7 +70,7 @@ it("hunts all bugs, and blind those that do not say what exposes them", async ()
 
 it("merges the shards of a user's zoo", async () => {
   for (const shard of ["1/2", "2/2"])
-    await call(`zoo ${OWN} --starts 1 --budget 1m --control 0.1 --require 100 --store zoo --shard ${shard}`);
+    await call(`zoo ${OWN} --trials 1 --budget 1m --control 0.1 --require 100 --store zoo --shard ${shard}`);
   const { status, stderr } = await call("merge zoo -c tests/own.config.ts --json zoo.json --page zoo.html");
   expect([status, existsSync(join(home, "zoo.html"))], stderr).toEqual([0, true]);
   expect(json("zoo.json")).toMatchObject({ score: { bugs: 2, mostly: 2 }, controls: [{}, {}] });

@@ -18,14 +18,6 @@ export class AliasOption extends Option {
   }
 }
 
-/** The heading of the flags that a release had under other names. */
-export const OLDER = "Older spellings:";
-
-/** An alias that a release had. The help sets it apart, below the flags. */
-export function olderSpelling(flags: string, original: string): Option {
-  return new AliasOption(flags, original).helpGroup(OLDER);
-}
-
 /** The parser of a flag that may be repeated. */
 export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
   return [...earlier, value];

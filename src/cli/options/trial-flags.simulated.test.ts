@@ -175,14 +175,6 @@ describe("--budget", () => {
   });
 });
 
-it.each([
-  ["sweep --first 7 --seeds 2", [7, 8]],
-  ["hunt harmless --first 7 --seeds 2", [7, 8]],
-  ["zoo twice --control 0 --shrink-budget 0 --starts 1", [0]],
-])("the older spellings of %s have the same effect", async (line, seeds) => {
-  expect(await observe(`${line} --jobs 1 --backend simulated`)).toMatchObject({ status: 0, seeds });
-});
-
 describe("--set", () => {
   it("leaves one value of what a matrix varies", async () => {
     const { stdout, marks } = await observe(`suite varied.yaml --jobs 1 ${COMMON} --json`);

@@ -1,7 +1,7 @@
 /** The flags of every command that runs trials. A command adds a note, such as its default, or has its own help. */
 import { type Command, Option } from "commander";
 import { natural } from "../../settings/numbers.ts";
-import { collect, olderSpelling, spellingOf } from "./options.ts";
+import { collect, spellingOf } from "./options.ts";
 
 export interface TrialFlags {
   readonly seed?: string;
@@ -35,16 +35,8 @@ export function addTrialOptions(command: Command, notes: { readonly [name in Nam
     const help = typeof note === "object" ? note.help : note === "" ? meaning : `${meaning} (${note})`;
     const option = new Option(flags, help);
     command.addOption(name === "set" ? option.argParser(collect) : option);
-    if (name === "place") command.addOption(olderSpelling("--backend <name>", "--place"));
   }
   return command;
-}
-
-/** Adds `--first` and `--seeds`, which are `--seed` and `--trials`. */
-export function addOlderRange(command: Command): Command {
-  return command
-    .addOption(olderSpelling("--first <seed>", "--seed"))
-    .addOption(olderSpelling("--seeds <count>", "--trials"));
 }
 
 /** The numbers of `--seed` and `--trials`, of which there are at least `fewest`. Throws UsageError. */

@@ -26,8 +26,8 @@ writeFileSync(join(cwd, "suite.json"), SUITE);
 it.each([
   "suite suite.json --page",
   "suite suite.json --json",
-  "check none.edn --report",
-  "report none.edn -o",
+  "check none.edn --page",
+  "report none.edn --page",
 ])("%s leaves the user's file alone", async (line) => {
   expect(await call(`${line} suite.json`)).toMatchObject({
     code: 254,

@@ -100,7 +100,7 @@ describe.skipIf(!isInstalled())("a well-configured cluster of etcd", () => {
   it("passes, and nothing is left or given away", async () => {
     const before = await contents(cluster);
     const report = join(cluster.home, "report.html");
-    const { status, stdout, stderr } = await faultline("--json", "--report", report, "--client-timeout=30s")
+    const { status, stdout, stderr } = await faultline("--json", "--page", report, "--client-timeout=30s")
       .ended;
     const result = JSON.parse(stdout);
     expect({ status, objections: objections(result) }).toEqual({ status: 0, objections: [] });

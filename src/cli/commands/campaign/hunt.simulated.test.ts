@@ -85,7 +85,7 @@ it("repeats a trial with many settings by a command that fits a line", async () 
 
 it("scores a planted bug blind", async () => {
   expect(
-    await call("zoo --blind follower-reads-locally --control 0 --jobs 1 --limit 600 --require 100"),
+    await call("zoo --blind follower-reads-locally --control 0 --jobs 1 --budget 600 --require 100"),
   ).toMatchObject({
     status: 0,
     stdout: expect.stringMatching(/1 of 1 bugs found blind.*hunt follower-reads-locally .*--blind --seed/s),
@@ -95,7 +95,6 @@ it("scores a planted bug blind", async () => {
 it.each([
   ["--all --blind", /use faultline zoo --blind/],
   ["--budget soon", /--budget: soon/],
-  ["--seeds 3", /use --trials and --seed/],
 ])("refuses %s", async (words, message) => {
   expect(await call(`hunt ${words}`)).toMatchObject({
     status: 254,

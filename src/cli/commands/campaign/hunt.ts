@@ -18,7 +18,7 @@ import { timeBudget } from "../../../flags/limits.ts";
 import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { natural } from "../../../settings/numbers.ts";
-import { givenOptions, OLDER, storeOption } from "../../options/options.ts";
+import { givenOptions, storeOption } from "../../options/options.ts";
 import { addPlanOptions } from "../../options/plan-options.ts";
 import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, draftJson, isVerbose, printJson } from "../../output/output.ts";
@@ -44,13 +44,11 @@ interface HuntFlags extends PlanFlags, CampaignFlags {
   readonly corpus: boolean;
   readonly aimed?: boolean;
   readonly all?: boolean;
-  readonly seeds?: string;
-  readonly first?: string;
 }
 
 /** The flags of a hunt that is aimed at a planted bug. Any other makes it blind. */
 const AIMED =
-  "aimed all allow bug config first jobs json open queue queueTimeout seed seeds shard shrinkBudget store verbose";
+  "aimed all allow bug config jobs json open queue queueTimeout seed shard shrinkBudget store verbose";
 /** These make a hunt blind, unless another flag says that it is aimed. */
 const OF_BOTH = "budget page place set system trials";
 /** Flags of plans that a hunt has no use for, or uses otherwise. */
@@ -105,8 +103,6 @@ export function huntCommand(): Command {
       "aim at the planted bug in spite of --trials, --budget, --set, --place, --system, --page or --json FILE",
     )
     .option("--all", "aim at every planted bug in turn")
-    .addOption(new Option("--seeds <count>", "same as --aimed --trials").helpGroup(OLDER))
-    .addOption(new Option("--first <seed>", "same as --aimed --seed").helpGroup(OLDER))
     .addOption(shrinkOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
@@ -129,18 +125,14 @@ export function huntCommand(): Command {
             ? "--aimed: name a planted bug (faultline list bugs)"
             : `${blinding} is for a blind hunt; leave it out, or else --aimed`,
         );
-      if (flags.seeds !== undefined || flags.first !== undefined)
-        throw new UsageError(
-          "--seeds and --first are for a hunt that is aimed at a bug; use --trials and --seed",
-        );
       printJson(await huntBlind({ ...flags, ...(named[0] !== undefined && { bug: named[0] }) }));
     });
 }
 
 /** The flag that makes a hunt for a planted bug blind, if there is one. */
 function blindingFlag(command: Command): string | undefined {
-  const { aimed, all, seeds, first, json } = command.opts();
-  const isAsked = (aimed ?? all ?? seeds ?? first) !== undefined;
+  const { aimed, all, json } = command.opts();
+  const isAsked = (aimed ?? all) !== undefined;
   const harmless = (isAsked ? `${AIMED} ${OF_BOTH}` : AIMED).split(" ");
   const other = givenOptions(command).find((option) => !harmless.includes(option.attributeName()));
   return other?.long ?? (!isAsked && typeof json === "string" ? "--json" : undefined);
@@ -162,12 +154,7 @@ async function huntAimed(bugs: readonly Planted[], command: Command): Promise<vo
   const ofOne = givenOptions(command).find(({ long = "" }) => ["--shard", "--page", "--open"].includes(long));
   if (flags.all && ofOne !== undefined)
     throw new UsageError(`${ofOne.long}: --all runs a separate hunt for each bug; name one bug instead`);
-  if (flags.seed !== undefined && flags.first !== undefined)
-    throw new UsageError("--seed and --first both give the first seed; leave one out");
-  if (flags.trials !== undefined && flags.seeds !== undefined)
-    throw new UsageError("--trials and --seeds both give the number of runs; leave one out");
-  const first = natural("--first", flags.first, 0) ?? rangeOf(command).first;
-  const seeds = natural("--seeds", flags.seeds, 1) ?? rangeOf(command).seeds;
+  const { first, seeds } = rangeOf(command);
   const { budget } = timeBudget(flags);
   const overrides = overridesOf(flags, bugs[0]?.system, context());
   const plans = bugs.filter(isAimed).map((bug) => huntingPlan({ ...bug, overrides }));

@@ -55,7 +55,7 @@ it("merges a suite into the pages of one that ran whole, but not if a shard is m
 });
 
 it("merges a sweep into the lines of one that ran whole", async () => {
-  const words = ["sweep", ...PLANTED, "--seeds", "5", "--keep-going"];
+  const words = ["sweep", ...PLANTED, "--trials", "5", "--keep-going"];
   const whole = await faultline([...words, "--jobs", "1"], machine());
   const merged = await faultline(["merge", "downloads", "--shrink-budget", "0"], await shards(words));
   const timeless = (text: string) => text.replace(/[\d.]+ CPU|\d{4}-[\d-]+seed/g, "");

@@ -94,7 +94,7 @@ it("gives two coordinators at once what they find locally, prints no password, a
     "kv",
     "--bug",
     "txn-sees-own-puts",
-    "--seeds",
+    "--trials",
     "9",
     "--shrink-budget",
     "0",
@@ -121,7 +121,7 @@ it("gives two coordinators at once what they find locally, prints no password, a
 
 it("loses no seed and counts none twice when Redis, a worker and the coordinator are killed", async () => {
   const [here, first, second, third] = [gated(), gated(), gated(), gated()];
-  const killed = coordinator(here, "sweep", ...SHORT, "--seeds", "20");
+  const killed = coordinator(here, "sweep", ...SHORT, "--trials", "20");
   const victim = worker(first, { HOLD: "6" }, "--lease", "2s");
   await holding(first);
   await redis.kill();
@@ -291,7 +291,7 @@ it("runs no plan that a reply names", async () => {
   const attempts = [{ result: { ...result, seed: 0, found: [], undecided: [], kept } }];
   // The forged reply has fields that no worker writes, so the test of the writers does not apply.
   vi.stubEnv("FAULTLINE_SCHEMA_LOG", "");
-  const sweep = coordinator(here, "sweep", ...failing, "--no-swarm", "--seeds", "1", "--shrink-budget", "1");
+  const sweep = coordinator(here, "sweep", ...failing, "--no-swarm", "--trials", "1", "--shrink-budget", "1");
   vi.unstubAllEnvs();
   await until(() => keys().includes(":t0"));
   const [replies] = /^faultline:[^:]+(?=:parallel:t0$)/m.exec(keys());

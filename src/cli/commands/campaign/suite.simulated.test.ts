@@ -157,7 +157,7 @@ describe("a suite", () => {
       join(home, "mine.yaml"),
       `name: mine\nmatrices: [{ name: m, base: ${TINY}, vary: { workload: [register, set] }, seeds: 3 }]\n`,
     );
-    suite(["mine.yaml", "--first", "700", "--jobs", "1"]);
+    suite(["mine.yaml", "--seed", "700", "--jobs", "1"]);
     const trials = read(directories("store")[0] as string, "trials.jsonl")
       .trim()
       .split("\n");
@@ -202,7 +202,7 @@ describe("a suite", () => {
     [["nigthly"], /nigthly: no such suite; there are smoke, nightly, isolation, or name a file/],
     [["nowhere.yaml"], /nowhere\.yaml: cannot be read: ENOENT/],
     [["--resume", "store"], /store: no suite; expected a directory such as/],
-    [["--resume", "store", "--first", "9"], /--first: a suite that is resumed keeps its settings/],
+    [["--resume", "store", "--seed", "9"], /--seed: a suite that is resumed keeps its settings/],
     [["smoke", "--budget", "soon"], /--budget: soon is not a time/],
     [["smoke", "--jobs", "0"], /--jobs: 0 is not a whole number of at least 1/],
     [["bad.yaml"], /bad\.yaml: matrices\.0: there is no "workload"; there are name, base, vary/],

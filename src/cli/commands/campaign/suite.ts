@@ -21,10 +21,9 @@ import { overridesOf, suiteWith } from "../../../flags/overrides.ts";
 import { assignment } from "../../../flags/plan.ts";
 import { findConfig } from "../../../project/load.ts";
 import { seconds } from "../../../settings/spellings.ts";
-import { hideLatestFromArtifact } from "../../../store/latest-link.ts";
 import { addHostOptions } from "../../options/host-flags.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
-import { addOlderRange, addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
+import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
@@ -92,7 +91,6 @@ export function suiteCommand(): Command {
     set: { help: "change one setting in every test, such as raftkv.preVote=false" },
     place: "a matrix that sets place keeps it",
   });
-  addOlderRange(command);
   addAttachOptions(command);
   return addShardOptions(
     addQueueOptions(addPageOptions(addJsonOption(addHostOptions(command)))),
@@ -134,7 +132,7 @@ export function suiteCommand(): Command {
           name,
         ),
         finishSuite,
-      ).finally(() => hideLatestFromArtifact(session.store, env));
+      );
     });
 }
 

@@ -11,7 +11,7 @@ const pairs = (...words: string[]) =>
   faultline(["sweep", "--pairs", "--jobs", "1", "--shrink-budget", "0", ...words], home);
 
 it("passes a clean store, and says which pairs it has tested", async () => {
-  const { status, stdout } = await pairs("--faults", "sync-error,power,partition", "--seeds", "3");
+  const { status, stdout } = await pairs("--faults", "sync-error,power,partition", "--trials", "3");
   expect(stdout).toMatch(/^VALID.*\n +Runs .* Pairs of faults\n +9 .* 3 of 3$/m);
   expect(status).toBe(0);
 });
@@ -22,7 +22,7 @@ it("finds a planted bug, and prints a line that repeats it", async () => {
     "partition,pause",
     "--bug",
     "quorum-half",
-    "--seeds",
+    "--trials",
     "40",
     "--verbose",
   );
@@ -37,7 +37,7 @@ it("is vacuous if a fault never took effect", async () => {
     "clock,watch-hunt",
     "--workload",
     "register",
-    "--seeds",
+    "--trials",
     "1",
   );
   expect(stdout).toContain("vacuous: watch-hunt never took effect in any run");
@@ -54,7 +54,7 @@ it("refuses a single fault", async () => {
 it("takes the faults of regions, and makes every run although their seeds have gaps", async () => {
   const regions = ["--set", "regions.nodes=us,us,eu,eu,ap", "--set", "regions.roundTripMs=200"];
   const faults = "region-outage,region-partition,membership,delay";
-  const { status, stdout } = await pairs(...regions, "--faults", faults, "--seeds", "2");
+  const { status, stdout } = await pairs(...regions, "--faults", faults, "--trials", "2");
   expect(stdout).toMatch(/^VALID {2}no violation in .*\n +Runs .*\n +12 /);
   expect(status).toBe(0);
 });

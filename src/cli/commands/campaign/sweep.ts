@@ -19,7 +19,7 @@ import { budgetIn } from "../../../flags/limits.ts";
 import { type PlanFlags, planInput } from "../../../flags/plan.ts";
 import { AliasOption, storeOption } from "../../options/options.ts";
 import { addPlanOptions } from "../../options/plan-options.ts";
-import { addOlderRange, addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
+import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, isVerbose, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printResult, runJson } from "../../output/print.ts";
@@ -65,7 +65,7 @@ export function sweepCommand(): Command {
     set: "",
     place: "",
   });
-  addAttachOptions(addPlanOptions(addOlderRange(command)))
+  addAttachOptions(addPlanOptions(command))
     .option("--no-swarm", "run the plan as it is; only the seed varies")
     .option("--jobs <count>", "worker threads (default: one per core)")
     .option("--guided", "coverage-guided: mutate the plans that reached rare states")

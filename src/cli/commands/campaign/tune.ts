@@ -21,7 +21,7 @@ import { holdReports } from "../../../run/held-reports.ts";
 import type { CampaignEvent } from "../../../run/session.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { allowOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
-import { addOlderRange, addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
+import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
 import { printSummary } from "../../output/summary.ts";
@@ -84,7 +84,7 @@ export function tuneCommand(): Command {
     set: { help: "change one setting in every configuration, such as nodes=5" },
     place: "",
   });
-  addAttachOptions(addOlderRange(command));
+  addAttachOptions(command);
   return addShardOptions(addQueueOptions(addPageOptions(addJsonOption(addVerboseOption(command)))))
     .addOption(systemOption())
     .addOption(allowOption())

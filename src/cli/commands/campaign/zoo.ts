@@ -13,7 +13,7 @@ import { overridesOf, warnIfIdle } from "../../../flags/overrides.ts";
 import { repeatLine } from "../../../run/repeat-line.ts";
 import { natural } from "../../../settings/numbers.ts";
 import { seconds } from "../../../settings/spellings.ts";
-import { olderSpelling, storeOption, systemOption } from "../../options/options.ts";
+import { storeOption, systemOption } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
@@ -61,8 +61,6 @@ export function zooCommand(): Command {
     addPageOptions(addJsonOption(addVerboseOption(command), { isGreedy: true })),
     "resume a shard",
   )
-    .addOption(olderSpelling("--starts <count>", "--trials"))
-    .addOption(olderSpelling("--limit <seconds>", "--budget"))
     .addOption(systemOption())
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)

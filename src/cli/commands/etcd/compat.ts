@@ -8,7 +8,7 @@ import { summaryOfVersions, verdictOf } from "../../../etcd/differential/output.
 import { sidesOf } from "../../../etcd/differential/sides.ts";
 import { planInput } from "../../../flags/plan.ts";
 import { seconds } from "../../../settings/spellings.ts";
-import { collect, olderSpelling } from "../../options/options.ts";
+import { collect } from "../../options/options.ts";
 import { addTrialOptions, rangeOf } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions } from "../../output/page.ts";
@@ -44,7 +44,6 @@ export function compatCommand(): Command {
     .argument("<new>", "another")
     .option("--system <name>", "the system whose API they serve", "etcd")
     .option("--place <name>", "processes or docker (default: docker if one is an image)")
-    .addOption(olderSpelling("--sequences <count>", "--trials"))
     .option("-d, --duration <time>", "how long to measure latency and throughput; 0 for not at all", "15s")
     .option("--set <path=value>", "an option of etcd for both, such as etcd.authToken=jwt", collect)
     .addHelpText("after", EXAMPLES)

@@ -8,7 +8,6 @@ import { type PreflightFlags, preflightOptions } from "../../../etcd/preflight/f
 import type { PreflightOptions } from "../../../etcd/preflight/options.ts";
 import { summaryOfPreflight, TONES } from "../../../etcd/preflight/output.ts";
 import { type CheckResult, label, type PreflightResult } from "../../../etcd/preflight/result.ts";
-import { olderSpelling } from "../../options/options.ts";
 import { addPreflightOptions, askPassword } from "../../options/preflight-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions, printPage } from "../../output/page.ts";
@@ -30,7 +29,6 @@ const MARKS = { pass: "+", warn: "!", "not-checked": "?", fail: "x" } as const;
 export function preflightCommand(): Command {
   const command = new Command("preflight").description("examine a running etcd cluster before it goes live");
   return addPageOptions(addJsonOption(addVerboseOption(addPreflightOptions(command))))
-    .addOption(olderSpelling("--report <file>", "--page"))
     .addHelpText("after", EXAMPLES)
     .action(async (flags: PreflightFlags) => {
       const ask = stdin.isTTY ? askPassword : undefined;

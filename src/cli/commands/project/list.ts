@@ -8,15 +8,13 @@ import { systemOption } from "../../options/options.ts";
 import { addJsonOption, printJson } from "../../output/output.ts";
 import { project } from "../../project.ts";
 
-const aliases: { readonly [alias: string]: string } = { places: "backends", sites: "coverage-points" };
-
 export function listCommand(): Command {
   return addJsonOption(new Command("list"))
     .description("list workloads, faults, checkers, systems, backends, planted bugs and more")
-    .addArgument(new Argument("<kind>", "what to list").choices(Object.keys({ ...lists, ...aliases })))
+    .addArgument(new Argument("<kind>", "what to list").choices(Object.keys(lists)))
     .addOption(systemOption())
     .action((kind: string, flags: { readonly system?: string }) =>
-      printItems(lists[aliases[kind] ?? kind]?.(project(), systemOf(flags, project())) ?? []),
+      printItems(lists[kind]?.(project(), systemOf(flags, project())) ?? []),
     );
 }
 

@@ -10,7 +10,7 @@ import { timeBudget } from "../../../flags/limits.ts";
 import { exploreAndStore, type StoredFutures } from "../../../run/futures.ts";
 import { simulatedPlan } from "../../../run/gate/stored-plan.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
-import { allowOption, olderSpelling, systemOption } from "../../options/options.ts";
+import { allowOption, systemOption } from "../../options/options.ts";
 import { addJsonOption, printJson } from "../../output/output.ts";
 import { addPageOptions, printPage } from "../../output/page.ts";
 import { Status } from "../../output/status.ts";
@@ -32,7 +32,6 @@ export function futuresCommand(): Command {
     .description("find the moment at which a simulated failure became inevitable")
     .argument("[run]", "run directory", "store/latest")
     .option("--budget <time>", "CPU time to spend (default: 1m)")
-    .addOption(olderSpelling("--cpu-budget <seconds>", "--budget"))
     .addOption(systemOption())
     .addOption(allowOption())
     .addHelpText("after", EXAMPLES)

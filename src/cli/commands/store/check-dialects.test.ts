@@ -163,7 +163,7 @@ it.each([0, 3_000])("convicts a client that goes back in time, after %i other wr
 describe("the report", () => {
   it("costs no exit code if it cannot be written", async () => {
     const page = join(folderWith(), "missing", "page.html");
-    expect(await faultline("check", fileWith(edn("write 1; read nil -> 2")), "--report", page)).toEqual({
+    expect(await faultline("check", fileWith(edn("write 1; read nil -> 2")), "--page", page)).toEqual({
       code: 1,
       text: expect.stringContaining("Could not make the report"),
     });
@@ -173,7 +173,7 @@ describe("the report", () => {
     const file = fileWith(
       `${edn("write 1; read nil -> 1")}{:process 5, :type :invoke, :f :write, :value 2}\n`,
     );
-    const { text } = await faultline("check", file, "--report", `${file}.html`);
+    const { text } = await faultline("check", file, "--page", `${file}.html`);
     expect(text).toContain("with 2 operations is linearizable");
     expect(readFileSync(`${file}.html`, "utf8")).toContain("operations, 66% succeeded");
   });

@@ -149,7 +149,7 @@ it.each(specifications)("$name", async (specification) => {
       name,
       "--jobs",
       "1",
-      "--report",
+      "--page",
       `${file}.html`,
       ...flags,
     );

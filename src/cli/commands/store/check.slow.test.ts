@@ -524,7 +524,7 @@ describe("report FILE", () => {
 
   it("never overwrites the history", async () => {
     const file = fileWith(jsonLines(register(1)));
-    expect((await faultline("report", file, "-o", file)).code).toBe(254);
+    expect((await faultline("report", file, "--page", file)).code).toBe(254);
     expect(readFileSync(file, "utf8")).toBe(jsonLines(register(1)));
   });
 });

@@ -20,7 +20,6 @@ import { bestEffort } from "../../../run/best-effort.ts";
 import { runReport, storedStory } from "../../../run/run-report.ts";
 import { guardingHeap, settle } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
-import { olderSpelling } from "../../options/options.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
 import { addPageOptions, notePage, pageFile } from "../../output/page.ts";
 import { printHeadline, printVerdicts } from "../../output/print.ts";
@@ -49,9 +48,9 @@ export function checkCommand(): Command {
       "run directory, store, history in JSON, EDN or CSV, or Jepsen's log; - for standard input",
     )
     .addHelpText("after", EXAMPLES);
-  return addPageOptions(addJsonOption(addVerboseOption(withCheckFlags(command))), { checksFile: true })
-    .addOption(olderSpelling("--report <file>", "--page"))
-    .action(guardingHeap(check));
+  return addPageOptions(addJsonOption(addVerboseOption(withCheckFlags(command))), {
+    checksFile: true,
+  }).action(guardingHeap(check));
 }
 
 async function check(path: string, asked: Flags): Promise<void> {

@@ -18,7 +18,7 @@ import { requireReplaceable } from "../../../store/outputs/replaceable.ts";
 import { RunDirectory } from "../../../store/run-directory.ts";
 import { guardingHeap } from "../../heap-guard.ts";
 import { requestOf, withCheckFlags } from "../../options/history-flags.ts";
-import { givenOptions, olderSpelling, storeOption, warnIfGiven } from "../../options/options.ts";
+import { givenOptions, storeOption, warnIfGiven } from "../../options/options.ts";
 import { addPageOptions, notePage } from "../../output/page.ts";
 import { printable, warn } from "../../output/terminal.ts";
 import { project } from "../../project.ts";
@@ -51,7 +51,6 @@ export function reportCommand(): Command {
       "the folder of a run, suite, study, hunt or comparison; a finding's id; or a history file, such as one from Jepsen",
       "store/latest",
     )
-    .addOption(olderSpelling("-o, --output <file>", "--page"))
     .option(
       "--around <time>",
       "if a run is too long for one page, show the operations around this time, such as 95s",

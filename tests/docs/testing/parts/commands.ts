@@ -1,6 +1,6 @@
 /** The commands and their flags, as `--help` has them. */
 import { type Argument, type Command, Help, type Option } from "commander";
-import { AliasOption, OLDER } from "../../../../src/cli/options/options.ts";
+import { AliasOption } from "../../../../src/cli/options/options.ts";
 import { programFor } from "../../../../src/cli/program.ts";
 import { capitalized, code, codes, type Parts, paragraphs, table } from "./markdown.ts";
 
@@ -8,9 +8,7 @@ const root = await programFor([]);
 const help = new Help();
 const named = (name: string) => root.commands.find((command) => command.name() === name) as Command;
 const optionsOf = ({ options }: Command) =>
-  options.filter(
-    (option) => !(option instanceof AliasOption || option.hidden || option.helpGroupHeading === OLDER),
-  );
+  options.filter((option) => !(option instanceof AliasOption || option.hidden));
 const isSame = (a: Option, b: Option) => a.flags === b.flags && a.description === b.description;
 const alsoOf = (name: string) => (option: Option) => named(name).options.some((each) => isSame(each, option));
 const matching = (pattern: RegExp) => (option: Option) => pattern.test(option.name());
@@ -71,20 +69,7 @@ function section(command: Command, parent: string): string {
       ...command.commands.map((each) => paragraphs(`### ${path} ${each.name()}`, section(each, path))),
     );
   const own = optionsOf(command).filter((option) => !isShared(option));
-  const older = command.options.filter(({ helpGroupHeading }) => helpGroupHeading === OLDER);
-  return paragraphs(
-    intro,
-    flagTable(command, own, command.registeredArguments),
-    [
-      sharedLine(command),
-      ...older.map(
-        ({ long = "", description }) =>
-          `${code(long)} is an older spelling of ${code(description.replace("same as ", ""))}.`,
-      ),
-    ]
-      .join(" ")
-      .trim(),
-  );
+  return paragraphs(intro, flagTable(command, own, command.registeredArguments), sharedLine(command));
 }
 
 function argumentName(argument: Argument): string {
@@ -96,7 +81,6 @@ function flagTable(command: Command, options: readonly Option[], args: readonly 
   const aliasesOf = (option: Option) =>
     command.options
       .filter((each) => each instanceof AliasOption && each.attributeName() === option.attributeName())
-      .filter(({ helpGroupHeading }) => helpGroupHeading === undefined)
       .map(({ long = "" }) => long);
   return table(
     [args.length === 0 ? "Flag" : "Argument", "Meaning"],

@@ -1,15 +1,15 @@
-/** The backends with the built-in systems of etcd's API on them, for programs that put a test together by hand. */
-import type { Place } from "../core/place.ts";
-import type { Plan } from "../core/plan.ts";
-import type { KvApi } from "../workloads/etcd/client/api.ts";
-import { ATTACHED } from "./attached/backend.ts";
-import { builtins, isNative } from "./registry.ts";
-import { placeOf, resolveNames } from "./run/assemble.ts";
+/** The backends with the built-in systems of etcd's API on them, for tests that boot a cluster themselves. */
+import type { Place } from "../../../core/place.ts";
+import type { Plan } from "../../../core/plan.ts";
+import { ATTACHED } from "../../../src/attached/backend.ts";
+import { builtins, isNative } from "../../../src/registry.ts";
+import { placeOf, resolveNames } from "../../../src/run/assemble.ts";
+import type { KvApi } from "../../../workloads/etcd/client/api.ts";
 
 /** Only a project can name an attached cluster. */
 const backends = builtins.backends.filter(({ name }) => name !== ATTACHED);
 
-/** The backends that run `raftkv` and etcd, for a {@link Test} that is built by hand. */
+/** The backends that run `raftkv` and etcd, for a test that is built by hand. */
 export const places: readonly Place<KvApi>[] = backends.map((backend) => {
   const systems = builtins.systems
     .filter((system) => isNative(system) && backend.runs(system))
