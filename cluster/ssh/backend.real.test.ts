@@ -29,7 +29,7 @@ afterAll(async () => {
 });
 
 const { home, link, latest } = folder("cluster/ssh/testdata/register");
-beforeAll(() => link("picocolors"));
+beforeAll(() => link("shlex"));
 const start = (line: string, cwd = home): Background =>
   background(line.split(" "), cwd, { PATH: hosts.bin + delimiter + process.env.PATH });
 const cli = (line: string, cwd = home): Background["ended"] => start(line, cwd).ended;

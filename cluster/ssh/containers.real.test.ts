@@ -33,7 +33,7 @@ const start = (line: string): Background =>
 let before: string[];
 
 beforeAll(async () => {
-  link("picocolors");
+  link("shlex");
   await importImage(await connect(), NAME, [
     { path: "/tmp", mode: 0o1777 },
     { path: "/run", mode: 0o755 },

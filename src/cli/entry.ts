@@ -4,9 +4,8 @@
  */
 
 import { stderr, stdout } from "node:process";
-import { inspect } from "node:util";
+import { inspect, styleText } from "node:util";
 import { type Command, CommanderError } from "commander";
-import pc from "picocolors";
 import { lostWrite, reportLostWriteTo, tolerateFullDisk } from "../../cluster/full-disk.ts";
 import { removeLeftovers } from "../../cluster/real/host/leftovers.ts";
 import { isReportedByRun } from "../../core/result/assertions/stray.ts";
@@ -40,7 +39,7 @@ function oneLine(help: string): (text: string, write: (text: string) => void) =>
       .trim()
       .replace(/^error: /, "")
       .replace(/\.?\n\(Did you mean ([^)]*)\)/, "; did you mean $1");
-    write(`${pc.red("faultline:")} ${complaint} (see ${help})\n`);
+    write(`${styleText("red", "faultline:")} ${complaint} (see ${help})\n`);
   };
 }
 
@@ -103,7 +102,7 @@ function failed(error: unknown): number {
       : (fileProblem(error) ?? strayAssertion(error) ?? thrownByProject(error));
   if (message === undefined) return broken(error);
   const short = message.length > 2 * KEPT ? `${message.slice(0, KEPT)} … ${message.slice(-KEPT)}` : message;
-  stderr.write(`${pc.red("faultline:")} ${short.split("\n").map(printable).join("\n")}\n`);
+  stderr.write(`${styleText("red", "faultline:")} ${short.split("\n").map(printable).join("\n")}\n`);
   return error instanceof UnfinishedStudy && error.violations.length > 0 ? INVALID : USAGE;
 }
 
@@ -116,7 +115,7 @@ function strayAssertion(error: unknown): string | undefined {
 }
 
 function broken(error: unknown): number {
-  stderr.write(`${pc.red("faultline: internal error:")} ${inspect(error)}\n`);
+  stderr.write(`${styleText("red", "faultline: internal error:")} ${inspect(error)}\n`);
   return BROKEN;
 }
 

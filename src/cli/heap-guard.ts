@@ -4,9 +4,9 @@
  */
 import { statSync } from "node:fs";
 import { argv, env, stderr, stdout } from "node:process";
+import { styleText } from "node:util";
 import { parentPort, Worker, workerData } from "node:worker_threads";
 import type { Command } from "commander";
-import pc from "picocolors";
 import { program } from "../../cluster/installation.ts";
 import { heapLimit, MEGABYTE, TOO_LARGE } from "../../core/runtime/heap.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -64,10 +64,12 @@ function forwardOutput(): void {
 
 /** Runs the whole command line again. Throws UsageError if the heap is full before there is a verdict. */
 function runInWorker(name: string): Promise<void> {
+  // The streams of a worker are no terminal, so it has to be told.
+  const isColoured = styleText("bold", "x") !== "x";
   const worker = new Worker(program("src/cli/main"), {
     argv: argv.slice(2),
     workerData: GUARDED,
-    env: { ...env, ...(pc.isColorSupported && { FORCE_COLOR: "1" }) },
+    env: { ...env, ...(isColoured && { FORCE_COLOR: "1" }) },
   });
   let settled: number | undefined;
   let failure: NodeJS.ErrnoException | undefined;

@@ -6,8 +6,8 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { styleText } from "node:util";
 import { isMainThread } from "node:worker_threads";
-import pc from "picocolors";
 import { built, code } from "../../cluster/installation.ts";
 
 /** Where a build records its inputs. It is not packaged. */
@@ -97,7 +97,7 @@ export function warnIfStale(): void {
   const reason = ownStaleness();
   if (reason === undefined) return;
   const line = `stale build: ${reason}, so the old code is used. Run npm run build in ${ROOT}`;
-  const warn = (): void => void process.stderr.write(`${pc.yellow(`warning: ${line}`)}\n`);
+  const warn = (): void => void process.stderr.write(`${styleText("yellow", `warning: ${line}`)}\n`);
   setTimeout(warn, EARLY_MS).unref();
   process.on("exit", warn);
 }

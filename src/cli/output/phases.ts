@@ -1,6 +1,6 @@
 /** A lasting line for each finished task, for a command whose few tasks take seconds each. */
 import { stderr } from "node:process";
-import pc from "picocolors";
+import { styleText } from "node:util";
 import { TaskTracker } from "../../tasks/tracker.ts";
 import { printable } from "./terminal.ts";
 
@@ -17,7 +17,7 @@ export function listPhases({ waitsForBoot = false } = {}): () => void {
     const { task, seconds = 0, hasParts, hasFailed } = finished ?? {};
     if (task === undefined || (hasParts && !task.live) || (seconds < NOTICEABLE && !task.live)) return;
     const title = `${printable(task.title)}${hasFailed ? " (failed)" : ""}`;
-    const line = `${pc.dim(`${seconds.toFixed(1).padStart(6)} s  ${title}`)}\n`;
+    const line = `${styleText("dim", `${seconds.toFixed(1).padStart(6)} s  ${title}`)}\n`;
     if (held !== undefined && task.live === undefined) held.push(line);
     else {
       stderr.write([...(held ?? []), line].join(""));

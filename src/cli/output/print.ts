@@ -2,7 +2,7 @@
 
 import { dirname } from "node:path";
 import { stdout } from "node:process";
-import pc from "picocolors";
+import { styleText } from "node:util";
 import { overstayIn } from "../../../checkers/coordination/expiry.ts";
 import { failedWithoutFault } from "../../../checkers/progress/errors.ts";
 import { commonestErrors } from "../../../checkers/progress/stats.ts";
@@ -162,7 +162,7 @@ export function printResult(
   const { plan, result, report, repeat } = run;
   const headline = headlineOf(run);
   const vacuous = result.vacuous && result.validity === "valid";
-  const colour = vacuous ? pc.yellow : VERDICT_COLOURS[result.validity];
+  const colour = vacuous ? "yellow" : VERDICT_COLOURS[result.validity];
   const label = vacuous ? "valid, but vacuous" : result.validity;
   const crash = result.nodeEnds.find(({ kind }) => kind === "crash");
   const whole =
@@ -185,7 +185,7 @@ export function printResult(
   const always = (lines: readonly string[]): Block<string> => ({ lines: indented(lines) });
   const remarks = remarksBeside(result)
     .slice(0, isBrief ? 1 : undefined)
-    .map((note) => pc.dim(printable(note)));
+    .map((note) => styleText("dim", printable(note)));
   const livelocks = (result.livelocks ?? []).map((each) =>
     printable(`livelock: ${describeLivelock({ ...each, node: named(each.node, result) })}`),
   );
@@ -193,7 +193,7 @@ export function printResult(
   const steps = quoted.length > 0 && explain(run)?.onlyStep?.includes(whole) ? [] : explain(run)?.steps;
   const isRepeated = (result.validity !== "valid" || result.vacuous) && (!isShrunkNext || isVerbose());
   printFitted([
-    { lines: [`${colour(pc.bold(label.toUpperCase()))}  ${printable(headline)}`] },
+    { lines: [`${styleText([colour, "bold"], label.toUpperCase())}  ${printable(headline)}`] },
     always(vacuous ? [VACUOUS] : []),
     ...(isExplainedLater ? [] : (explanation ?? steps ?? [])),
     always(quoted),
@@ -215,11 +215,11 @@ export function printResult(
     ),
     always([...omissionLines(result), ...remarks.slice(0, 1)]),
     ...ranked(1, indented(remarks.slice(1))),
-    always((result.nondeterminism?.split("\n") ?? []).map((line) => pc.yellow(printable(line)))),
+    always((result.nondeterminism?.split("\n") ?? []).map((line) => styleText("yellow", printable(line)))),
     always([
       `report: ${printable(report)}${lostWrite() === undefined ? "" : " (may be missing, since the disk is full)"}`,
     ]),
-    always(isRepeated ? [`${repeatLabel(plan)}: ${pc.bold(printable(repeat))}`] : []),
+    always(isRepeated ? [`${repeatLabel(plan)}: ${styleText("bold", printable(repeat))}`] : []),
   ]);
 }
 
@@ -278,7 +278,7 @@ function verdictLines({ result }: RunSummary, headline: string): readonly string
     ...[...new Set(failuresOf(result).map(signatureOf))].map((each) => `signature: ${printable(each)}`),
     ...result.verdicts.map(
       ({ checker, validity, reason }) =>
-        `${VERDICT_COLOURS[validity](validity.padEnd(8))} ${checker}: ${printable(reason)}`,
+        `${styleText(VERDICT_COLOURS[validity], validity.padEnd(8))} ${checker}: ${printable(reason)}`,
     ),
   ];
 }
@@ -297,7 +297,7 @@ export function printVerdicts({
 }: Pick<RunResult, "validity" | "vacuous" | "verdicts" | "scope">): void {
   if (validity === "valid") {
     const names = namedGuarantees(scope);
-    const label = vacuous ? pc.yellow(pc.bold("VALID, BUT VACUOUS")) : verdictLabel(validity);
+    const label = vacuous ? styleText(["yellow", "bold"], "VALID, BUT VACUOUS") : verdictLabel(validity);
     stdout.write(`${label}  No violation found${names && ` (${printable(names)})`}.\n`);
     if (vacuous) stdout.write(`  ${VACUOUS}\n`);
     // The first checker is that of the model, and says how much it has checked.
@@ -311,7 +311,7 @@ function printVerdict({ checker, validity, reason, anomalies }: Verdict): void {
   stdout.write(`${verdictLabel(validity, 8)} ${printable(`${checker}: ${reason}`)}\n`);
   for (const { name, explanation, witness } of anomalies.slice(0, shown)) {
     const more = witness.length > events ? `, … and ${witness.length - events} more` : "";
-    stdout.write(`  ${pc.bold(printable(name))}: ${printable(explanation)}\n`);
+    stdout.write(`  ${styleText("bold", printable(name))}: ${printable(explanation)}\n`);
     stdout.write(`    events ${witness.slice(0, events).join(", ")}${more}\n`);
   }
   if (anomalies.length > shown) stdout.write(`  … and ${anomalies.length - shown} more\n`);

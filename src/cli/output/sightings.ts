@@ -1,6 +1,6 @@
 /** The lines for the violations that a campaign sees while its trials run. */
 
-import pc from "picocolors";
+import { styleText } from "node:util";
 import { namesOf } from "../../findings/figure.ts";
 import type { CampaignEvent } from "../../run/session.ts";
 import { project } from "../project.ts";
@@ -53,5 +53,5 @@ function lineOf({ signatures, state, report, seconds }: Sighting): string {
   // Only a stored run shows what the bug is called, and a guess from its signature would be a second name.
   if (report === undefined) return `suspected ${after}: a violation${keys}, which Faultline is checking\n`;
   const names = printable(namesOf(signatures, report, project()).join("; "));
-  return `found ${after}: ${pc.red(names + keys)}  ${printable(report)}\n`;
+  return `found ${after}: ${styleText("red", names + keys)}  ${printable(report)}\n`;
 }

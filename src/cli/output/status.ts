@@ -4,8 +4,8 @@
  */
 
 import { stderr } from "node:process";
+import { styleText } from "node:util";
 import { isMainThread } from "node:worker_threads";
-import pc from "picocolors";
 import { followThreads, type Notice, reportTasks } from "../../tasks/threads.ts";
 import { TaskTracker } from "../../tasks/tracker.ts";
 import { beforeEachCommand } from "../command-state.ts";
@@ -90,9 +90,11 @@ export class Status {
 }
 
 function printNotice({ kind, text }: Notice): void {
-  const label = { violation: pc.red("violation:"), warning: pc.yellow("warning:"), report: "progress:" }[
-    kind
-  ];
+  const label = {
+    violation: styleText("red", "violation:"),
+    warning: styleText("yellow", "warning:"),
+    report: "progress:",
+  }[kind];
   stderr.write(`${label} ${printable(text)}\n`);
 }
 

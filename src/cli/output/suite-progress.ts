@@ -1,5 +1,5 @@
 /** The lines of a suite while it runs: a lasting one for each finished cell, and live ones for the rest. */
-import pc from "picocolors";
+import { type InspectColor, styleText } from "node:util";
 import { counted } from "../../../reports/html/format.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
 import { widthOf } from "../../../reports/html/width.ts";
@@ -8,16 +8,16 @@ import type { CellEvent, CellsEvent } from "../../run/session.ts";
 import { shortHash } from "../../store/commit.ts";
 import { printable } from "./terminal.ts";
 
-const LABELS: { readonly [state in CellEvent["state"]]: readonly [string, (text: string) => string] } = {
-  valid: ["ok", pc.green],
-  invalid: ["FAIL", pc.red],
-  broken: ["ERROR", pc.red],
-  known: ["known", pc.yellow],
-  review: ["?", pc.yellow],
-  unknown: ["?", pc.yellow],
-  vacuous: ["?", pc.yellow],
-  impossible: ["skip", pc.dim],
-  "not run": ["skip", pc.dim],
+const LABELS: { readonly [state in CellEvent["state"]]: readonly [string, InspectColor] } = {
+  valid: ["ok", "green"],
+  invalid: ["FAIL", "red"],
+  broken: ["ERROR", "red"],
+  known: ["known", "yellow"],
+  review: ["?", "yellow"],
+  unknown: ["?", "yellow"],
+  vacuous: ["?", "yellow"],
+  impossible: ["skip", "dim"],
+  "not run": ["skip", "dim"],
 };
 const LABEL_WIDTH = 5;
 /** A cell with a longer name has its figures on a second line, so that they stay within 100 columns. */
@@ -41,8 +41,8 @@ export class SuiteLines {
     const [label, colour] = LABELS[state];
     const [name, said] = [printable(id), printable(abridged(text.split("\n", 1)[0] as string, MOST_TEXT))];
     if (state === "valid" && widthOf(name) > MOST_NAME_WIDTH)
-      return `${this.#row(label, name, "").trimEnd().replace(label, colour(label))}\n${this.#row("", "", said)}`;
-    return this.#row(label, name, said).replace(label, colour(label));
+      return `${this.#row(label, name, "").trimEnd().replace(label, styleText(colour, label))}\n${this.#row("", "", said)}`;
+    return this.#row(label, name, said).replace(label, styleText(colour, label));
   }
 
   /** `takeTask` gives the line of the real cluster that this thread runs. */

@@ -1,6 +1,6 @@
 /** Text from histories, logs and users, made safe to print on a terminal. */
 import { stderr } from "node:process";
-import pc from "picocolors";
+import { styleText } from "node:util";
 import { spansOf, type Text } from "../../campaign/output/summary.ts";
 
 /** Control characters, line and paragraph separators, and the marks that change the direction of text. */
@@ -17,26 +17,26 @@ export function printable(text: string): string {
 
 /** One line on standard error that does not change the exit code. */
 export function warn(message: string): void {
-  stderr.write(`${pc.yellow("warning:")} ${printable(message)}\n`);
+  stderr.write(`${styleText("yellow", "warning:")} ${printable(message)}\n`);
 }
 
 export const VERDICT_COLOURS = {
-  valid: pc.green,
-  invalid: pc.red,
-  unknown: pc.yellow,
-  broken: pc.red,
+  valid: "green",
+  invalid: "red",
+  unknown: "yellow",
+  broken: "red",
 } as const;
 
-const LOOKS = { ...VERDICT_COLOURS, strong: pc.bold, muted: pc.dim, code: String };
+const LOOKS = { ...VERDICT_COLOURS, strong: "bold", muted: "dim", code: [] } as const;
 
 /** Printable, and in its colours. */
 export function painted(line: Text): string {
   return spansOf(line)
-    .map(({ text, look = "code" }) => LOOKS[look](printable(`${text}`)))
+    .map(({ text, look = "code" }) => styleText(LOOKS[look], printable(`${text}`)))
     .join("");
 }
 
 /** In capitals and in its colour, at least `width` columns wide. */
 export function verdictLabel(verdict: keyof typeof VERDICT_COLOURS, width = 0): string {
-  return VERDICT_COLOURS[verdict](pc.bold(verdict.toUpperCase().padEnd(width)));
+  return styleText([VERDICT_COLOURS[verdict], "bold"], verdict.toUpperCase().padEnd(width));
 }

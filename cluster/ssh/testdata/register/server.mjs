@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import pc from "picocolors";
+// Any package would do: it shows that the hosts get the project's dependencies.
+import { quote } from "shlex";
 import { apply } from "./registers.mjs";
 
 const { leader, address, takeOver } = JSON.parse(readFileSync("settings.json", "utf8"));
@@ -14,7 +15,7 @@ createServer(async ({ url }, response) => {
     // The planted split brain: a node that does not reach the leader acts as one.
     return takeOver ? response.end(apply(url)) : response.destroy();
   }
-}).listen(8474, address, () => console.log(pc.reset(`serving as user ${process.getuid()}`)));
+}).listen(8474, address, () => console.log(`serving as user ${quote(String(process.getuid()))}`));
 
 if (process.argv[2] === "fragile")
   process.on("SIGTERM", () => {

@@ -1,7 +1,7 @@
 /** The files that `suite` and `tune` run when the command line names none. `init` writes both. */
 import { existsSync } from "node:fs";
 import { stderr } from "node:process";
-import pc from "picocolors";
+import { styleText } from "node:util";
 
 const DEFAULTS = {
   suite: { file: "suite.yaml", plural: "suites" },
@@ -12,6 +12,8 @@ const DEFAULTS = {
 export function defaultFile(kind: keyof typeof DEFAULTS): string | undefined {
   const { file, plural } = DEFAULTS[kind];
   if (!existsSync(file)) return undefined;
-  stderr.write(`${pc.dim(`Using ${file}. For the built-in ${plural}, run npx faultline list ${plural}.`)}\n`);
+  stderr.write(
+    `${styleText("dim", `Using ${file}. For the built-in ${plural}, run npx faultline list ${plural}.`)}\n`,
+  );
   return file;
 }

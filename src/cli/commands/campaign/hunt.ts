@@ -1,8 +1,8 @@
 /** `faultline hunt`: any violation in any system, or a planted bug where it is known to show. */
 
 import { stderr, stdout } from "node:process";
-import { Command, Option } from "commander";
-import pc from "picocolors";
+import { styleText } from "node:util";
+import { Command } from "commander";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { AIMED_SEEDS, aimedAt } from "../../../campaign/aimed-hunt.ts";
@@ -163,7 +163,7 @@ async function huntAimed(bugs: readonly Planted[], command: Command): Promise<vo
   const outcomes: object[] = [];
   let fails = false;
   for (const bug of bugs) {
-    if (flags.all) stdout.write(`\n${pc.bold(printable(bug.name))}: ${printable(bug.summary)}\n`);
+    if (flags.all) stdout.write(`\n${styleText("bold", printable(bug.name))}: ${printable(bug.summary)}\n`);
     const unaimed = {
       ...flags,
       system: bug.system,
@@ -209,7 +209,7 @@ export function showHunt(event: HuntEvent): void {
   else if (event.kind === "found") {
     const { seconds, signatures, report = "" } = event;
     stdout.write(
-      `found after ${Math.round(seconds)} s: ${pc.red(printable(namesOf(signatures, report, project()).join("; ")))}  ${report}\n`,
+      `found after ${Math.round(seconds)} s: ${styleText("red", printable(namesOf(signatures, report, project()).join("; ")))}  ${report}\n`,
     );
   } else {
     const { trials, explored } = event.summary;

@@ -1,8 +1,8 @@
 /** `faultline preflight`: is a running etcd cluster set up well? */
 
 import { stderr, stdin, stdout } from "node:process";
+import { styleText } from "node:util";
 import { Command } from "commander";
-import pc from "picocolors";
 import { pageAt } from "../../../campaign/output/files.ts";
 import { type PreflightFlags, preflightOptions } from "../../../etcd/preflight/flags.ts";
 import type { PreflightOptions } from "../../../etcd/preflight/options.ts";
@@ -38,7 +38,7 @@ export function preflightCommand(): Command {
           : await examineAttached(command, ask);
       if (result.leftBehind !== undefined) warn(result.leftBehind);
       stdout.write(
-        `\n${VERDICT_COLOURS[TONES[result.status]](pc.bold(label(result.status)))}  ${result.summary}\n`,
+        `\n${styleText([VERDICT_COLOURS[TONES[result.status]], "bold"], label(result.status))}  ${result.summary}\n`,
       );
       stdout.write(omissionsText(result.scope));
       printJson(result);
@@ -92,12 +92,14 @@ async function examine(options: PreflightOptions): Promise<PreflightResult> {
 }
 
 function print({ title, status, findings }: CheckResult): void {
-  stdout.write(`${VERDICT_COLOURS[TONES[status]](pc.bold(label(status)))}  ${pc.bold(title)}\n`);
+  stdout.write(
+    `${styleText([VERDICT_COLOURS[TONES[status]], "bold"], label(status))}  ${styleText("bold", title)}\n`,
+  );
   for (const finding of findings) {
     stdout.write(
-      `    ${VERDICT_COLOURS[TONES[finding.status]](MARKS[finding.status])} ${printable(finding.figure)}\n`,
+      `    ${styleText(VERDICT_COLOURS[TONES[finding.status]], MARKS[finding.status])} ${printable(finding.figure)}\n`,
     );
     if (finding.remedy !== undefined)
-      stdout.write(`      ${pc.dim("remedy:")} ${printable(finding.remedy)}\n`);
+      stdout.write(`      ${styleText("dim", "remedy:")} ${printable(finding.remedy)}\n`);
   }
 }

@@ -1,8 +1,8 @@
 /** `faultline doctor`: what the project lacks on this machine, and the remedy. */
 
 import { stdout } from "node:process";
+import { styleText } from "node:util";
 import { Command } from "commander";
-import pc from "picocolors";
 import type { SshOptions } from "../../../../core/plan.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { attachedIn } from "../../../attached/project.ts";
@@ -40,7 +40,7 @@ export function doctorCommand(): Command {
       if (hasHosts) return doctorOfHosts(ssh);
       if (flags.attach !== undefined) return doctorOfFile(flags.attach, flags.system);
       const machine = thisMachine();
-      stdout.write(`${pc.bold("machine")}  ${machine.os} ${machine.release} on ${machine.arch}, `);
+      stdout.write(`${styleText("bold", "machine")}  ${machine.os} ${machine.release} on ${machine.arch}, `);
       stdout.write(`Node ${machine.node}, as ${machine.user}\n`);
       if (!flags.all && !flags.json) {
         printNeeds(await needsOf(project(), flags.system));
@@ -51,7 +51,7 @@ export function doctorCommand(): Command {
       for (const [name, finding] of Object.entries(features)) print(name, finding);
       const systems: Support[] = [];
       for (const backend of project().backends.filter(({ isShared }) => isShared !== true)) {
-        stdout.write(`${pc.bold(`backend ${backend.name}`)}\n`);
+        stdout.write(`${styleText("bold", `backend ${backend.name}`)}\n`);
         for (const system of project().systems.filter((each) => backend.runs(each))) {
           const support = supportOf(backend.name, system.name, project());
           printSupport(support);
@@ -64,12 +64,12 @@ export function doctorCommand(): Command {
 }
 
 function printNeeds({ required, backends, optional }: Needs): void {
-  stdout.write(`${pc.bold("ready to run")}\n`);
+  stdout.write(`${styleText("bold", "ready to run")}\n`);
   for (const [name, finding] of required) print(name, finding);
-  if (backends.size + optional.size > 0) stdout.write(`${pc.bold("other backends and faults")}\n`);
+  if (backends.size + optional.size > 0) stdout.write(`${styleText("bold", "other backends and faults")}\n`);
   for (const [name, has] of backends) print(`--place ${name}:`, { has });
   for (const [reason, gains] of optional)
-    stdout.write(`  ${pc.yellow("no ")}  ${few([...gains])}\n       ${reason}\n`);
+    stdout.write(`  ${styleText("yellow", "no ")}  ${few([...gains])}\n       ${reason}\n`);
 }
 
 /** Exits as for bad input if no run could start in the cluster. */
@@ -98,7 +98,7 @@ async function examineDeclared(named: string | undefined): Promise<Examined[]> {
 }
 
 function printKubernetes(title: string, { features }: Examined): void {
-  stdout.write(`${pc.bold(title)}\n`);
+  stdout.write(`${styleText("bold", title)}\n`);
   for (const [name, point] of Object.entries(features)) print(name, point);
   stdout.write("  The store's login and TLS settings were not tried. A run tries them before any fault.\n");
 }
@@ -107,10 +107,10 @@ function printKubernetes(title: string, { features }: Examined): void {
 async function doctorOfHosts(options: SshOptions): Promise<void> {
   const { hosts, cluster } = await examineCluster(options);
   for (const { name, features } of hosts) {
-    stdout.write(`${pc.bold(`host ${name}`)}\n`);
+    stdout.write(`${styleText("bold", `host ${name}`)}\n`);
     for (const [feature, finding] of Object.entries(features)) print(feature, finding);
   }
-  stdout.write(`${pc.bold("all hosts")}\n`);
+  stdout.write(`${styleText("bold", "all hosts")}\n`);
   print("a cluster", cluster);
   printJson({ hosts, cluster });
   if ("lacks" in cluster) process.exitCode = USAGE;
@@ -119,10 +119,10 @@ async function doctorOfHosts(options: SshOptions): Promise<void> {
 function print(name: string, point: Point): void {
   const line = (mark: string, text: string): unknown =>
     stdout.write(`  ${mark}  ${text.replace(/.+/g, printable)}\n`);
-  if ("has" in point) line(pc.green("yes"), [name, point.has].join(" ").trimEnd());
-  else if ("unknown" in point) line(pc.yellow("?  "), `${name}: not checked: ${point.unknown}`);
+  if ("has" in point) line(styleText("green", "yes"), [name, point.has].join(" ").trimEnd());
+  else if ("unknown" in point) line(styleText("yellow", "?  "), `${name}: not checked: ${point.unknown}`);
   else {
-    line((point.isOptional ? pc.yellow : pc.red)("no "), `${name}: ${point.lacks}`);
+    line(styleText(point.isOptional ? "yellow" : "red", "no "), `${name}: ${point.lacks}`);
     for (const command of point.remedy ?? []) line("     ", command);
   }
 }
@@ -135,5 +135,7 @@ function printSupport(support: Support): void {
   const { system, faults, unavailable } = support;
   print(system, { has: `with ${faults.length} faults: ${faults.join(", ")}` });
   for (const { reason, faults: names } of unavailable)
-    stdout.write(`       ${reason === "" ? "not on this backend" : pc.red(reason)}: ${names.join(", ")}\n`);
+    stdout.write(
+      `       ${reason === "" ? "not on this backend" : styleText("red", reason)}: ${names.join(", ")}\n`,
+    );
 }

@@ -3,8 +3,8 @@
 import { spawnSync } from "node:child_process";
 import { stdin, stdout } from "node:process";
 import { createInterface } from "node:readline";
+import { styleText } from "node:util";
 import { Argument, Command, Option } from "commander";
-import pc from "picocolors";
 import { installAdvice } from "../../../../cluster/installation.ts";
 import { asTask } from "../../../../core/runner/tasks.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
@@ -225,7 +225,7 @@ export function initCommand(): Command {
       if (!isStarter && typeof starter === "string") stdout.write(NO_APPLICATION);
       for (const path of paths)
         stdout.write(
-          `${pc.green("wrote")} ${path}${path === "package.json" ? dependencyChange(former) : ""}\n`,
+          `${styleText("green", "wrote")} ${path}${path === "package.json" ? dependencyChange(former) : ""}\n`,
         );
       if (!isLocked)
         stdout.write("npm could not update package-lock.json, so run npm install before you commit it.\n");

@@ -4,8 +4,8 @@
  */
 
 import { stdout } from "node:process";
+import { styleText } from "node:util";
 import { Command } from "commander";
-import pc from "picocolors";
 import type { PlanInput } from "../../../../core/plan.ts";
 import type { Run } from "../../../../core/runner/run.ts";
 import { describeCause } from "../../../../reports/explain/cause.ts";
@@ -57,7 +57,7 @@ export function demoCommand(): Command {
       holdReports();
       const trouble = await demonstrate(store);
       if (trouble === undefined) return;
-      stdout.write(pc.red(`The demo did not go as expected: ${trouble}.\n`));
+      stdout.write(styleText("red", `The demo did not go as expected: ${trouble}.\n`));
       process.exitCode = DEMO_FAILED;
     });
 }
@@ -78,7 +78,7 @@ async function demonstrate(store: string): Promise<string | undefined> {
   const { plan, result, directory, report } = small;
   step(`3. That run shrinks to ${extent(plan)}.`);
   say(
-    pc.red(headlineOf(small)),
+    styleText("red", headlineOf(small)),
     ...scriptOf(small),
     ...(result.cause ? describeCause(result.cause) : []),
     "",
@@ -89,7 +89,7 @@ async function demonstrate(store: string): Promise<string | undefined> {
   step("4. It replays from its seed, event for event. Its report has the picture:");
   say(printable(report), "");
   await printReport(small);
-  stdout.write(`Next, see what two leaders do: ${pc.bold("npx faultline repro split-brain")}\n`);
+  stdout.write(`Next, see what two leaders do: ${styleText("bold", "npx faultline repro split-brain")}\n`);
   return undefined;
 }
 
@@ -115,7 +115,7 @@ function sizeOf({ result: { counts, faults } }: Run): string {
 }
 
 function step(text: string): void {
-  stdout.write(`${pc.bold(text)}\n`);
+  stdout.write(`${styleText("bold", text)}\n`);
 }
 
 function say(...lines: readonly string[]): void {

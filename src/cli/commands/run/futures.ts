@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { stdout } from "node:process";
+import { styleText } from "node:util";
 import { Command } from "commander";
-import pc from "picocolors";
 import { bounds, rate } from "../../../../core/result/futures.ts";
 import { describeRise } from "../../../../reports/explain/cause.ts";
 import { timeBudget } from "../../../flags/limits.ts";
@@ -54,7 +54,7 @@ export function futuresCommand(): Command {
 
 function print({ name, proved, moments, happenings, page }: StoredFutures): void {
   stdout.write(
-    `Probability of ${pc.red(printable(`"${name}"`))}, seen at ${proved.toFixed(3)} s, if the run is reseeded at each moment\n`,
+    `Probability of ${styleText("red", printable(`"${name}"`))}, seen at ${proved.toFixed(3)} s, if the run is reseeded at each moment\n`,
   );
   for (const moment of moments) {
     const [low, high] = bounds(moment).map((share) => Math.round(100 * share));
@@ -62,10 +62,10 @@ function print({ name, proved, moments, happenings, page }: StoredFutures): void
     const interval = `[${low}..${high}]`.padEnd(9);
     const bar = "█".repeat(Math.round(BAR * rate(moment)));
     stdout.write(
-      `  ${moment.at.toFixed(3).padStart(9)} s  ${share} ${pc.dim(interval)} of ${moment.futures}  ${pc.red(bar)}\n`,
+      `  ${moment.at.toFixed(3).padStart(9)} s  ${share} ${styleText("dim", interval)} of ${moment.futures}  ${styleText("red", bar)}\n`,
     );
   }
-  stdout.write(`${pc.bold(describeRise(moments))}\n`);
+  stdout.write(`${styleText("bold", describeRise(moments))}\n`);
   if (happenings.length > SHOWN) stdout.write(`  … ${happenings.length - SHOWN} more before\n`);
   for (const { at, who, what } of happenings.slice(-SHOWN))
     stdout.write(`  ${at.toFixed(3).padStart(9)} s  ${printable(`${who.padEnd(10)}  ${what}`)}\n`);

@@ -2,8 +2,8 @@
 
 import { randomInt } from "node:crypto";
 import { argv, stdout } from "node:process";
+import { styleText } from "node:util";
 import { Command } from "commander";
-import pc from "picocolors";
 import { fields, strings } from "../../../../core/history/fault-spans.ts";
 import type { Json } from "../../../../core/history/op.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
@@ -115,12 +115,12 @@ function figuresOf({ result, directory }: StoredRun): string[] {
   const lines: string[] = [];
   if (msgsPerOp !== undefined) {
     const { servers, all } = fields(msgsPerOp);
-    lines.push(`${pc.bold("msgs-per-op")}: ${servers} between servers, ${all} in all`);
+    lines.push(`${styleText("bold", "msgs-per-op")}: ${servers} between servers, ${all} in all`);
   }
   const quantiles = Object.entries(fields(stableLatencies)).sort(([a], [b]) => Number(a) - Number(b));
   if (quantiles.length > 0)
     lines.push(
-      `${pc.bold("stable-latencies")} in ms: ${quantiles.map(([share, ms]) => `${share}: ${ms}`).join(", ")}`,
+      `${styleText("bold", "stable-latencies")} in ms: ${quantiles.map(([share, ms]) => `${share}: ${ms}`).join(", ")}`,
     );
   if (staleSeqKv !== undefined && result.validity === "invalid") {
     const { count, last } = fields(staleSeqKv);

@@ -4,8 +4,8 @@
  */
 
 import { stdout } from "node:process";
+import { styleText } from "node:util";
 import { Command } from "commander";
-import pc from "picocolors";
 import { exitCode } from "../../../../core/result.ts";
 import { scopeOfResult } from "../../../../core/runner/run-scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
@@ -134,11 +134,11 @@ export async function printReplay(
     ];
     const reason = reasons.join("\n") || (await differenceOfTwoRuns(plan, project(), isStored));
     const lines = difference.split("\n").map(printable).join("\n");
-    stdout.write(`${pc.red(pc.bold("DIFFERENT"))}  ${lines}\n${reason}\n`);
+    stdout.write(`${styleText(["red", "bold"], "DIFFERENT")}  ${lines}\n${reason}\n`);
     process.exitCode = 1;
     return { difference, result };
   }
-  const identical = `${pc.green(pc.bold("IDENTICAL"))}  the run repeated exactly: ${events} events`;
+  const identical = `${styleText(["green", "bold"], "IDENTICAL")}  the run repeated exactly: ${events} events`;
   stdout.write(`${identical}, ${result ? `trace ${result.traceHash}` : "as far as the stored run went"}\n`);
   if (result !== undefined) {
     // Without a directory, explaining takes another run, in which a debugger would stop again.

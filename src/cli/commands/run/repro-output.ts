@@ -1,6 +1,6 @@
 /** What `faultline repro` prints of a scenario. A file is the user's text, so its words are made printable. */
 
-import pc from "picocolors";
+import { styleText } from "node:util";
 import { suggestion } from "../../../../core/plan.ts";
 import { mergeScopes, type Scope } from "../../../../core/scope.ts";
 import { assignmentOf, describeLoss, lostWritesOf } from "../../../../reports/explain/lost-writes.ts";
@@ -61,7 +61,7 @@ export function headingLines({ name, summary, story, broken }: Scenario, changes
   const told = isVerbose() ? story : undefined;
   const text = changes === "" ? told : `These runs differ from the scenario by ${changes}.`;
   return [
-    `${pc.bold(printable(name))}${summary === undefined ? "" : `: ${printable(summary)}`}`,
+    `${styleText("bold", printable(name))}${summary === undefined ? "" : `: ${printable(summary)}`}`,
     ...(text === undefined ? [] : ["", printable(text)]),
     ...(text !== undefined || broken !== undefined ? [""] : []),
   ];
@@ -201,7 +201,7 @@ function conclusionOf(shown: readonly Shown[]): string {
   const [first, second] = shown.map(({ code }) => code === 0);
   const clauses = shown.map(({ form, code }) => FORM_WORDS[form].conclusions[code]);
   const sentence = `${capital(clauses.join(first === second ? ", and " : ", but "))}.`;
-  return pc.bold((first && second !== false ? pc.green : pc.red)(sentence));
+  return styleText(["bold", first && second !== false ? "green" : "red"], sentence);
 }
 
 /** The checker's explanation of the broken form's anomaly. */
@@ -242,7 +242,7 @@ function adviceOf({ symptom, remedy }: Scenario): string[] {
 }
 
 function paragraph(title: string, text: string | undefined): string[] {
-  return text === undefined ? [] : [`${pc.bold(title)} ${printable(text)}`];
+  return text === undefined ? [] : [`${styleText("bold", title)} ${printable(text)}`];
 }
 
 /** What `--json` has of one scenario. */

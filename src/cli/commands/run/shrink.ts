@@ -2,8 +2,8 @@
 
 import { dirname } from "node:path";
 import { stdout, uptime } from "node:process";
+import { styleText } from "node:util";
 import { Command, Option } from "commander";
-import pc from "picocolors";
 import type { Plan, PlanInput } from "../../../../core/plan.ts";
 import { failuresOf, symptomsAmong } from "../../../../core/result/failure.ts";
 import { exitCode } from "../../../../core/result.ts";
@@ -226,7 +226,7 @@ async function rerun(
   ).finally(() => status.clear());
   const effort = `${counted(found.runs, "run")}, ${found.seconds.toFixed(0)} seconds`;
   if (found.shrunk !== undefined) printRun(withNames(found.shrunk, directory), effort);
-  else stdout.write(`${pc.yellow(pc.bold("Not shrunk"))}: it did not fail again in ${effort}\n`);
+  else stdout.write(`${styleText(["yellow", "bold"], "Not shrunk")}: it did not fail again in ${effort}\n`);
   return found.shrunk;
 }
 
@@ -272,7 +272,7 @@ function printRun(
   const { plan, result, failure, report, repeat } = shrunk;
   const name = isVerbose() ? `: ${printable(`${failure.anomaly} (${failure.checker})`)}` : "";
   const reached = plan.script === undefined ? "no further than" : "to";
-  stdout.write(`${pc.bold("Shrunk")} ${reached} ${extent(plan)} in ${effort}${name}\n`);
+  stdout.write(`${styleText("bold", "Shrunk")} ${reached} ${extent(plan)} in ${effort}${name}\n`);
   if (shrunk.names !== undefined) {
     const [before, after] = shrunk.names.map((each) => printable(each));
     stdout.write(`  This smaller run shows "${after}" in place of "${before}".\n`);
@@ -284,7 +284,9 @@ function printRun(
   const causes = result.cause ? describeCause(result.cause, isVerbose()).map(printable) : [];
   const steps = explanation ?? [...scriptBlocks(scriptOf(shrunk), "  "), ...ranked(1, indented(causes))];
   const heading = { lines: indented([...headlines].map(printable)) };
-  const ending = { lines: indented([`report: ${report}`, `${repeatLabel(plan)}: ${pc.bold(repeat)}`]) };
+  const ending = {
+    lines: indented([`report: ${report}`, `${repeatLabel(plan)}: ${styleText("bold", repeat)}`]),
+  };
   printFitted(isReviewed ? steps : [heading, ...steps, ending], ROWS_BEFORE_SCRIPT);
 }
 
