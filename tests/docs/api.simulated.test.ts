@@ -29,8 +29,8 @@ const entries = reference.flatMap((page) => {
 
 it("is current; npm run docs writes it", () => {
   const out = join(home, "reference");
-  const generate = ["--no-install", "jiti", "tools/typedoc/generate.ts", out];
-  const { status, stdout, stderr } = spawnSync("npx", generate, { cwd: root, encoding: "utf8" });
+  const generate = ["tools/typedoc/generate.ts", out];
+  const { status, stdout, stderr } = spawnSync(process.execPath, generate, { cwd: root, encoding: "utf8" });
   expect({ status, output: stdout + stderr }).toEqual({ status: 0, output: "" });
   const made = readdirSync(out, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".md"));
   expect(made.map((file) => `docs/reference/${file}`).sort()).toEqual(reference);

@@ -9,9 +9,7 @@ import { changeIn } from "./change.ts";
 import { FOLDERS, STEPS, TABLE } from "./costs.ts";
 import { Git } from "./git.ts";
 
-const MAIN = ["../../node_modules/.bin/jiti", "main.ts"].map((path) =>
-  fileURLToPath(new URL(path, import.meta.url)),
-);
+const MAIN = fileURLToPath(new URL("main.ts", import.meta.url));
 
 class Folder {
   readonly path = mkdtempSync(join(tmpdir(), "faultline-ci-"));
@@ -122,7 +120,7 @@ it("the full tier passes on a commit in several sittings, and counts each check'
   );
   folder.commit("e");
   const main = (...words: string[]) =>
-    spawnSync(process.execPath, [...MAIN, ...words], { cwd: folder.path, encoding: "utf8" });
+    spawnSync(process.execPath, [MAIN, ...words], { cwd: folder.path, encoding: "utf8" });
   const sit = (words: string[], failing?: string): number | null => {
     main("select", results.path, ...words);
     const selected = readFileSync(join(results.path, "selected"), "utf8").replace(/^\w+\t/gm, "");

@@ -1,4 +1,4 @@
-/** `jiti tools/typedoc/generate.ts DIRECTORY` writes the API reference there. It fails on a dead `{@link}`. */
+/** `node tools/typedoc/generate.ts DIRECTORY` writes the API reference there. It fails on a dead `{@link}`. */
 import { readFileSync } from "node:fs";
 import {
   Application,

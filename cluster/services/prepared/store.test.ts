@@ -33,7 +33,7 @@ function filled(key: unknown, bytes = 0): string {
 /** Another process that has written half of the entry for "key", and goes on when its input ends. */
 async function halfway(isTransient = false) {
   const store = JSON.stringify(fileURLToPath(new URL("store.ts", import.meta.url)));
-  const script = `const { entryOf, fill } = require("jiti").createJiti(${store})(${store});
+  const script = `const { entryOf, fill } = require(${store});
     fill(entryOf("key", ${isTransient}), (file) => {
       fs.writeFileSync(file, process.pid + " half");
       fs.writeSync(1, "waits");

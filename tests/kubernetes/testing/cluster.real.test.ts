@@ -42,8 +42,7 @@ describe.skipIf(lacksKubernetes() !== undefined)("a Kubernetes for tests", () =>
   afterAll(() => cluster?.close());
 
   it("ends when its tester and its supervisor are killed", async () => {
-    const boot = `import("jiti").then(({ createJiti }) => createJiti(process.cwd()).import(process.argv[1]))
-      .then(({ bootKubernetes }) => bootKubernetes()).then(() => console.log("ready"))`;
+    const boot = `import(process.argv[1]).then(({ bootKubernetes }) => bootKubernetes()).then(() => console.log("ready"))`;
     const tester = spawn(process.execPath, ["-e", boot, join(import.meta.dirname, "cluster.ts")], {
       stdio: ["ignore", "pipe", "inherit"],
     });

@@ -96,7 +96,7 @@ until_true api /readyz
 daemon kube-controller-manager kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 \
   --root-ca-file admin.crt --service-account-private-key-file admin.key --flex-volume-plugin-dir "$PWD/plugins"
 daemon kube-scheduler kube-scheduler --kubeconfig kubeconfig --leader-elect=false --secure-port 0
-daemon add-ons "$here/../../../node_modules/.bin/jiti" "$here/add-ons/main.ts" $address
+daemon add-ons node "$here/add-ons/main.ts" $address
 
 # This network routes between the nodes. It has no default route, and no link to the machine's network.
 for ((n = 1; n <= nodes; n++)); do
