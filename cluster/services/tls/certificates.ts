@@ -2,35 +2,19 @@
  * Certificates for tests: X.509 on P-256. Keys and signatures are derived from their content, so that a
  * simulated run repeats. Anybody can derive them too, so they protect nothing.
  */
-import { createECDH, createHash, createPrivateKey } from "node:crypto";
-import { isIPv4 } from "node:net";
+import { createECDH, createHash, createPrivateKey, type KeyObject } from "node:crypto";
 import type { ServiceTls } from "../../../core/plan/services.ts";
-import { certificateInPem, der, integer, sequence } from "./der.ts";
+import { type Authority, authorityOf } from "./authority.ts";
+import { integer, sequence } from "./der.ts";
 
 const AUTHORITY = "Faultline test CA";
 /** The order of the curve's group. */
 const ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 
-const hex = (digits: string): Buffer => Buffer.from(digits, "hex");
-const bytesOf = (value: bigint): Buffer => hex(value.toString(16).padStart(64, "0"));
+const bytesOf = (value: bigint): Buffer => Buffer.from(value.toString(16).padStart(64, "0"), "hex");
 const numberOf = (bytes: Buffer): bigint => BigInt(`0x${bytes.toString("hex")}`);
 const hashOf = (content: string | Buffer): bigint => numberOf(createHash("sha256").update(content).digest());
-
-const oid = (digits: string): Buffer => der(0x06, hex(digits));
-const bits = (bytes: Buffer): Buffer => der(0x03, Buffer.of(0), bytes);
-const named = (name: string): Buffer =>
-  sequence(der(0x31, sequence(oid("550403"), der(0x0c, Buffer.from(name)))));
-const extension = (id: string, value: Buffer, isCritical = false): Buffer =>
-  sequence(oid(id), ...(isCritical ? [hex("0101ff")] : []), der(0x04, value));
-
-const ECDSA_WITH_SHA256 = sequence(oid("2a8648ce3d040302"));
-const KEY_ON_P256 = sequence(oid("2a8648ce3d0201"), oid("2a8648ce3d030107"));
-/** A hunt draws dates, and faults move clocks. */
-const ALWAYS = sequence(der(0x17, Buffer.from("700101000000Z")), der(0x18, Buffer.from("99991231235959Z")));
-const SERVER_AND_CLIENT = sequence(oid("2b06010505070301"), oid("2b06010505070302"));
-
 const secretOf = (name: string): bigint => hashOf(`key of ${name}`) % ORDER;
-const keyIdOf = (name: string): Buffer => bytesOf(hashOf(name)).subarray(0, 20);
 
 /** The generator of the curve times `scalar`, uncompressed. */
 function pointOf(scalar: bigint): Buffer {
@@ -56,28 +40,14 @@ function signatureOf(content: Buffer): Buffer {
   );
 }
 
-function certificateOf(name: string, ...extensions: readonly Buffer[]): string {
-  const keyIds = [
-    extension("551d0e", der(0x04, keyIdOf(name))),
-    extension("551d23", sequence(der(0x80, keyIdOf(AUTHORITY)))),
-  ];
-  const serial = integer(hashOf(Buffer.concat([named(name), ...extensions])) >> 192n);
-  const content = sequence(
-    ...[der(0xa0, integer(2n)), serial, ECDSA_WITH_SHA256, named(AUTHORITY), ALWAYS, named(name)],
-    sequence(KEY_ON_P256, bits(pointOf(secretOf(name)))),
-    der(0xa3, sequence(...keyIds, ...extensions)),
-  );
-  return certificateInPem(sequence(content, ECDSA_WITH_SHA256, bits(signatureOf(content))));
-}
-
-function keyOf(name: string): string {
+function keyOf(name: string): KeyObject {
   const point = pointOf(secretOf(name));
   const parts = [point.subarray(1, 33), point.subarray(33), bytesOf(secretOf(name))];
   const [x, y, d] = parts.map((bytes) => bytes.toString("base64url")) as [string, string, string];
-  const key = createPrivateKey({ format: "jwk", key: { kty: "EC", crv: "P-256", x, y, d } });
-  return String(key.export({ format: "pem", type: "pkcs8" }));
+  return createPrivateKey({ format: "jwk", key: { kty: "EC", crv: "P-256", x, y, d } });
 }
 
+let authority: Authority | undefined;
 /** Each start of a node asks again. */
 const issued = new Map<string, ServiceTls>();
 
@@ -97,24 +67,13 @@ const issued = new Map<string, ServiceTls>();
  */
 export function testCertificate(name: string, hosts: readonly string[] = []): ServiceTls {
   const id = JSON.stringify([name, hosts]);
-  const known = issued.get(id);
-  if (known !== undefined) return known;
-  const alternatives = hosts.map((host) =>
-    isIPv4(host) ? der(0x87, Buffer.from(host.split(".").map(Number))) : der(0x82, Buffer.from(host)),
-  );
-  const signsCertificates = [
-    extension("551d13", sequence(hex("0101ff")), true),
-    extension("551d0f", hex("03020106"), true),
-  ];
-  const tls = {
-    ca: certificateOf(AUTHORITY, ...signsCertificates),
-    cert: certificateOf(
-      name,
-      extension("551d25", SERVER_AND_CLIENT),
-      ...(hosts.length > 0 ? [extension("551d11", sequence(...alternatives))] : []),
-    ),
-    key: keyOf(name),
-  };
-  issued.set(id, tls);
-  return tls;
+  authority ??= authorityOf({
+    name: AUTHORITY,
+    // A hunt draws dates, and faults move clocks.
+    validity: [new Date(0), new Date("9999-12-31T23:59:59Z")],
+    keyOf,
+    sign: signatureOf,
+  });
+  const { cert: ca, issue } = authority;
+  return issued.getOrInsertComputed(id, () => ({ ca, ...issue(name, hosts) }));
 }

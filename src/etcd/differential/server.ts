@@ -3,12 +3,13 @@ import { posix } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { dockerBackend } from "../../../cluster/docker/backend.ts";
 import { processBackend } from "../../../cluster/processes/backend.ts";
+import type { Authority } from "../../../cluster/services/tls/authority.ts";
 import type { Stage } from "../../../core/place.ts";
 import type { Plan } from "../../../core/plan.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import type { EtcdClient } from "../../../systems/etcd/client/client.ts";
 import { CLIENT_PORT } from "../../../systems/etcd/members.ts";
-import { type Authority, createAuthority } from "../../../systems/raftkv/server/certificates.ts";
+import { createAuthority } from "../../../systems/raftkv/server/certificates.ts";
 import { clientAt } from "./outcome.ts";
 
 export const TLS_PORT = 2381;
