@@ -3,6 +3,7 @@ import { isUtf8 } from "node:buffer";
 import fs from "node:fs";
 import { isAbsolute, relative, sep } from "node:path";
 import { unlessThrown } from "../core/attempt.ts";
+import { decodeText } from "../core/runtime/text.ts";
 
 /** A larger file is data or a binary. */
 const LONGEST_TEXT = 2 ** 21;
@@ -33,9 +34,9 @@ export function targetOf(link: string): string | undefined {
   return unlessThrown(() => fs.readlinkSync(link));
 }
 
-/** Without a byte order mark. Undefined unless it is a file that can be read. */
+/** Undefined unless it is a file that can be read. */
 export function textOf(file: string): string | undefined {
-  return isFile(file) ? unlessThrown(() => fs.readFileSync(file, "utf8").replace(/^\uFEFF/, "")) : undefined;
+  return isFile(file) ? unlessThrown(() => decodeText(fs.readFileSync(file))) : undefined;
 }
 
 /** Its first bytes. Undefined unless it is a file that can be read. */

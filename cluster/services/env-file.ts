@@ -2,6 +2,7 @@
 
 import fs from "node:fs";
 import { fileURLToPath } from "node:url";
+import { decodeText } from "../../core/runtime/text.ts";
 import { declareSettings } from "../../core/secrets/declared.ts";
 import { UsageError } from "../../core/usage-error.ts";
 
@@ -50,12 +51,9 @@ export function readEnvFile(file: string | URL): { [name: string]: string } {
   return all;
 }
 
-/** In UTF-8, or in the UTF-16 that PowerShell writes. */
 function textOf(path: string): string {
   try {
-    const bytes = fs.readFileSync(path);
-    const encoding = { 255: "utf-16le", 254: "utf-16be" }[bytes[0] ?? 0];
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes).replace(/\r\n?/g, "\n");
+    return decodeText(fs.readFileSync(path), { fatal: true }).replace(/\r\n?/g, "\n");
   } catch (error) {
     const { code, syscall } = Object(error);
     throw new UsageError(

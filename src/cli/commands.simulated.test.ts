@@ -655,7 +655,7 @@ describe("a mistake", () => {
       "torn.edn": "{:process 0, :type :invoke, :f :read}\n{:process 0, :type",
       "torn.json": '{"workload": "register",',
       "torn.yaml": "workload: [register",
-      windows: Buffer.from("\ufeffworkload: register\r\n", "utf16le"),
+      windows: Buffer.from("workload: café\r\n", "latin1"),
       "wrong.yaml": "nodes: many\nfalts: [kill]\n",
     };
     for (const [name, content] of Object.entries(files)) writeFileSync(join(home, name), content);

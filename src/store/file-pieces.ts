@@ -2,6 +2,7 @@
 import { constants } from "node:buffer";
 import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
 import { StringDecoder } from "node:string_decoder";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 import { FormatError } from "../../core/history/formats/text-source.ts";
 import { hasRoomFor, TOO_LARGE } from "../../core/runtime/heap.ts";
 import { UsageError } from "../../core/usage-error.ts";
@@ -96,15 +97,16 @@ function* chained(head: Uint8Array, rest: Iterable<Uint8Array>): Generator<Uint8
 function* decoded(path: string, raw: Generator<Uint8Array>, packed = false): Generator<Uint8Array> {
   const { head, all } = peek(raw, 8);
   const mark = head.toString("hex", 0, 8);
+  const encoding = getBOMEncoding(head);
   const remedy = UNREADABLE.find(([start]) => mark.startsWith(start))?.[1];
   if (remedy !== undefined) throw new FormatError(remedy);
   if (mark.startsWith(GZIP) && !packed) yield* decoded(path, unpacked(path, all), true);
   else if (head.toString("latin1", 257, 262) === "ustar")
     throw new FormatError("is a tar archive; unpack it");
-  else if (mark.startsWith("fffe") || mark.startsWith("feff")) {
-    const decoder = new TextDecoder(mark.startsWith("fffe") ? "utf-16le" : "utf-16be");
+  else if (encoding !== null) {
+    const decoder = new TextDecoder(encoding);
     for (const piece of all) yield Buffer.from(decoder.decode(piece, { stream: true }));
-  } else yield* chained(head.subarray(mark.startsWith("efbbbf") ? 3 : 0), raw);
+  } else yield* all;
 }
 
 /** A file is unpacked twice, so that nothing is kept of one that is damaged or too large. */

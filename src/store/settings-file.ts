@@ -3,6 +3,7 @@ import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { packagedExample } from "../../cluster/installation.ts";
 import { isObject } from "../../core/history/json.ts";
 import { PlanFields } from "../../core/plan.ts";
+import { decodeText } from "../../core/runtime/text.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import { LIMITS, mebibytes } from "../settings/limits.ts";
@@ -93,7 +94,7 @@ export function readText(path: string): string {
   if (bytes.length > LIMITS.jsonBytes)
     throw new UsageError(`${path}: is too large; the limit is ${mebibytes(LIMITS.jsonBytes)}`);
   try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    return decodeText(bytes, { fatal: true });
   } catch {
     throw new UsageError(`${path}: is not UTF-8; save it as that`);
   }

@@ -2,6 +2,7 @@
 import { brotliDecompressSync, unzipSync } from "node:zlib";
 import { typeOf } from "../../checkers/properties/values.ts";
 import type { Json } from "../../core/history/op.ts";
+import { decodeText } from "../../core/runtime/text.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parseWithLongIntegers } from "../long-integers.ts";
 import { overLimit, requireRoomToParse } from "../reply-limits.ts";
@@ -44,7 +45,7 @@ export function bodyOf(what: string, bytes: Buffer, headers: HttpResponse["heade
       : error;
   }
   requireRoomToParse(what, plain);
-  const text = plain.toString().replace(/^\uFEFF/, "");
+  const text = decodeText(plain);
   // A hexadecimal id such as 12e45 only looks like a number.
   if (/^\d+e\d+\s*$/i.test(text) && !String(headers["content-type"]).includes("json")) return text;
   try {

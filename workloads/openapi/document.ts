@@ -6,6 +6,7 @@ import { parseDocument, visit } from "yaml";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Json } from "../../core/history/op.ts";
 import { oneLine } from "../../core/result/assertions/thrown.ts";
+import { decodeText } from "../../core/runtime/text.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { type Part, partOf } from "./parts.ts";
 import { dereference, type Unfollowed } from "./references.ts";
@@ -63,8 +64,7 @@ export function documentOf(where: string, content: Json, path?: string): Documen
 function textOf(path: string): string {
   // A device or a pipe may never end.
   if (!statSync(path).isFile()) throw new Error("it is no file");
-  const bytes = readFileSync(path);
-  return new TextDecoder({ 255: "utf-16le", 254: "utf-16be" }[bytes[0] ?? 0] ?? "utf-8").decode(bytes);
+  return decodeText(readFileSync(path));
 }
 
 function parsedOrText(text: string): unknown {

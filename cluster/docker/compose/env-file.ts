@@ -1,6 +1,7 @@
 /** Compose's env files: `.env`, and those of `env_file`. Node's own parser reads another dialect. */
 
 import fs from "node:fs";
+import { decodeText } from "../../../core/runtime/text.ts";
 import { declareSettings } from "../../../core/secrets/declared.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { interpolate, type Variables } from "./variables.ts";
@@ -78,10 +79,9 @@ function lookUp(variables: Variables, name: string): string | undefined {
   return Object.hasOwn(variables, name) ? variables[name] : undefined;
 }
 
-/** Without a byte order mark. */
 function textOf(file: string): string {
   if (!fs.existsSync(file)) throw new UsageError(`the env file ${file} does not exist`);
-  const bytes = fs.readFileSync(file);
-  if (bytes.includes(0)) throw new UsageError(`${file} is not UTF-8; save it as that`);
-  return new TextDecoder().decode(bytes);
+  const text = decodeText(fs.readFileSync(file));
+  if (text.includes("\0")) throw new UsageError(`${file} is not UTF-8; save it as that`);
+  return text;
 }

@@ -1,6 +1,7 @@
 /** The files of an existing project, in whatever language. `init` runs none of them. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
+import { decodeText } from "../../../core/runtime/text.ts";
 
 export interface Tree {
   readonly root: string;
@@ -56,9 +57,7 @@ function textOf(path: string): string {
   try {
     const stats = statSync(path);
     if (!stats.isFile() || stats.size > MOST_BYTES) return "";
-    const bytes = readFileSync(path);
-    const encoding = { 255: "utf-16le", 254: "utf-16be" }[bytes[0] ?? 0];
-    return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
+    return decodeText(readFileSync(path)).replace(/\r\n?/g, "\n");
   } catch {
     return "";
   }

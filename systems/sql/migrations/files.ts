@@ -1,16 +1,15 @@
 /** Reads the files of migrations. */
 import { existsSync, readFileSync } from "node:fs";
+import { decodeText } from "../../../core/runtime/text.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 
-/** Reads UTF-8, or UTF-16 with a byte order mark, as Windows tools write it. Throws UsageError. */
+/** Throws UsageError. */
 export function textOf(file: string): string {
   return reading(file, () => {
     const bytes = readFileSync(file);
     if (bytes.toString("latin1", 0, 5) === "PGDMP")
       throw new UsageError(`migrations: ${file} is an archive of pg_dump; convert it by pg_restore --file`);
-    const mark = bytes.toString("hex", 0, 2);
-    const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    const text = decodeText(bytes, { fatal: true });
     // psql would drop the rest of each line.
     if (text.includes("\0")) throw new UsageError(`migrations: ${file} is not UTF-8; convert it`);
     return text.includes("\n") ? text : text.replaceAll("\r", "\n");
