@@ -1,4 +1,6 @@
 /** Refuses the workloads whose model of the store does not fit etcd's settings, however etcd is configured. */
+
+import { parseDuration } from "../../cluster/services/go-duration.ts";
 import type { Plan } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { MAX_REQUEST_BYTES, MAX_TXN_OPS } from "../../workloads/etcd/conformance/model/validation.ts";
@@ -11,7 +13,6 @@ export type Settings = { readonly [flag: string]: string | undefined };
 const EXCLUSIVE: readonly string[] = ["api", "kv", "mirror", "quiet", "replica", "rights", "snapshot"];
 /** A generous allowance for the boot, the recovery and the final reads. */
 const BESIDE_LOAD_SECONDS = 180;
-const UNIT_SECONDS: { readonly [unit: string]: number } = { ms: 0.001, s: 1, m: 60, h: 3_600 };
 const DEFAULT_LIMITS = { "max-txn-ops": MAX_TXN_OPS, "max-request-bytes": MAX_REQUEST_BYTES };
 
 export function refuseWorkload({ workload }: Plan, why: string): never {
@@ -58,11 +59,8 @@ export function compactsByItself(settings: Settings): boolean {
 
 /** A retention without a unit counts hours, or in the mode `revision`, revisions. */
 function firstCompactionSeconds(settings: Settings): number {
-  const parts = [...(settings["auto-compaction-retention"] ?? "").matchAll(/([\d.]+)(ms|s|m|h)?/g)];
-  const retention = parts.reduce(
-    (sum, [, count, unit = "h"]) => sum + Number(count) * (UNIT_SECONDS[unit] ?? 0),
-    0,
-  );
+  const given = settings["auto-compaction-retention"] ?? "";
+  const retention = (parseDuration(given.replace(/^\d+$/, "$&h")) ?? 0) / 1_000;
   if (retention === 0) return Number.POSITIVE_INFINITY;
   return settings["auto-compaction-mode"] === "revision" ? ETCD_COMPACTION_SECONDS : retention;
 }

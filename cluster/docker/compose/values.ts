@@ -1,6 +1,7 @@
 /** How Compose spells values: sizes, durations, commands, and lists that stand for tables. */
 import { z } from "zod";
 import { isObject } from "../../../core/history/json.ts";
+import { parseDuration } from "../../services/go-duration.ts";
 
 export const Text = z
   .union([z.string(), z.number(), z.boolean()], "expected a string or a number")
@@ -49,21 +50,12 @@ export const Bytes = Text.pipe(
   ),
 );
 
-const UNITS: { readonly [unit: string]: number } = { us: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3_600 };
-const SPAN = /(\d+(?:\.\d+)?)(us|ms|s|m|h)/g;
-
 /** Whole seconds, as the daemon takes them. */
 export const Seconds = z
   .string()
-  .regex(new RegExp(`^(${SPAN.source})+$`), "expected a duration, such as 1m30s")
-  .transform((text) =>
-    Math.floor(
-      [...text.matchAll(SPAN)].reduce(
-        (sum, [, count, unit = ""]) => sum + Number(count) * (UNITS[unit] ?? 0),
-        0,
-      ),
-    ),
-  );
+  .transform(parseDuration)
+  .pipe(z.number("expected a duration, such as 1m30s"))
+  .transform((milliseconds) => Math.floor(milliseconds / 1_000));
 
 const ESCAPES: { readonly [pair: string]: string } = { "\\n": "\n", "\\t": "\t" };
 const PIECE = /\\[\s\S]|'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|(`[^`]*`|\$\([^)]*\)|[^\s\\'";&|<>])/g;

@@ -1,8 +1,8 @@
 /** The options of a preflight, from its flags. */
 import fs from "node:fs";
 import { type Certificates, readCertificates } from "../../../cluster/attached/certificates.ts";
+import { parseDuration } from "../../../cluster/services/go-duration.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { parseDuration } from "../../../systems/etcd/protocol/duration.ts";
 import {
   type Access,
   CHECK_NAMES,

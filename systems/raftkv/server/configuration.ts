@@ -2,10 +2,10 @@
 
 import fs from "node:fs";
 import v8 from "node:v8";
+import { parseDuration } from "../../../cluster/services/go-duration.ts";
 import type { Nanos } from "../../../core/history/op.ts";
 import { MILLISECOND, SECOND } from "../../../core/runtime/runtime.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { parseDuration } from "../../etcd/protocol/duration.ts";
 import type { EdgeOptions, Listening } from "../api/server.ts";
 import { STORE_LIMITS } from "../kv/validate.ts";
 import type { TlsFiles } from "../live/credentials.ts";
