@@ -1,7 +1,8 @@
 /** Locates what can be run: the compiled code of this installation, and the programs of this machine. */
 import { existsSync, readFileSync } from "node:fs";
-import { delimiter, extname, join, normalize, sep } from "node:path";
+import { basename, extname, join, normalize, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import which from "which";
 import { UsageError } from "../core/usage-error.ts";
 
 /**
@@ -131,11 +132,7 @@ export function hasCapabilities(set: "CapEff" | "CapBnd" = "CapEff"): boolean {
   return (BigInt(`0x${held}`) & ADMINISTRATION) === ADMINISTRATION;
 }
 
-/** The file of a command that the machine finds by its PATH; undefined if it has none of this name. */
+/** The executable file that the machine finds by its PATH; undefined if it has none of this name, or for a path. */
 export function onPath(command: string): string | undefined {
-  const names = process.platform === "win32" ? [`${command}.exe`, command] : [command];
-  return (process.env.PATH ?? "")
-    .split(delimiter)
-    .flatMap((directory) => names.map((name) => join(directory, name)))
-    .find((file) => existsSync(file));
+  return basename(command) === command ? (which.sync(command, { nothrow: true }) ?? undefined) : undefined;
 }

@@ -2,9 +2,10 @@
  * A library that only some users install: found without being loaded, and loaded on first use. The package accepts any
  * version as a peer, so that it never blocks an install; the version is checked here.
  */
-import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { readFileSync } from "node:fs";
+import { findPackageJSON } from "node:module";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { resolve } from "import-meta-resolve";
 import { UsageError } from "../core/usage-error.ts";
 
@@ -62,25 +63,23 @@ export function requireVersion(
 
 /** The URL of a package's main file; undefined if it is missing. */
 export function entryPoint(name: string): string | undefined {
+  return located((from) => resolve(name, from));
+}
+
+/** Undefined if the package is missing. */
+export function installedVersion(name: string): string | undefined {
+  const file = located((from) => findPackageJSON(name, from));
+  return file && JSON.parse(readFileSync(file, "utf8")).version;
+}
+
+/** Searches from Faultline's installation, and then from the working directory. */
+function located(find: (from: string) => string | undefined): string | undefined {
   for (const from of [import.meta.url, pathToFileURL(join(process.cwd(), "package.json")).href]) {
     try {
-      return resolve(name, from);
+      return find(from);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
     }
-  }
-  return undefined;
-}
-
-/** Undefined if the package is missing. The search starts at its entry point, since package.json need not be exported. */
-export function installedVersion(name: string): string | undefined {
-  const url = entryPoint(name);
-  if (url === undefined) return undefined;
-  for (let path = fileURLToPath(url); path !== dirname(path); path = dirname(path)) {
-    const file = join(dirname(path), "package.json");
-    if (!existsSync(file)) continue;
-    const manifest: { name?: string; version?: string } = JSON.parse(readFileSync(file, "utf8"));
-    if (manifest.name === name) return manifest.version;
   }
   return undefined;
 }

@@ -1,9 +1,9 @@
 /** Finds the programs that a node's commands name, and says what is wrong before anything runs. */
 
 import fs from "node:fs";
-import { delimiter, isAbsolute, resolve } from "node:path";
+import { isAbsolute, resolve } from "node:path";
+import which from "which";
 import { UsageError } from "../../core/usage-error.ts";
-import { allows, isFile } from "../files.ts";
 import { installAdvice } from "../installation.ts";
 import { directoryAdvice } from "../services/boot.ts";
 import type { Launch } from "../services/launch.ts";
@@ -11,10 +11,8 @@ import { userOf } from "./user.ts";
 
 /** The absolute path of a program: a name is looked for on the PATH, a relative path in the tester's directory. */
 export function locate(program: string, { env }: Launch): string | undefined {
-  const directories = program.includes("/") ? ["."] : (env.PATH ?? process.env.PATH ?? "").split(delimiter);
-  return directories
-    .map((directory) => resolve(directory, program))
-    .find((path) => isFile(path) && allows(path, "X_OK"));
+  const found = which.sync(program, { path: env.PATH, nothrow: true });
+  return found === null ? undefined : resolve(found);
 }
 
 /** Throws UsageError if the node could not be started on this machine. */

@@ -32,7 +32,7 @@ function loadedBy(...words: string[]): { files: string[]; modules: string[]; std
 
 const HEAVY = [
   /bundle\/(protobuf|vega|yaml)\./,
-  /node_modules\/(@grpc|csv-parse|dockerode|esbuild|jiti|liquidjs|tar-|vega|yaml)/,
+  /node_modules\/(@grpc|csv-parse|dockerode|esbuild|jiti|liquidjs|semver|tar-|vega|yaml)/,
   /node_modules\/(@bufbuild\/.*\/wkt\/|zod\/v4\/locales\/(?!en\.))/,
   /^cluster\/((docker|processes|ssh)\/machines|real\/stage|simulator\/linux\/computer)\.ts/,
   /^src\/cli\/commands\/(campaign|etcd|project|store)\//,

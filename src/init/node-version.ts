@@ -1,6 +1,7 @@
 /** The version of Node that a project asks for, as an input of the action `setup-node`. */
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
+import semver from "semver";
 import { slashed } from "../../cluster/files.ts";
 import { textOf } from "../../cluster/services/start/files.ts";
 import { fieldsOf, upwards } from "../../cluster/services/start/packages.ts";
@@ -79,25 +80,17 @@ function rangesIn(folder: string): readonly Choice[] {
   return [Object(runtime).version, Object(engines).node].flatMap(fromRange);
 }
 
-/** Takes the newest major version that a range names. */
+/** Takes the newest major version at which a part of the range begins. */
 function fromRange(given: unknown): readonly Choice[] {
   const range = typeof given === "string" ? given.trim() : "";
   // A range that ends within a major version would exclude the newest release of that version.
   const narrow = /^[=~v]*(\d+\.\d+(\.\d+)?)(\.x)?$/.exec(range)?.[1];
   if (narrow !== undefined && !isTooOld(narrow)) return [exactly(range.startsWith("~") ? range : narrow)];
-  const majors = [...range.matchAll(/(?<![\d.<]|<=|<=? )\d+/g)].map(Number);
-  if (majors.length === 0) return [];
-  const newest = Math.max(...majors);
+  if (semver.validRange(range) === null) return [];
+  const newest = Math.max(...range.split("||").map((part) => semver.minVersion(part)?.major ?? 0));
+  if (newest === 0) return [];
   if (newest >= LEAST_NODE) return [{ input: { "node-version": newest } }];
-  return [{ input: LEAST, ...(!reachesLeast(range) && { tooOld: range }) }];
-}
-
-/** Whether a range that begins below the least version goes on to that version, as `>=18` and `>=20 <28` do. */
-function reachesLeast(range: string): boolean {
-  return range.split("||").some((part) => {
-    const [, orEqual, end = Infinity] = /<(=?) *v?(\d+)/.exec(part) ?? [];
-    return part.includes(">") && Number(end) + (orEqual ? 1 : 0) > LEAST_NODE;
-  });
+  return [{ input: LEAST, ...(!semver.intersects(range, `${LEAST_NODE}`) && { tooOld: range }) }];
 }
 
 function exactly(version: string): Choice {

@@ -8,6 +8,7 @@ it.each<["npm" | "python", string, string, string]>([
   ["npm", "^0.2.3", "0.2.9", "0.3.0"],
   ["npm", "~1.2.3", "1.2.9", "1.3.0"],
   ["npm", ">1 <=2", "2.0.0 2.5.0", "1.5.0 3.0.0"],
+  ["npm", "1.2.3 - 2.3.4", "2.3.4 2.0.0-rc.1", "3.0.0"],
   ["python", "==2", "2.0 2.0.0+local", "2.1"],
   ["python", "== 2.*", "2.1", "3.0"],
   ["python", ">1, <2, != 1.5", "1.1 1.10", "1.0 1.5.0 2.0"],
@@ -17,9 +18,6 @@ it.each<["npm" | "python", string, string, string]>([
   expect(all.filter((version) => excludes(range, version, dialect))).toEqual(excluded.split(" "));
 });
 
-it.each(["", "*", "latest", "workspace:^1", "1 - 3", "^1.0.0-rc.1"])(
-  "is not sure of the range '%s'",
-  (range) => {
-    expect(excludes(range, "2.0.0", "npm")).toBe(false);
-  },
-);
+it.each(["", "*", "latest", "workspace:^1", "github:a/b#v1"])("is not sure of the range '%s'", (range) => {
+  expect(excludes(range, "2.0.0", "npm")).toBe(false);
+});

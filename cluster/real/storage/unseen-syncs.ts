@@ -3,11 +3,12 @@
  * durable. The calls leave no trace. So this looks for them in a node's commands, and in the files that those name.
  */
 import fs from "node:fs";
-import { basename, delimiter, join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { unlessThrown } from "../../../core/attempt.ts";
 import type { Handicap } from "../../../core/result/hindered.ts";
 import { sectionsOf } from "../../elf.ts";
 import { statsOf } from "../../files.ts";
+import { onPath } from "../../installation.ts";
 import type { Launch } from "../../services/launch.ts";
 import type { Nodes } from "../nodes/nodes.ts";
 
@@ -43,15 +44,16 @@ export function syncsWholeDisk({
   files,
   project,
 }: Pick<Launch, "commands" | "files" | "project">): boolean {
-  const folders = [project?.folder ?? ".", ...(process.env.PATH ?? "").split(delimiter)];
   return commands.some((command) => {
     const isShell = SHELL.test(basename(command[0] ?? ""));
     if (command.some((word) => hasCall(word, isShell))) return true;
     const words = new Set(command.flatMap((word) => [word, ...word.split(/[\s;&|()"']+/)]));
     return [...words].some((word) => {
       const name = join(".", word);
-      const places = word === command[0] ? folders : folders.slice(0, 1);
-      const content = Object.hasOwn(files, name) ? Buffer.from(files[name] ?? "") : read(word, places);
+      const content = Object.hasOwn(files, name)
+        ? Buffer.from(files[name] ?? "")
+        : (read(resolve(project?.folder ?? ".", word)) ??
+          (word === command[0] ? read(onPath(word)) : undefined));
       if (content === undefined) return false;
       if (content.toString("latin1", 1, 4) === "ELF") return importsOnlyWholeSyncs(content);
       const text = content.toString();
@@ -64,12 +66,9 @@ function hasCall(text: string, isShell: boolean): boolean {
   return (isShell && IN_SHELL.test(text.replace(/^\s*#.*/gm, ""))) || IN_SOURCE.test(text);
 }
 
-function read(word: string, folders: readonly string[]): Buffer | undefined {
-  for (const path of folders.map((folder) => resolve(folder, word))) {
-    const stats = statsOf(path);
-    if (stats?.isFile() && stats.size <= MOST_BYTES) return unlessThrown(() => fs.readFileSync(path));
-  }
-  return undefined;
+function read(path = ""): Buffer | undefined {
+  const stats = statsOf(path);
+  return stats?.isFile() && stats.size <= MOST_BYTES ? unlessThrown(() => fs.readFileSync(path)) : undefined;
 }
 
 /** Interpreters and databases import every kind of sync, which says nothing about what they call. */
