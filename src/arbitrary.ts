@@ -14,14 +14,11 @@ import { PlanSpace } from "./search/shrink/plan-space.ts";
 export type { EtcdOptions } from "../systems/etcd/options.ts";
 export type { RaftKvOptions } from "../systems/raftkv/options.ts";
 
-requireVersion("fast-check", fc.__version, "3", "fast-check@5");
+requireVersion("fast-check", fc.__version, "5", "fast-check@5");
 
 /** Seeds tried for each simplification: without one fault, the next election ends differently. */
 const SEEDS = 15;
 const seeds = fc.integer({ min: 0 });
-/** Before its version 5, fast-check needs iterators of its own class. */
-const asStream: <T>(values: Generator<T>) => IteratorObject<T> =
-  Reflect.get(fc, "stream") ?? ((values) => values);
 
 /**
  * Makes an arbitrary of fast-check that draws plans as a sweep does. The fields of `frame` are kept and the others are
@@ -63,7 +60,7 @@ class PlanArbitrary extends fc.Arbitrary<Plan> {
       ...shortenings,
       ...simplifications(plan, true, new PlanSpace(plan, resolveNames(plan, this.#registry).system)),
     ];
-    return asStream(simpler(plan, untried, this.#registry));
+    return simpler(plan, untried, this.#registry);
   }
 }
 

@@ -5,7 +5,7 @@ import type { Endpoint } from "../../core/cluster/endpoint.ts";
 import { optionalDriver } from "../driver.ts";
 import { classify } from "./errors.ts";
 
-export const ioredis = optionalDriver<typeof import("ioredis")>("ioredis", "6", "5.4");
+export const ioredis = optionalDriver<typeof import("ioredis")>("ioredis", "6", "6");
 
 export type Words = readonly [command: string, ...(string | number)[]];
 

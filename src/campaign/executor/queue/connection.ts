@@ -83,7 +83,7 @@ function remedy(reason: string, tls: boolean): string {
 async function libraries(): Promise<[typeof import("bullmq"), { readonly Redis: typeof Redis }]> {
   const wanted = "bullmq@6 ioredis@6";
   requireVersion("bullmq", installedVersion("bullmq"), "6", wanted);
-  requireVersion("ioredis", installedVersion("ioredis"), "5.4", wanted);
+  requireVersion("ioredis", installedVersion("ioredis"), "6", wanted);
   try {
     return await Promise.all([import("bullmq"), import("ioredis")]);
   } catch (error) {
