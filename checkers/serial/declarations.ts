@@ -7,7 +7,7 @@ export function covers(pattern: string, field: string, root = ""): boolean {
   if (!/\*|<id>/.test(pattern)) return false;
   const isAnywhere = pattern.startsWith("*.");
   const literals = pattern.slice(isAnywhere ? 2 : 0).split(/\*|<id>/);
-  const source = literals.map((text) => text.replace(/[^\w\s]/g, "\\$&")).join("[^.]+");
+  const source = literals.map(RegExp.escape).join("[^.]+");
   return isAnywhere
     ? new RegExp(`(?:^|\\.)${source}$`).test(field.slice(root.length))
     : new RegExp(`^${source}$`).test(field);

@@ -180,7 +180,7 @@ function templateOf(one: string | number, other: string | number, cause: Cause):
   const groups = holes.map((pair) =>
     pair.every((text) => IS_INSTANT.test(text)) ? `(${INSTANT})` : holes.length > 1 ? `([^${GAP}]+)` : "(.*)",
   );
-  const source = literals.map((text, i) => text.replace(/[^\w\s]/g, "\\$&") + (groups[i] ?? "")).join("");
+  const source = literals.map((text, i) => RegExp.escape(text) + (groups[i] ?? "")).join("");
   return {
     literals,
     pattern: new RegExp(`^${source}$`, "s"),

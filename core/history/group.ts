@@ -8,10 +8,5 @@ export function groupBy<Item, Key>(
 
 /** The list that a map has for a key; an empty one is added if it has none. */
 export function listIn<K, T>(lists: Map<K, T[]>, key: K): T[] {
-  let list = lists.get(key);
-  if (list === undefined) {
-    list = [];
-    lists.set(key, list);
-  }
-  return list;
+  return lists.getOrInsertComputed(key, () => []);
 }

@@ -35,7 +35,7 @@ export class Secrets {
     this.#values.add(value);
     for (const form of formsOf(value)) {
       if (form.length < LONG) {
-        this.#short.add(form.replace(/\W/g, "\\$&"));
+        this.#short.add(RegExp.escape(form));
         this.#words = undefined;
       } else {
         this.#long.splice(this.#rank(form), 0, form);

@@ -51,7 +51,7 @@ export class Relocation {
   /** Replaces each path of a text that `accepts` agrees to. `before` is the character before the path. */
   text(text: string, accepts = (_path: string, _moved: string, _before: string) => true): string {
     // Only the folders that are known can be told from the words after them if they have a space.
-    const known = [...this.#moves.keys()].map((folder) => folder.replace(/\W/g, "\\$&")).join("|");
+    const known = [...this.#moves.keys()].map(RegExp.escape).join("|");
     const paths = new RegExp(
       `${BEFORE}(?:(?:${known})(?:[/\\\\]${INSIDE}*)?|(${HOME})?/${INSIDE}+)(?!${INSIDE})`,
       "g",

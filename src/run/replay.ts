@@ -1,6 +1,6 @@
 /** Runs a simulated run again, and compares it byte for byte with its directory, its report, or a first run. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Coverage } from "../../core/cluster/coverage.ts";
@@ -110,13 +110,9 @@ export async function storyOfReplay(
   project: Project,
 ): Promise<Story | undefined> {
   if (directory !== undefined) return storedStory(directory.path, project);
-  const store = mkdtempSync(join(tmpdir(), "faultline-replay-"));
-  try {
-    const run = await runAndStore(plan, project, store);
-    return storedStory(run.directory.path, project, run);
-  } finally {
-    rmSync(store, { recursive: true, force: true });
-  }
+  using store = mkdtempDisposableSync(join(tmpdir(), "faultline-replay-"));
+  const run = await runAndStore(plan, project, store.path);
+  return storedStory(run.directory.path, project, run);
 }
 
 /** A run that is made twice. Throws UsageError. */

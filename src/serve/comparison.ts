@@ -1,6 +1,6 @@
 /** The page that compares two runs. */
 import { execFile } from "node:child_process";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtempDisposable, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execPath } from "node:process";
@@ -11,17 +11,13 @@ const run = promisify(execFile);
 
 /** In a process of its own: reading two long runs takes a while, and this one has others to answer. */
 export async function comparisonPage(a: string, b: string): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "faultline-compare-"));
-  try {
-    const page = join(folder, "comparison.html");
-    await run(execPath, [program("src/cli/main"), "compare", a, b, "--page", page]).catch(
-      (error: { readonly code?: unknown }) => {
-        // These say that the second is worse, or that the two have nothing in common.
-        if (error.code !== 1 && error.code !== 2) throw error;
-      },
-    );
-    return await readFile(page, "utf8");
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), "faultline-compare-"));
+  const page = join(folder.path, "comparison.html");
+  await run(execPath, [program("src/cli/main"), "compare", a, b, "--page", page]).catch(
+    (error: { readonly code?: unknown }) => {
+      // These say that the second is worse, or that the two have nothing in common.
+      if (error.code !== 1 && error.code !== 2) throw error;
+    },
+  );
+  return await readFile(page, "utf8");
 }

@@ -48,6 +48,6 @@ function patternOf(paths: readonly string[]): RegExp {
     // "/app" says nothing of a machine, and may as well be a key of the system under test.
     .filter((path) => path.lastIndexOf("/") > 0)
     .sort((a, b) => b.length - a.length)
-    .map((path) => path.replace(/[^\w/]/g, "\\$&").replaceAll("/", `[/\\${sep}]`));
+    .map((path) => path.split("/").map(RegExp.escape).join(`[/\\${sep}]`));
   return new RegExp(`(?:file:///?|(?<![\\w.-]))(${choices.join("|") || "(?!)"})(?![\\w-]|\\.\\w)`, "g");
 }

@@ -11,7 +11,7 @@ it("the troubleshooting page quotes only messages of the source", () => {
     cell.split(", "),
   );
   const patternOf = (message: string) =>
-    new RegExp(message.replace(/[.*+?()[\]]/g, "\\$&").replaceAll("…", "\\$\\{.+\\}"));
+    new RegExp(message.split("…").map(RegExp.escape).join("\\$\\{.+\\}"));
   expect(quoted.length).toBeGreaterThan(20);
   expect(quoted.filter((message) => !patternOf(message).test(code))).toEqual([]);
 });

@@ -34,7 +34,7 @@ function projectWith(variable, inFile) {
     encodeURIComponent(secret),
     Buffer.from(secret).toString("hex"),
   ]);
-  const secret = new RegExp(forms.map((form) => form.replace(/\W/g, "\\$&")).join("|"));
+  const secret = new RegExp(forms.map(RegExp.escape).join("|"));
   const call = async (line, code, env = { MY_SECRET: variable }) => {
     const ended = await commandLine.run(line.split(" "), { cwd, env });
     expect(ended.code, `${line}\n${ended.out}${ended.err}`).toBe(code);

@@ -113,7 +113,7 @@ function matcherOf(pattern: string): (endpoint: Endpoint) => boolean {
   const [, verb, glob = ""] = /^(?:(\w+) +)?(.*)$/s.exec(pattern) ?? [];
   const wildcards: Part = { "/**": "(/.*)?", "**": ".*", "*": "[^/]*" };
   const form = new RegExp(
-    `^${glob.replace(/\/?\*\*|\W/g, (part) => String(wildcards[part] ?? `\\${part}`))}/?$`,
+    `^${glob.replace(/\/?\*\*|\W/g, (part) => String(wildcards[part] ?? RegExp.escape(part)))}/?$`,
   );
   return ({ method, base, path, tags }) =>
     tags.some((tag) => tag.toLowerCase() === pattern.toLowerCase()) ||

@@ -92,15 +92,13 @@ function unpacked(files: ImageFolder): string {
     for (const old of namesIn(all).map((name) => join(all, name)))
       if (Date.now() - Number(statsOf(old)?.mtimeMs) > KEPT_UNUSED_MS)
         fs.rmSync(old, { recursive: true, force: true });
-    const draft = fs.mkdtempSync(`${folder}-`);
+    using draft = fs.mkdtempDisposableSync(`${folder}-`);
     try {
-      write(files, join(draft, "root"), (installed, to) => fs.symlinkSync(installed, to));
-      fs.renameSync(join(draft, "root"), folder);
+      write(files, join(draft.path, "root"), (installed, to) => fs.symlinkSync(installed, to));
+      fs.renameSync(join(draft.path, "root"), folder);
     } catch (error) {
       // Another process may have been faster.
       if (!fs.existsSync(folder)) throw error;
-    } finally {
-      fs.rmSync(draft, { recursive: true });
     }
   }
   fs.utimesSync(folder, new Date(), new Date());

@@ -34,7 +34,7 @@ export function matching(root: ImageFolder, pattern: string, dotFiles: boolean):
   for (const part of pattern.split("/").filter(Boolean)) {
     const source = part.replace(
       /\[!|\[|\]|[^\w^-]/g,
-      (sign) => ({ "*": ".*", "?": ".", "[!": "[^", "[": "[", "]": "]" })[sign] ?? `\\${sign}`,
+      (sign) => ({ "*": ".*", "?": ".", "[!": "[^", "[": "[", "]": "]" })[sign] ?? RegExp.escape(sign),
     );
     const rule = isPattern(part) ? unlessThrown(() => new RegExp(`^${source}$`)) : undefined;
     paths = paths.flatMap((path) => {

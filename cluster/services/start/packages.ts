@@ -81,7 +81,7 @@ function foldersAt(folder: string, pattern: readonly string[]): string[] {
 
 /** A star stands for any text. */
 export function matches(pattern: string, text: string): boolean {
-  return new RegExp(`^${pattern.replaceAll(/[^\w*]/g, "\\$&").replaceAll(/\*+/g, ".*")}$`).test(text);
+  return new RegExp(`^${pattern.split(/\*+/).map(RegExp.escape).join(".*")}$`).test(text);
 }
 
 /** What a package manager adds to the PATH. */

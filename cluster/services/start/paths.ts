@@ -7,7 +7,7 @@ export const PATH = new RegExp(`/(?!/)${LETTER}+`, "g");
 /** Returns the function that replaces these paths in a text, also where they begin longer ones. */
 export function relocation(places: ReadonlyMap<string, string>): (text: string) => string {
   const names = [...places.keys()].sort((a, b) => b.length - a.length);
-  const escaped = names.map((name) => name.replace(/[^\w/]/g, "\\$&"));
+  const escaped = names.map(RegExp.escape);
   // A project in /app is not meant by http://app or postgres://db/app.
   const pattern = new RegExp(
     `(?:(?<![\\w.-]|:/)|(?<=^-\\w))(?:${escaped.join("|")})(?:(?=/)|(?!${LETTER}))`,

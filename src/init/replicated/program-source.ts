@@ -25,7 +25,7 @@ export function sourceOf(program: Program, expressions: Expressions, inherited?:
   const known = [...expressions.keys()].sort((a, b) => b.length - a.length);
   // A path is not a part of a longer name, and any other text is not a part of a longer word.
   const patterns = known.map((each) =>
-    each.startsWith("/") ? `${each.replace(/\W/g, "\\$&")}(?![\\w-])` : patternOf(each).source,
+    each.startsWith("/") ? `${RegExp.escape(each)}(?![\\w-])` : patternOf(each).source,
   );
   const pattern = new RegExp(`(${patterns.join("|")})`);
   const text = (given: string | number): string => {

@@ -10,7 +10,7 @@ export type Saved = ReadonlyMap<string, { readonly file: string; readonly isJoin
 
 /** Matches the text wherever it is not a part of a longer word. */
 export function patternOf(text: string): RegExp {
-  return new RegExp(`(?<![A-Za-z\\d])${text.replace(/\W/g, "\\$&")}(?![A-Za-z\\d])`, "g");
+  return new RegExp(`(?<![A-Za-z\\d])${RegExp.escape(text)}(?![A-Za-z\\d])`, "g");
 }
 
 /** The step that takes the place of a pipeline's first command, and saves the pipeline's output in `file`. */

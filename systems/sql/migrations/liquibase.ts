@@ -27,11 +27,11 @@ function changeset(text: string, dialect: Dialect): string {
   const [line = ""] = text.split("\n", 1);
   const needsContext = /^@/.test(attribute(line, "context(?:Filter)?") ?? "");
   if (!isFor(dialect, line) || needsContext || attribute(line, "ignore") === "true") return blank(text);
-  const delimiter = (attribute(line, "endDelimiter") || ";").replaceAll("\\n", "").replace(/\W/g, "\\$&");
-  const end = new RegExp(`(?<!\\*)(?!\\B\\w)${delimiter}[ \\t]*$`, "gim");
+  const delimiter = (attribute(line, "endDelimiter") || ";").replaceAll("\\n", "");
+  const end = new RegExp(`(?<!\\*)(?!\\B\\w)${RegExp.escape(delimiter)}[ \\t]*$`, "gim");
   // MariaDB's server tells the semicolons within a procedure from the one at its end.
   if (!dialect.isPsql)
-    return `${delimiter === "\\;" ? text : text.replace(end, () => dialect.statementEnd)}\n${dialect.statementEnd}\n`;
+    return `${delimiter === ";" ? text : text.replace(end, () => dialect.statementEnd)}\n${dialect.statementEnd}\n`;
   let sql = text.replace(end, ";").replace(/\n$/, "");
   sql = attribute(line, "runInTransaction") === "false" ? `${sql}\n;` : inTransaction(sql);
   if (attribute(line, "failOnError") === "false")

@@ -14,7 +14,7 @@ export function unprinted(shown: string, printed: string): string[] {
   return shown.split("\n").filter((line) => {
     const parts = masked(line).split(/ ?… ?/);
     if (parts.every((part) => part === "")) return false;
-    const literals = parts.map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"));
+    const literals = parts.map(RegExp.escape);
     const pattern = new RegExp(`^${literals.join(".*")}$`);
     const at = rest.findIndex((each) => pattern.test(each));
     rest = rest.slice(at + 1);
