@@ -20,6 +20,7 @@ export const built = code.extension === ".ts" ? new URL("dist/", code.root) : co
 /** The entry points that share the chunks in dist/bundle/, by their paths in the source tree without ".ts". */
 export const CHUNKED_PROGRAMS = [
   "checkers/index",
+  "cluster/docker/images/guard",
   "cluster/docker/probe",
   "cluster/docker/reaper",
   "cluster/fuse/server",

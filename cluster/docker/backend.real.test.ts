@@ -8,16 +8,16 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import type Docker from "dockerode";
-import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { MAIN, withoutProgress } from "../../src/cli/testing/main.ts";
 import { folder } from "../../src/project/testing/folder.ts";
 import { commandLines } from "../../tests/docs/testing/pages.ts";
 import { onPath } from "../installation.ts";
-import { readProc, withDescendants } from "../proc.ts";
+import { allPids, readProc, withDescendants } from "../proc.ts";
 import { lacksDocker } from "./abilities.ts";
 import { connect } from "./daemon/engine.ts";
 import { importImage, localImage, withLibraries } from "./images/local.ts";
-import { built, find } from "./images/obtain.ts";
+import { find } from "./images/obtain.ts";
 import { daemonSocket } from "./testing/outsider.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-backend-"));
@@ -291,36 +291,51 @@ describe.skipIf(missing !== undefined)("in containers", () => {
     expect(run(variant("build", fields), []).output).toContain("/conf/kept .");
   });
 
-  it.each([
-    ["1", "../outer.Dockerfile"],
-    ["1", "Dockerfile"],
-    ["0", "../outer.Dockerfile"],
-    ["0", "Dockerfile"],
-  ])(
-    "a build with DOCKER_BUILDKIT=%s copies no Dockerfile that is outside or ignored: %s",
-    async (kit, file) => {
-      fs.mkdirSync(join(home, "copied"), { recursive: true });
-      for (const name of ["outer.Dockerfile", "copied/Dockerfile"])
-        write(name, `FROM ${local?.name}\nCOPY . /x\n`);
-      write("copied/.dockerignore", "Dockerfile\n.dockerignore");
-      write("copied/kept", "");
-      vi.stubEnv("DOCKER_BUILDKIT", kit);
-      const docker = await connect();
-      const build = built(docker, { context: join(home, "copied"), dockerfile: file, args: {} });
-      const { Id } = await build.finally(() => vi.unstubAllEnvs());
-      const container = await docker.createContainer({ Image: Id, Cmd: ["sh"] });
-      const archive = await text(await container.getArchive({ path: "/x" }));
-      await container.remove();
-      expect(archive.match(/x\/[\w.]+/g)).toEqual(["x/kept"]);
-    },
-  );
+  /** A system whose image is built with this step. */
+  function building(name: string, step: string): string {
+    fs.mkdirSync(join(home, name));
+    write(`${name}/Dockerfile`, `FROM --platform=$BUILDPLATFORM ${local?.name}\n${step}\n`);
+    return variant(name, `image: { build: "${join(home, name)}" }`);
+  }
 
-  it("a build may use BuildKit's syntax, and its error has the failing step and its output", () => {
-    fs.mkdirSync(join(home, "kit"));
-    const step = "RUN --mount=type=cache,target=/cache echo $((6 * 7)) && exit 3";
-    write("kit/Dockerfile", `FROM --platform=$BUILDPLATFORM ${local?.name}\n${step}\n`);
-    const { status, output } = run(variant("kit", `image: { build: "${join(home, "kit")}" }`), []);
-    expect([status, output]).toEqual([254, expect.stringContaining(`${step}; 42;`)]);
+  it("the error of a build has the failing step and its output, without secrets", () => {
+    const step = "RUN --mount=type=cache,target=/cache echo $((6 * 7)) s3cr3t-w0rd && exit 3";
+    const { status, output } = run(building("kit", step), [], ["env", "API_TOKEN=s3cr3t-w0rd"]);
+    expect([status, output]).toEqual([254, expect.stringMatching(/RUN --mount.* 42 /s)]);
+    expect(output).not.toContain("s3cr3t");
+  });
+
+  it("Ctrl-C ends a build", async () => {
+    const words = [...MAIN, "run", "--system", building("endless", "RUN sleep 987")];
+    const child = spawn(process.execPath, words, { cwd: home, detached: true, stdio: "ignore" });
+    onTestFinished(() => void child.kill("SIGKILL"));
+    const own = () =>
+      allPids()
+        .map((pid) => readProc(pid, "cmdline").replaceAll("\0", " "))
+        .filter((line) => line.includes("sleep 987") || line.includes(join(home, "endless")));
+    await expect.poll(own, { interval: 200, timeout: 90_000 }).toContain("sleep 987 ");
+    process.kill(-(child.pid as number), "SIGINT");
+    expect(await once(child, "exit")).toEqual([130, null]);
+    await expect.poll(own, { interval: 200, timeout: 30_000 }).toEqual([]);
+  });
+
+  it.each([
+    ["command", undefined, /the command docker, .* is missing: install it/],
+    ["plugin", "#!/bin/sh\nexit 1", /needs the plugin buildx: install/],
+  ])("a build without Docker's %s is refused, and doctor says why", (name, docker, remedy) => {
+    const [system, PATH] = [building(name, ""), join(home, name)];
+    // The helper image is found by the programs that it was made of.
+    for (const tool of "sh env sleep mkdir rm cp touch nft ss ip bridge".split(" "))
+      fs.symlinkSync(onPath(tool) as string, join(PATH, tool));
+    if (docker !== undefined) fs.writeFileSync(join(PATH, "docker"), docker, { mode: 0o755 });
+    const options = { cwd: home, env: { ...process.env, PATH }, encoding: "utf8" } as const;
+    const cli = (...words: string[]) => spawnSync(process.execPath, [...MAIN, ...words], options);
+    const { status, stderr } = cli("run", "--system", system);
+    expect([status, withoutProgress(stderr).trim().split("\n")]).toEqual([
+      254,
+      [expect.stringMatching(remedy)],
+    ]);
+    expect(cli("doctor", "--system", system).stdout).toMatch(remedy);
   });
 
   it("the starter's mistake is found", async () => {

@@ -22,8 +22,9 @@ import { definitionsOf } from "../services/services.ts";
 import { checkVersions, NO_UPGRADE } from "../services/versions.ts";
 import { lacks, mayPatch, REAPER, requireDaemon, surveyNow } from "./abilities.ts";
 import { reasonOf, statusOf } from "./daemon/engine.ts";
-import { survey } from "./daemon/survey.ts";
+import { type Daemon, survey } from "./daemon/survey.ts";
 import type { ContainerSystem } from "./definition.ts";
+import { lacksBuilder } from "./images/command.ts";
 import { commandsOfNodes, isLaidOutLocally, layoutOf, sampleSpec, serviceOf } from "./layout.ts";
 import type { Layout } from "./service.ts";
 
@@ -54,8 +55,9 @@ export const dockerBackend: Backend<ContainerSystem> = {
     abilities(plan) {
       requireReal(plan);
       system.check?.(plan, optionsOf(system, plan));
-      examine(system, plan);
+      const layout = examine(system, plan);
       const daemon = requireDaemon(surveyNow());
+      requireBuilder(layout, daemon);
       return withRegions(plan, [
         ...abilitiesOf(system, plan),
         ...[...MACHINE, "cpus" as const].filter(
@@ -83,6 +85,13 @@ function examine(system: ContainerSystem, plan: Plan): Layout {
   });
   for (const node of nodesOf(plan)) launchOf(system, plan, "docker", sampleSpec(plan, node));
   return layout;
+}
+
+/** Throws UsageError if the layout has an image to build, and this machine cannot build. */
+function requireBuilder({ nodes, helpers, upgraded = [] }: Layout, { engine }: Daemon): void {
+  const builds = [...nodes, ...helpers, ...upgraded].some(({ image }) => image.build !== undefined);
+  const missing = builds ? lacksBuilder(engine) : undefined;
+  if (missing !== undefined) throw new UsageError(missing);
 }
 
 async function boot<Api>(

@@ -462,10 +462,10 @@ async function imagesOf(
     const builder = services.find(
       ({ image }) => image.build && image.name && image.name === service.image.name,
     );
-    const { name, build = builder?.image.build, platform } = service.image;
-    const key = JSON.stringify(build ?? name ?? null);
+    const { name, build = builder?.image.build, platform = builder?.image.platform } = service.image;
+    const key = JSON.stringify([build ?? name, platform]);
     let image = known.get(key);
-    if (build !== undefined) image ??= await built(docker, build);
+    if (build !== undefined) image ??= await built(docker, build, platform);
     else if (name !== undefined) image ??= await present(docker, name, platform);
     known.set(key, image ?? helper);
     images.set(service, image ?? helper);

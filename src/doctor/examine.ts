@@ -2,7 +2,8 @@
 
 import { arch, platform, release, userInfo } from "node:os";
 import { version as node } from "node:process";
-import { tryDocker } from "../../cluster/docker/abilities.ts";
+import { surveyNow, tryDocker } from "../../cluster/docker/abilities.ts";
+import { lacksBuilder } from "../../cluster/docker/images/command.ts";
 import { lacksFuse } from "../../cluster/fuse/mounts.ts";
 import { lacksCommands, serverBundle } from "../../cluster/installation.ts";
 import { lacksNamespaces } from "../../cluster/processes/namespaces.ts";
@@ -39,6 +40,8 @@ export type Support = { readonly backend: string; readonly system: string } & (
     }
 );
 
+export const BUILDS = "builds of images";
+
 export function thisMachine(): { readonly [fact in "os" | "release" | "arch" | "node" | "user"]: string } {
   // A container may run as a user that has no entry in its system.
   const user = unlessThrown(() => userInfo().username) ?? `uid ${process.getuid?.()}`;
@@ -55,6 +58,7 @@ export async function examine(): Promise<Features> {
     "real servers in the simulator": unless(lacksSandbox()),
     "Linux programs in the simulator": unless(lacksSupervisor()),
     Docker: docker,
+    ...("has" in docker && { [BUILDS]: unless(lacksBuilds()) }),
     etcd: attempt(() => `${versionOf("etcd")}`),
     etcdctl: unless(lacksCommands("etcdctl")),
     "server bundle": attempt(serverBundle),
@@ -66,6 +70,12 @@ export async function examineDocker(): Promise<Finding> {
   const daemon = await tryDocker();
   if ("lacks" in daemon) return daemon;
   return { has: daemon.engine === "Docker" ? daemon.version : `as Podman ${daemon.version}` };
+}
+
+/** What this machine lacks to build images for its daemon. Undefined also if there is no daemon. */
+export function lacksBuilds(): string | undefined {
+  const daemon = surveyNow();
+  return "lacks" in daemon ? undefined : lacksBuilder(daemon.engine);
 }
 
 /** `cluster` says whether a run could use all of the hosts. */

@@ -11,7 +11,15 @@ import { builtins, lookUp } from "../registry.ts";
 import { testOf } from "../run/assemble.ts";
 import { NO_REGIONS } from "../run/fault-table.ts";
 import { defaultPlace, resolveAll } from "../run/resolve.ts";
-import { attempt, checkPrograms, examineDocker, type Finding, supportOf } from "./examine.ts";
+import {
+  attempt,
+  BUILDS,
+  checkPrograms,
+  examineDocker,
+  type Finding,
+  lacksBuilds,
+  supportOf,
+} from "./examine.ts";
 
 export interface Needs {
   /** Whether `faultline run` can test each system. */
@@ -61,6 +69,8 @@ export async function needsOf(project: Project, named: string | undefined): Prom
         for (const { reason, faults } of support.unavailable) if (isOfMachine(reason)) add(reason, ...faults);
       }
     }
+  const noBuilds = backends.has("docker") ? lacksBuilds() : undefined;
+  if (noBuilds !== undefined) add(noBuilds, BUILDS);
   return { required, backends, optional };
 }
 

@@ -8,16 +8,16 @@ import { digestOf } from "../../digest.ts";
 const SYSTEM_SOCKET = "/var/run/docker.sock";
 
 /** The directory of `config.json`. */
-export function configDirectory(env: NodeJS.ProcessEnv): string {
+function configDirectory(env: NodeJS.ProcessEnv): string {
   return env.DOCKER_CONFIG || join(homeOf(env), ".docker");
 }
 
-export function homeOf(env: NodeJS.ProcessEnv): string {
+function homeOf(env: NodeJS.ProcessEnv): string {
   return env.HOME || os.homedir();
 }
 
-/** A JSON file of Docker's or Podman's; undefined if there is none. Throws UsageError. */
-export function readConfig<T>(file: string): T | undefined {
+/** A JSON file of Docker's; undefined if there is none. Throws UsageError. */
+function readConfig<T>(file: string): T | undefined {
   if (!fs.existsSync(file)) return undefined;
   try {
     return JSON.parse(fs.readFileSync(file, "utf8").trim() || "{}") as T;

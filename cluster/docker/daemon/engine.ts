@@ -127,9 +127,7 @@ function streamsOf(docker: Docker, stream: Duplex): Duplex {
   return duplexOf(readable, stream).on("error", () => {});
 }
 
-export interface Step {
-  /** BuildKit's progress, as Protocol Buffers in base64. */
-  readonly aux?: unknown;
+interface Step {
   readonly stream?: string;
   readonly errorDetail?: { readonly code?: number; readonly message?: string };
   /** Deprecated since API 1.48. */
@@ -148,16 +146,12 @@ function lastOutput(steps: readonly Step[]): string[] {
 }
 
 /** Waits for a pull, an import or a build. Rejects with the error that the daemon reports. */
-export async function progress(
-  docker: Docker,
-  stream: NodeJS.ReadableStream,
-  outputOf: (steps: readonly Step[]) => string[] = lastOutput,
-): Promise<void> {
+export async function progress(docker: Docker, stream: NodeJS.ReadableStream): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     docker.modem.followProgress(stream, (error, steps: readonly Step[]) => {
       const failure = steps?.map(failureOf).find(Boolean);
       if (failure === undefined) return error === null ? resolve() : reject(error);
-      reject(new Error([...outputOf(steps), failure].join("; ")));
+      reject(new Error([...lastOutput(steps), failure].join("; ")));
     });
   });
 }

@@ -12,8 +12,10 @@ import { connect, reasonOf } from "./engine.ts";
 /** A daemon that is starting, or hangs, accepts connections all the same. */
 const PATIENCE_MS = 30_000;
 
+export type Engine = "Docker" | "Podman";
+
 export interface Daemon {
-  readonly engine: "Docker" | "Podman";
+  readonly engine: Engine;
   readonly version: string;
   /** Its processor, as Go names it: amd64, arm64, … */
   readonly architecture: string;
@@ -57,23 +59,21 @@ export async function survey(): Promise<Survey> {
 }
 
 async function describe(docker: Docker): Promise<Survey> {
-  const [{ Version: version, Arch: architecture, Components }, info] = await Promise.all([
-    docker.version(),
-    docker.info(),
-  ]);
+  const [versions, info] = await Promise.all([docker.version(), docker.info()]);
+  const { Version: version, Arch: architecture } = versions;
   if ((info as Info).OSType !== "linux")
     return { lacks: "the Docker daemon runs Windows containers: switch it to Linux containers" };
-  const engine = Components?.some(({ Name }) => Name.startsWith("Podman")) ? "Podman" : "Docker";
+  const engine = engineOf(versions);
   const apart = whyApart(info);
   const lacksCpuLimits = whyNoCpuLimits(engine, version, info);
   return { engine, version, architecture, lacksCpuLimits, ...(apart === undefined ? {} : { apart }) };
 }
 
-function whyNoCpuLimits(
-  engine: Daemon["engine"],
-  version: string,
-  { CpuCfsQuota, Name }: Info,
-): string | undefined {
+export function engineOf({ Components }: Docker.DockerVersion): Engine {
+  return Components?.some(({ Name }) => Name.startsWith("Podman")) ? "Podman" : "Docker";
+}
+
+function whyNoCpuLimits(engine: Engine, version: string, { CpuCfsQuota, Name }: Info): string | undefined {
   if (engine === "Docker")
     return CpuCfsQuota === false
       ? "the daemon lacks the cgroup controller cpu: for a rootless daemon, delegate it in cgroup v2"

@@ -10,10 +10,10 @@ import {
   withCopy,
   withModes,
 } from "../../services/image/tree.ts";
-import { isListed, mayHoldException, type PathPattern, patternOf } from "../images/patterns.ts";
 import { isPattern, matching, modeChange } from "./file-commands.ts";
 import { type ImageModel, originOf, type Skipped } from "./image.ts";
 import { localEntry } from "./local-files.ts";
+import { isListed, mayHoldException, type PathPattern, patternOf } from "./patterns.ts";
 import { expanded, type Instruction, substituted, type Variables, wordsOf } from "./syntax.ts";
 
 /** A stage, or the context. */

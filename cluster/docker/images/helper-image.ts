@@ -1,4 +1,7 @@
-/** The helper image: Node and the tools for networks, so that the images under test need neither. */
+/**
+ * The helper image: Node and the tools for networks, so that the images under test need neither. Its default base needs
+ * no login, and its build no files, so the daemon's API makes it. Built-in systems therefore need no `docker` command.
+ */
 
 import { setTimeout as delay } from "node:timers/promises";
 import { locks } from "node:worker_threads";
@@ -40,13 +43,13 @@ export async function helperImage(docker: Docker, baseImage: string | undefined)
 }
 
 async function findOrMake(docker: Docker, baseImage: string | undefined): Promise<Inspected> {
-  if (baseImage !== undefined) return withTools(docker, baseImage);
+  if (baseImage !== undefined) return withTools(docker, baseImage, await present(docker, baseImage));
   const isForeign = foreignPlatform(process.execPath, [(await docker.version()).Arch]) !== undefined;
   const local = isForeign ? undefined : localImage();
   const made = local && (await find(docker, local.name));
   if (made !== undefined) return made;
   try {
-    return await withTools(docker, DEFAULT_BASE);
+    return await withTools(docker, DEFAULT_BASE, await defaultBase(docker));
   } catch (error) {
     if (local === undefined || !(error instanceof UsageError)) throw error;
     await asTask("building the helper image from this machine's programs instead", () => local.make(docker));
@@ -54,8 +57,22 @@ async function findOrMake(docker: Docker, baseImage: string | undefined): Promis
   }
 }
 
-async function withTools(docker: Docker, base: string): Promise<Inspected> {
-  const { Id } = await present(docker, base);
+async function defaultBase(docker: Docker): Promise<Inspected> {
+  const found = await find(docker, DEFAULT_BASE);
+  if (found !== undefined) return found;
+  try {
+    await asTask(`pulling the image ${DEFAULT_BASE}`, async () =>
+      progress(docker, await docker.pull(DEFAULT_BASE)),
+    );
+  } catch (error) {
+    throw new UsageError(
+      `image ${DEFAULT_BASE} is neither here nor can be pulled (${reasonOf(error)}): bring it with docker pull or docker load`,
+    );
+  }
+  return docker.getImage(DEFAULT_BASE).inspect();
+}
+
+async function withTools(docker: Docker, base: string, { Id }: Inspected): Promise<Inspected> {
   const t = `faultline:${digestOf(Id + INSTALL, 12)}`;
   const found = await find(docker, t);
   if (found !== undefined) return found;
