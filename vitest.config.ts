@@ -93,7 +93,7 @@ export default defineConfig({
     unstubEnvs: true,
     projects: [
       ...projectsOf("unit", {
-        all: [`${ANY}.test.ts`, "bench/store-mistakes/*.test.ts"],
+        all: [`${ANY}.test.ts`, "bench/shared/store-mistakes/*.test.ts"],
         except: [SYSTEM, SLOW],
         patching: PATCHING,
         mocking: MOCKING,

@@ -1,20 +1,25 @@
 /** A bench that nothing names is never run, and goes out of date unnoticed. */
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { expect, it } from "vitest";
-import { pages, root } from "./docs/testing/pages.ts";
+import { slashed } from "../cluster/files.ts";
+import { root } from "./docs/testing/pages.ts";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
+const benches = globSync("*/*.ts", { cwd: join(root, "bench"), exclude: ["shared/*"] }).map(slashed);
 
-it("every bench is named by a page or by a step of CI, and the table of benches names no other", () => {
-  const benches = readdirSync(join(root, "bench"))
-    .flatMap((file) => /^(.+)\.ts$/.exec(file)?.[1] ?? [])
-    .filter((name) => read(`bench/${name}.ts`).includes(`npm run bench -- ${name}`));
+it("the table of benches has every bench in the row of its folder, and no other", () => {
   const [, table] = /^\| After a change to .*\n((?:\|.*\n)+)/m.exec(read("CONTRIBUTING.md"));
-  const listed = [...table.matchAll(/`([\w-]+)`/g)].map(([, name]) => name);
-  const commanded = [...pages, "bench/applications/README.md", ".ci/run"].flatMap((path) =>
-    [...read(path).matchAll(/npm run bench -- ([\w-]+)/g)].map(([, name]) => name),
+  const listed = [...table.matchAll(/`(\w+\/)`(.*)/g)].flatMap(([, folder, names]) =>
+    [...names.matchAll(/`([\w-]+)`/g)].map(([, name]) => `${folder}${name}.ts`),
   );
-  expect(benches.filter((name) => !listed.includes(name) && !commanded.includes(name))).toEqual([]);
-  expect(listed.filter((name) => !benches.includes(name))).toEqual([]);
+  expect(listed.sort()).toEqual(benches.toSorted());
+});
+
+it("every bench has a name of its own, and gives its command", () => {
+  const names = benches.map((path) => basename(path, ".ts"));
+  expect(new Set(names).size).toBe(names.length);
+  expect(
+    benches.filter((path, i) => !read(`bench/${path}`).includes(`npm run bench -- ${names[i]}`)),
+  ).toEqual([]);
 });

@@ -170,7 +170,7 @@ describe("the service on etcd", () => {
     expect(latest("report.html")).toContain(note);
   });
 
-  // bench/hunts.ts has the blind hunts.
+  // bench/search/hunts.ts has the blind hunts.
   it("has its mistake with the watch found by a hunt", async () => {
     const hunt =
       "hunt --system billing --set bug=watch --faults reset -d 3s --rate 5 --seed 1 --jobs 1 --trials 40 --shrink-budget 0 --no-corpus";

@@ -1,4 +1,4 @@
-/** The two cheapest findings of the gallery. `.ci/install` fetches their servers, and bench/gallery.ts has the rest. */
+/** The two cheapest findings of the gallery. `.ci/install` fetches their servers, and bench/simulator/gallery.ts has the rest. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

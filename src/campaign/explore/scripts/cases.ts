@@ -36,7 +36,7 @@ export interface Pending {
   /** Undefined for a run that only finds out which cases there are. */
   readonly event?: Kind;
   readonly rank: number;
-  /** The name of a listed script, or the moves of a drawn script, by which bench/hunts.ts measures what each finds. */
+  /** The name of a listed script, or the moves of a drawn script, by which bench/search/hunts.ts measures what each finds. */
   readonly names?: readonly string[];
   readonly steps: readonly Step[];
   /** Set if the steps have been translated already. */

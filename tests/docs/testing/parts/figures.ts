@@ -1,5 +1,5 @@
-/** The figures that bench/figures.ts has measured. */
-import { FIGURES } from "../../../../bench/figure-list.ts";
+/** The figures that bench/manual/figures.ts has measured. */
+import { FIGURES } from "../../../../bench/shared/figure-list.ts";
 import { read } from "../pages.ts";
 import { code, type Parts, table } from "./markdown.ts";
 

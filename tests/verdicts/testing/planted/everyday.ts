@@ -1,4 +1,4 @@
-/** One mistake of each kind in testdata/mistakes, changed in ways that must not matter. bench/verdicts.ts tries all, under every fault. */
+/** One mistake of each kind in testdata/mistakes, changed in ways that must not matter. bench/search/verdicts.ts tries all, under every fault. */
 import { readFileSync } from "node:fs";
 import { markedLines } from "../marked-lines.ts";
 import type { Mistake, Mistakes } from "./mistake.ts";
