@@ -15,7 +15,7 @@ import {
 } from "../../protocols/http2/frames.ts";
 
 /** Before each message: whether it is compressed, and its length. Bytes. */
-export const MESSAGE_HEADER = 5;
+const MESSAGE_HEADER = 5;
 const REPLENISH = 1 << 28;
 
 export interface Listener {
