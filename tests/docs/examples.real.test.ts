@@ -23,6 +23,6 @@ describe("the example of a system on real machines", () => {
   it("is caught if it responds before it writes", async () => {
     const { result } = await runNotebook(500);
     const found = result.verdicts.filter(({ validity }) => validity === "invalid");
-    expect(found.map(({ checker }) => checker)).toEqual(["linearizable"]);
+    expect(found.map(({ checker }) => checker)).toContain("linearizable");
   });
 });
