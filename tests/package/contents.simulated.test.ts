@@ -17,6 +17,7 @@ import { BUILT_FILES, CHUNKED_PROGRAMS, STANDALONE_PROGRAMS } from "../../cluste
 import { SOURCE, sourceFiles } from "../../cluster/simulator/linux/supervisor/binaries.ts";
 import { version } from "../../core/version.ts";
 import manifest from "../../package.json" with { type: "json" };
+import lock from "../../package-lock.json" with { type: "json" };
 import { deadLinks } from "../docs/testing/links.ts";
 import { pages, root } from "../docs/testing/pages.ts";
 import { faultline } from "../testing/command-line.ts";
@@ -55,6 +56,21 @@ describe("the package", () => {
 
   it("is smaller than 7 MB", () => {
     expect(statSync(tarball(project.home)).size).toBeLessThan(7_000_000);
+  });
+
+  it("is installed with at most 140 packages and 90 MB, at the versions of the lock file", () => {
+    const libraries = Object.entries(lock.packages)
+      .filter(
+        ([path, { dev, devOptional, link }]) =>
+          path.includes("node_modules/") && !dev && !devOptional && !link,
+      )
+      .map(([path]) => join(root, path))
+      // Some are binaries of other platforms.
+      .filter(existsSync);
+    const packages = [unpacked(""), ...libraries];
+    const usage = execFileSync("du", ["-skc", ...packages], { encoding: "utf8" });
+    expect(packages.length).toBeLessThanOrEqual(140);
+    expect(Number(/(\d+)\s+total/.exec(usage)![1]) * 1024).toBeLessThanOrEqual(90_000_000);
   });
 
   it("has every file that Faultline reads from its installation", () => {

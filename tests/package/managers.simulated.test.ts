@@ -1,19 +1,20 @@
-/** npm, pnpm and Yarn install the tarball as the manual says. `.ci/install managers` has the last two. */
-import { exec } from "node:child_process";
+/** npm, pnpm and Yarn install the package as the manual says. `.ci/install managers` has the last two. */
+import { exec, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import fs from "node:fs";
 import { createServer } from "node:http";
+import { createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
+import { root } from "../docs/testing/pages.ts";
 import { tarball } from "../testing/installation.ts";
 
 const MANUAL = fs.readFileSync(new URL("../../docs/reference/compatibility.md", import.meta.url), "utf8");
 
 const FILES = {
   "package.json": '{ "private": true, "type": "module" }',
-  "pnpm-workspace.yaml": /`(allowBuilds: .*?)`/.exec(MANUAL)![1]!,
   "server.ts": `import { createServer } from "node:http";
     enum Port { Http = 8080 }
     let last: number = 0;
@@ -29,16 +30,57 @@ const FILES = {
     });`,
 };
 
-it.each([
+/** Commits the working tree to a new repository in `home`, and returns its path. */
+function repositoryIn(home: string): string {
+  const path = join(home, "faultline.git");
+  const options = [
+    "--git-dir",
+    path,
+    "--work-tree",
+    root,
+    "-c",
+    "user.name=A",
+    "-c",
+    "user.email=a@example.invalid",
+  ];
+  execFileSync("git", ["init", "--quiet", "--bare", path]);
+  execFileSync("git", [...options, "add", "."], { cwd: root });
+  execFileSync("git", [...options, "commit", "--quiet", "-m", "Begin"], { cwd: root });
+  return path;
+}
+
+/** Yarn fails on a URL without a host, so it gets the repository from a server on this machine. */
+async function gitUrlFor(manager: string, repository: string): Promise<string> {
+  if (manager !== "Yarn") return `git+file://${repository}`;
+  const daemon = ["daemon", "--inetd", "--export-all", "--log-destination=none", repository];
+  const server = createTcpServer({ pauseOnConnect: true }, (socket) =>
+    spawn("git", daemon, { stdio: [socket, socket, "ignore"] }).on("exit", () => socket.destroy()),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return `git://127.0.0.1:${server.address().port}${repository}`;
+}
+
+const MANAGERS = [
   ["npm", "npm install --no-audit --save-dev ", "npx --no", "package-lock.json"],
   ["pnpm", "pnpm add --store-dir .cache --save-dev ", "pnpm exec", "pnpm-lock.yaml"],
   ["Yarn", "yarn add --dev faultline@", "yarn", ".pnp.cjs"],
-])(
-  "%s installs a package that runs a TypeScript guest and calls Docker",
-  async (_, add, run, lock) => {
+];
+
+it.each(MANAGERS.flatMap(([name, ...rest]) => ["tarball", "Git URL"].map((from) => [name, from, ...rest])))(
+  "%s installs from a %s a package that runs a TypeScript guest and calls Docker",
+  async (manager, from, add, run, lock) => {
     const cwd = fs.mkdtempSync(join(tmpdir(), "faultline-managers-"));
     onTestFinished(() => fs.rmSync(cwd, { recursive: true }));
     for (const [name, text] of Object.entries(FILES)) fs.writeFileSync(join(cwd, name), text);
+    const source =
+      from === "tarball" ? tarball(cwd) : await gitUrlFor(manager, repositoryIn(join(cwd, ".cache")));
+    let builds = /`(allowBuilds: .*?)`/.exec(MANUAL)![1]!;
+    if (from !== "tarball") {
+      builds = builds.replace("{", `{ "faultline@${source}": true,`);
+      fs.writeFileSync(join(cwd, ".yarnrc.yml"), `approvedGitRepositories: ["${source}"]`);
+    }
+    fs.writeFileSync(join(cwd, "pnpm-workspace.yaml"), builds);
     const env: NodeJS.ProcessEnv = {
       NODE_EXTRA_CA_CERTS: process.env.INSTALL_CA_CERTS,
       ...process.env,
@@ -60,7 +102,7 @@ it.each([
     // Yarn does not read npm's settings.
     env.YARN_NPM_REGISTRY_SERVER = (await sh("npm config get registry --silent")).trim();
 
-    expect(await sh(add + tarball(cwd))).not.toMatch(/^exit /);
+    expect(await sh(add + source)).not.toMatch(/^exit /);
     expect(fs.readFileSync(join(cwd, lock), "utf8").includes("ssh2")).toBe(true);
     expect(await sh(`${run} faultline run --system ./system.ts --seed 1`)).toMatch(/^VALID.*report\.html/s);
 
