@@ -59,7 +59,7 @@ export interface Prefix {
   readonly before: string;
   /** Its last updates and its last operation, in order, each with the state after it. */
   readonly last: readonly { readonly event: number; readonly text: string; readonly state: string }[];
-  /** Its last forty operations, reads included. Missing in runs of earlier releases. */
+  /** Its last forty operations, reads included. Missing if they were not recorded. */
   readonly order?: Prefix["last"];
   /** Operations that were running then and do not fit that state. The first must come next, and fits in no order. */
   readonly next: readonly { readonly event: number; readonly text: string }[];

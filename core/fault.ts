@@ -198,7 +198,7 @@ export interface Injector {
   /** Runs once all faults are healed. Recovery is checked when it has resolved. */
   settle?(): Promise<void> | undefined;
   /** The fault's hits: how often it has taken effect so far. 0 after a run makes the run vacuous. */
-  bites(): number;
+  hits(): number;
   /**
    * Returns how many starts waited for an event that never occurred. They count neither as effective nor as
    * ineffective.

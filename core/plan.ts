@@ -424,14 +424,6 @@ export const PlanFields = declaredFields({
     inert(Case).optional(),
     "a case of `faultline explore`; its `script` is empty",
   ),
-  setupSnapshot: setting("control", { needs: "ownRule" })(
-    inert(z.boolean()).optional(),
-    "has no effect; the field is accepted so that stored plans that have it still load",
-  ),
-  beginsAtSnapshot: setting("control", { needs: "simulator" })(
-    inert(z.boolean()).optional(),
-    "begin a simulated run after the workload's `setup` and a clean restart of all nodes; plans stored by hunts of Faultline 0.3.0 may have this field",
-  ),
   modules: setting("system", { needs: "programs" })(
     z.record(z.string(), z.string().min(1)).optional(),
     "for Node.js programs in the simulator: a map from a module's name to the file or package to load instead",

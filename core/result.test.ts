@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { ineffectiveFaults } from "./result.ts";
 
-const counted = (fault: string, starts: number, bites: number) => ({
-  faults: [{ fault, colour: "#000", starts, bites }],
+const counted = (fault: string, starts: number, hits: number) => ({
+  faults: [{ fault, colour: "#000", starts, hits }],
 });
 
 describe("faults that make several runs vacuous", () => {

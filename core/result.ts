@@ -25,12 +25,10 @@ const FaultSummaryFields = z.object({
   colour: z.string().default("gray"),
   /** Without those that waited for a moment that never came. */
   starts: z.number(),
-  /** How many of its starts took effect; the others failed, or hit nothing. Missing in runs of earlier releases. */
+  /** How many of its starts took effect; the others failed, or hit nothing. Missing if they were not counted. */
   effective: z.number().exactOptional(),
-  /** How often it took visible effect; 0 makes the run vacuous. Results stored by version 0.1 have only `bites`. */
-  hits: z.number().exactOptional(),
-  /** @deprecated The old name of `hits`. */
-  bites: z.number(),
+  /** How often it took visible effect; 0 makes the run vacuous. */
+  hits: z.number(),
   /** How many waited so; missing if none did. */
   idle: z.number().exactOptional(),
   /** How many starts failed with `NotInjectedError`. They are not among `starts`; missing if none did. */
@@ -54,24 +52,21 @@ const FaultSummaryFields = z.object({
 export interface FaultSummary extends Readonly<z.infer<typeof FaultSummaryFields>> {}
 export const FaultSummary: z.ZodType<FaultSummary> = FaultSummaryFields;
 
-/** The part of a summary that campaigns store and send, under the keys that every version reads. */
+/** The part of a summary that campaigns store and send. */
 export const FaultCount = FaultSummaryFields.pick({
   fault: true,
   starts: true,
   effective: true,
-  bites: true,
+  hits: true,
 }).readonly();
 export type FaultCount = z.infer<typeof FaultCount>;
 
-export const faultCountOf = ({ fault, starts, effective, bites }: FaultCount): FaultCount => ({
+export const faultCountOf = ({ fault, starts, effective, hits }: FaultCount): FaultCount => ({
   fault,
   starts,
   ...(effective !== undefined && { effective }),
-  bites,
+  hits,
 });
-
-/** How often a fault took effect, in a result of any version. */
-export const hitsOf = ({ bites }: FaultCount): number => bites;
 
 /** How many injections of a fault took effect. Wherever a fault is shown with a count, it is this one. */
 export const injectionsOf = ({ starts, effective }: Pick<FaultSummary, "starts" | "effective">): number =>
@@ -109,7 +104,7 @@ export interface NodeEnd extends Readonly<z.infer<typeof NodeEndFields>> {}
 export const NodeEnd: z.ZodType<NodeEnd> = NodeEndFields;
 
 /**
- * A crash to which its backend gave no signature gets one where it is recorded or read from a file: the program's error
+ * A crash to which its backend gave no signature gets one where it is recorded: the program's error
  * and its first clause, without numbers. What follows may quote what was damaged.
  */
 export function withSignature(end: NodeEnd): NodeEnd {
@@ -204,8 +199,8 @@ export const RunResultFields = z.object({
   vacuous: z.boolean(),
   /** The verdict in one sentence. */
   summary: z.string(),
-  /** What the verdict covers, and what it does not. Missing in runs of earlier releases. */
-  scope: ScopeSchema.exactOptional(),
+  /** What the verdict covers, and what it does not. */
+  scope: ScopeSchema,
   verdicts: z.array(VerdictSchema).readonly(),
   faults: z.array(FaultSummary).readonly(),
   /** The steps that did not happen, also the optional ones; missing if all did. */
@@ -213,7 +208,7 @@ export const RunResultFields = z.object({
   nodeEnds: z.array(NodeEnd).readonly(),
   /** What nodes only repeated while the store did not serve or catch up, the most telling first; missing if none did. */
   livelocks: z.array(Livelock).readonly().exactOptional(),
-  /** The longest time for which no node served some kind of operation; null if there was none. Missing in runs of earlier releases. */
+  /** The longest time for which no node served some kind of operation; null if there was none. Missing if it was not measured. */
   longestOutage: OutageSummary.nullable().exactOptional(),
   /** Set if the clients only read a mock's record of the system, so that their requests measure nothing of the system. */
   onlyObserves: z.literal(true).exactOptional(),
@@ -224,7 +219,7 @@ export const RunResultFields = z.object({
   counts: z
     .object({
       operations: z.number(),
-      /** The operations that are ok, and so had a result to check. Missing in runs of earlier releases. */
+      /** The operations that are ok, and so had a result to check. Missing if they were not counted. */
       succeeded: z.number().exactOptional(),
       events: z.number(),
       virtualSeconds: z.number(),
@@ -316,7 +311,7 @@ export function ineffectiveFaults(
   const started = all.filter(({ starts }) => starts > 0);
   const counted = started.length === 0 || (swarm !== true && script === undefined) ? all : started;
   const asked = script === undefined && results.length > 0 ? (named ?? []) : [];
-  const effective = new Set(all.filter((fault) => hitsOf(fault) > 0).map(({ fault }) => fault));
+  const effective = new Set(all.filter((fault) => fault.hits > 0).map(({ fault }) => fault));
   const field = (scriptSteps ?? script) === undefined ? "faultSchedule" : "script";
   const steps = scriptSteps ?? script ?? faultSchedule ?? [];
   const isOptional = (name: string): boolean => {

@@ -30,8 +30,8 @@ it("drops what another run has covered, but keeps what one run has masked", () =
     scopeOfVerdicts([masked]),
     scopeOfVerdicts([masked, verdict("set", { validity: "unknown" })]),
     scopeOfVerdicts([verdict("set")]),
-    scopeOfFaults(["kill", "pause"].map((fault) => ({ fault, starts: 1, bites: 0 }))),
-    scopeOfFaults([{ fault: "kill", starts: 1, bites: 2 }]),
+    scopeOfFaults(["kill", "pause"].map((fault) => ({ fault, starts: 1, hits: 0 }))),
+    scopeOfFaults([{ fault: "kill", starts: 1, hits: 2 }]),
   ];
   const merged = mergeScopes(runs);
   expect(names(merged)).toEqual([["serial", "set", "kill"], ["serial"], ["pause"]]);

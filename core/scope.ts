@@ -48,8 +48,8 @@ export interface Checked {
   /** How many items the checker checked, calls succeeded, injections of the fault took effect, or cases were checked. */
   readonly count: number;
   /**
-   * For a fault, this field says that `count` counts injections. The field is missing in the results of earlier
-   * releases, where `count` is the number of the fault's visible effects.
+   * For a fault, this field says that `count` counts injections. Without the field, `count` is
+   * the number of the fault's visible effects.
    */
   readonly unit?: "injections";
   /** For a checker that can check several guarantees, such as levels of isolation: those that it has checked. */

@@ -169,15 +169,6 @@ export interface Workload<S extends Signature, Api> {
   open(api: Api, process: Process, runtime: Runtime): Client<S>;
   /** Runs before the first operation, against any node. It is retried if it rejects, so it must be idempotent. */
   setup?(api: Api): Promise<void>;
-  /**
-   * `setup` in two parts: what outlasts a restart of all nodes, and what has to follow it, such as logins.
-   *
-   * @hidden
-   */
-  readonly setupParts?: {
-    makeState(api: Api): Promise<unknown>;
-    resume(api: Api, state: unknown): Promise<void>;
-  };
   /** Runs before the cluster boots. Unlike `setup`, it may read files and load modules. */
   prepare?(): Promise<void>;
   /** Lists the operations of the load. The list is complete once `prepare` and `setup` have run. */

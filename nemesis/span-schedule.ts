@@ -111,7 +111,7 @@ class SpanSchedule implements OpGenerator {
 
   update({ time }: Context, { process, type, f, value }: Op): OpGenerator {
     if (process !== NEMESIS || type === "invoke") return this;
-    const { bites: hits = 0, nodes, waitedMs } = fields(value);
+    const { hits = 0, nodes, waitedMs } = fields(value);
     const { name } = this.#spans;
     if (f === `heal-${name}` && type === "ok" && !this.#tookEffect)
       return hits === 0 ? this.withinLoad(time) : this.#with(this.#turn, true);

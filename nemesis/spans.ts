@@ -82,15 +82,6 @@ export interface SpanFault
   settle?(cluster: Cluster<unknown>, runtime: Runtime): Promise<void>;
 }
 
-/** A span fault that counts its effects under their old name. */
-interface SpanFaultWithBites extends Omit<SpanFault, "begin"> {
-  begin(...parts: Parameters<SpanFault["begin"]>): Promise<DamageWithBites>;
-}
-interface DamageWithBites extends Pick<Damage, "evidence" | "progress"> {
-  bites?(): number;
-  heal(): Promise<Omit<Healed, "hits"> & { readonly bites: number }>;
-}
-
 /**
  * Makes a {@link Fault} that breaks something, leaves it broken for a while, and heals it. The schedule, the record in
  * the history and the final heal come with it.
@@ -114,10 +105,7 @@ interface DamageWithBites extends Pick<Damage, "evidence" | "progress"> {
  *   },
  * });
  */
-export function spanFault(spec: SpanFault): Fault;
-/** @deprecated Return `hits` instead of `bites`. */
-export function spanFault(spec: SpanFaultWithBites): Fault;
-export function spanFault(spec: SpanFault | SpanFaultWithBites): Fault {
+export function spanFault(spec: SpanFault): Fault {
   return {
     name: spec.name,
     summary: spec.summary,
@@ -135,23 +123,18 @@ export function spanFault(spec: SpanFault | SpanFaultWithBites): Fault {
 }
 
 class SpanInjector implements Injector {
-  readonly #spec: SpanFault | SpanFaultWithBites;
+  readonly #spec: SpanFault;
   readonly #cluster: Cluster<unknown>;
   readonly #runtime: Runtime;
   readonly #calls: Calls | undefined;
-  #damage: Damage | DamageWithBites | undefined;
+  #damage: Damage | undefined;
   #use: Use | undefined;
   #hits = 0;
   #idle = 0;
   /** Of the injections that were healed. */
   #unfinished: Unfinished | undefined;
 
-  constructor(
-    spec: SpanFault | SpanFaultWithBites,
-    cluster: Cluster<unknown>,
-    runtime: Runtime,
-    calls: Calls | undefined,
-  ) {
+  constructor(spec: SpanFault, cluster: Cluster<unknown>, runtime: Runtime, calls: Calls | undefined) {
     this.#calls = calls;
     this.#spec = spec;
     this.#cluster = cluster;
@@ -182,8 +165,10 @@ class SpanInjector implements Injector {
     const damage = this.#damage;
     if (damage === undefined) return null;
     const healed = await damage.heal();
-    const hits = "bites" in healed ? healed.bites : healed.hits;
+    const { hits } = healed;
     this.#damage = undefined;
+    if (typeof hits !== "number")
+      throw new UsageError(`fault ${this.#spec.name}: its heal returned no hits; return { evidence, hits }`);
     this.#hits += hits;
     if (this.#use) this.#use.isEffective = hits > 0;
     const progress = damage.progress?.();
@@ -191,24 +176,22 @@ class SpanInjector implements Injector {
       this.#unfinished = allUnfinished([this.#unfinished, { hits, progress, isOneSpan: true }]);
     if (healed.idle) this.#idle++;
     this.#runtime.trace("fault-heal", { fault: this.#spec.name });
-    return { ...healed.evidence, ...(progress !== undefined && { unfinished: progress }), bites: hits };
+    return { ...healed.evidence, ...(progress !== undefined && { unfinished: progress }), hits };
   }
 
-  bites(): number {
-    const damage: Pick<Damage & DamageWithBites, "hits" | "bites"> = this.#damage ?? {};
-    return this.#hits + (damage.bites?.() ?? damage.hits?.() ?? 0);
+  hits(): number {
+    return this.#hits + (this.#damage?.hits?.() ?? 0);
   }
 
   unfinished(): Unfinished | undefined {
     const progress = this.#damage?.progress?.();
     if (progress === undefined) return this.#unfinished;
-    return allUnfinished([this.#unfinished, { hits: this.bites() - this.#hits, progress, isOneSpan: true }]);
+    return allUnfinished([this.#unfinished, { hits: this.hits() - this.#hits, progress, isOneSpan: true }]);
   }
 
   isIneffective(): boolean {
     if (this.#damage?.progress?.() !== undefined) return true;
-    const damage: Pick<Damage & DamageWithBites, "hits" | "bites" | "isIneffective"> = this.#damage ?? {};
-    return damage.isIneffective?.() ?? (damage.bites?.() ?? damage.hits?.()) === 0;
+    return this.#damage?.isIneffective?.() ?? this.#damage?.hits?.() === 0;
   }
 
   idle(): number {

@@ -386,7 +386,10 @@ describe("the tree", () => {
   it("has no more files that tell the forms of a plan's course apart by its fields", () => {
     const reads =
       /\b(scriptSteps|faultSchedule|exploredCase)\b|(?<!\.)\.script\b|\bscript\b[^{}()]*\}(: (Plan|Pick)| = )/;
-    const readers = product.filter(({ text }) => reads.test(withoutComments(text)));
+    // A migration reads a plan before it is validated.
+    const readers = product.filter(
+      ({ path, text }) => !path.startsWith("src/store/migrations/") && reads.test(withoutComments(text)),
+    );
     const advice = "use playOf, playedFaults, sizeOf or withoutFault from core/script/play.ts";
     expect(readers.length, advice).toBeLessThanOrEqual(137);
   });

@@ -17,7 +17,6 @@ import { argv, execPath, stdout } from "node:process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import type { PlanInput } from "../../core/plan.ts";
-import { hitsOf } from "../../core/result.ts";
 import { run } from "../../core/runner/run.ts";
 import { findConfig, loadProject } from "../../src/project/load.ts";
 import { EXAMPLES } from "../../src/project/testing/languages.ts";
@@ -88,7 +87,7 @@ async function print(name: string, first: number, count: number, settings: PlanI
     hash.update(JSON.stringify(result));
     const { events, virtualSeconds, succeeded = 0 } = result.counts;
     const { validity, summary } = result;
-    const hit = result.faults.filter(hitsOf).map(({ fault }) => fault);
+    const hit = result.faults.filter(({ hits }) => hits > 0).map(({ fault }) => fault);
     const line: Print = {
       seed,
       validity,

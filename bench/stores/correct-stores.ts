@@ -8,7 +8,6 @@
  * It prints the plan of each run that is not valid. A run is vacuous here if none of its faults took effect.
  */
 import { cpuClock } from "../../cluster/cpu-time.ts";
-import { hitsOf } from "../../core/result.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { Hunter } from "../../src/campaign/hunt/hunter.ts";
 import { failoversIn, observe } from "../../src/campaign/observation/observation.ts";
@@ -56,7 +55,7 @@ for (const [folder, system, style = {}] of stores) {
     const run = await runInMemory(task.plan, project);
     hunter.absorb(task, { ...observe(task.draft.workload, run), ...failoversIn(run) });
     const { validity, faults, summary } = run.result;
-    const isVacuous = validity === "valid" && faults.length > 0 && faults.every((each) => hitsOf(each) === 0);
+    const isVacuous = validity === "valid" && faults.length > 0 && faults.every((each) => each.hits === 0);
     const verdict = isVacuous ? "vacuous" : validity;
     counts.runs++;
     counts[verdict]++;

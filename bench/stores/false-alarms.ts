@@ -7,7 +7,6 @@
  * PATH, in the simulator.
  */
 import type { PlanInput } from "../../core/plan.ts";
-import { hitsOf } from "../../core/result.ts";
 import type { Engine } from "../../src/campaign/engine.ts";
 import type { TrialKind } from "../../src/campaign/executor/executor.ts";
 import type { CaseEntry } from "../../src/campaign/explore/explorer.ts";
@@ -46,7 +45,7 @@ for (const [i, input] of inputs.entries()) {
       const faults = "faults" in result ? result.faults : [];
       counts.scripts++;
       counts[result.validity]++;
-      if (faults.some((each) => each.fault === "membership" && hitsOf(each) > 0))
+      if (faults.some((each) => each.fault === "membership" && each.hits > 0))
         counts.withChangeOfMembers++;
       if (result.validity !== "valid")
         console.log(`${result.validity}: ${result.summary}\n${JSON.stringify(plan)}`);

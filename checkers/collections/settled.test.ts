@@ -44,7 +44,7 @@ describe("broadcast", () => {
 
   it("counts the pause from the end of the last fault", () => {
     const cut = op("2s", "nemesis", "start-partition", {}, { cut: ["n0>n1"] });
-    const healed = op("5s", "nemesis", "heal-partition", null, { bites: 1 });
+    const healed = op("5s", "nemesis", "heal-partition", null, { hits: 1 });
     expect(check(checker, sent + cut + final("60s", []))).toBe("unknown");
     expect(check(checker, sent + cut + healed + final("14s", []))).toBe("unknown");
     expect(check(checker, sent + cut + healed + final("15s", []))).toBe("lost element");

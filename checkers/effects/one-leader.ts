@@ -21,7 +21,7 @@ export type Term = {
   readonly first: number;
   /** The latest effect after which its leader still led; 0 if it named none. */
   readonly after: number;
-  /** Its latest effect. Missing in runs of earlier releases. */
+  /** Its latest effect, if that was recorded. */
   readonly last?: number;
   /** Set if its effects may be those of a second leader, which they do not prove. */
   readonly doubt?: keyof typeof DOUBTS;

@@ -20,7 +20,7 @@ export type StaleRead = {
   readonly field: string;
   readonly actual: Json;
   readonly expected: Json;
-  /** When the read ended. In a history it is counted from the invocation of the probes, and earlier releases lack it. */
+  /** When the read ended. In a history it is counted from the invocation of the probes, and may be missing. */
   readonly ended?: Nanos;
   /** Whether a part of either is masked. */
   readonly isMasked?: boolean;

@@ -97,7 +97,7 @@ it.each(["wedged", "status 423"])("has no verdict if the error %j begins with a 
 
 it("has no verdict if the machine was starved, or a node had exited by itself", () => {
   const { history, verdict } = checked(() => BUSY);
-  const starved = { time: 140e9, node: "", kind: STARVED, detail: { span: 80e9, lost: 60e9 } };
+  const starved = { time: 140e9, node: "", kind: STARVED, detail: { span: 80e9, lost: 60e9, stalled: 60e9 } };
   const exit = { time: 51e9, node: "n1", kind: "process-ended", detail: {} };
   const verdicts = [
     withoutStarved([verdict], history, [starved]),

@@ -16,8 +16,6 @@ export interface CallSite {
   readonly functionId?: number;
   /** The user's lines that called or await this one, innermost first. */
   readonly callers?: readonly CallSite[];
-  /** @deprecated Only runs of earlier releases have it: a branch that ran just before a store's message. */
-  readonly after?: CallSite;
 }
 
 /** A system call of a guest that changed a file or made it durable. */

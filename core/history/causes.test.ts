@@ -46,8 +46,6 @@ it("reads back any declaration under any name, from any evidence", () => {
           });
 });
 
-it("reads what earlier releases recorded", () => {
+it("gives a start without a declaration that of the stock fault", () => {
   expect(declaredIn("pause", {})).toEqual({ effect: "paused" });
-  expect(declaredIn("mine", { wholeNodes: true, cut: ["n1>n2"] })).toEqual({ effect: "cut" });
-  expect(declaredIn("kill", { wholeNodes: false })).toEqual({});
 });

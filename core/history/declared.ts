@@ -2,9 +2,9 @@
  * What a fault has declared about itself, as a history records it. Checkers have only the history, and go by this
  * declaration and never by the fault's name.
  *
- * The completion of a start has the declaration in its field `declared`. A history without that field, such as one of an
- * earlier release or of Jepsen, gets the declaration of the stock fault of that name. The runner leaves the field out
- * where it would repeat the stock declaration, so that a run of an earlier release replays with the same events.
+ * The completion of a start has the declaration in its field `declared`. A history without that field, such as one of
+ * Jepsen, gets the declaration of the stock fault of that name. The runner leaves the field out where it would repeat the
+ * stock declaration.
  */
 import type { Json } from "./op.ts";
 
@@ -95,15 +95,12 @@ function declarationOf({ effect, isGraceful, compacts, needs }: Declaring): Decl
 
 /** The declaration of the fault `name`, whose start has completed with `value`. */
 export function declaredIn(name: string, value: Json): Declaration {
-  const { declared, wholeNodes, cut }: { readonly [field: string]: Json } = isMap(value) ? value : {};
+  const { declared }: { readonly [field: string]: Json } = isMap(value) ? value : {};
   if (isMap(declared)) {
     const { effect, isGraceful, needs } = declared as Declaration;
     return declarationOf({ effect, isGraceful, needs: Array.isArray(needs) ? needs : [] });
   }
-  const stock = STOCK.get(name) ?? {};
-  // Earlier releases recorded only whether the effect was one of "down", "paused" and "cut".
-  if (wholeNodes === true) return { effect: Array.isArray(cut) ? "cut" : "down", ...stock };
-  return wholeNodes === false ? {} : stock;
+  return STOCK.get(name) ?? {};
 }
 
 /** The value of the completion of a start, such that `declaredIn` reads the declaration of `fault` from it. */

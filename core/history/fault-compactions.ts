@@ -18,7 +18,7 @@ export interface FaultCompaction {
 /** The function by which the nemesis of Jepsen's etcd test compacts. */
 const OF_JEPSEN = "compact";
 
-/** A fault may have compacted without announcing it, as in a run of an early release. Any revision may then be gone. */
+/** A fault may have compacted without announcing it. Any revision may then be gone. */
 export function faultCompactions({ nemesis }: Pick<History, "nemesis">): readonly FaultCompaction[] {
   const compactions: FaultCompaction[] = [];
   for (const [position, { index, f, type, value }] of nemesis.entries()) {

@@ -11,7 +11,7 @@ it.each([
     1s nemesis invoke start-${fault} {}
     2s nemesis ok     start-${fault} ${did}
     5s nemesis invoke heal-${fault}
-    6s nemesis ok     heal-${fault} {"bites":1}
+    6s nemesis ok     heal-${fault} {"hits":1}
   `);
-  expect(faultSpans(history)).toMatchObject([{ until, hits: 1, bites: 1 }]);
+  expect(faultSpans(history)).toMatchObject([{ until, hits: 1 }]);
 });

@@ -29,8 +29,6 @@ export interface FaultSpan extends Declaration {
   readonly healed: Json;
   /** The number of visible effects, if the fault counted them. */
   readonly hits: number | undefined;
-  /** @deprecated Use {@link hits}. */
-  readonly bites: number | undefined;
   /** Why the fault could not be injected; undefined if it was. */
   readonly refused: string | undefined;
 }
@@ -58,16 +56,14 @@ export function faultSpans(history: Pick<History, "nemesis" | "end">): FaultSpan
     const span = spans[position] as FaultSpan;
     // Links work as soon as the heal is invoked, unless commands heal them. A node is back only when its start completes.
     const endsAtOnce = span.cut.length > 0 && fields(span.did).isGradual !== true;
-    const { bites } = fields(healed);
-    const hits = typeof bites === "number" ? bites : undefined;
+    const { hits } = fields(healed);
     const early = servedFor(healed);
     const back = early > 0 ? Math.max(span.doneBy, until - early) : until;
     spans[position] = {
       ...span,
       until: isInstant(span.fault, span.did) ? span.until : endsAtOnce ? begunAt : back,
       healed,
-      hits,
-      bites: hits,
+      hits: typeof hits === "number" ? hits : undefined,
     };
   };
   for (const event of history.nemesis) {
@@ -181,7 +177,6 @@ export function spanOf(fault: string, event: Pick<Op, "time" | "index" | "value"
     did: event.value as Json,
     healed: null,
     hits: undefined,
-    bites: undefined,
     refused: undefined,
   };
 }

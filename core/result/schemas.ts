@@ -25,7 +25,7 @@ export function unchecked<T>(): z.ZodType<T> {
   return z.custom<T>(isObject, "is not a map");
 }
 
-/** An object with one field for each name. Unlike a record of an enum, it allows the names that later releases add. */
+/** An object with one field for each name. Unlike a record of an enum, it allows further names. */
 export function byName<Name extends string, Value extends z.ZodType>(names: readonly Name[], value: Value) {
   return z.object(Object.fromEntries(names.map((name) => [name, value])) as Record<Name, Value>).readonly();
 }
@@ -75,9 +75,6 @@ export const ScopeSchema = schemaOf<Scope>()({
   notCompared: z.array(OmissionSchema).readonly(),
   notTried: z.array(OmissionSchema).readonly(),
 });
-
-/** Releases before 0.4 stored no scope with the outcome of a campaign. */
-export const ScopeOrEmpty = ScopeSchema.default({ checked: [], notCompared: [], notTried: [] });
 
 const Operation = z.object({ event: z.number(), text: z.string() });
 const Order = z.array(Operation.extend({ state: z.string() })).readonly();
@@ -133,7 +130,6 @@ export const CallSiteSchema: z.ZodType<CallSite> = z.lazy(() =>
     text: z.string(),
     functionId: z.number().exactOptional(),
     callers: z.array(CallSiteSchema).readonly().exactOptional(),
-    after: CallSiteSchema.exactOptional(),
   }),
 );
 

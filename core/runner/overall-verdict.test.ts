@@ -24,7 +24,7 @@ it("gives the step's own reason if its fault has waited in vain", () => {
     stated: [{ path: "script.0", step: { fault: "stall" } }],
     missed: [{ step: 0, why: "no thread came" }],
   };
-  const faults = [{ fault: "stall", starts: 0, bites: 0, idle: 1 }];
+  const faults = [{ fault: "stall", starts: 0, hits: 0, idle: 1 }];
   expect(overallVerdict([passed("linearizable", 5)], faults, [], true, steps)).toMatchObject({
     vacuous: true,
     summary: expect.stringContaining("step 1 of the script (stall) did not happen, since no thread came"),
@@ -50,8 +50,8 @@ it("tells what clients saw before what broke inside, and that before what took t
 
 describe("a valid run", () => {
   const valid: Verdict = { checker: "custom", validity: "valid", reason: "", checked: 1, anomalies: [] };
-  const kill = { fault: "kill", colour: "", starts: 1, bites: 1 };
-  const unstarted = { fault: "pause", colour: "", starts: 0, bites: 0 };
+  const kill = { fault: "kill", colour: "", starts: 1, hits: 1 };
+  const unstarted = { fault: "pause", colour: "", starts: 0, hits: 0 };
 
   it.each([
     [unstarted, "pause never started (raise --duration"],

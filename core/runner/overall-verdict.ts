@@ -8,14 +8,7 @@
 import { precedence, type Validity, type Verdict } from "../checker.ts";
 import { worst } from "../result/compose.ts";
 import { remedyForIdle } from "../result/idle-faults.ts";
-import {
-  type FaultSummary,
-  hitsOf,
-  injectionsOf,
-  type MissedStep,
-  type NodeEnd,
-  type RunResult,
-} from "../result.ts";
+import { type FaultSummary, injectionsOf, type MissedStep, type NodeEnd, type RunResult } from "../result.ts";
 import { type Omission, reasonAgainstPass } from "../scope.ts";
 import { CORRECT_THE_STEP, nameOfStep } from "../script/step-scope.ts";
 import type { Step } from "../script/steps.ts";
@@ -80,7 +73,7 @@ function missedSteps({ stated, missed, required = [] }: Steps): readonly string[
 
 /** Describes the requested faults that were not injected or had no effect, each with its remedy. */
 function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly string[] {
-  const uncounted = asked.filter((fault) => hitsOf(fault) === 0 && fault.error === undefined);
+  const uncounted = asked.filter((fault) => fault.hits === 0 && fault.error === undefined);
   const vain = uncounted.filter(({ unfinished }) => unfinished === undefined);
   const unstarted = vain.filter(({ starts, failed }) => starts === 0 && failed === undefined);
   // If other injections overlapped requests and had no effect, more requests would not help.
@@ -128,7 +121,7 @@ function shortfalls(asked: readonly FaultSummary[], scripted: boolean): readonly
 /** Describes the faults that had an error, and no effect. */
 function failures(faults: readonly FaultSummary[]): readonly string[] {
   return faults
-    .filter((fault) => hitsOf(fault) === 0 && fault.error !== undefined)
+    .filter((fault) => fault.hits === 0 && fault.error !== undefined)
     .map(({ fault, error }) => `fault ${fault} failed (${error})`);
 }
 

@@ -6,7 +6,7 @@ import { withUnexposedSyncErrors, withUntestedDurability } from "./run-scope.ts"
 const KILL = `nemesis invoke start-kill
 nemesis ok start-kill {"nodes": ["n1"]}
 nemesis invoke heal-kill
-nemesis ok heal-kill {"bites": 1}`;
+nemesis ok heal-kill {"hits": 1}`;
 const [READ, WRITE] = ["0 invoke read\n0 ok read []", "0 invoke add 1\n0 ok add"];
 const DECLARED: Record<string, boolean> = { get: false, add: true };
 

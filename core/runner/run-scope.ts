@@ -8,8 +8,8 @@ import type { History } from "../history/history.ts";
 import { withNodeNames } from "../plan/services.ts";
 import { partsOf } from "../result/excused.ts";
 import { mostTelling, type Unsuccessful } from "../result/unsuccessful.ts";
-import { type FaultCount, type FaultSummary, hitsOf, injectionsOf, type RunResult } from "../result.ts";
-import { type Checked, mergeScopes, type Omission, type Scope } from "../scope.ts";
+import { type FaultCount, type FaultSummary, injectionsOf, type RunResult } from "../result.ts";
+import { mergeScopes, type Omission, type Scope } from "../scope.ts";
 import { isPowerCut } from "../timeline/node-outages.ts";
 import { NO_SIGN } from "./overall-verdict.ts";
 import type { IsWrite } from "./stages/unwritten.ts";
@@ -20,12 +20,6 @@ export const SOME_INJECTIONS = "some injections of ";
 const TOO_MANY_ATTEMPTS = 10;
 const SYNC_ERROR = "sync-error";
 
-/** The scope of a result of any release. An earlier one has stored only a part of it. */
-export function scopeOfResult(result: RunResult): Scope {
-  const { scope, faults, unsuccessful } = result;
-  return scope ? withInjections(scope, faults) : scopeOfRun(result, [scopeOfUnsuccessful(unsuccessful)]);
-}
-
 /** A remedy keeps the names that flags and plans take, and an omission of a `kind` the name by which it is matched. */
 export function withNamedNodes(scope: Scope, names: RunResult["nodeNames"]): Scope {
   const named = ({ what, why, detail, ...rest }: Omission): Omission => ({
@@ -35,15 +29,6 @@ export function withNamedNodes(scope: Scope, names: RunResult["nodeNames"]): Sco
     ...rest,
   });
   return { ...scope, notCompared: scope.notCompared.map(named), notTried: scope.notTried.map(named) };
-}
-
-/** Earlier releases counted the effects of a fault in a scope, such as held messages, instead of its injections. */
-export function withInjections(scope: Scope, faults: readonly FaultCount[]): Scope {
-  const checked = scope.checked.map((each): Checked => {
-    const own = each.kind === "fault" && !each.unit && faults.find(({ fault }) => fault === each.what);
-    return own ? { ...each, count: Math.min(each.count, own.starts), unit: "injections" } : each;
-  });
-  return { ...scope, checked };
 }
 
 /** `more` has what the history, the workload and the backend add. */
@@ -91,8 +76,8 @@ export function scopeOfFaults(
     faults.map((summary): Partial<Scope> => {
       const fault = { kind: "fault", what: summary.fault } as const;
       const some = SOME_INJECTIONS + summary.fault;
-      const isUncounted = hitsOf(summary) === 0 && (summary.effective ?? 0) > 0;
-      if (hitsOf(summary) > 0 || (isUncounted && hasFailed))
+      const isUncounted = summary.hits === 0 && (summary.effective ?? 0) > 0;
+      if (summary.hits > 0 || (isUncounted && hasFailed))
         return {
           checked: [{ ...fault, count: Math.max(1, injectionsOf(summary)), unit: "injections" }],
           notTried: [

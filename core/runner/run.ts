@@ -22,7 +22,7 @@ import { checkedRun, concludedCase, failedAtBoot } from "./checking.ts";
 import { count } from "./counts.ts";
 import type { Run, Sink, Test } from "./interfaces.ts";
 import { OngoingRun } from "./ongoing-run.ts";
-import { scopeOfResult, withNamedNodes } from "./run-scope.ts";
+import { withNamedNodes } from "./run-scope.ts";
 import { sequence } from "./stage.ts";
 import { playUntilCut } from "./stages/until-cut.ts";
 import { RunTasks } from "./tasks.ts";
@@ -139,7 +139,7 @@ async function bootAndRun<Api>(
     ...new Set([...(test.remarks ?? []), ...(booted.remarks?.() ?? []), ...own, ...remarksIn(scope)]),
   ];
   const { nodeNames } = test;
-  const named = nodeNames && { nodeNames, scope: withNamedNodes(scopeOfResult(finished.result), nodeNames) };
+  const named = nodeNames && { nodeNames, scope: withNamedNodes(finished.result.scope, nodeNames) };
   return {
     ...finished,
     result: { ...finished.result, ...(remarks.length > 0 && { remarks }), ...named },

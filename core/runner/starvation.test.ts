@@ -17,13 +17,12 @@ it.each([
   ["liveness", { time: 100, span: 100, lost: 100 }, "invalid"],
   ["liveness", { time: 200, span: 100, lost: 60, stalled: 0 }, "invalid"],
   ["liveness: watches", { time: 200, span: 100, lost: 60, stalled: 0 }, "invalid"],
-  ["liveness", { time: 200, span: 100, lost: 60, stalled: 60 }, "unknown"],
   ["availability", { time: 200, span: 100, lost: 60, stalled: 0 }, "unknown"],
   ["linearizability", { time: 200, span: 100, lost: 100 }, "invalid"],
 ])("a violation of %s between 100 and 200, starved %j, is %s", (guarantee, { time, ...detail }, validity) => {
   const anomalies = [{ name: "late", guarantee, explanation: "", witness: [0, 1] }];
   const verdict: Verdict = { checker: "c", validity: "invalid", reason: "", checked: 1, anomalies };
-  const trace = [{ time, node: "tester", kind: STARVED, detail }];
+  const trace = [{ time, node: "tester", kind: STARVED, detail: { stalled: detail.lost, ...detail } }];
   expect(withoutStarved([verdict], history, trace)).toMatchObject([{ validity }]);
 });
 

@@ -13,7 +13,7 @@ export type Starvation = {
   readonly stalled: Nanos;
 };
 
-/** An event of the trace, with the Starvation of the `span` before it. Releases before 0.8 recorded only `lost`. */
+/** An event of the trace, with the Starvation of the `span` before it. */
 export const STARVED = "starved";
 /** An event of the trace: a thread waited for a time of its moved clock, which the kernel takes as true time. */
 export const MISTIMED_WAIT = "mistimed-wait";
@@ -101,7 +101,7 @@ function timeIn(
 ): Nanos {
   let sum = 0;
   for (const { time, detail } of samples) {
-    const [span, lost] = [Number(detail.span), Number(detail[measure] ?? detail.lost)];
+    const [span, lost] = [Number(detail.span), Number(detail[measure])];
     sum += (lost * Math.max(0, Math.min(until, time) - Math.max(from, time - span))) / span;
   }
   return sum;

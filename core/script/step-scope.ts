@@ -75,9 +75,9 @@ export function whyScriptIsVacuous(
   return `${ineffective.join(", ")} never took effect; correct the script`;
 }
 
-/** Such an omission means nothing to a reader who has not written the script. Earlier releases stored the path. */
+/** Such an omission means nothing to a reader who has not written the script. */
 export function isOfScriptStep({ what }: Omission): boolean {
-  return /^(script\.\d+$|step \d+ of the script|the (field \S+|whole target) of )/.test(what);
+  return /^(step \d+ of the script|the (field \S+|whole target) of )/.test(what);
 }
 
 /** For a run whose script or schedule a search has drawn. The search says by itself which faults never took effect. */

@@ -13,10 +13,10 @@ function countedWith(from: number, until: number, evidence: object) {
     ({ at }) => ({ took: stalls.flatMap(([start, end]) => (start < at && at < end ? end - at : []))[0] }),
     [
       [10, "start-partition", { nodes: ["n1"] }],
-      [12, "heal-partition", { bites: 1, sign: "a sign", ...evidence }],
+      [12, "heal-partition", { hits: 1, sign: "a sign", ...evidence }],
     ],
   );
-  const summary = { fault: "partition", colour: "red", starts: 1, hits: 1, bites: 1 };
+  const summary = { fault: "partition", colour: "red", starts: 1, hits: 1 };
   const [{ hits, effective, unconfirmed = 0 }] = countedFaults([summary], history, new Set());
   return { hits, effective, unconfirmed };
 }

@@ -4,7 +4,7 @@ import { parseHistory } from "../history/notation.ts";
 import { faultsInForce } from "./in-force.ts";
 
 /** A fault whose start takes from 1 s to 2 s, and whose heal from 5 s to 6 s. */
-const fault = (name: string, did: object, healed = 'ok heal-NAME {"bites":1}'): string =>
+const fault = (name: string, did: object, healed = 'ok heal-NAME {"hits":1}'): string =>
   `1s nemesis invoke start-NAME {}
    2s nemesis ok start-NAME ${JSON.stringify(did)}
    5s nemesis invoke heal-NAME

@@ -52,9 +52,7 @@ export function returnOf({ kind }: Outage): string {
 
 /** By beginning. */
 export function outagesOf({ trace, result }: Traced): Outage[] {
-  // Only runs of earlier releases have the kind "pause", and the oldest do not say when one ended.
-  const ignored = trace.some(({ kind }) => kind === "resume") ? "" : "pause";
-  const events = trace.filter(({ kind }) => kind !== ignored && (TRACED.has(kind) || RETURNS.has(kind)));
+  const events = trace.filter(({ kind }) => TRACED.has(kind) || RETURNS.has(kind));
   const ends = events.some(({ kind }) => kind === "process-started") ? [] : (result?.nodeEnds ?? []);
   const outages: Outage[] = [];
   const open = new Map<NodeId, number>();

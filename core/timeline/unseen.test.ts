@@ -20,7 +20,7 @@ it.each([
 ])("tells whether %s could see a partition", (_, requests, isSeen) => {
   const events = [
     ...call(NEMESIS, "start-partition", 10, 20, { cut: ["n1>n2"] }),
-    ...call(NEMESIS, "heal-partition", 30, 31, { bites: 1 }),
+    ...call(NEMESIS, "heal-partition", 30, 31, { hits: 1 }),
     ...requests,
   ].sort((a, b) => a.time - b.time);
   const history = new History(events.map((event, index) => ({ ...event, index }) as Op));

@@ -50,8 +50,8 @@ async function counted(
   };
   let starts = 0;
   const inner = {
-    invoke: async (f: string, value: object) => (f.startsWith("start") ? ++starts && value : { bites: 1 }),
-    bites: () => starts,
+    invoke: async (f: string, value: object) => (f.startsWith("start") ? ++starts && value : { hits: 1 }),
+    hits: () => starts,
   };
   const injector = confirmed({ open: () => inner } as never, { commands: [name], effect }).open(
     { nodes: NODES, can: {} } as never,
@@ -69,8 +69,8 @@ async function counted(
     await call(until, `heal-${name}`);
   }
   advance(Infinity);
-  const hits = injector.bites();
-  const summary = { fault: name, colour: "red", starts: injections.length, hits, bites: hits };
+  const hits = injector.hits();
+  const summary = { fault: name, colour: "red", starts: injections.length, hits };
   return countedFaults([summary], new History(history), new Set())[0].effective;
 }
 

@@ -80,7 +80,7 @@ class Confirming implements Injector {
     if (verb !== "start") return this.#inner.invoke(f, value);
     const start = this.#events.findLast((event) => event.f === f && event.type === "invoke");
     if (this.#active !== undefined) await this.heal();
-    const before = this.#inner.bites();
+    const before = this.#inner.hits();
     const observer = await this.#cluster.can.commands?.observe?.(this.#subject.commands);
     try {
       const evidence = await this.#inner.invoke(f, value);
@@ -106,10 +106,10 @@ class Confirming implements Injector {
     return this.#inner.settle?.();
   }
 
-  bites(): number {
+  hits(): number {
     const active = this.#active;
     return (
-      (active === undefined || this.#signOf(active) ? this.#inner.bites() : active.before) - this.#unproven
+      (active === undefined || this.#signOf(active) ? this.#inner.hits() : active.before) - this.#unproven
     );
   }
 
@@ -143,13 +143,13 @@ class Confirming implements Injector {
     }
     const evidence = await heal();
     active.signs = await this.#withoutDead(active.signs, active);
-    const [sign, claimed] = [this.#signOf(active), this.#inner.bites() - active.before];
+    const [sign, claimed] = [this.#signOf(active), this.#inner.hits() - active.before];
     active.observer?.close();
     this.#active = undefined;
     if (claimed === 0) return evidence;
     if (sign !== undefined) return { ...fields(evidence), sign, ...this.#groundsOf(active, active.signs) };
     this.#unproven += claimed;
-    const { bites: _, ...rest } = fields(evidence);
+    const { hits: _, ...rest } = fields(evidence);
     return { ...rest, ...this.#withoutSign(active.nodes, active.signs.answering) };
   }
 
@@ -162,7 +162,7 @@ class Confirming implements Injector {
       victims.every((node) => answering.includes(node));
     if (!isRefuted) return { unconfirmed: true };
     return {
-      bites: 0,
+      hits: 0,
       obstacle: `${victims.join(", ")} went on answering although the command exited with 0; correct the command`,
     };
   }

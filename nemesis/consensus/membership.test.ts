@@ -20,5 +20,5 @@ it.each<[string, MemberChanges, string[], number]>([
   const injector = membership.open(cluster as never, runtime as never);
   for (const change of changes) await injector.invoke("start-membership", { change, target: "n2", on: "n1" });
   await injector.heal();
-  expect(injector.bites()).toBe(hits);
+  expect(injector.hits()).toBe(hits);
 });

@@ -86,7 +86,7 @@ export function ownRequest(request: OwnRequest): Fault {
           spans.invoke(f, faultCall(f).verb === "start" && !isObject(value ?? {}) ? { value } : value),
         heal: () => spans.heal(),
         settle: () => sent.settle(),
-        bites: () => sent.hits,
+        hits: () => sent.hits,
         idle: () => 0,
         lateError: () => (sent.hits === 0 ? sent.firstError : undefined),
       };

@@ -53,7 +53,7 @@ async function play({ leadersAt, on, before, after, takes = 0, refuses = false, 
     await injector.heal();
     const healTook = now - began;
     await injector.observed();
-    return { hits: injector.bites(), healTook, reason: injector.lateError() };
+    return { hits: injector.hits(), healTook, reason: injector.lateError() };
   })();
   for (;;) {
     await new Promise(setImmediate);

@@ -125,7 +125,7 @@ export const transfer: Fault = {
       invoke: (f, value) => spans.invoke(f, value),
       heal: () => spans.heal(),
       observed: () => handovers.latest,
-      bites: () => handovers.hits(cluster),
+      hits: () => handovers.hits(cluster),
       idle: () => 0,
       lateError: () => handovers.firstReason,
     };

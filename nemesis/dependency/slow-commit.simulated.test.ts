@@ -126,7 +126,7 @@ it.each(CASES.map((each, i) => [each.server, each.statements, i]))("%s: %j", (_s
   const [plain, slow] = seen;
   expect(slow.results).toEqual(plain.results);
   expect(slow.isDelayed).toBe(isDelayed);
-  expect(heals[i].value.bites).toBe(Number(isHeld));
+  expect(heals[i].value.hits).toBe(Number(isHeld));
   // The other connection's row has the highest id, and is the only one that is visible.
   if (isHeld) expect(plain.visible.length).toBeGreaterThan(1);
   expect(slow.visible).toEqual(isHeld ? plain.visible.slice(-1) : plain.visible);

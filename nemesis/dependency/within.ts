@@ -113,8 +113,8 @@ class ServiceInjector implements Injector {
     return allUnfinished([...this.#injectors.values()].map((injector) => injector.unfinished?.()));
   }
 
-  bites(): number {
-    return [...this.#injectors.values()].reduce((sum, injector) => sum + injector.bites(), 0);
+  hits(): number {
+    return [...this.#injectors.values()].reduce((sum, injector) => sum + injector.hits(), 0);
   }
 
   idle(): number {

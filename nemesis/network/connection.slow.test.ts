@@ -100,7 +100,7 @@ it.each<[string, Json, string[], number, object]>([
   ["lost-request", { target: "n2", nth: 2 }, ["ok", "info", "ok"], 101, { resets: 1 }],
   ["lost-reply", { target: "n2", nth: [1, 3] }, ["info", "ok", "info"], 111, { resets: 2 }],
   ["lost-request", { target: "n1", from: "clients", nth: 3 }, ["ok", "ok", "info"], 11, { resets: 1 }],
-  ["lost-request", { target: "n1", from: "n2" }, ["ok", "ok", "ok"], 111, { bites: 0 }],
+  ["lost-request", { target: "n1", from: "n2" }, ["ok", "ok", "ok"], 111, { hits: 0 }],
   ["late-reply", { target: "n2", nth: 2, delayMs: 400 }, ["ok", "info", "ok"], 111, { delayed: 1 }],
   ["late-reply", { target: "n2", nth: 2, delayMs: 200 }, ["ok", "ok", "ok"], 111, { delayed: 1 }],
   ["slowdown", { target: "n2", delayMs: 400 }, ["info", "info", "info"], 111, { delayed: 3 }],

@@ -152,7 +152,7 @@ describe("flapping", () => {
     const healed = injector.heal();
     await turn();
     for (const end of healing) end();
-    expect(await healed).toMatchObject({ flips: 1, bites: 1 });
+    expect(await healed).toMatchObject({ flips: 1, hits: 1 });
     expect({ cuts, timers }).toEqual({ cuts: 1, timers: [] });
   });
 });
@@ -170,5 +170,5 @@ it("records both sides of a zone's partition, and counts only what the links hav
     sides: [["store-1", "api-1"], ["store-2"]],
     cut: ["store-1>store-2", "api-1>store-2", "store-2>store-1", "store-2>api-1"],
   });
-  expect(await injector.heal()).toMatchObject({ bites: 0 });
+  expect(await injector.heal()).toMatchObject({ hits: 0 });
 });

@@ -15,7 +15,7 @@ it.each([kill, compactKill])(
     };
     const injector = fault.open(cluster as never, runtime as never);
     await injector.invoke(`start-${fault.name}`, { target: "all", afterMs: 5 });
-    expect(injector.bites()).toBe(2);
+    expect(injector.hits()).toBe(2);
   },
 );
 

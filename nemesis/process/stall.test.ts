@@ -33,9 +33,9 @@ it("holds only the nth thread at its point, among all nodes of its target", asyn
   await injector.invoke("start-stall", { target: "all", call: "fsync", in: "main.save", nth: 2 });
   const others = [{ ...SYNC, call: "write" }, { ...SYNC, in: "main.load" }, SYNC];
   expect(others.map((point) => arrive("n1", point))).toEqual([false, false, false]);
-  expect([arrive("n2", SYNC), arrive("n1", SYNC), injector.bites()]).toEqual([true, false, 1]);
+  expect([arrive("n2", SYNC), arrive("n1", SYNC), injector.hits()]).toEqual([true, false, 1]);
   time.now = 30 * MILLISECOND;
-  expect(await injector.heal()).toEqual({ held: { node: "n2", ...SYNC, nth: 2, heldMs: 30 }, bites: 1 });
+  expect(await injector.heal()).toEqual({ held: { node: "n2", ...SYNC, nth: 2, heldMs: 30 }, hits: 1 });
   expect(watches.size).toBe(0);
 });
 
@@ -57,7 +57,7 @@ it("has no effect without a point, and lists each caller with the count at which
     { ...SYNC, nth: 1, count: 2, callers: "put" },
     { ...SYNC, nth: 3, count: 1, callers: "compact" },
   ];
-  expect([await injector.heal(), injector.idle()]).toEqual([{ points, bites: 0 }, 1]);
+  expect([await injector.heal(), injector.idle()]).toEqual([{ points, hits: 0 }, 1]);
 });
 
 it("is not injected into a node whose threads cannot be held", async () => {

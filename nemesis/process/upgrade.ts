@@ -81,7 +81,7 @@ class UpgradeInjector implements Injector {
     return null;
   }
 
-  bites(): number {
+  hits(): number {
     return this.#done;
   }
 
@@ -115,7 +115,7 @@ class UpgradeInjector implements Injector {
         const version = await this.#upgrades.probe(node);
         this.#pending = undefined;
         this.#runtime.trace("fault-heal", { fault: upgrade.name });
-        return { node, ...(version !== undefined && { version }), left: this.#left, bites: 1 };
+        return { node, ...(version !== undefined && { version }), left: this.#left, hits: 1 };
       } catch (error) {
         if (this.#runtime.clock.monotonic() >= deadline)
           throw new Error(`${node} does not serve yet: ${(error as Error).message}`);

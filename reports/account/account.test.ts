@@ -303,7 +303,7 @@ const injected = (second, fault, did = { nodes: ["db-1"] }) => [
   `${second}s nemesis invoke start-${fault} {}`,
   `${second}s nemesis ok start-${fault} ${JSON.stringify(did)}`,
   `${second + 1}s nemesis invoke heal-${fault}`,
-  `${second + 1}s nemesis ok heal-${fault} {"bites":1}`,
+  `${second + 1}s nemesis ok heal-${fault} {"hits":1}`,
 ];
 
 it.each([

@@ -14,7 +14,7 @@ import { literal } from "./values.ts";
 /** Fields of evidence that name one node. */
 const ROLES: readonly string[] = ["victim", "second", "leader", "successor", "to"];
 /** Fields that are shown in another way, or say how the fault was drawn. */
-const SKIPPED: readonly string[] = ["instant", "round", "target", "bites", "victim", "kind", "shape", "byMs"];
+const SKIPPED: readonly string[] = ["instant", "round", "target", "hits", "victim", "kind", "shape", "byMs"];
 /** For names that mislead: "power on n1" would say the opposite. */
 const PLAIN_NAMES = new Map([
   ["power", "power loss"],

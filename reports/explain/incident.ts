@@ -109,7 +109,7 @@ export function momentOf({ evidence = null }: Verdict): Nanos | undefined {
   return typeof time === "number" ? time : undefined;
 }
 
-/** Runs stored before anomalies had facts have those of a verdict's first anomaly in its evidence. */
+/** If a verdict's first anomaly has no facts, the verdict's evidence stands in. */
 export function factsOf({ anomaly, verdict }: Pick<Incident, "anomaly" | "verdict">): Facts {
   if (anomaly.facts !== undefined || anomaly !== verdict.anomalies[0]) return anomaly.facts ?? {};
   const { node, term, index, process, asked } = fields(verdict.evidence ?? null);

@@ -16,7 +16,7 @@ export interface LostWrites {
   readonly writes: readonly Write[];
 }
 
-/** Undefined if no write was lost, or if an earlier release checked the run. */
+/** Undefined if no write was lost, or if the verdict does not list the lost writes. */
 export function lostWritesOf({
   history,
   result,

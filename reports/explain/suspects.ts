@@ -143,7 +143,7 @@ function weigher(incident: Incident<Recording>, isLoss: boolean): (span: FaultSp
     if (isLoss && span.fault === DISK_LOSS) return 3;
     const isPart =
       losses.some((loss) => isCausedBy(span, loss.node, loss.time)) ||
-      // Runs of earlier releases trace a kill when it is requested, a little before the process ends.
+      // A kill may be traced when it is requested, a little before the process ends.
       (isLoss &&
         ends.some(
           ({ node, from }) => isCausedBy(span, node, from) && Math.max(from, span.doneBy) >= window.from,

@@ -24,7 +24,7 @@ const fault = (seconds: number, name: string, node = "n1"): string[] => [
   `${seconds}s nemesis invoke start-${name} {}`,
   `${seconds}s nemesis ok start-${name} {"nodes":["${node}"]}`,
   `${seconds}500ms nemesis invoke heal-${name} {}`,
-  `${seconds}500ms nemesis ok heal-${name} {"bites":1}`,
+  `${seconds}500ms nemesis ok heal-${name} {"hits":1}`,
 ];
 const outage = (seconds: number, kind: string, detail = {}) => [
   event(seconds, "n1", kind, detail),
@@ -59,7 +59,7 @@ describe("a lost element", () => {
   it("gives the times of several suspect faults, and singles out none of their outages", () => {
     const restart = (seconds: number) =>
       fault(seconds, "restart").map((line) =>
-        line.replace('{"nodes":["n1"]}', "{}").replace('{"bites":1}', '{"bites":2,"struck":["n1","n1"]}'),
+        line.replace('{"nodes":["n1"]}', "{}").replace('{"hits":1}', '{"hits":2,"struck":["n1","n1"]}'),
       );
     const kills = [3, 4, 5].flatMap((at) => [at + 0.1, at + 0.3]);
     const trace = kills.flatMap((at) => [event(at, "n1", "kill"), event(at + 0.01, "n1", "start")]);
@@ -114,7 +114,7 @@ describe("a lost element", () => {
       ["2500ms nemesis invoke start-io-hunt {}", "2500ms nemesis ok start-io-hunt {}"],
       op(5, "n1", "read", null, [1, 2]),
       ["8s nemesis invoke heal-io-hunt {}"],
-      [`8s nemesis ok heal-io-hunt ${JSON.stringify({ struck: ["n1"], after, bites: 1 })}`],
+      [`8s nemesis ok heal-io-hunt ${JSON.stringify({ struck: ["n1"], after, hits: 1 })}`],
       ...gone,
     ];
     expect(stepsOf(runOf(set, script, { trace: outage(seconds, "kill") }))).toContain(step);

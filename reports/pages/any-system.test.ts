@@ -24,6 +24,7 @@ const run: FinishedRun = {
     validity: "invalid",
     verdicts: [{ checker: "linearizable", validity: "invalid", reason: "", checked: 2, anomalies }],
     faults: [],
+    scope: { checked: [], notCompared: [], notTried: [] },
     nodeEnds: [],
     counts: { virtualSeconds: 4 },
     phases: {},

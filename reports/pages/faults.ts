@@ -2,7 +2,7 @@
 
 import type { FaultSpan } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { type FaultSummary, hitsOf, injectionsOf, type NodeEnd } from "../../core/result.ts";
+import { type FaultSummary, injectionsOf, type NodeEnd } from "../../core/result.ts";
 import { unconfirmedIn } from "../../core/timeline/confirmation.ts";
 import { type Duration, isPrecise, shownAtLeast } from "../../core/timeline/outages.ts";
 import { timelineOf } from "../../core/timeline/timeline.ts";
@@ -19,7 +19,7 @@ export function faultsPanel(run: FinishedRun, scene: Scene, colourOf: (fault: st
   const healed = run.history.nemesis.some(({ f }) => f === "heal-all");
   const rows = faults.map(
     (summary) =>
-      html`<tr><td><span class="swatch" style="background:${colourOf(summary.fault)}"></span>${faultName(summary.fault, scene.spans)}</td><td class="num">${summary.starts + (summary.failed ?? 0)}</td><td class="num">${injectionsOf(summary)}</td><td class="num">${uncountedOf(scene.spans, summary, healed) ? "not counted" : hitsOf(summary)}</td><td class="value">${evidence(scene.spans, summary, healed)}</td></tr>`,
+      html`<tr><td><span class="swatch" style="background:${colourOf(summary.fault)}"></span>${faultName(summary.fault, scene.spans)}</td><td class="num">${summary.starts + (summary.failed ?? 0)}</td><td class="num">${injectionsOf(summary)}</td><td class="num">${uncountedOf(scene.spans, summary, healed) ? "not counted" : summary.hits}</td><td class="value">${evidence(scene.spans, summary, healed)}</td></tr>`,
   );
   return panel("faults", "Faults", [
     rows.length === 0
@@ -45,7 +45,7 @@ function uncountedOf(
   summary: FaultSummary,
   healed: boolean,
 ): FaultSpan | undefined {
-  if (healed || hitsOf(summary) > 0) return undefined;
+  if (healed || summary.hits > 0) return undefined;
   return spans.find(
     (span) => span.fault === summary.fault && span.refused === undefined && span.healed === null,
   );
@@ -54,15 +54,15 @@ function uncountedOf(
 function evidence(spans: readonly FaultSpan[], summary: FaultSummary, healed: boolean): string {
   const { fault, starts } = summary;
   if (starts === 0) return "never started in this run";
-  if (hitsOf(summary) === 0 && summary.unfinished) return `did not finish: ${summary.unfinished}`;
+  if (summary.hits === 0 && summary.unfinished) return `did not finish: ${summary.unfinished}`;
   const done = spans.filter((span) => span.fault === fault && span.refused === undefined);
   const uncounted = uncountedOf(spans, summary, healed);
   if (uncounted !== undefined)
     return `never healed, so its effects were not counted: ${shown(uncounted.did, 160)}`;
-  if (hitsOf(summary) === 0 && summary.obstacle) return `none: ${summary.obstacle}`;
-  if (hitsOf(summary) === 0 && summary.unconfirmed)
+  if (summary.hits === 0 && summary.obstacle) return `none: ${summary.obstacle}`;
+  if (summary.hits === 0 && summary.unconfirmed)
     return "unconfirmed: its command succeeded, but nothing showed an effect";
-  if (hitsOf(summary) === 0) return "none: it had no visible effect";
+  if (summary.hits === 0) return "none: it had no visible effect";
   const best = done.find((span) => (span.hits ?? 0) > 0);
   return best === undefined ? "" : shown(best.healed ?? best.did, 160);
 }

@@ -5,7 +5,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { endOfLoad } from "../../core/result/finished-run.ts";
-import { hitsOf, injectionsOf } from "../../core/result.ts";
+import { injectionsOf } from "../../core/result.ts";
 import { isOpenLoop } from "../../core/runner/arrivals.ts";
 import { faultsInForce } from "../../core/timeline/in-force.ts";
 import { handshakesIn, percentileOf, ranked, timesOf } from "../../core/timeline/latency.ts";
@@ -32,7 +32,7 @@ const OF_OTHER_LOAD =
 /** A history that is not Faultline's own has no record of which faults took effect. */
 export function runTiles(run: FinishedRun, scene: Scene, isOwn: boolean): Html {
   const { history, result } = run;
-  const faults = result?.faults.reduce((sum, each) => sum + (hitsOf(each) > 0 ? injectionsOf(each) : 0), 0);
+  const faults = result?.faults.reduce((sum, each) => sum + (each.hits > 0 ? injectionsOf(each) : 0), 0);
   const isTimed = history.succeeded > 0 && hasTimes(history) && !result?.onlyObserves;
   return tiles([
     operationsTile(history),

@@ -13,7 +13,7 @@ const fault = (seconds: number, name: string, node: string): string => `
 ${seconds}s nemesis invoke start-${name} {}
 ${seconds}s nemesis ok start-${name} {"nodes":["${node}"]}
 ${seconds}500ms nemesis invoke heal-${name} {}
-${seconds}500ms nemesis ok heal-${name} {"bites":1}`;
+${seconds}500ms nemesis ok heal-${name} {"hits":1}`;
 
 /** n1 acknowledges an element at 21 s, and n2 lacks it at 31 s. */
 function storyWith(more: object, { before = "", between = "", after = "" } = {}): Story {

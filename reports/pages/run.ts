@@ -6,7 +6,6 @@ import { faultSpans } from "../../core/history/fault-spans.ts";
 import type { Nanos } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { describeLivelock } from "../../core/result/livelock/livelock.ts";
-import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import type { Explainer } from "../explain/explainer.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import { type Scene, sceneOf } from "../explain/scene.ts";
@@ -108,7 +107,7 @@ export async function renderReport(run: FinishedRun, options: ReportOptions): Pr
 
 function scopePanel({ result, history }: FinishedRun): Panel | undefined {
   if (result === undefined) return undefined;
-  const [scope, spans] = [scopeOfResult(result), faultSpans(history)];
+  const [scope, spans] = [result.scope, faultSpans(history)];
   const checked = scope.checked.map((each) =>
     each.kind === "fault" ? { ...each, what: faultName(each.what, spans) } : each,
   );

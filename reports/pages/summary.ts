@@ -2,8 +2,7 @@
 
 import { coreIsolationOf } from "../../core/history/fault-spans.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { hitsOf, type RunResult } from "../../core/result.ts";
-import { scopeOfResult } from "../../core/runner/run-scope.ts";
+import type { RunResult } from "../../core/result.ts";
 import type { Omissions } from "../../core/scope.ts";
 import type { Scene } from "../explain/scene.ts";
 import { counted, lasting, listed } from "../html/format.ts";
@@ -34,8 +33,7 @@ export function summaryScreen(run: FinishedRun, origin: Origin, scene?: Scene): 
   const { source, repeat } = origin;
   const [tone, label] = verdictOf(result);
   const omissions = result === undefined ? UNFINISHED : omissionsBeside(result);
-  const others =
-    tone === "valid" && result ? guaranteesOf(scopeOfResult(result)).length - MOST_GUARANTEES : 0;
+  const others = tone === "valid" && result ? guaranteesOf(result.scope).length - MOST_GUARANTEES : 0;
   const facts = [
     ...(source ? [shortened(source.name, 80)] : factsOf(run, origin)),
     others > 0 ? html`<a href="#checkers">${counted(others, "more guarantee")} held</a>` : undefined,
@@ -98,9 +96,9 @@ function headline({ result, history, torn }: FinishedRun, { source }: Origin): s
       return `No violation found, but ${result.outOfMemory.reason}`;
     return `No verdict: ${open.length === 0 ? result.summary : `${listed(open)} could not be checked`}`;
   }
-  const kept = guaranteesOf(scopeOfResult(result)).slice(0, MOST_GUARANTEES);
+  const kept = guaranteesOf(result.scope).slice(0, MOST_GUARANTEES);
   const names = [kept.slice(0, -1).join(", "), kept.at(-1)].filter(Boolean).join(" or ");
   const pass = `No violation ${names ? `of ${names}` : "found"}`;
   if (result.vacuous) return `${pass}, but not every fault took effect`;
-  return source || result.faults.some((each) => hitsOf(each) > 0) ? pass : `${pass}, in a run without faults`;
+  return source || result.faults.some((each) => each.hits > 0) ? pass : `${pass}, in a run without faults`;
 }

@@ -3,7 +3,7 @@
 import { faultSpans, fields, tookEffect } from "../../core/history/fault-spans.ts";
 import type { Json } from "../../core/history/op.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
-import { hitsOf, injectionsOf } from "../../core/result.ts";
+import { injectionsOf } from "../../core/result.ts";
 import { faultName } from "../explain/fault-effects.ts";
 import { counted } from "../html/format.ts";
 import { type Content, type Html, html, shortened, shown } from "../html/html.ts";
@@ -27,10 +27,10 @@ export function testedSummary(run: FinishedRun, origin: Origin, colourOf: (fault
   const injected = faults.map((summary): Fact => {
     const { fault, starts, unconfirmed } = summary;
     const spans = faultSpans(run.history);
-    const effects = hitsOf(summary) > 0 ? counted(hitsOf(summary), "visible effect") : "no effect counted";
+    const effects = summary.hits > 0 ? counted(summary.hits, "visible effect") : "no effect counted";
     // Many faults count their effects only at the heal.
     const isUncounted =
-      hitsOf(summary) === 0 && spans.some((span) => span.fault === fault && span.isOpen && tookEffect(span));
+      summary.hits === 0 && spans.some((span) => span.fault === fault && span.isOpen && tookEffect(span));
     const count = isUncounted && injectionsOf(summary) === 0 ? "started" : `×${injectionsOf(summary)}`;
     const outcome = `${count}, ${isUncounted ? "still active at the end, with no effect counted yet" : effects}`;
     return [

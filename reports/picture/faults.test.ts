@@ -21,7 +21,7 @@ function injected({ nemesis, end }: History): { kind: string; from: number; unti
       const [asked, healed] = nemesis.filter(
         (each) => each.index > index && [`heal-${kind}`, "heal-core", "heal-all"].includes(each.f),
       );
-      const isIdle = kind !== "partition" && (healed?.value?.bites === 0 || value.nodes?.length === 0);
+      const isIdle = kind !== "partition" && (healed?.value?.hits === 0 || value.nodes?.length === 0);
       return isIdle ? [] : { kind, from: time, until: asked?.time ?? end };
     });
 }

@@ -1,7 +1,6 @@
 /** The guarantees that a verdict rests on, in the words of a reader who does not know the checkers. */
 import { MOSTLY_EXCUSED } from "../../core/result/excused.ts";
 import type { RunResult } from "../../core/result.ts";
-import { scopeOfResult } from "../../core/runner/run-scope.ts";
 import type { Checked, Scope } from "../../core/scope.ts";
 import { listed } from "../html/format.ts";
 
@@ -116,9 +115,9 @@ export function namedGuarantees(scope: Partial<Scope> | undefined, most = 3): st
   return listed(all.length > most + 1 ? [...all.slice(0, most), `${all.length - most} more`] : all);
 }
 
-/** The summary of a result of any release, with guarantees where the stored sentence lists checkers. */
+/** The summary of a result, with guarantees where the stored sentence lists checkers. */
 export function summaryOf(result: RunResult): string {
-  const names = namedGuarantees(scopeOfResult(result));
+  const names = namedGuarantees(result.scope);
   return result.summary.replace(
     /^No violation found \(.*?\)(?=, but | under \d|; no faults|\.$)/s,
     () => `No violation found${names && ` (${names})`}`,

@@ -21,7 +21,7 @@ const LONGEST = 1_000;
 const MOST_CAVEATS = 3;
 const BRIEF: Extent = { names: 5, details: 1, length: 160 };
 
-/** All of the scope. Nothing for the summary of an earlier release, which has none. */
+/** All of the scope. Nothing for a summary that has none. */
 export function scopeFold(scope: Scope | undefined): Fold | undefined {
   return scope && { id: "scope", title: "What was checked", content: scopeLists(scope) };
 }

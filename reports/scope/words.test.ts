@@ -46,7 +46,7 @@ it("names in one phrase the random faults that nearly always failed, and only co
     failed,
     colour: "",
     starts: 3,
-    bites: 3,
+    hits: 3,
     error: "no leader",
   }));
   const scripted = scopeOfFaults(faults);

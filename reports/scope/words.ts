@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../core/history/group.ts";
 import type { RunResult } from "../../core/result.ts";
-import { SOME_INJECTIONS, scopeOfResult } from "../../core/runner/run-scope.ts";
+import { SOME_INJECTIONS } from "../../core/runner/run-scope.ts";
 import {
   type Checked,
   type Omission,
@@ -76,7 +76,7 @@ const LAST_STAGE = "serving without a minority";
  * have caused it, such as a stand-in.
  */
 export function omissionsBeside(result: RunResult): Omissions {
-  const { notCompared, notTried } = scopeOfResult(result);
+  const { notCompared, notTried } = result.scope;
   return result.validity === "invalid"
     ? { notTried: notTried.filter(({ kind, what }) => kind === undefined && what !== LAST_STAGE) }
     : { notCompared, notTried };
@@ -116,7 +116,7 @@ export function withRemedy(text: string, [{ remedy }]: Group): string {
   return remedy === undefined ? text : `${text} ${remedySentence(remedy)}`;
 }
 
-/** The remedies of earlier releases, and those of a user's workload, may be just a flag or a declaration. */
+/** A remedy, such as that of a user's workload, may be just a flag or a declaration. */
 export function remedySentence(remedy: string): string {
   return /^[A-Z].*\.$/s.test(remedy) ? remedy : `To cover this: ${remedy.replace(/\.$/, "")}.`;
 }

@@ -1,5 +1,5 @@
 /** The page with the files and actions of one run, and the page of its replay. */
-import { hitsOf, type RunResult } from "../../core/result.ts";
+import type { RunResult } from "../../core/result.ts";
 import { capital, counted, lasting } from "../html/format.ts";
 import { card, command, folds, heading, type Link, mark, notice } from "../html/frame.ts";
 import { type Html, html, shortened } from "../html/html.ts";
@@ -75,7 +75,7 @@ ${options.length > 0 && state !== "unfinished" ? html`<form method="post" action
 
 function checkers({ verdicts, faults, counts }: Extract<RunDetails["result"], object>): Html {
   const injected = faults.map(
-    (each) => `${each.fault} (started ${counted(each.starts, "time")}, ${counted(hitsOf(each), "effect")})`,
+    (each) => `${each.fault} (started ${counted(each.starts, "time")}, ${counted(each.hits, "effect")})`,
   );
   const table = list({
     name: "checkers",

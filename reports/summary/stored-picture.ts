@@ -7,9 +7,6 @@ export function storedPicture(picture: Html): Html {
 }
 
 const MARKED = /(?<=<!--picture-->).*(?=<!--\/picture-->)/s;
-/** Up to release 0.7, a picture had no marks, and was followed by the script or the commands. */
-const UNMARKED =
-  /<div class="(?:evidence|scroll)">.*?(?=(?:<p class="muted">[^<]*<\/p>)?<pre>|<div class="repeat">|<\/details>|$)/s;
 
 /** The elements of pictures. None of them can load, link to or run anything. */
 const ELEMENTS =
@@ -26,6 +23,6 @@ export function pictureIn(page: string, id: string): Html | undefined {
     .slice(1)
     .find((each) => id !== "" && each.slice(0, each.indexOf(">")).includes(html` id="${id}"`.text));
   const [content = ""] = card?.split("</article>") ?? [];
-  const [picture] = MARKED.exec(content) ?? UNMARKED.exec(content) ?? [];
+  const [picture] = MARKED.exec(content) ?? [];
   return picture === undefined || picture.replace(INERT, "").includes("<") ? undefined : new Html(picture);
 }

@@ -19,7 +19,7 @@ export function runsTile({ valid, invalid, unknown, broken = 0 }: Runs): Tile | 
     : shareTile(valid, all, `runs passed${rest}`);
 }
 
-/** The results of earlier releases did not count injections, and so get no tile. */
+/** A scope that does not count injections gets no tile. */
 export function faultsTile(scope: Scope | undefined): Tile | undefined {
   const faults = scope?.checked.filter(({ unit }) => unit === "injections") ?? [];
   return countTile(

@@ -72,7 +72,7 @@ function orderOf(linearization: Linearization, history: History): Order {
     text: visible(text),
     state: state && visible(state),
   });
-  // Earlier releases kept only the updates, whose places are not known.
+  // A prefix without its order has only the updates, whose places are not known.
   const placeOf = (i: number): string =>
     prefix && !prefix.order ? "" : String(length - last.length + i + 1);
   return {

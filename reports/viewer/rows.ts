@@ -98,7 +98,7 @@ export function legible(all: readonly Row[]): { readonly rows: Row[]; readonly t
       to: to && visible(to),
     };
   });
-  // A long message was read only in part when it was recorded. Before release 0.9, only its length shows that.
+  // A long message was read only in part when it was recorded. Its length or an ellipsis shows that.
   const isTruncated = ({ text, more = "", to }: Row): boolean =>
     Math.max(text.length, more.length) > limit ||
     (to !== undefined && (text.includes("…") || text.length > LOOKED_AT));

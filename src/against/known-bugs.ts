@@ -51,7 +51,9 @@ export async function compareScripts(
     const batches = tests
       .filter(({ cell }) => !isSimulatedOnly || isSimulated(cell))
       .map((test) => ({ test, first: test.b.first, seeds: 1 }));
-    const { summary } = await play(side, batches, (store) => copyInto(new FindingRecords(store), wanted));
+    const { summary } = await play(side, batches, (store) =>
+      copyInto(new FindingRecords(store, { isForCheckout: true }), wanted),
+    );
     const isWanted = ({ kind, name }: Declaration): boolean =>
       kind === "bug" && wanted.some(({ record }) => record.id === name);
     return { results: summary?.declarations?.filter(isWanted) ?? [], findings: summary?.tracked ?? [] };

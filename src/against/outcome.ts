@@ -1,4 +1,5 @@
 /** The result of `suite --against` as plain data, and its summary. */
+
 import { z } from "zod";
 import { counted, minute } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
@@ -10,6 +11,8 @@ import { pageOfComparison } from "../compare/output.ts";
 import { NightFinding } from "../findings/finding.ts";
 import type { Shelf } from "../store/campaign-files.ts";
 import { Commit, shortHash } from "../store/commit.ts";
+import { withFormats } from "../store/formats.ts";
+import { MIGRATIONS } from "../store/migrations/table.ts";
 
 const Outcome = ComparisonFields.extend({
   /** The suite's name. */
@@ -19,7 +22,7 @@ const Outcome = ComparisonFields.extend({
   seconds: z.number(),
   /** invalid: B is worse. unknown: that could not be decided. */
   state: z.enum(["valid", "invalid", "unknown"]),
-  /** Each test, limit and bug, from which the state is settled. Missing before release 0.9. */
+  /** Each test, limit and bug, from which the state is settled. Missing if they were not recorded. */
   declarations: z.array(Declaration).readonly().exactOptional(),
   /** For side B, this is the commit on which the working tree is based. */
   commits: z.object({ a: Commit, b: Commit }),
@@ -30,7 +33,11 @@ const Outcome = ComparisonFields.extend({
 }).readonly();
 export type Outcome = z.infer<typeof Outcome>;
 
-export const COMPARISONS: Shelf<Outcome> = { folder: "comparisons", file: "summary.json", schema: Outcome };
+export const COMPARISONS: Shelf<Outcome> = {
+  folder: "comparisons",
+  file: "summary.json",
+  schema: withFormats(Outcome, MIGRATIONS.comparison),
+};
 
 export const SIDES: Sides = { a: "the commit", b: "the working tree" };
 

@@ -36,6 +36,7 @@ import { parseSettings } from "../settings/text.ts";
 import { wholeBuild } from "../store/build.ts";
 import { shortHash } from "../store/commit.ts";
 import { gitRefusalIn } from "../store/git/refusal.ts";
+import { currentSuite } from "../store/migrations/plans.ts";
 import { readText } from "../store/settings-file.ts";
 import { CheckoutRunner } from "./runner.ts";
 import { prepareSides, type Subject } from "./sides.ts";
@@ -333,7 +334,7 @@ function suiteAt(
   if (text === undefined) return undefined;
   const read = (content: string, source: string): Suite => {
     const { $schema: _, ...fields } = Object(parseSettings(content, source));
-    const parsed = parseSuite(fields, source);
+    const parsed = parseSuite(currentSuite(fields), source);
     return { ...parsed, matrices: parsed.matrices.filter(({ scenarios }) => scenarios === undefined) };
   };
   const [earlier, own] = [read(text, `its ${former}`), read(readText(join(repository.top, name)), name)];

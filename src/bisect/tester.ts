@@ -125,7 +125,11 @@ export class Tester {
       string,
     ];
     for (const path of [store, file]) rmSync(path, { recursive: true, force: true });
-    new FindingRecords(store).write({ ...record, reproducers: [...reproducers], skipsHunt: true });
+    new FindingRecords(store, { isForCheckout: true }).write({
+      ...record,
+      reproducers: [...reproducers],
+      skipsHunt: true,
+    });
     const words = [
       ...["repro", record.id, "--store", relative(this.#copy.cwd, store), `--json=${file}`],
       ...["--seed", `${seed + this.#asked++}`, ...(trials === undefined ? [] : ["--trials", `${trials}`])],

@@ -25,7 +25,7 @@ it("resumes a campaign only with the code that it started with", () => {
   expect(() => reopenDirectory("sweep", path, session)).toThrow(REFUSAL);
 });
 
-it("does so for a suite, and says if its release did not record the code", async () => {
+it("does so for a suite, and only with the release that began it", async () => {
   const suite = parseSuite({ name: "s", matrices: [{ name: "m" }] }, "s");
   const run = (resume?: string) => runSuite({ ...session, resume }, () => suite, 0);
   writeFileSync(file, "before");
@@ -34,7 +34,8 @@ it("does so for a suite, and says if its release did not record the code", async
   writeFileSync(file, "after");
   await expect(run(directory)).rejects.toThrow(REFUSAL);
   const begun = join(directory, "suite.json");
-  const { fingerprint: _, ...earlier } = JSON.parse(readFileSync(begun, "utf8"));
-  writeFileSync(begun, JSON.stringify(earlier));
-  expect((await run(directory)).scope.notCompared).toMatchObject([{ what: expect.stringContaining("code") }]);
+  const stored = JSON.parse(readFileSync(begun, "utf8"));
+  stored.fingerprint.build = "0.9.0 (abc)";
+  writeFileSync(begun, JSON.stringify(stored));
+  await expect(run(directory)).rejects.toThrow(/Faultline 0\.9\.0.*neither resume/);
 });

@@ -101,7 +101,7 @@ export function createDirectory(
   started: string,
 ): CampaignDirectory {
   const code = { fingerprint: fingerprintOf(project), variables: variableDigests(project) };
-  return CampaignDirectory.create(store, { version: 1, command, started, shard, ...code, settings });
+  return CampaignDirectory.create(store, { command, started, shard, ...code, settings });
 }
 
 /** Throws UsageError. */

@@ -7,15 +7,15 @@ import type { Part } from "./lifecycle.ts";
 import type { Tally } from "./progress.ts";
 import { SPENT } from "./trial.ts";
 
-/** `trial` counts from 0. `began` is in the campaign's `seconds`, and is missing before release 0.8. */
+/** `trial` counts from 0. `began` is in the campaign's `seconds`. */
 export type Listed<Result> = {
   readonly trial: number;
   readonly result: Result;
-  readonly began?: number | undefined;
+  readonly began: number;
 } & Spent;
 
 export function listedEntry<Result>(result: z.ZodType<Result>): z.ZodType<Listed<Result>> {
-  return z.object({ trial: z.number().int().min(0), result, began: z.number().optional(), ...SPENT });
+  return z.object({ trial: z.number().int().min(0), result, began: z.number(), ...SPENT });
 }
 
 export abstract class ListedTrials<Task, Result> {

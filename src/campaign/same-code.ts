@@ -13,23 +13,28 @@ import {
   type Fingerprint,
   fingerprintOf,
   projectDifference,
+  requireThisRelease,
   type VariableDigests,
 } from "../store/fingerprint.ts";
 
-/** What a campaign has recorded at its start. Earlier releases recorded less. */
+/** What a campaign has recorded at its start. */
 interface Beginning {
   readonly started: string;
   readonly fingerprint?: Fingerprint | undefined;
   readonly variables?: VariableDigests | undefined;
 }
 
-/** A verdict must not mix the trials of two versions of a system. Another build only gets a warning. Throws UsageError. */
+/**
+ * A verdict must not mix the trials of two versions of a system. Another build of this release only gets a warning. Throws
+ * UsageError.
+ */
 export function requireSameProject(
   command: string,
   path: string,
-  begun: Fingerprint,
+  begun: Fingerprint | undefined,
   session: Session,
 ): void {
+  requireThisRelease(path, begun);
   const now = fingerprintOf(session.project);
   const sides = [
     [`the ${command}`, begun],

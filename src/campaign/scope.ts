@@ -4,9 +4,7 @@ import { groupBy } from "../../core/history/group.ts";
 import { mergeAssertions, unmetAssertions } from "../../core/result/assertions/summary.ts";
 import type { Unsuccessful } from "../../core/result/unsuccessful.ts";
 import type { FaultCount, RunResult } from "../../core/result.ts";
-import { scopeOfFaults, scopeOfUnsuccessful, withInjections } from "../../core/runner/run-scope.ts";
 import {
-  mergeScopes,
   type Omission,
   type Omissions,
   reasonAgainstPass,
@@ -39,24 +37,16 @@ export const RUN_A_HUNT = "Run `npx faultline hunt` to search further.";
 
 interface Recorded {
   readonly validity: string;
-  /** Missing in the journals of earlier releases. */
+  /** Missing if the trial is broken. */
   readonly scope?: Scope | undefined;
   readonly faults?: readonly FaultCount[];
   readonly unsuccessful?: Unsuccessful | undefined;
 }
 
-const UNRECORDED: Omission = {
-  what: "whatever some runs ignored or could not decide",
-  why: "the Faultline release that ran them did not record it",
-};
-
 /** A trial without a verdict adds nothing to what was checked. */
-export function scopeOfTrial({ validity, scope, faults = [], unsuccessful }: Recorded): Partial<Scope> {
-  if (validity === "broken") return {};
-  const known =
-    (scope && withInjections(scope, faults)) ??
-    mergeScopes([scopeOfFaults(faults), scopeOfUnsuccessful(unsuccessful), { notCompared: [UNRECORDED] }]);
-  return validity === "unknown" ? { ...known, checked: [] } : known;
+export function scopeOfTrial({ validity, scope }: Recorded): Partial<Scope> {
+  if (validity === "broken" || scope === undefined) return {};
+  return validity === "unknown" ? { ...scope, checked: [] } : scope;
 }
 
 /** Keeps the omissions of one workload or cell apart, since another may have checked something of the same name. */

@@ -24,8 +24,7 @@ const FOLLOWS: { readonly [state in SightingState]: readonly (SightingState | un
 
 export function sightedIn(result: TrialResult | Breakdown): Sighted | undefined {
   if (result.validity !== "invalid") return undefined;
-  // A worker of an earlier release has them elsewhere.
-  const { violations = [], stored } = result;
+  const { violations, stored } = result;
   return { signatures: violations.map(({ signature }) => signature), report: stored?.report };
 }
 

@@ -56,7 +56,7 @@ export function resultOf(run: Run): TrialResult {
     ...(validity === "valid" && vacuous && missedSteps && { missedSteps }),
     ...(assertions && { assertions }),
     ...(unsuccessful && { unsuccessful }),
-    ...(scope && { scope }),
+    scope,
     ...(outOfMemory && { outOfMemory }),
     ...(seenIn(run) ?? { violations: [] }),
   };

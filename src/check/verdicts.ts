@@ -10,7 +10,7 @@ import type { History } from "../../core/history/history.ts";
 import { checkAll, worst } from "../../core/result/compose.ts";
 import { withoutLostEndpoints } from "../../core/runner/attached/lost-endpoints.ts";
 import { withLostHost } from "../../core/runner/lost-host.ts";
-import { scopeOfOperations, scopeOfResult, scopeOfVerdicts } from "../../core/runner/run-scope.ts";
+import { scopeOfOperations, scopeOfVerdicts } from "../../core/runner/run-scope.ts";
 import { withoutExited, withoutStarved } from "../../core/runner/starvation.ts";
 import { mergeScopes, type Scope } from "../../core/scope.ts";
 import { withRemediesFor } from "../../core/script/step-scope.ts";
@@ -144,7 +144,7 @@ function withNamedClients(verdict: Verdict, origin: Origin = {}): Verdict {
 /** A stored run also knows its faults, and what its workload and its backend left out. */
 function scopeOfCheck({ history, run, origin }: Case, verdicts: readonly Verdict[], ignore = ""): Scope {
   const ignored = ignore.split(",").filter(Boolean);
-  const { checked = [], notCompared = [], notTried = [] } = run?.result ? scopeOfResult(run.result) : {};
+  const { checked = [], notCompared = [], notTried = [] } = run?.result ? run.result.scope : {};
   return mergeScopes([
     scopeOfVerdicts(verdicts),
     scopeOfOperations(history),

@@ -41,7 +41,7 @@ export function boundOf(row: Difference, side: "a" | "b", unit = ""): string | u
 export function timedOutShare(row: Difference, side: "a" | "b"): number {
   const figure = row[side];
   if (typeof figure !== "object" || !row.name.startsWith("latency")) return 0;
-  // Releases before 0.8 did not store the timeout, but no other cause gives exactly its default in every run.
+  // The timeout may be unknown, but no other cause gives exactly its default in every run.
   const isDefault = !hasWidth(figure) && Math.abs(figure.value - DEFAULT_TIMEOUT_MS) < 1e-6;
   return row.timedOut?.[side] ?? Number(isDefault);
 }

@@ -88,7 +88,7 @@ function partsOf(name: string, a: ComparedSuite, b: ComparedSuite): readonly (Ra
       (trial) => JSON.stringify([trial.cell, detailOf(trial)]),
     );
   const before = failingIn(a);
-  // A night may have lost its trials, and those of the first release name only one failure.
+  // A night may have lost its trials, or some of their failures.
   const expected = a.summary.findings.find(({ signature }) => signature === name)?.trials ?? 0;
   if ([...before.values()].flat().length < expected) return [];
   return [...failingIn(b)].map(([key, trials]) => {

@@ -89,7 +89,7 @@ describe("two runs", () => {
 describe("two suites", () => {
   const cell = (id: string, state: CellSummary["state"], valid: number, invalid: number): CellSummary => ({
     ...{ id, matrix: id, state, planned: valid + invalid, valid, invalid, unknown: 0, broken: 0 },
-    ...{ operations: 1, seconds: 1, toothless: [] },
+    ...{ operations: 1, seconds: 1, ineffectiveFaults: [] },
   });
   const suite = (invalid: number, known = false): SuiteSummary => {
     const finding: SuiteFinding = {

@@ -302,7 +302,7 @@ function limitsOf({ figure: { name, margin, isOfFaults }, isReal }: Series, { ma
   return { margin: Math.min(usual, limit), limit, isStated: stated !== undefined, toRuleOut };
 }
 
-/** A night of an earlier release has not stored its timeout, so that of the other side stands in. */
+/** If the timeout of one side is unknown, that of the other side stands in. */
 function timedOutShare({ figure, tests }: Series, side: "a" | "b"): number {
   const reached = tests.flatMap(({ a, b, timeouts }) => {
     const timeout = timeouts[side] ?? timeouts.b ?? timeouts.a ?? Infinity;

@@ -8,7 +8,7 @@ import { Conclusion } from "../campaign/tune/conclusion.ts";
 import type { Rated } from "../campaign/tune/rating/rated.ts";
 import { label } from "../campaign/tune/rating/standing.ts";
 import { isTimedOut } from "../campaign/tune/words.ts";
-import { type Methods, methodOf, type NamedWorkload } from "../metrics/methods.ts";
+import { methodOf, type NamedWorkload } from "../metrics/methods.ts";
 import { isMuchHigher, MARGIN, type Metric } from "../metrics/metric.ts";
 import { fewestPairs, interval } from "../metrics/statistics/paired.ts";
 import { type Pairable, paired } from "../metrics/statistics/pairs.ts";
@@ -39,9 +39,6 @@ interface Yardstick {
   /** Whether both releases have measured a metric by the same method. */
   hasOneMethod(metric: string, workload: NamedWorkload | undefined): boolean;
 }
-
-/** Release 0.8 stored no methods with a study, and had these. */
-const UNSTORED_METHODS: Methods = { failover: 2, outage: 2 };
 
 /** A goal that is worse by this factor leaves a doubt, however much its seeds vary. */
 const LARGE = 1.5;
@@ -113,13 +110,13 @@ function yardstickOf(a: Tuning, b: Tuning): Yardstick {
   const stated = [b.study.goal ?? [], a.study.goal ?? []].flat();
   const goals = namesIn(stated.length > 0 ? stated : measured(a), []);
   const after = named(b);
-  const [x, y] = [a, b].map(({ methods = UNSTORED_METHODS }) => methods);
+  const [x, y] = [a, b].map(({ methods }) => methods);
   const shared = [...named(a).keys()].filter((name) => after.has(name));
   return {
     goals,
     limits: new Map(Object.entries({ ...a.study.limits, ...b.study.limits })),
     asked: b.study.metrics ?? [],
-    margin: b.study.margin ?? a.study.margin ?? MARGIN.simulated,
+    margin: b.study.margin,
     tests: Math.max(2, shared.length * goals.length),
     looksOnce: !a.study.addsSeeds && !b.study.addsSeeds,
     hasOneMethod: (metric, workload) => methodOf(metric, x, workload) === methodOf(metric, y, workload),
@@ -272,7 +269,7 @@ function unproven(
   return `the ${nounOf(name)} ${movement(a.value, b.value, unit)}, but ${seeds} cannot prove that B is worse; run both studies with more seeds`;
 }
 
-/** If both plans have `clientFailover`, it is a setting like any other. Earlier releases lacked it. */
+/** If both plans have `clientFailover`, it is a setting like any other. */
 function areMeasuredAlike(a: Rated | undefined, b: Rated | undefined): boolean {
   return loadOf(a) === loadOf(b) || [a, b].every((each) => each?.plan?.clientFailover !== undefined);
 }

@@ -43,3 +43,11 @@ it.each([
   expect(() => writeAccepted([entry("F-000003", "x")], file)).toThrow(message);
   expect(readFileSync(file, "utf8")).toBe(text);
 });
+
+it("keeps what an entry of format 1 has meant when it is accepted again", () => {
+  const patterns = [{ signature: "set: lost", faults: ["disk"] }];
+  const old = { ...entry("F-000001", "x"), patterns, plan: { faults: ["bit-flip"] } };
+  writeFileSync(file, JSON.stringify({ accepted: [old] }));
+  writeAccepted([entry("F-000001", "y")], file);
+  expect(readAccepted(file)).toMatchObject([{ reason: "y", patterns: [{ faults: ["disk-damage"] }] }]);
+});

@@ -2,12 +2,16 @@
  * `faultline.accepted.yaml` lists the findings that a project has accepted. An entry holds all that is needed to
  * recognize its bug, since a fresh checkout has no store.
  */
+
 import { existsSync, realpathSync } from "node:fs";
 import { type Document, isMap, isSeq, parseDocument, type YAMLSeq } from "yaml";
 import { z } from "zod";
+import { isObject } from "../../core/history/json.ts";
 import { parse } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { parseSettings, withLineFeeds } from "../settings/text.ts";
+import { migrated, numbered, withFormats } from "../store/formats.ts";
+import { MIGRATIONS } from "../store/migrations/table.ts";
 import { writeWhole } from "../store/run-files.ts";
 import { readText } from "../store/settings-file.ts";
 import { briefly, FindingId, Pattern } from "./pattern.ts";
@@ -17,7 +21,7 @@ import { Severity } from "./severity.ts";
 /** The file is in the working directory, beside the project's config. */
 export const ACCEPTED = "faultline.accepted.yaml";
 
-const Acceptance = z.strictObject({
+const AcceptanceFields = z.strictObject({
   id: FindingId,
   reason: z.union(
     [z.string().trim().min(1, "is empty"), z.number().transform(String)],
@@ -28,12 +32,13 @@ const Acceptance = z.strictObject({
   system: z.string(),
   backend: z.string(),
   patterns: z.array(Pattern).min(1),
-  /** How bad the failure was when it was accepted. The entries of releases before 0.9 accept it however bad it gets. */
+  /** How bad the failure was when it was accepted. An entry without it accepts the failure however bad it gets. */
   severity: z.strictObject(Severity.shape).optional(),
   plan: StoredPlan.optional(),
   /** How often that plan failed. */
   rate: Rate.optional(),
 });
+const Acceptance = withFormats(AcceptanceFields, MIGRATIONS.acceptance);
 export type Acceptance = z.infer<typeof Acceptance>;
 
 const Accepted = z.strictObject({ accepted: z.array(Acceptance).nullish() }).nullish();
@@ -46,7 +51,8 @@ accepted:
 export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
   if (!existsSync(file)) return [];
   try {
-    const entries = parse(Accepted, parseSettings(readText(file), file, "is not YAML"), file)?.accepted ?? [];
+    const stored = parseSettings(readText(file), file, "is not YAML");
+    const entries = parse(Accepted, withMigratedEntries(stored, file), file)?.accepted ?? [];
     const twice = entries.find(({ id }, i) => entries.findIndex((other) => other.id === id) < i);
     if (twice !== undefined) throw new UsageError(`${file}: ${twice.id} is listed twice`);
     return entries;
@@ -56,9 +62,15 @@ export function readAccepted(file = ACCEPTED): readonly Acceptance[] {
   }
 }
 
-/** Adds the entries, or updates existing ones except for their patterns. Comments in the file are kept. Throws UsageError. */
+function withMigratedEntries(stored: unknown, file: string): unknown {
+  if (!isObject(stored) || !Array.isArray(stored.accepted)) return stored;
+  const accepted = stored.accepted.map((entry, i) => migrated(Acceptance, entry, `${file}: accepted.${i}`));
+  return { ...stored, accepted };
+}
+
+/** Adds the entries, or updates existing ones, which keep their patterns. Comments in the file are kept. Throws UsageError. */
 export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): void {
-  const before = readAccepted(file).map(({ id }) => id);
+  const before = readAccepted(file);
   const text = existsSync(file) ? withLineFeeds(readText(file)) : "";
   const document: Document = parseDocument(text.trim() === "" ? HEADER : text);
   if (!isMap(document.contents)) document.contents = document.createNode({});
@@ -67,16 +79,22 @@ export function writeAccepted(entries: readonly Acceptance[], file = ACCEPTED): 
   list.flow = false;
   const inline = (value: object | undefined) =>
     value && document.createNode(value, { flow: true, aliasDuplicateObjects: false });
-  for (const { patterns, severity, plan, rate, ...entry } of entries) {
+  const written = (patterns: readonly Pattern[]) => patterns.map(briefly).map(inline);
+  for (const { patterns, severity, plan, rate, ...fields } of entries) {
+    const entry = numbered(Acceptance, fields);
     const details = { severity: inline(severity), plan: inline(plan), rate: inline(rate) };
-    const position = before.indexOf(entry.id);
-    if (position >= 0) {
+    const position = before.findIndex(({ id }) => id === entry.id);
+    const existing = before[position];
+    if (existing !== undefined) {
+      // The entry gets today's number, so its patterns need today's format too.
+      if (list.getIn([position, "version"]) !== Object(entry).version)
+        list.setIn([position, "patterns"], document.createNode(written(existing.patterns)));
       for (const [field, value] of Object.entries({ ...entry, ...details }))
         if (value === undefined) list.deleteIn([position, field]);
         else list.setIn([position, field], value);
       continue;
     }
-    list.add(document.createNode({ ...entry, patterns: patterns.map(briefly).map(inline), ...details }));
+    list.add(document.createNode({ ...entry, patterns: written(patterns), ...details }));
   }
   writeWhole(existsSync(file) ? realpathSync(file) : file, document.toString({ lineWidth: 0 }));
 }

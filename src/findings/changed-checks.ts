@@ -8,6 +8,7 @@ import { RAFT_INVARIANTS, RULES } from "../../protocols/raft/breaches.ts";
 import { listed } from "../../reports/html/format.ts";
 import { BOOKKEEPING } from "../../reports/scope/guarantees.ts";
 import { isDeterministic, type Registry, systemOf } from "../registry.ts";
+import { whyUnplayable } from "../store/stored-plan.ts";
 import type { Pattern } from "./pattern.ts";
 import type { FindingRecord } from "./records.ts";
 import { isCondition, planWith, settingsOf } from "./settings.ts";
@@ -34,6 +35,8 @@ export function checkersBehind(signatures: readonly string[]): readonly string[]
 export function whyUnchecked(record: FindingRecord, given: PlanInput, project: Registry): string | undefined {
   const { backend, system, patterns } = record;
   const { place = backend } = given;
+  const unplayable = whyUnplayable(record.plans[0]) ?? whyUnplayable(record.reproducers?.[0]?.plan);
+  if (unplayable !== undefined) return `its plan cannot be run: ${unplayable}`;
   const isUnseen = ({ signature }: Pattern): boolean =>
     needsSimulator(signature, () => writesJournals(systemOf({ system }, project), { place }));
   if (place !== backend && !isDeterministic({ place }) && patterns.length > 0 && patterns.every(isUnseen))

@@ -82,6 +82,7 @@ const ConditionsFields = z.object({
 /** What is known of the faults, calls and settings of a finding. Each is in words, and may be "". */
 export interface Conditions extends Readonly<z.infer<typeof ConditionsFields>> {}
 export const Conditions: z.ZodType<Conditions> = ConditionsFields;
+export const NO_CONDITIONS: Conditions = { needed: "", needless: "", untested: "" };
 
 const OnOneBackend = z.object({
   id: z.string(),
@@ -108,8 +109,8 @@ const OnOneBackend = z.object({
   needs: z.string(),
   /** True if experiments confirmed all of `needs`. */
   isProven: z.boolean(),
-  /** The same conditions, by what experiments have shown. Releases before 0.6 lack them. */
-  conditions: Conditions.exactOptional(),
+  /** The same conditions, by what experiments have shown. */
+  conditions: Conditions,
   /** True if a run has shown it before any fault was injected. */
   isFaultless: z.boolean().exactOptional(),
   /** The other settings of its runs that differ from their defaults, such as packet loss, and whether it needs them, in words. */
@@ -127,8 +128,6 @@ const OnOneBackend = z.object({
   acceptedAs: z.string().exactOptional(),
   /** If it is accepted, but fails because its failures were not shown to be the accepted bug: why not. */
   excess: z.string().exactOptional(),
-  /** Only in the results of release 0.9: what else its acceptance has excused, or may hide, in words. */
-  acceptanceGaps: z.array(z.string()).readonly().exactOptional(),
   /** If it is gone, but under a higher limit than the one that it exceeded: that change, in words. */
   raisedLimit: z.string().exactOptional(),
   /** If it is gone, but without an option that it was seen with: that change, in words. */
@@ -136,7 +135,7 @@ const OnOneBackend = z.object({
   /**
    * Set if the finding was gone and has come back. Its `state` is then "new", and "ongoing" in later campaigns. `gone`
    * is the start time of the campaign that marked the finding as gone. `accepted` is the reason of an
-   * acceptance that a release before 0.9 has stopped applying.
+   * acceptance that lapsed at that time.
    */
   regressed: z.object({ gone: z.string(), accepted: z.string().exactOptional() }).readonly().exactOptional(),
   /** The command that accepts it, if it fails or keeps a suite from passing. */

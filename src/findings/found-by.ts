@@ -26,7 +26,7 @@ export function limitsOf(given: PlanInput): PlanInput {
   });
 }
 
-/** Stands in for the search behind a single run, or behind a finding of an earlier release. */
+/** Stands in for the search behind a single run, or behind a finding whose search is not known. */
 export function assumedFor(plan: PlanInput): FoundBy {
   // The number of nodes of a service follows from its replicas.
   const isKept = (field: string): boolean =>

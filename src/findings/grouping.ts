@@ -188,7 +188,7 @@ class Grouping {
     const kind = kindOf(failing.violation);
     if (this.#shrunk.filter((each) => each === kind).length >= MOST_SHRUNK) return Promise.resolve(undefined);
     this.#shrunk.push(kind);
-    // Trials of earlier releases have no traits, so their own run could count as another bug's.
+    // The run of a trial without traits could count as another bug's.
     const isAvoiding = failing.traits !== NO_TRAITS && this.#explaining(failing) === undefined;
     return this.#lab.shrink(failing, (evidence) =>
       kindOf(evidence.violation) === kind

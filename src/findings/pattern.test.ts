@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { explains, Pattern, patternOf, withFaultsOf } from "./pattern.ts";
+import { patternsFrom1 } from "../store/migrations/patterns.ts";
+import { explains, Pattern, patternOf } from "./pattern.ts";
 import type { Sighting } from "./sightings.ts";
 import { NO_TRAITS, traitOf } from "./traits.ts";
 
@@ -66,8 +67,8 @@ const DISKS = [
 const LINKS = [["partition", "delay", "loss", "hold", "corrupt"], ["duplicate"]];
 
 /** The faults under which one of the patterns explains a lost write. */
-function coveredBy(patterns: readonly Pattern[], faults = [...DISKS, ...LINKS].flat()): string[] {
-  return faults.filter((fault) => {
+function coveredBy(patterns: readonly Pattern[]): string[] {
+  return [...DISKS, ...LINKS].flat().filter((fault) => {
     const traits = { ...NO_TRAITS, faults: [traitOf(fault)] };
     const seen = { violation: { signature: "set: lost" }, traits, settings: [] };
     return patterns.some((each) => explains(each, seen));
@@ -84,10 +85,9 @@ it.each([
     for (const fault of kind)
       for (const plan of [{ faults: [fault] }, { faults: kinds.flat(), script: [{ f: "add" }, { fault }] }])
         for (const written of [word, traitOf(fault)])
-          expect(coveredBy(withFaultsOf(plan, [needing(written)]))).toEqual(kind);
+          expect(coveredBy(patternsFrom1([needing(written)], plan, ""))).toEqual(kind);
 });
 
-it("a pattern or a trial that says only disk fits every fault of a disk", () => {
-  expect(coveredBy(withFaultsOf(undefined, [needing("disk")]))).toEqual(DISKS.flat());
-  expect(coveredBy([needing("disk-damage")], ["disk"])).toEqual(["disk"]);
+it("a pattern that says only disk fits every fault of a disk", () => {
+  expect(coveredBy(patternsFrom1([needing("disk")], undefined, ""))).toEqual(DISKS.flat());
 });

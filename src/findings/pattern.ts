@@ -11,9 +11,8 @@ import { hashLabel } from "../../core/runtime/random.ts";
 import { playOf } from "../../core/script/play.ts";
 import { listed } from "../../reports/html/format.ts";
 import { crashMessage, isInstance, logMessage, quoteIn } from "./last-words.ts";
-import type { StoredPlan } from "./reproducer.ts";
 import type { Sighting } from "./sightings.ts";
-import { DISK_TRAITS, faultsIn, sorted, traitOf } from "./traits.ts";
+import { faultsIn, sorted } from "./traits.ts";
 import { isInvariant, kindOf, namesSite, stalledIn, type Violation } from "./violation.ts";
 
 export const FindingId = z.string().regex(/^F-[0-9a-f]{6}$/, "is not the id of a finding, such as F-3fa9c1");
@@ -34,7 +33,7 @@ export const Pattern = z.strictObject({
   settings: names,
   /** The kinds of request that the bug was seen with. They are not needs, but a further kind makes a new pattern. */
   requests: names,
-  /** Likewise, what did not recover: "nodes" or "operations". The patterns of releases before 0.9 explain both. */
+  /** Likewise, what did not recover: "nodes" or "operations". A pattern without it explains both. */
   unserved: z.array(z.string()).readonly().optional(),
   /** Likewise, the operations that kept failing, unless all of them did. */
   stalled: z.array(z.string()).readonly().optional(),
@@ -43,7 +42,7 @@ export const Pattern = z.strictObject({
 });
 export type Pattern = z.infer<typeof Pattern>;
 
-/** A user's file must have no misspelled field, but a pattern in the store may have the fields of a later release. */
+/** A user's file must have no misspelled field, but a pattern in the store may have unknown fields. */
 export const StoredPattern: z.ZodType<Pattern> = z.object(Pattern.shape);
 
 /** The pattern without its empty lists, for a file that people read. */
@@ -79,7 +78,7 @@ export function isOfKind(pattern: Pattern, violation: Violation): boolean {
   if (signature === violation.signature && isOfSite(pattern)) return saysAlike(pattern, violation);
   if (violation.formerKinds?.includes(kindOf({ signature, detail }))) return true;
   if (signature !== violation.signature) return false;
-  // The journals of release 0.2 have no details.
+  // Without a detail, nothing tells the violation from the pattern.
   if (violation.detail === undefined) return true;
   if (detail !== undefined) return detail === violation.detail;
   if (quote === undefined) return true;
@@ -94,7 +93,7 @@ function isOfSite({ signature }: Pattern): boolean {
   return namesSite({ checker: signature.split(": ")[0] as string });
 }
 
-/** Compares crashes or log entries of one signature. Earlier releases kept the message only in headlines and summaries. */
+/** Compares crashes or log entries of one signature. A pattern may have its message only as a `quote`. */
 function saysAlike({ detail, quote }: Pattern, violation: Violation): boolean {
   if (detail?.includes(": ")) return detail === violation.detail;
   const [, service, message] = /^(.*?)(?:: (.*))?$/s.exec(violation.detail ?? "") ?? [];
@@ -130,42 +129,6 @@ export function narrowed(
   // The finding may turn out to need only one of the operations of its case.
   const functions = signature === pattern.signature ? pattern.functions : [];
   return { ...pattern, signature, detail, functions };
-}
-
-/** Earlier releases kept the message of a user's check, a crash or a log entry only in the headline of its finding. */
-export function withQuote(pattern: Pattern, headline = ""): Pattern {
-  if (isOfSite(pattern))
-    return pattern.detail?.includes(": ") ? pattern : { quote: quoteIn(headline), ...pattern };
-  const [, check, quote] =
-    /^(?:Invariant violated|Wrong final state): (?:the |")(.*?)"? (does not hold.*)/.exec(headline) ?? [];
-  const isQuoted = pattern.detail === undefined && pattern.signature.startsWith(`${check}: `);
-  return isQuoted ? { quote, ...pattern } : pattern;
-}
-
-/**
- * Releases before 0.9 wrote "disk" for every fault of a disk, and "network" for `duplicate` too. Such a pattern stands for
- * one pattern for each kind of fault that the bug's plan has, or for each kind of disk fault if that plan has none.
- */
-export function withFaultsOf(plan: StoredPlan | undefined, patterns: readonly Pattern[]): Pattern[] {
-  const scripted = [plan?.script].flat().flatMap((step): unknown => Object(step).fault ?? []);
-  const had = (scripted.length > 0 ? scripted : [plan?.faults ?? []].flat()).map(String).map(traitOf);
-  const ofDisks = DISK_TRAITS.filter((each) => had.includes(each));
-  const meansDuplicate =
-    had.includes("duplicate") &&
-    !had.includes("network") &&
-    patterns.every(({ faults }) => !faults.includes("duplicate"));
-  const split = (pattern: Pattern, word: string, kinds: readonly string[]): Pattern[] =>
-    pattern.faults.includes(word)
-      ? kinds.map((kind) => ({
-          ...pattern,
-          faults: sorted(pattern.faults.map((f) => (f === word ? kind : f))),
-        }))
-      : [pattern];
-  // A fault without a trait of its own may have isolated a node.
-  const ofLinks = had.includes(undefined) ? ["network", "duplicate"] : ["duplicate"];
-  return patterns
-    .flatMap((each) => split(each, "disk", ofDisks.length > 0 ? ofDisks : DISK_TRAITS))
-    .flatMap((each) => (meansDuplicate ? split(each, "network", ofLinks) : each));
 }
 
 /**

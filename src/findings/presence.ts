@@ -54,8 +54,6 @@ const EvidenceFields = z.object({
   whyFallback: z.string().exactOptional(),
   /** The steps, counted from 1, whose condition or role no longer comes. The passes are those of the script without it. */
   lapsedSteps: z.array(z.number()).readonly().exactOptional(),
-  /** Only in the results of release 0.6: how many similar plans passed after the reproducer, and how many there were. */
-  neighbours: z.object({ tried: z.number(), all: z.number() }).readonly().exactOptional(),
 });
 /** What the runs of a reproducer have shown. */
 export interface Evidence extends Readonly<z.infer<typeof EvidenceFields>> {}
@@ -116,8 +114,8 @@ export async function presenceOf(reproducers: readonly Reproducer[], lab: Lab): 
 
 /**
  * A fix may rightly end the service that a step waits for, since `outageWait` and `essentialNodes` apply only while none
- * is required. Release 0.8 also stored such steps without `optional` if the failing run had lacked their condition. So the
- * script runs on without the condition, and again with a long wait, in case the condition has only become late.
+ * is required. So the script runs on without the condition, and again with a long wait, in case the condition has only
+ * become late.
  */
 async function withoutConditions(
   best: Reproducer | undefined,

@@ -15,6 +15,7 @@ import { CpuBudget } from "../run/cpu-budget.ts";
 import { resolve } from "../run/resolve.ts";
 import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
+import { requirePlayable, whyUnplayable } from "../store/stored-plan.ts";
 import { carryOver, symptomsOf } from "./backends/carry-over.ts";
 import { checkersBehind, whyUnchecked } from "./changed-checks.ts";
 import { explains, isSubset, type Pattern } from "./pattern.ts";
@@ -112,6 +113,7 @@ export function readPlan(
   { given, source }: Pick<Terms, "given" | "source">,
   { gate, project }: Pick<Session, "gate" | "project">,
 ): Plan {
+  requirePlayable(whyUnplayable(stored), source);
   const named = renamed(Object(stored), given.system, project);
   // A stored script that states no timing has failed without pauses.
   const plan = withSettings(withTiming(parse(gate.schema(source), named, source), "exact"), given);

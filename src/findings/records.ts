@@ -2,6 +2,7 @@
  * What campaigns remember of their findings: `STORE/findings/ID.json`. As in the corpus, each has its own file, so that
  * campaigns can share the directory, and damage to a file affects only one record.
  */
+
 import { lstatSync, readdirSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
@@ -9,8 +10,11 @@ import { Cause } from "../../core/result/cause.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Bisection } from "../store/bisection.ts";
 import { Commit } from "../store/commit.ts";
+import { withFormats } from "../store/formats.ts";
+import { MIGRATIONS } from "../store/migrations/table.ts";
 import { makeDirectory } from "../store/run-directory.ts";
 import { parseStored, problemOf, readJson, regularText, writeStored } from "../store/stored-json.ts";
+import { whyUnplayable } from "../store/stored-plan.ts";
 import { FoundBy } from "./found-by.ts";
 import { FindingId, StoredPattern } from "./pattern.ts";
 import { StoredPlan, StoredReproducer } from "./reproducer.ts";
@@ -18,14 +22,13 @@ import { Severity } from "./severity.ts";
 
 const count = z.number().int().min(0);
 
-const FindingRecord = z.object({
-  version: z.literal(1),
+const RecordFields = z.object({
   id: FindingId,
   system: z.string(),
   /** The file that defines the system, unless that is built in. */
   definedIn: z.string().optional(),
   backend: z.string(),
-  /** The attached clusters that have shown it, each as its StatefulSet or its endpoints. Releases before 0.9 name none. */
+  /** The attached clusters that have shown it, each as its StatefulSet or its endpoints, if they are known. */
   clusters: z.array(z.array(z.string())).optional(),
   /** On a real backend: the simulated finding that is the same bug. */
   sameAs: FindingId.optional(),
@@ -33,15 +36,15 @@ const FindingRecord = z.object({
   patterns: z.array(StoredPattern).min(1),
   /** Whether experiments have shown that the first pattern needs its faults. */
   isProven: z.boolean().default(false),
-  /** The settings of its trial without which its shrunk run fails. Before release 0.6, such faults of its patterns. */
+  /** The settings of its trial without which its shrunk run fails. It may also name such faults. */
   needless: z.array(z.string()).optional(),
   /** The shrunk plan, if there is one, then its trial's. They have not passed the gate. */
   plans: z.array(StoredPlan),
-  /** The plans that decide whether it is gone, the best first. Earlier releases have none. */
+  /** The plans that decide whether it is gone, the best first. Missing if no rate was measured. */
   reproducers: z.array(StoredReproducer).optional(),
-  /** The search that found it. Releases before 0.7 did not record that. */
+  /** The search that found it, if that is known. */
   foundBy: z.object(FoundBy.shape).optional(),
-  /** Set by `bisect`, which asks only whether the script fails. A flag would be refused by a commit's older Faultline. */
+  /** Set by `bisect`, which asks only whether the script fails. A commit's own Faultline might refuse a flag. */
   skipsHunt: z.boolean().optional(),
   /** The start time of the last campaign that ran its script in vain. */
   checked: z.string().optional(),
@@ -90,27 +93,37 @@ const FindingRecord = z.object({
   /** Only releases before 0.9 wrote this: a hash of the acceptance that they stopped applying when it was gone. */
   lapsed: z.number().optional(),
 });
+const FindingRecord = withFormats(RecordFields, MIGRATIONS.finding);
 export type FindingRecord = z.infer<typeof FindingRecord>;
 
-/** Earlier releases measured no rate. A case names its moment by a call, so its one failure counts. */
+/**
+ * Without measured rates, the plans stand in. A case names its moment by a call, so its one failure counts. A fallback
+ * that cannot be run any more is left out.
+ */
 export function reproducersIn({ reproducers, plans }: FindingRecord): readonly StoredReproducer[] {
   const unmeasured = (plan: StoredPlan): StoredReproducer => {
     const runs = Number(plan.exploredCase !== undefined);
     return { plan, failed: runs, runs };
   };
-  return reproducers ?? plans.map(unmeasured);
+  return (reproducers ?? plans.map(unmeasured)).filter(({ plan }, i) => i === 0 || !whyUnplayable(plan));
 }
 
 /** The further scripts of a bug, the newest first. */
-const Later = z.object({ version: z.literal(1), scripts: z.array(z.object({ plan: StoredPlan })) });
+const LaterFields = z.object({ scripts: z.array(z.object({ plan: StoredPlan })) });
+const Later = withFormats(LaterFields, MIGRATIONS.laterScripts);
 /** A bug that keeps coming back would otherwise take ever more time. */
 const MOST_LATER = 10;
 
 export class FindingRecords {
   readonly path: string;
+  readonly #written: { readonly record: typeof FindingRecord; readonly later: typeof Later };
 
-  constructor(store: string) {
+  /** The checkout of another commit may run an earlier release of Faultline, so its records get the number of format 1. */
+  constructor(store: string, { isForCheckout = false } = {}) {
     this.path = join(store, "findings");
+    this.#written = isForCheckout
+      ? { record: withFormats(RecordFields, []), later: withFormats(LaterFields, []) }
+      : { record: FindingRecord, later: Later };
   }
 
   /** Throws if the directory cannot be read. */
@@ -146,7 +159,7 @@ export class FindingRecords {
 
   write(record: FindingRecord): void {
     makeDirectory(this.path);
-    writeStored(this.fileOf(record.id), FindingRecord, record, 0);
+    writeStored(this.fileOf(record.id), this.#written.record, record, 0);
   }
 
   remove(id: string): void {
@@ -174,11 +187,11 @@ export class FindingRecords {
     );
     const scripts = [...distinct.values()].slice(0, MOST_LATER);
     makeDirectory(dirname(this.laterFileOf(key)));
-    writeStored(this.laterFileOf(key), Later, { version: 1, scripts }, 0);
+    writeStored(this.laterFileOf(key), this.#written.later, { scripts }, 0);
   }
 }
 
-/** Drops the fields of later releases, since parts of a record are copied into files that allow none. Throws UsageError. */
+/** Drops unknown fields, since parts of a record are copied into files that allow none. Throws UsageError. */
 function readKnown<T>(file: string, schema: z.ZodType<T>): T {
   const json = readJson(file, regularText);
   requireBounded(json, file);

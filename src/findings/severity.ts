@@ -23,7 +23,7 @@ export const Severity = Size.extend({
   test: Share.optional(),
   /** The runs of the bug's own script. */
   script: Share.optional(),
-  /** The signatures of the violations that have followed it. Releases before 0.10 record none, and so accept any. */
+  /** The signatures of the violations that have followed it. Without this field, any may follow. */
   followed: z.array(z.string()).readonly().optional(),
   /** Its failing runs passed without the faults of each of these lists. */
   needs: z.array(z.array(z.string()).readonly()).readonly().optional(),

@@ -42,7 +42,7 @@ export function locationOf({ directory, report, repeat, result }: StoredRun): St
   return { directory: directory.path, report, repeat, ...(nondeterminism && { nondeterminism }) };
 }
 
-/** The sightings of a run as journals keep them. Those of earlier releases have no traits. */
+/** The sightings of a run as journals keep them. The traits are missing if they were not recorded. */
 export const Seen = z
   .object({
     violations: z.array(Violation).readonly(),

@@ -31,7 +31,7 @@ export function isBeyond(
   if (!onlyKills(pattern)) return false;
   const { acceptance, failing, cases } = bug;
   if (traits.isGraceful && acceptance && !pattern.graceful)
-    // The acceptances of earlier releases have only their plan to show that.
+    // The accepted plan may itself have graceful stops.
     return ![acceptance.plan?.faults ?? STOPS].flat().some((fault) => STOPS.includes(fault));
   if (!cutsPower(traits) || failing !== undefined || cases.length > 0) return false;
   // The kill may have been fixed.

@@ -18,7 +18,7 @@ export const Traits = z
      * disk-damage, clock, …
      */
     faults: z.array(z.string()).readonly(),
-    /** The names of the project's own faults that count by their effect. The patterns of earlier releases have these names. */
+    /** The names of the project's own faults that count by their effect. Patterns and experiments may use these names. */
     aliases: z.array(z.string()).readonly().exactOptional(),
     /** Set if every `kill` of the run was a graceful stop. */
     isGraceful: z.literal(true).exactOptional(),
@@ -100,9 +100,6 @@ const OF_DISKS: ReadonlyMap<string, string> = new Map([
   ["disk-loss", "synced-data-loss"],
 ]);
 
-/** Releases before 0.9 had the one trait "disk" for all of these. */
-export const DISK_TRAITS: readonly string[] = sorted([...OF_DISKS.values()]);
-
 /**
  * Undefined for a fault that may kill, pause or isolate a node: the trace says what it did. A fault whose declaration says
  * nothing of its kind is a kind of its own.
@@ -134,7 +131,7 @@ export function traitOf(name: string): string | undefined {
 
 /** Every word by which a pattern may refer to the faults of a run. */
 export function faultsIn({ faults, aliases = [] }: Traits): string[] {
-  return [...faults, ...aliases, ...(faults.includes("disk") ? DISK_TRAITS : [])];
+  return [...faults, ...aliases];
 }
 
 function builtin(name: string): Fault | undefined {

@@ -3,8 +3,9 @@ import { withoutData } from "../../checkers/details.ts";
 import { Findings } from "../../checkers/findings.ts";
 import { logsVerdict } from "../../cluster/services/log-patterns.ts";
 import { withSignature } from "../../core/result.ts";
+import { patternsFrom1 } from "../store/migrations/patterns.ts";
 import { quoteIn } from "./last-words.ts";
-import { isOfKind, Pattern, withQuote } from "./pattern.ts";
+import { isOfKind, Pattern } from "./pattern.ts";
 import { isNamed, kindOf, violationsOf } from "./violation.ts";
 
 type Row = [checker: string, name?: string, more?: object];
@@ -128,7 +129,7 @@ it.each([
   ['Invariant violated: "p" does not hold for get, which returned {"a": 1}', [false, false, true]],
   ['Invariant violated: "other" does not hold for get: no stock', [true, true, true]],
 ])("a pattern without a detail matches what its headline says: %s", (headline, matches) => {
-  const pattern = withQuote(Pattern.parse({ signature: "p: wrong" }), headline);
+  const [pattern] = patternsFrom1([Pattern.parse({ signature: "p: wrong" })], undefined, headline);
   const details = ["get: # owes #", "get: no stock", "get"];
   expect(details.map((detail) => isOfKind(pattern, { signature: "p: wrong", detail } as never))).toEqual(
     matches,
@@ -159,7 +160,11 @@ describe.each([
 
   it("for the acceptance of an earlier release", () => {
     const headline = `Crash: api-1 ended with "${first.length > 100 ? `${first.slice(0, 99)}…` : first}" in die`;
-    const old = withQuote(Pattern.parse({ signature: a.signature, detail: "api" }), headline);
+    const [old] = patternsFrom1(
+      [Pattern.parse({ signature: a.signature, detail: "api" })],
+      undefined,
+      headline,
+    );
     expect([a, b].map((each) => isOfKind(old, each))).toEqual([true, isSame]);
   });
 });

@@ -3,7 +3,6 @@
 import { describeCrossCheck } from "../../reports/explain/cause.ts";
 import { nameOf } from "../../reports/explain/name.ts";
 import { counted, listed } from "../../reports/html/format.ts";
-import { RESTARTED } from "../run/restarted.ts";
 import type { Bisection } from "../store/bisection.ts";
 import { commitName, shortHash } from "../store/commit.ts";
 import { ACCEPTED } from "./accepted.ts";
@@ -74,13 +73,13 @@ function historyOf({ id, state, seen, why, step, evidence }: TrackedFinding): st
 
 /** Why a finding is passing: "0 of 24 runs fail; at commit 4e1d2aa, 19 of 20 did". */
 export function evidenceInWords(evidence: Evidence): string {
-  const { counted: passes, rate, explored, neighbours, isFallback } = evidence;
+  const { counted: passes, rate, explored, isFallback } = evidence;
   if (explored !== undefined)
     return `the steps that showed it no longer fit the code, and none of ${counted(explored, "similar case")} fails in that way`;
   const instead = isFallback
     ? `its ${undecidedSteps(evidence)}, so another plan that showed it ran instead: `
     : "";
-  return `${instead}0 of ${passes} runs fail${neighboursInWords(neighbours)}${lapsedInWords(evidence)}; ${rateInWords(rate)}`;
+  return `${instead}0 of ${passes} runs fail${lapsedInWords(evidence)}; ${rateInWords(rate)}`;
 }
 
 /** It continues a clause about the passes. */
@@ -92,12 +91,6 @@ export function lapsedInWords({ lapsedSteps = [] }: Evidence): string {
 /** Why a later reproducer has run in place of the first. It continues "its" or "the bug's". */
 export function undecidedSteps({ whyFallback }: Evidence): string {
   return `shortest steps decide nothing any more${whyFallback ? ` (${whyFallback.split("\n", 1)[0]})` : ""}`;
-}
-
-/** For the stored results of release 0.6. It continues "0 of 10 runs fail". */
-function neighboursInWords({ tried, all }: Evidence["neighbours"] = { tried: 0, all: 0 }): string {
-  const untried = all > tried ? ` (the limit left ${counted(all - tried, "similar plan")} untried)` : "";
-  return `${tried > 0 ? `, and 0 of ${counted(tried, "similar plan")}` : ""}${untried}`;
 }
 
 export function passesInWords({ counted: passes, needed, rate }: Evidence): string {
@@ -178,7 +171,6 @@ export function changesOf(finding: TrackedFinding): string[] {
       ? `an earlier command found it with ${listed(finding.formerSettings)}, which this command does not set`
       : [],
     finding.keptOptions ?? [],
-    finding.acceptanceGaps ?? [],
     raisedLimit ?? [],
     changedOptions ?? [],
     finding.knownElsewhere ?? [],
@@ -219,19 +211,13 @@ export function remarksOn(finding: TrackedFinding): string[] {
     finding.caveat ?? "",
     conditionsInWords(finding),
     finding.otherSettings ?? "",
-    "plan" in finding && Object(finding.plan).beginsAtSnapshot ? RESTARTED : "",
     // The headline names only one of them.
     stalled.length > 1 ? `the operations ${listed(stalled)} kept failing` : "",
     symptoms.length === 0 ? "" : `other symptoms: ${symptoms.join(", ")}`,
   ].filter((remark) => remark !== "");
 }
 
-/** What earlier releases called needs was not all tested. */
-export function conditionsInWords({
-  needs,
-  isFaultless,
-  conditions = { needed: "", needless: "", untested: needs },
-}: TrackedFinding): string {
+export function conditionsInWords({ isFaultless, conditions }: TrackedFinding): string {
   const { needed, needless, untested } = conditions;
   return [
     isFaultless && "needs no fault",

@@ -19,6 +19,7 @@ import { locateReport, type RunRecord, readPage, recordIn } from "../store/repor
 import { RunDirectory } from "../store/run-directory.ts";
 import { OPENING } from "../store/secrets/references.ts";
 import { readSettings, requireKind } from "../store/settings-file.ts";
+import { playablePlan, requirePlayable } from "../store/stored-plan.ts";
 import { type AttachFlags, placeOf } from "./attached.ts";
 import { type HostFlags, hostSettings } from "./hosts.ts";
 import { budgetIn } from "./limits.ts";
@@ -158,9 +159,14 @@ function settingsIn(given: string): { readonly file: Record<string, unknown>; re
     throw new UsageError(`--plan: ${given} is code, not a plan; for a project's config, use --config`);
   const path = locateReport(given);
   const page = readPage(path);
-  if (page !== undefined) return { file: { ...recordIn(page, path).plan }, isData: true };
+  if (page !== undefined) {
+    const { plan, unplayable } = recordIn(page, path);
+    requirePlayable(unplayable, path);
+    return { file: { ...plan }, isData: true };
+  }
   const file = readSettings(path, 'a plan is a map of settings, such as "workload: register"');
-  return { file: requireKind("plan", file, path), isData: RunDirectory.isStoredPlan(path) };
+  const isData = RunDirectory.isStoredPlan(path);
+  return { file: requireKind("plan", isData ? playablePlan(file, path) : file, path), isData };
 }
 
 /** The path and value of a `--node-version`. Throws UsageError. */

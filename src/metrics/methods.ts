@@ -9,7 +9,7 @@ export type Methods = z.infer<typeof Methods>;
 /** The methods of this release, as nights and studies store them. */
 export const METHODS: Methods = Object.fromEntries(metrics.map(({ name, method }) => [name, method]));
 
-/** Several workloads share a name, and the kind of client tells them apart. Earlier nights have not stored that kind. */
+/** Several workloads share a name, and the kind of client tells them apart. That kind may be unknown. */
 export interface NamedWorkload {
   readonly workload?: string | undefined;
   readonly client?: string | undefined;
@@ -22,14 +22,14 @@ export function mayWait({ workload = "", client }: NamedWorkload = {}): boolean 
   );
 }
 
-/** Release 0.7 stored no methods, and had the first of each. A method that is close to today's counts as today's. */
+/** Undefined if no method is recorded for the metric. A method that is close to today's counts as today's. */
 export function methodOf(
   metric: string,
   methods: Methods | undefined,
   workload: NamedWorkload | undefined,
-): number {
-  const [stored, today] = [methods?.[metric] ?? 1, findMetric(metric)];
-  if (mayWait(workload)) return stored;
+): number | undefined {
+  const [stored, today] = [methods?.[metric], findMetric(metric)];
+  if (stored === undefined || mayWait(workload)) return stored;
   return today?.closeMethods?.includes(stored) ? today.method : stored;
 }
 

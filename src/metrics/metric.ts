@@ -102,7 +102,7 @@ export interface Compared {
   /** What a sentence calls the metric, and what a narrow column calls it. */
   readonly noun: string;
   readonly shortName: string;
-  /** Its name in the JSON of comparisons, if a release has used another name than the `noun`. */
+  /** Its name in the JSON of comparisons, if that is not the `noun`. */
   readonly key?: string;
   /** Whether nights follow the metric, so that a suite's `maxSlowdown` can limit it. */
   readonly isWatched: boolean;

@@ -114,7 +114,7 @@ describe("the latency", () => {
       { workload: "watch", client: "watch" },
       { workload: "mirror" },
     ];
-    const are = workloads.map((workload) => isComparable({}, "latency", workload));
+    const are = workloads.map((workload) => isComparable({ methods: { latency: 1 } }, "latency", workload));
     expect(are).toEqual([true, true, true, false, false, false]);
   });
 });

@@ -75,7 +75,6 @@ import { requireCalls } from "./guards/call-guards.ts";
 import { requireEvents, requireFaults, requireValues, requireVersions } from "./guards.ts";
 import { idleStepFields } from "./idle-fields.ts";
 import { alterationsOf, ESTIMATED_CPU, ignoredField, remarksOn, withAlteration } from "./remarks.ts";
-import { withRestart } from "./restarted.ts";
 import { withSerialRuns } from "./serial-runs.ts";
 import { isServingAgain } from "./serving-again.ts";
 import { scopeOfStore, storeOf } from "./stores.ts";
@@ -204,7 +203,7 @@ export function testOf(resolved: Resolved, project = resolved.registry): Test<un
     omissions: { ...(isBlind && NO_PROPERTY), notTried },
   };
   const testFor = (other: Plan): Promise<Test<unknown>> => freshTest(resolveNames(other, project));
-  const whole = withEndState(withRestart(withData(test, factory)), services, project, testFor);
+  const whole = withEndState(withData(test, factory), services, project, testFor);
   return withSerialRuns(whole, project, testFor);
 }
 

@@ -278,7 +278,6 @@ const RULES: Record<Ruled, Rule> & Partial<Record<`${keyof Fields}.${string}`, R
   ssh: ({ plan }) => plan.place !== "ssh" && `the backend is ${plan.place}`,
   "network.split": unlessPrograms,
   "simulatedClock.readMs": unlessPrograms,
-  setupSnapshot: () => "it is only accepted so that old plans still load",
 };
 
 /** These faults take no target, but the node that they disturb is a leader. */

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Coverage } from "../../core/cluster/coverage.ts";
 import { History } from "../../core/history/history.ts";
+import { NEMESIS } from "../../core/history/op.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { RunResult } from "../../core/result.ts";
 import type { Run, Sink } from "../../core/runner/run.ts";
@@ -17,6 +18,7 @@ import { isDeterministic } from "../registry.ts";
 import { otherBuildNote, otherNodeNote } from "../store/build.ts";
 import { wholeText } from "../store/file-pieces.ts";
 import { journalLine } from "../store/journal.ts";
+import { currentEvent } from "../store/migrations/runs.ts";
 import { openRun } from "../store/open-run.ts";
 import { otherPlatformNote } from "../store/platform.ts";
 import { digestOf, locateReport, type RunRecord } from "../store/report-file.ts";
@@ -180,11 +182,11 @@ export async function replayRun(plan: Plan, directory: RunDirectory, project: Pr
 function linesOf(directory: RunDirectory): string[] {
   const text = wholeText(directory.file("history"), 2);
   const whole = (line: string): string =>
-    JSON.stringify(withSecrets(JSON.parse(line), `${directory.path}: the history`));
+    JSON.stringify(currentEvent(withSecrets(JSON.parse(line), `${directory.path}: the history`)));
   return text
     .split("\n")
     .slice(0, -1)
-    .map((line) => (line.includes(OPENING) ? whole(line) : line));
+    .map((line) => (line.includes(OPENING) || line.includes(`"process":${NEMESIS},`) ? whole(line) : line));
 }
 
 interface Remembered extends Pick<RunResult, "outOfMemory"> {

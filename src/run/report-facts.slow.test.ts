@@ -110,9 +110,11 @@ it("has the linearization, the held messages and the number of partitions of a s
   expect(starts.at(-1).value.cut).toEqual(expect.arrayContaining(held));
   expect(faultsIn(page)).toBe(`partition ×${starts.length} (injections that took effect)`);
 
-  // The second trial is of an earlier release, which counted messages.
-  const old = { ...result.scope, checked: [{ kind: "fault", what: "partition", count: 75 }] };
-  const trials = [result.scope, old].map((scope) => ({ status: "invalid", scope, faults: result.faults }));
+  const trials = [result.scope, result.scope].map((scope) => ({
+    status: "invalid",
+    scope,
+    faults: result.faults,
+  }));
   const ofSuite = scopeLists(scopeOfSuite([], new Map([["cell", trials]]), false)).text;
   expect(faultsIn(ofSuite)).toBe(`partition ×${2 * starts.length} (injections that took effect)`);
 });

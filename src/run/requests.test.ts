@@ -1,7 +1,7 @@
 /** An operator's requests as steps of a script, on the simulated Raft KV. */
 import { expect, it } from "vitest";
 import { fields } from "../../core/history/fault-spans.ts";
-import { exitCode, hitsOf } from "../../core/result.ts";
+import { exitCode } from "../../core/result.ts";
 import { MEMBER_STANDING } from "../../core/runner/members.ts";
 import type { Step } from "../../core/script/steps.ts";
 import { builtins } from "../registry.ts";
@@ -45,7 +45,7 @@ it.each([
     const moves = trace.filter(
       ({ kind, time }) => kind === "become-leader" && time > load && time < recovery,
     );
-    expect([result.faults.map(hitsOf), moves.length]).toEqual([[hits], hits]);
+    expect([result.faults.map((each) => each.hits), moves.length]).toEqual([[hits], hits]);
     expect(result.summary.includes("its target was the leader already")).toBe(hits === 0);
   }
 });

@@ -23,10 +23,11 @@ import type { Project } from "../project/config.ts";
 import { explainerOf, isDeterministic } from "../registry.ts";
 import { campaignName } from "../store/campaign-files.ts";
 import { commitName } from "../store/commit.ts";
+import { numbered } from "../store/formats.ts";
 import { readLines } from "../store/history-file.ts";
 import { fromHere, localPaths, portableCommand } from "../store/local-paths.ts";
 import { withLines, withPlaceholders } from "../store/masks.ts";
-import { digestOf, RECORD_VERSION, type RunRecord, StoredRecord } from "../store/report-file.ts";
+import { digestOf, type RunRecord, StoredRecord } from "../store/report-file.ts";
 import { type Relation, RunDirectory, type RunParts } from "../store/run-directory.ts";
 import { checkWrite } from "../store/stored-json.ts";
 import { ORIGINAL, ORIGINAL_TITLE, originalOf } from "../store/stored-page.ts";
@@ -226,12 +227,15 @@ function campaignOf({ location: { store, own } }: RunDirectory, path: string): C
 }
 
 function recordOf(directory: RunDirectory, { result, torn }: FinishedRun): RunRecord {
-  const plan = directory.plan();
+  const { plan, unplayable } = directory.storedPlan();
   const { script, ...settings } = withPlaceholders(plan, variablesIn(plan, directory));
   const lines = readLines(directory.file("history"));
   const record: RunRecord = {
-    version: RECORD_VERSION,
-    plan: { ...withChanged(settings, localPaths(directory.path)), ...(script && { script }) },
+    plan: {
+      ...withChanged(settings, localPaths(directory.path)),
+      ...(script && { script }),
+      ...(unplayable && { unplayable }),
+    },
     build: directory.build(),
     history: digestOf(torn ? [...lines].slice(0, -1) : lines),
     platform: result?.platform,
@@ -245,7 +249,7 @@ function recordOf(directory: RunDirectory, { result, torn }: FinishedRun): RunRe
     },
   };
   checkWrite(StoredRecord, record, directory.file("report"));
-  return record;
+  return numbered(StoredRecord, record);
 }
 
 /** Paths occur in the plan's settings, in stacks, in call sites, and in what nodes logged. The history and the script stay as they were recorded. */

@@ -40,7 +40,7 @@ it("counts a pair only for a valid run in which both faults took effect", () => 
     seed,
     validity,
     undecided: validity === "valid" ? [] : ["stats"],
-    faults: effective.map((fault) => ({ fault, colour: "", starts: 1, bites: 1 })),
+    faults: effective.map((fault) => ({ fault, colour: "", starts: 1, hits: 1 })),
   });
   const results = [
     ...[result(10, "unknown"), result(13, "valid", "a", "b")],

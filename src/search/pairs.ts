@@ -7,7 +7,6 @@
 import type { Fault } from "../../core/fault.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import type { FaultCount, RunResult } from "../../core/result.ts";
-import { hitsOf } from "../../core/result.ts";
 
 type Pair = readonly [string, string];
 
@@ -90,8 +89,7 @@ export function pairCoverage(
     if (validity !== "valid") continue;
     valid.add(pair);
     checked.add(input.workload);
-    if (pair.every((name) => faults.some((each) => each.fault === name && hitsOf(each) > 0)))
-      together.add(pair);
+    if (pair.every((name) => faults.some((each) => each.fault === name && each.hits > 0))) together.add(pair);
   }
   const excused = results.filter(({ seed, undecided }) => {
     const { pair, input } = runOf(seed);

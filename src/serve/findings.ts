@@ -15,7 +15,7 @@ import { openFindings } from "./open-findings.ts";
 interface LinkedNight {
   readonly summary: SuiteSummary;
   readonly page: string;
-  /** By their ids, or by their signatures in the releases that gave none. */
+  /** By their ids, or by their signatures if they have none. */
   readonly findings: ReadonlyMap<string, TrackedFinding & { readonly link: string | undefined }>;
 }
 

@@ -44,7 +44,7 @@ export function nightsOf(store: string, name: string): SuiteNights {
 
 /** The nights without flags come first, and then the longest series, so that an experiment does not hide the usual nights. */
 function byFlags(nights: readonly Night[]): readonly (readonly Night[])[] {
-  // Early releases recorded no flags. Their nights count as having those of the first night that did.
+  // A night whose flags are unknown counts as having those of the first night whose flags are known.
   const first = nights.findLast(({ outcome }) => outcome.overrides)?.outcome.overrides ?? [];
   return [...groupBy(nights.toReversed(), ({ outcome }) => (outcome.overrides ?? first).join(" "))]
     .sort(([a, as], [b, bs]) => Number(a !== "") - Number(b !== "") || bs.length - as.length)

@@ -1,12 +1,13 @@
 /** Collects what the page of one run shows. */
+
 import { join } from "node:path";
-import { unlessThrown } from "../../core/attempt.ts";
-import { RunResult } from "../../core/result.ts";
-import { shown } from "../../reports/html/html.ts";
+import { UsageError } from "../../core/usage-error.ts";
 import type { RunDetails } from "../../reports/serve/run.ts";
 import { REPORT } from "../store/night-reports.ts";
+import { StoredResult } from "../store/run-directory.ts";
 import { filesOf, readPart } from "../store/run-files.ts";
 import { begun, type ListedRun, type RunList } from "../store/run-list.ts";
+import { parseJson, parseStored } from "../store/stored-json.ts";
 import { ORIGINAL, ORIGINAL_TITLE, originalOf } from "../store/stored-page.ts";
 import { runNames } from "./run-names.ts";
 import { rowOf } from "./runs.ts";
@@ -46,10 +47,12 @@ export async function detailsOf(
 
 function resultIn(text: string | undefined): RunDetails["result"] {
   if (text === undefined) return undefined;
-  const parsed = unlessThrown(() => RunResult.safeParse(JSON.parse(text)));
-  if (parsed === undefined) return "result.json is not JSON.";
-  if (parsed.success) return parsed.data;
-  return `result.json is not the result of a run: ${shown(parsed.error.issues[0]?.path.join("."))} is missing or wrong.`;
+  try {
+    return parseStored(StoredResult, parseJson(text, "result.json"), "result.json");
+  } catch (error) {
+    if (error instanceof UsageError) return error.message;
+    throw error;
+  }
 }
 
 /** The newest others of the same workload. */

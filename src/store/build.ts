@@ -7,7 +7,7 @@ export const Build = z.object({
   version: z.string().regex(/^[\w.+-]+$/),
   /** Of the code that decides runs. */
   hash: z.string().regex(/^[0-9a-f]+$/),
-  /** The Node that ran it, such as "22.1.0 linux-x64". Releases before 0.6.0 record none. */
+  /** The Node that ran it, such as "22.1.0 linux-x64". Missing if it was not recorded. */
   node: z
     .string()
     .regex(/^[\w .+-]+$/)
@@ -31,7 +31,7 @@ export function wholeBuild(): string {
   return `${version} (${codeHash("all")})`;
 }
 
-/** A sentence if `build` is not this one. Runs of 0.1.0 may record none. */
+/** A sentence if `build` is not this one. It is undefined for a run that records none. */
 export function otherBuildNote(build: Build | undefined): string | undefined {
   const now = thisBuild();
   if (build?.version === now.version && build.hash === now.hash) return undefined;

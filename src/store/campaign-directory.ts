@@ -7,6 +7,7 @@
  *
  * The shard of a suite has the files of a suite's directory as well.
  */
+
 import { join } from "node:path";
 import { z } from "zod";
 import { parse } from "../../core/plan.ts";
@@ -15,6 +16,8 @@ import { requireBounded } from "../settings/limits.ts";
 import { Shard } from "../settings/shard.ts";
 import { CampaignFiles } from "./campaign-files.ts";
 import { Fingerprint, VariableDigests } from "./fingerprint.ts";
+import { withFormats } from "./formats.ts";
+import { MIGRATIONS } from "./migrations/table.ts";
 import { RunDirectory } from "./run-directory.ts";
 import { foldersIn } from "./run-files.ts";
 import { readText } from "./settings-file.ts";
@@ -25,18 +28,16 @@ const FINISHED = "finished";
 const DEPTH = 4;
 
 const Campaign = z.object({
-  version: z.literal(1),
   command: z.enum(["explore", "hunt", "sweep", "suite", "tune", "zoo"]),
   started: z.iso.datetime(),
   shard: Shard.optional(),
   fingerprint: Fingerprint,
-  /** Missing before release 0.9. */
   variables: VariableDigests.optional(),
   /** The settings of the command. */
   settings: z.record(z.string(), z.unknown()),
 });
 export type Campaign = z.infer<typeof Campaign>;
-const STORED = { file: CAMPAIGN, schema: Campaign };
+const STORED = { file: CAMPAIGN, schema: withFormats(Campaign, MIGRATIONS.campaign) };
 
 export class CampaignDirectory extends CampaignFiles {
   readonly campaign: Campaign;

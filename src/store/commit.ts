@@ -15,7 +15,7 @@ const CommitFields = z.object({
   hash: Hash,
   /** True if a tracked file had uncommitted changes, or if a source file of the project was not tracked. */
   isDirty: z.boolean(),
-  /** The first line of its message. Missing before release 0.8. */
+  /** The first line of its message, if that is known. */
   subject: z.string().exactOptional(),
 });
 /** A Git commit that a suite has tested. */

@@ -2,11 +2,14 @@
  * A fingerprint of the build and the project's sources. Two machines need equal ones for a trial to give the same
  * result.
  */
+
 import { readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { z } from "zod";
 import { digestOf } from "../../cluster/digest.ts";
 import { slashed, statsOf } from "../../cluster/files.ts";
+import { UsageError } from "../../core/usage-error.ts";
+import { version } from "../../core/version.ts";
 import type { Project } from "../project/config.ts";
 import { wholeBuild } from "./build.ts";
 
@@ -14,7 +17,7 @@ export const Fingerprint = z.object({
   build: z.string(),
   /** The hash of each file, by its path relative to the config or system file. */
   files: z.record(z.string(), z.string()),
-  /** The hash of the lockfile of its packages, if it has one. Missing before release 0.9. */
+  /** The hash of the lockfile of its packages, if it has one. */
   packages: z.string().exactOptional(),
 });
 export type Fingerprint = z.infer<typeof Fingerprint>;
@@ -107,6 +110,18 @@ function codeAt(path: string): string | undefined {
   });
 }
 
+/** A journal has no format of its own, so only the release that began a campaign goes on with it. Throws UsageError. */
+export function requireThisRelease(
+  path: string,
+  begun: Fingerprint | undefined,
+): asserts begun is Fingerprint {
+  const release = begun?.build.split(" ")[0];
+  if (release !== version)
+    throw new UsageError(
+      `${path} was started with ${release ? `Faultline ${release}` : "another release"}, so Faultline ${version} can neither resume nor merge it; finish it with that release, or start it again`,
+    );
+}
+
 type Side = readonly [name: string, fingerprint: Fingerprint];
 
 /** Describes how two fingerprints differ, with the remedy; undefined if they are equal. */
@@ -116,7 +131,7 @@ export function difference([one, a]: Side, [other, b]: Side): string | undefined
   return projectDifference([one, a], [other, b]);
 }
 
-/** Like `difference`, but ignores the builds, since a later release opens what an earlier one wrote. */
+/** Like `difference`, but ignores the builds. */
 export function projectDifference(
   [one, a]: Side,
   [other, b]: Side,

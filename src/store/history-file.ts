@@ -13,6 +13,7 @@ import { CSV, CsvReader, findHeader } from "./csv-history.ts";
 import { naming } from "./file-errors.ts";
 import { limited, peek, piecesOf, sizeOf, streamedPieces, textOf } from "./file-pieces.ts";
 import { maelstromOrigin } from "./maelstrom-store.ts";
+import { currentHistory } from "./migrations/runs.ts";
 import { isRobustnessReport, ROBUSTNESS_REPORT, readRobustnessReport } from "./robustness-report.ts";
 import { missingSecret, OPENING, referringField, restored } from "./secrets/references.ts";
 
@@ -48,7 +49,13 @@ export function readHistory(path: string, options: ReadOptions = {}): HistoryFil
     // An export states its origin, whatever its notation is.
     const isJepsen = jepsen && recording.origin.nil === undefined;
     const origin = { nil, ...(isJepsen && { jepsen }), ...maelstromOrigin(path), ...recording.origin };
-    return { ...recording, ...pieces.withSecrets(recording.history), origin, format: name, torn };
+    return {
+      ...recording,
+      ...pieces.withSecrets(currentHistory(recording.history)),
+      origin,
+      format: name,
+      torn,
+    };
   });
 }
 
@@ -93,7 +100,7 @@ export function readJournal(path: string): StoredHistory {
   const pieces = new JournalPieces();
   const reader = new JournalReader(pieces.of(piecesOf(path)));
   return naming(path, reader, () => {
-    const history = reader.history();
+    const history = currentHistory(reader.history());
     if (history.columns.length === 0 && history.nemesis.length === 0)
       throw new FormatError("holds no operations");
     return { ...pieces.withSecrets(reader.torn ? history.unfinished() : history), torn: reader.torn };

@@ -79,7 +79,7 @@ export function masksOf(
   return { texts: [...found.keys()], variables: variablesOf(plan, secrets) };
 }
 
-/** A run for showing. One without `masks` was interrupted or is of an earlier release, so nothing in it is masked yet. */
+/** A run for showing. One without `masks` was not masked when it was stored, as happens if it is interrupted. */
 export function maskedRun(run: FinishedRun, masks: Masks | undefined): FinishedRun {
   if (!mayHaveSecrets(run.plan) || masks?.texts.length === 0) return run;
   const { history, logs, ...rest } = run;

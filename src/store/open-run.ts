@@ -1,9 +1,11 @@
 /** Opens a stored run, from its directory or from the record in its report. */
+
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
 import { fileOfReport, locateReport, type RunRecord, readPage, recordIn } from "./report-file.ts";
 import { RunDirectory } from "./run-directory.ts";
+import { requirePlayable } from "./stored-plan.ts";
 
 /** `path` is a run directory or a report. Throws UsageError. */
 export function openRun(path: string): RunDirectory | RunRecord {
@@ -23,5 +25,7 @@ export function openRun(path: string): RunDirectory | RunRecord {
 /** The plan of a run directory or a report, which has yet to pass the gate. Throws UsageError. */
 export function planOfStored(path: string): RunRecord["plan"] {
   const run = openRun(locateReport(path));
-  return run instanceof RunDirectory ? run.plan() : run.plan;
+  const { plan, unplayable } = run instanceof RunDirectory ? run.storedPlan() : run;
+  requirePlayable(unplayable, path);
+  return plan;
 }

@@ -15,7 +15,7 @@ it("reads back the plan of a report", () => {
 it.each([
   ["<html>a page</html>", "not the report of a run"],
   ['<section id="checkers">', "did not record"],
-  ['<section id="checkers"><section id="plan">', "earlier release"],
+  ['<section id="checkers"><section id="plan">', "render it again"],
   [page(record).slice(0, 70), "damaged"],
   [page({ ...record, history: null }), "damaged"],
   [page({ ...record, plan: { nodes: -1 } }), "nodes"],

@@ -10,15 +10,16 @@ import { RunResultFields } from "../../core/result.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { embedded, extracted, type Html } from "../../reports/html/html.ts";
 import { RUN_RECORD } from "../../reports/pages/run.ts";
-import { parsePlan } from "../../systems/plan.ts";
 import { LIMITS, requireBounded } from "../settings/limits.ts";
 import { Build } from "./build.ts";
 import { wholeText } from "./file-pieces.ts";
+import { migrated, withFormats } from "./formats.ts";
+import { MIGRATIONS } from "./migrations/table.ts";
 import { StoredPlatform } from "./platform.ts";
 import type { Untrusted } from "./stored-json.ts";
+import { parseStoredPlan } from "./stored-plan.ts";
 
-export const StoredRecord = z.object({
-  version: z.number(),
+const RecordFields = z.object({
   plan: z.looseObject({}),
   /** Missing if the run recorded none. */
   build: Build.optional(),
@@ -33,15 +34,19 @@ export const StoredRecord = z.object({
       traceHash: z.string(),
       outOfMemory: RunResultFields.shape.outOfMemory,
       cutShort: RunResultFields.shape.cutShort,
-      /** The checker of the violation that the summary names. Missing in the reports of releases before 0.7. */
+      /** The checker of the violation that the summary names. Missing if none was recorded. */
       checker: z.string().optional(),
     })
     .optional(),
 });
 
-export type RunRecord = Omit<z.infer<typeof StoredRecord>, "plan"> & { readonly plan: Untrusted<Plan> };
+export const StoredRecord = withFormats(RecordFields, MIGRATIONS.report);
 
-export const RECORD_VERSION = 1;
+export type RunRecord = Omit<z.infer<typeof StoredRecord>, "plan"> & {
+  readonly plan: Untrusted<Plan>;
+  /** Why the plan cannot be run any more, if so. */
+  readonly unplayable?: string | undefined;
+};
 
 /** A file above this size cannot be a report. */
 const LARGEST = 256 << 20;
@@ -107,11 +112,8 @@ export function recordIn(page: string, path: string): RunRecord {
   }
   if (value === undefined) throw new UsageError(`${path}: ${whyWithoutPlan(page)}`);
   requireBounded(value, path);
-  const { version } = parse(StoredRecord.pick({ version: true }), value, damaged);
-  if (version > RECORD_VERSION)
-    throw new UsageError(`${path}: was written by a later release of Faultline; upgrade to repeat its run`);
-  const record = parse(StoredRecord, value, damaged);
-  return { ...record, plan: parsePlan(record.plan, path) };
+  const record = parse(StoredRecord, migrated(StoredRecord, value, path), damaged);
+  return { ...record, ...parseStoredPlan(record.plan, path) };
 }
 
 /**
@@ -155,6 +157,6 @@ function whyWithoutPlan(page: string): string {
   if (!page.includes('id="checkers"'))
     return "is not the report of a run; expected the report.html of a run directory";
   return page.includes('id="plan"')
-    ? "was written by an earlier release, whose reports cannot be replayed; render it again with: faultline report RUN"
+    ? "holds no record of its run, so it cannot be replayed; render it again with: faultline report RUN"
     : "is the report of a history that Faultline did not record, so it has no plan; check that history with: faultline check FILE";
 }

@@ -49,7 +49,7 @@ import { Cause } from "../../core/result/cause.ts";
 import { CrossCheck } from "../../core/result/cross-check.ts";
 import type { FinishedRun } from "../../core/result/finished-run.ts";
 import { ClusterEventSchema, FileOperationSchema } from "../../core/result/schemas.ts";
-import { cameToItsEnd, MessageRecord, RunResult, withSignature } from "../../core/result.ts";
+import { cameToItsEnd, MessageRecord, RunResult } from "../../core/result.ts";
 import { hasRoomFor, MEGABYTE } from "../../core/runtime/heap.ts";
 import { maskingOf } from "../../core/secrets/masking.ts";
 import { Secrets } from "../../core/secrets/secrets.ts";
@@ -59,16 +59,20 @@ import { parsePlan } from "../../systems/plan.ts";
 import { requireBounded } from "../settings/limits.ts";
 import { Build, thisBuild } from "./build.ts";
 import { Commit } from "./commit.ts";
+import { migrated, withFormats } from "./formats.ts";
 import { readJournal, readLines, readValues, type StoredHistory } from "./history-file.ts";
 import { Journal } from "./journal.ts";
 import { linkLatest } from "./latest-link.ts";
 import { declarePlan, givenSecrets, Masks, maskedRun, mayHaveSecrets } from "./masks.ts";
 import { logsIn, readMemberLog } from "./member-log.ts";
+import { currentTrace } from "./migrations/runs.ts";
+import { MIGRATIONS } from "./migrations/table.ts";
 import { readPart, writeWhole } from "./run-files.ts";
 import { restored } from "./secrets/references.ts";
 import { readText } from "./settings-file.ts";
 import { maskedWithin, parseStored, readJson, readStored, storedText, writeStored } from "./stored-json.ts";
 import { keepOriginal } from "./stored-page.ts";
+import { parseStoredPlan } from "./stored-plan.ts";
 
 const FILES = {
   plan: "plan.json",
@@ -119,13 +123,15 @@ const Context = z.object({
 });
 type Context = z.infer<typeof Context>;
 
+export const StoredResult = withFormats(RunResult, MIGRATIONS.result);
+
 /** The schema of each JSON file, and of a line of each file of JSON lines. The plan and the journal have readers of their own. */
 const PARTS = {
   build: Build,
   commit: Commit,
   system: SystemRecord,
-  result: RunResult,
-  cause: Cause,
+  result: StoredResult,
+  cause: withFormats(Cause, MIGRATIONS.cause(false)),
   crossCheck: CrossCheck,
   related: RelatedRuns,
   context: Context,
@@ -362,17 +368,22 @@ export class RunDirectory {
     this.#write("context", { ...this.context(), scenario });
   }
 
-  /** What the run is part of. Runs of earlier releases do not record that. */
+  /** What the run is part of, if anything. */
   context(): Context {
     return unlessThrown(() => this.#read("context", readText)) ?? {};
   }
 
   /** The plan, for reading only: to be run again, it has to pass the gate. Throws UsageError. */
   plan(): Plan {
+    return this.storedPlan().plan;
+  }
+
+  /** The same, with the reason why it cannot be run any more, if there is one. Throws UsageError. */
+  storedPlan(): ReturnType<typeof parseStoredPlan> {
     const file = this.file("plan");
     const plan = readJson(file, readText);
     requireBounded(plan, file);
-    return parsePlan(restored(plan), file);
+    return parseStoredPlan(migrated(StoredPlan, restored(plan), file), file);
   }
 
   /** Undefined if the run records none. Throws UsageError. */
@@ -415,7 +426,7 @@ export class RunDirectory {
       plan,
       history: cameToItsEnd(plan, result?.phases ?? {}) ? history : history.unfinished(),
       ...state,
-      trace: known.trace ?? this.#readLines("trace"),
+      trace: known.trace ?? currentTrace(this.#readLines("trace")),
       messages: known.messages ?? this.#readLines("messages"),
       ...(existsSync(this.file("files")) && { files: this.#readLines("files") }),
       ...(existsSync(this.file("usage")) && { usage: this.usage() }),
@@ -426,15 +437,14 @@ export class RunDirectory {
 
   /** The result without its cause. Undefined if the run did not finish. Throws UsageError. */
   result(): RunResult | undefined {
-    const result = this.#read("result");
-    return result && { ...result, nodeEnds: result.nodeEnds.map(withSignature) };
+    return this.#read("result");
   }
 
-  /** In an original that an earlier release stored, only the link to the shrunk run says whose cause it is. */
   #cause(): Cause | undefined {
+    if (!existsSync(this.file("cause"))) return undefined;
+    const schema = withFormats(Cause, MIGRATIONS.cause(this.#relations().shrunk !== undefined));
     try {
-      const cause = this.#read("cause");
-      return cause && this.#relations().shrunk !== undefined ? { ...cause, isOfAnotherRun: true } : cause;
+      return readStored(this.file("cause"), schema);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       throw new UsageError(`${error.message}; delete the file, and the run opens without it`);

@@ -1,4 +1,5 @@
 /** The files of scenarios: finding them in folders, reading them, and writing a new one. */
+
 import {
   existsSync,
   mkdirSync,
@@ -13,12 +14,11 @@ import { slashed } from "../../cluster/files.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import type { Settings } from "../settings/spellings.ts";
+import { currentScenario } from "./migrations/plans.ts";
 import { RunDirectory } from "./run-directory.ts";
 import { readSettings, requireKind } from "./settings-file.ts";
 
 const SCENARIO = /\.(ya?ml|json)$/i;
-/** The comment in the files that 0.5.0 saved. They lack `varyTimings`, although their rates were measured with it. */
-const SAVED = /^# Saved from the finding F-/m;
 
 /**
  * The paths of the YAML and JSON files in a folder and below it, in order. Hidden files are left out. For a file, it
@@ -69,8 +69,8 @@ export function readScenarioFile(path: string): Settings {
       `${path} is the plan of a stored run, not a scenario; run it with npx faultline run --plan ${quote(path)}`,
     );
   const file = readSettings(path, 'a scenario is a map of settings, such as "nodes: 3" and a script');
-  const isSaved = statSync(path).isFile() && SAVED.test(readFileSync(path, "utf8"));
-  return { ...(isSaved && { varyTimings: true }), ...requireKind("scenario", file, path) };
+  const text = statSync(path).isFile() ? readFileSync(path, "utf8") : "";
+  return currentScenario(requireKind("scenario", file, path), text);
 }
 
 /** Makes its folder if need be, and never replaces a file. Throws UsageError. */

@@ -2,19 +2,19 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { version } from "../../core/version.ts";
 import { parseShard } from "../settings/shard.ts";
 import { CampaignDirectory } from "./campaign-directory.ts";
 import { findShards } from "./shards.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-shards-"));
 afterAll(() => rmSync(home, { recursive: true }));
-const fingerprint = { build: "1 (a)", files: {} };
+const fingerprint = { build: `${version} (a)`, files: {} };
 
 function stores(...shards: [shard: string, change?: object][]): string {
   const folder = mkdtempSync(join(home, "all-"));
   for (const [i, [shard, change = {}]] of shards.entries()) {
     const campaign = {
-      version: 1,
       command: "sweep",
       started: new Date(0).toISOString(),
       fingerprint,
@@ -45,9 +45,10 @@ it.each<[string, Parameters<typeof stores>]>([
   ["they differ in command", [["1/2"], ["2/2", { command: "hunt" }]]],
   ["they differ in input.nodes", [["1/2"], ["2/2", { settings: { input: { nodes: 5 } } }]]],
   [
-    "another build of Faultline: shard 2/2 has 1 (b)",
-    [["1/2"], ["2/2", { fingerprint: { build: "1 (b)", files: {} } }]],
+    `another build of Faultline: shard 2/2 has ${version} (b)`,
+    [["1/2"], ["2/2", { fingerprint: { build: `${version} (b)`, files: {} } }]],
   ],
+  ["with Faultline 0.9.0", [["1/2"], ["2/2", { fingerprint: { build: "0.9.0 (a)", files: {} } }]]],
   ["shard 2/2 did not finish", [["1/2"], ["2/2", { unfinished: true }]]],
 ])("refuses: %s", (message, shards) => {
   expect(() => findShards([stores(...shards)], fingerprint)).toThrow(message);

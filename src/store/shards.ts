@@ -5,7 +5,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { quote } from "../../reports/html/shell-word.ts";
 import { shardName, WHOLE } from "../settings/shard.ts";
 import { CampaignDirectory } from "./campaign-directory.ts";
-import { difference, type Fingerprint, projectDifference } from "./fingerprint.ts";
+import { difference, type Fingerprint, projectDifference, requireThisRelease } from "./fingerprint.ts";
 
 export type Shards = readonly [CampaignDirectory, ...CampaignDirectory[]];
 
@@ -18,6 +18,7 @@ export function findShards(paths: readonly string[], here: Fingerprint): Shards 
   const shards = [...byPath.values()].sort((a, b) => shardOf(a).index - shardOf(b).index);
   const [first, ...rest] = shards;
   if (first === undefined) throw new UsageError("merge: name the stores of the shards");
+  for (const { path, campaign } of shards) requireThisRelease(path, campaign.fingerprint);
   for (const other of rest) requireSameCampaign(first, other);
   const { count } = shardOf(first);
   shards.forEach((each, i) => {

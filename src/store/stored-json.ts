@@ -1,14 +1,17 @@
 /**
  * Reads and writes the JSON of the store. Each file has one schema, from which its type is derived, and both its reader
- * and its writer take that schema. A field that is added to a schema must be optional or have a default, so that the
- * files of earlier releases still open. Each secret becomes a reference here, and is restored by the reader.
+ * and its writer take that schema. The reader first brings a file to today's format, so a schema describes only what is
+ * written today. A change that an existing file would not satisfy needs a migration: see migrations/table.ts. Each secret
+ * becomes a reference here, and is restored by the reader.
  */
+
 import { appendFileSync, lstatSync } from "node:fs";
 import type { z } from "zod";
 import { parse } from "../../core/plan.ts";
 import { type TextChange, withTexts } from "../../core/secrets/secrets.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { wholeText } from "./file-pieces.ts";
+import { migrated, numbered } from "./formats.ts";
 import { writeWhole } from "./run-files.ts";
 import { hidden, mayShowSecrets, readProjectSecrets, restored } from "./secrets/references.ts";
 
@@ -27,11 +30,11 @@ export function readStored<T>(path: string, schema: z.ZodType<T>, read?: (file: 
 }
 
 /**
- * Validates freshly parsed JSON, and adds the schema's defaults to it. The fields that only another release knows are
- * kept, so a file that is written back loses nothing. Throws UsageError.
+ * Migrates and validates freshly parsed JSON, and adds the schema's defaults to it. The fields that the schema does not know
+ * are kept, so a file that is written back loses nothing. Throws UsageError.
  */
 export function parseStored<T>(schema: z.ZodType<T>, stored: unknown, source: string): T {
-  const json = restored(stored);
+  const json = migrated(schema, restored(stored), source);
   try {
     return overlaid(json, schema.safeParse(json).data ?? parse(schema, json, "is damaged")) as T;
   } catch (error) {
@@ -49,8 +52,9 @@ export function writeStored<T>(path: string, schema: z.ZodType<T>, value: NoInfe
 /** The text of a file or of one of its lines, with the line break. */
 export function storedText<T>(schema: z.ZodType<T>, value: NoInfer<T>, target: string, indent = 0): string {
   checkWrite(schema, value, target);
-  const json = JSON.stringify(value, null, indent);
-  return `${mayShowSecrets(json) ? JSON.stringify(withReferences(schema, JSON.parse(json)), null, indent) : json}\n`;
+  const textOf = (data: unknown): string => JSON.stringify(numbered(schema, data), null, indent);
+  const json = textOf(value);
+  return `${mayShowSecrets(json) ? textOf(withReferences(schema, JSON.parse(JSON.stringify(value)))) : json}\n`;
 }
 
 /** Plain data as it is stored. If `schema` refuses a reference, only a reader that has the secret can open the data. */

@@ -3,6 +3,7 @@
  * and keeps a night from passing.
  * `tests/stored-files.setup.ts` adds that a schema knows every field that was written.
  */
+
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, relative } from "node:path";
@@ -16,7 +17,15 @@ import { SUITES, summaryOfSuite } from "../../src/campaign/suite/output.ts";
 import { findingsOf } from "../../src/serve/findings.ts";
 import { CampaignFiles } from "../../src/store/campaign-files.ts";
 import { cases } from "./testing/cases.ts";
-import { addLaterFields, contentOf, damage, damages, dataFilesIn, readBack } from "./testing/stored-files.ts";
+import {
+  addLaterFields,
+  contentOf,
+  damage,
+  damages,
+  dataFilesIn,
+  dataOf,
+  readBack,
+} from "./testing/stored-files.ts";
 import { type ToyBehaviour, toyStore } from "./testing/toy-store.ts";
 
 const home = fs.mkdtempSync(join(tmpdir(), "faultline-stored-"));
@@ -80,7 +89,7 @@ function expectWhole(store: string): void {
   const files = dataFilesIn(store);
   expect(files).not.toEqual([]);
   for (const path of files)
-    expect(asJson(readBack(store, path)), path).toMatchObject(contentOf(join(store, path)) as object);
+    expect(asJson(readBack(store, path)), path).toMatchObject(dataOf(join(store, path)) as object);
 }
 
 it.each(Object.entries(COMMANDS))("every file of the command %s is read again", (_, command) =>

@@ -94,8 +94,10 @@ describe("the committed files of 0.9.0", () => {
   const [ACCEPTED, OPEN] = ["F-a8fdbd", "F-ef0185"];
 
   /** A night in a fresh checkout, which has no store. */
-  async function night(delayMs, bugs) {
-    const { path, call } = open("0.9.0/projects/nights");
+  async function night(delayMs, bugs, edit = (saved) => saved) {
+    const { path, call, text } = open("0.9.0/projects/nights");
+    const saved = `faultline.bugs/${OPEN}.yaml`;
+    writeFileSync(join(path, saved), edit(text(saved)));
     rmSync(join(path, "store"), { recursive: true });
     writeFileSync(
       join(path, "code.mjs"),
@@ -109,6 +111,16 @@ describe("the committed files of 0.9.0", () => {
     const { status, tracked } = await night(10, ["forgets"]);
     expect(status).toBe(1);
     expect(tracked).toContainEqual(expect.objectContaining({ id: OPEN, state: "ongoing" }));
+  });
+
+  it("count a saved bug as not checked if its script began with a restart that is no longer made", async () => {
+    const { status, declarations } = await night(10, [], (saved) =>
+      saved.replace(/^( +)plan:\n/m, "$&$1  beginsAtSnapshot: true\n"),
+    );
+    expect(declarations).toContainEqual(
+      expect.objectContaining({ name: OPEN, result: "not checked", why: expect.stringContaining("restart") }),
+    );
+    expect(status).toBe(2);
   });
 
   it("excuse the accepted bug", async () => {

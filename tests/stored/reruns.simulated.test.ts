@@ -1,4 +1,4 @@
-/** The runs, suites, hunts and studies that earlier releases stored are repeated and resumed with the packed package. */
+/** The runs, suites, hunts and studies that earlier releases stored are repeated with the packed package. */
 import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -42,40 +42,10 @@ describe("a suite directory", () => {
     const { stdout } = await call(`compare store/${NIGHT} store/suites/nightly/${next}`);
     expect(stdout).toMatch(/F-\w+ \(Revision gap\)/);
   });
-
-  it("is resumed, and keeps the trials that were over", async () => {
-    const { path, call, text, json } = open("0.1.0");
-    const { cells, findings } = json(`store/${NIGHT}/summary.json`);
-    const over = text(`store/${NIGHT}/trials.jsonl`)
-      .split(/(?<=\n)/)
-      .slice(0, 3)
-      .join("");
-    writeFileSync(join(path, "store", NIGHT, "trials.jsonl"), over);
-    rmSync(join(path, "store", NIGHT, "summary.json"));
-    expect(await call(`suite --resume store/${NIGHT} --jobs 1`)).toMatchObject({ status: 1 });
-    expect(text(`store/${NIGHT}/trials.jsonl`).slice(0, over.length)).toBe(over);
-    expect(json(`store/${NIGHT}/summary.json`)).toMatchObject({
-      done: 5,
-      findings,
-      cells: cells.map(({ id, state }: { id: string; state: string }) => ({ id, state })),
-    });
-  });
 });
 
 describe("what a hunt left", () => {
   const RUN = "store/kv/2026-12-26-154708-seed409821006";
-  const SHARD = "store/campaigns/hunt-2026-12-26-154707-1of2";
-
-  it("is resumed, and keeps the trials that were over", async () => {
-    const { path, call, text } = open("0.1.0-e5c02b10");
-    const lines = text(`${SHARD}/trials.jsonl`).split(/(?<=\n)/);
-    const over = lines.slice(0, -1).join("");
-    writeFileSync(join(path, SHARD, "trials.jsonl"), over);
-    rmSync(join(path, SHARD, "finished"));
-    const resumed = await call(`hunt --resume ${SHARD} --jobs 1 --shrink-budget 0`);
-    expect(resumed).toMatchObject({ status: 1, stdout: expect.stringMatching(/^2 runs: /m) });
-    expect(text(`${SHARD}/trials.jsonl`).slice(0, over.length)).toBe(over);
-  });
 
   it("is the corpus of the next hunt", async () => {
     const { call } = open("0.1.0-e5c02b10");
@@ -99,15 +69,15 @@ describe("what the campaigns of 0.4.0 left", () => {
   const night = `store/${KIOSK.night}`;
   const kiosk = () => open("0.4.0/projects/kiosk");
 
-  it("has a night that is concluded again from its trials, with the same scope", async () => {
+  it("has a killed night, whose failures the next night records", async () => {
     const { path, call, json } = kiosk();
-    const { scope, cells } = json(`${night}/summary.json`);
+    const { cells, tracked } = json(`${night}/summary.json`);
     rmSync(join(path, night, "summary.json"));
-    expect(await call(`suite --resume ${night} --jobs 1`)).toMatchObject({
-      status: 1,
-      stdout: expect.stringContaining("the label is empty"),
+    await call("suite suite.yaml --jobs 1 --shrink-budget 0");
+    expect(json(`${night}/interrupted.json`)).toMatchObject({
+      cells: cells.map(({ id, valid, invalid }) => ({ id, valid, invalid })),
+      tracked: tracked.map(({ id }) => ({ id })),
     });
-    expect(json(`${night}/summary.json`)).toMatchObject({ scope: { checked: scope.checked }, cells });
   });
 
   it("has a report whose plan runs again", async () => {
@@ -129,14 +99,6 @@ describe("what the campaigns of 0.4.0 left", () => {
     ])
       expect(tracked).toContainEqual(expect.objectContaining(finding));
     expect(status).toBe(1);
-  });
-
-  it("has a hunt that is merged, with its accepted finding and its scope", async () => {
-    const { status, stdout } = await kiosk().call("merge hunted --store merged --shrink-budget 0 --json");
-    const { findings, scope } = JSON.parse(stdout);
-    expect(findings).toMatchObject([{ id: label, trials: 2, accepted: "soon" }]);
-    expect(scope.checked).toContainEqual({ kind: "operation", what: "label", count: 38 });
-    expect(status).toBe(0);
   });
 });
 

@@ -1,5 +1,5 @@
 /** The scripts by roles, scenarios, reproducers and explored store of 0.5.0 work with the packed package. */
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -59,12 +59,9 @@ describe("an explored store", () => {
     expect(await call(`run --plan ${KV.run}/plan.json`)).toMatchObject({ status: 0 });
   });
 
-  it("has a night that runs its stored scenario again, and knows the finding", async () => {
-    const { path, call, json } = kv();
-    const night = `store/${KV.night}`;
-    for (const each of ["scenarios", `${night}/summary.json`]) rmSync(join(path, each), { recursive: true });
-    writeFileSync(join(path, night, "trials.jsonl"), "");
-    expect(await call(`suite --resume ${night} --jobs 1 --shrink-budget 0`)).toMatchObject(STALE);
-    expect(json(`${night}/summary.json`).tracked).toMatchObject([{ id: KV.finding, state: "ongoing" }]);
+  it("has a scenario that the next night runs, which knows the finding", async () => {
+    const { status, stdout } = await kv().call("suite suite.yaml --seed 1 --jobs 1 --shrink-budget 0 --json");
+    expect(JSON.parse(stdout).tracked).toMatchObject([{ id: KV.finding, state: "ongoing" }]);
+    expect(status).toBe(1);
   });
 });

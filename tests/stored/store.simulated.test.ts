@@ -8,8 +8,6 @@ import { expectPages, installed } from "./testing/package.ts";
 import {
   ANOMALY,
   CROSS_CHECKED,
-  DENSE,
-  DRAWN,
   EXPECTED,
   EXPLORED,
   INVALID,
@@ -55,7 +53,9 @@ describe("a run directory", () => {
   it("is exported with every event", async () => {
     const { call, text } = open("0.1.0");
     const { stdout } = await call(`export store/${VALID} --format jsonl`);
-    expect(events(stdout)).toMatchObject(events(text(`store/${VALID}/history.jsonl`)));
+    expect(events(stdout)).toMatchObject(
+      events(text(`store/${VALID}/history.jsonl`).replaceAll('"bites":', '"hits":')),
+    );
   });
 });
 
@@ -75,39 +75,17 @@ it("a fault schedule of 0.4.0 gives the same faults at the same times of the loa
     );
 });
 
-it("a hunt of 0.1.0 is merged, with its finding", async () => {
-  const { call, json } = open("0.1.0-e5c02b10");
-  const merged = await call("merge store --store merged --shrink-budget 0 --json all.json");
-  expect(merged).toMatchObject({ status: 1, stderr: expect.stringContaining("another build") });
-  expect(json("all.json")).toMatchObject({
-    trials: { invalid: 3 },
-    findings: [{ signature: `etcd: ${ANOMALY}`, trials: 3 }],
+it.each([
+  ["0.1.0", `suite --resume store/${NIGHT}`],
+  ["0.1.0-e5c02b10", "hunt --resume store/campaigns/hunt-2026-12-26-154707-1of2"],
+  ["0.8.0/projects/dense", "merge store --store merged"],
+  ["0.8.0-561ac6f9/projects/hunts", "suite --resume store/suites/interrupted/2027-01-04-092145"],
+  ["0.8.0-561ac6f9/projects/hunts", "merge shards --store merged"],
+])("a campaign of %s is refused by %s", async (folder, line) => {
+  expect(await open(folder).call(line)).toMatchObject({
+    status: 254,
+    stderr: expect.stringMatching(/can\s+neither\s+resume\s+nor\s+merge/),
   });
-});
-
-it("a hunt of 0.6.0 is merged, with the finding of its drawn script", async () => {
-  const { call, json } = open("0.6.0/projects/kv");
-  const { trials, findings } = json(`store/${DRAWN.hunt}/summary.json`);
-  const { status, stdout } = await call("merge store --store merged --shrink-budget 0 --json");
-  expect(JSON.parse(stdout)).toMatchObject({
-    trials,
-    findings: [{ id: DRAWN.finding, plan: { scriptSteps: findings[0].plan.script } }],
-  });
-  expect(status).toBe(1);
-});
-
-it("a hunt of 0.8.0 is merged, with its accounts and the schedule of its dense run", async () => {
-  const { call, json } = open("0.8.0/projects/dense");
-  const { accounts, findings } = json(`store/${DENSE.hunt}/summary.json`);
-  const { status, stdout } = await call("merge store --store merged --shrink-budget 0 --json");
-  expect(JSON.parse(stdout)).toMatchObject({
-    accounts: {
-      strategies: [{ strategy: "random", runs: { invalid: 1 }, operations: 91 }],
-      uses: accounts.uses,
-    },
-    findings: [{ plan: { faultSchedule: findings[0].plan.faultSchedule } }],
-  });
-  expect(status).toBe(1);
 });
 
 it("a real failure of 0.8.0 is served with its use of memory and its related runs", async () => {

@@ -12,7 +12,7 @@ import { canonicalJson } from "../../src/campaign/suite/readings.ts";
 import { briefly } from "../../src/findings/pattern.ts";
 import { reproducersIn } from "../../src/findings/records.ts";
 import { readBugs } from "../../src/findings/set/bug-set.ts";
-import { contentOf, dataFilesIn, readBack } from "../laws/testing/stored-files.ts";
+import { dataFilesIn, dataOf, readBack } from "../laws/testing/stored-files.ts";
 import { TESTDATA, unpack } from "./testing/unpacked.ts";
 
 const PROJECTS = readdirSync(TESTDATA, { recursive: true, encoding: "utf8" })
@@ -24,11 +24,15 @@ const home = mkdtempSync(join(tmpdir(), "faultline-whole-"));
 afterAll(() => rmSync(home, { recursive: true }));
 for (const project of PROJECTS) unpack(project, join(home, project));
 
-/** No command reads these: a night's baselines, and the journal of a campaign that can be neither resumed nor merged. */
-const UNREAD = /\/baselines\.json$|^campaigns\/hunt-.*\/trials\.jsonl$|\/found\//;
+/** These files hold no result, or belong to a campaign that can be neither resumed nor merged, or to a nested store. */
+const UNREAD = /\/begun\.jsonl$|\/baselines\.json$|^campaigns\/hunt-.*\/trials\.jsonl$|\/found\//;
 
 /** Where a stored field is today. A field is named by its file and its path, as in "result.json/faults/0/bites". */
-const MOVED: readonly (readonly [RegExp, string])[] = [];
+const MOVED: readonly (readonly [RegExp, string])[] = [
+  [/bites$/, "hits"],
+  [/\/toothless\//, "/ineffectiveFaults/"],
+  [/^(trials.jsonl\/\d+)\/failure\//, "$1/failures/0/"],
+];
 
 /** The stored fields that get another value, or none. src/store/migrations says why. */
 const CHANGED: readonly RegExp[] = [
@@ -36,6 +40,9 @@ const CHANGED: readonly RegExp[] = [
   /^related\.json\//,
   // A verdict no longer rests on what each suite has seen of a bug.
   /^F-\w+\.json\/suites\//,
+  // A fault's count of effects becomes its count of injections.
+  /^result\.json\/scope\/checked\/\d+\/count$/,
+  /^suite\.json\/suite\/compareSince$/,
 ];
 
 /** The plain values of `stored` that `opened` does not have in the same place, each with its path. */
@@ -58,7 +65,7 @@ it.each(PROJECTS)("every field that %s has stored is read", (project) => {
         .split("/")
         .slice(1)
         .reduce((value, key) => value?.[key], opened);
-    const lost = [...differencesOf(contentOf(join(store, path)), opened, basename(path))].filter(
+    const lost = [...differencesOf(dataOf(join(store, path)), opened, basename(path))].filter(
       ([field, value]) =>
         !CHANGED.some((each) => each.test(field)) &&
         !MOVED.some(([from, to]) => valueAt(field.replace(from, to)) === value),
@@ -79,7 +86,12 @@ function bugsIn(store: string): string[] {
       further: further.map(digest),
       suite: record.suite,
       gone: record.gone,
-      accepted: acceptance && [acceptance.reason, acceptance.severity, digest(acceptance.plan), acceptance.rate],
+      accepted: acceptance && [
+        acceptance.reason,
+        acceptance.severity,
+        digest(acceptance.plan),
+        acceptance.rate,
+      ],
       lapsed: lapsed?.reason,
     }),
   );

@@ -192,13 +192,6 @@ function workloadOf(parsed: ParsedWorkload, run: WorkloadOptions): Workload<Sign
       shared = fresh();
       await resume(context, setup && (await makeState(shared, context)));
     },
-    setupParts: {
-      makeState: (context) => makeState(shared, context),
-      resume: (context, state) => {
-        shared = fresh();
-        return resume(context, state);
-      },
-    },
     open: (context) => new DefinedClient(shared, context),
   };
 }

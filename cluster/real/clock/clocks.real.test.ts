@@ -223,7 +223,7 @@ while True: print(flush=True); libc.sem_timedwait(lock, (c_long * 2)(int(time.ti
     const injector = fault.open({ nodes: ["n1"], can: { clocks: tracedClocks(own, real) } }, real);
     await injector.invoke("start-clock", { kind: "jump-forward", target: "all", byMs: 60_000 });
     for (let i = 0; i < requests; i++) await request();
-    expect(await injector.invoke("heal-clock", null)).toHaveProperty("bites", hits);
+    expect(await injector.invoke("heal-clock", null)).toHaveProperty("hits", hits);
     expect(unskewedIn(real.events).map(({ remark }) => remark)).toEqual(
       missed.map((program) => expect.stringContaining(`did not reach ${program} on n1`)),
     );

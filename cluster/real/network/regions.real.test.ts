@@ -71,7 +71,7 @@ async function measure({ cluster, runtime }: Stage<unknown>) {
   await cluster.can.recovery?.releaseCore();
   await partition.heal();
   await served();
-  return { first, delayed, cutOff, healed: await served(), effects: partition.bites() };
+  return { first, delayed, cutOff, healed: await served(), effects: partition.hits() };
 }
 
 it.for([

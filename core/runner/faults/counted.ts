@@ -11,7 +11,7 @@ import {
 } from "../../history/fault-spans.ts";
 import { groupBy } from "../../history/group.ts";
 import type { History } from "../../history/history.ts";
-import { type FaultSummary, hitsOf } from "../../result.ts";
+import type { FaultSummary } from "../../result.ts";
 import { unconfirmedIn } from "../../timeline/confirmation.ts";
 import { unseenInjections } from "../../timeline/unseen.ts";
 import type { Test } from "../interfaces.ts";
@@ -51,8 +51,8 @@ export function countedFaults(
     // The recovery heals without a count for each span, so the remaining effects may belong to any span that it has healed.
     const ownsRest = missed.length === 0 || seen.some((span) => span.hits === undefined && tookEffect(span));
     const hits = ownsRest
-      ? Math.max(0, hitsOf(summary) - sumOfHits([...missed, ...own.filter(isUnconfirmed)]))
-      : Math.min(hitsOf(summary), sumOfHits(seen));
+      ? Math.max(0, summary.hits - sumOfHits([...missed, ...own.filter(isUnconfirmed)]))
+      : Math.min(summary.hits, sumOfHits(seen));
     const [obstacle] =
       hits > 0
         ? []
@@ -60,7 +60,6 @@ export function countedFaults(
     return {
       ...summary,
       hits,
-      bites: hits,
       effective: Math.min(countEffective(seen, hits), summary.starts),
       ...(missed.length > 0 && { unseen: missed.length }),
       ...(unconfirmed > 0 && { unconfirmed }),

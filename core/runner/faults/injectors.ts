@@ -43,7 +43,7 @@ export class Injectors {
 
   /** With a `span`, only the hits of the spans that have had this number. */
   hitsOf(name: string, span?: number): number {
-    const all = sumOf(this.#injectorsOf(name, span).map((each) => each.bites()));
+    const all = sumOf(this.#injectorsOf(name, span).map((each) => each.hits()));
     const { hits = 0, isOneSpan } = this.unfinishedOf(name, span) ?? {};
     return isOneSpan && this.#hasExactCalls ? all : Math.max(0, all - hits);
   }
@@ -108,7 +108,6 @@ export class Injectors {
         colour: fault.colour,
         starts: starts - idle - failed,
         hits,
-        bites: hits,
       };
       const first = errors.find(({ f }) => f === `start-${name}` || (hits === 0 && f === `heal-${name}`));
       const [late] = [...injectors.values()].flatMap((each) => (hits === 0 && each.lateError?.()) || []);

@@ -86,7 +86,7 @@ it("keeps the damage for which a fault has restarted the stuck node", () => {
   const damage = `1s nemesis invoke start-bit-flip
     2s nemesis ok start-bit-flip {"nodes":["n2"],"effects":{"n2":{"file":"wal","hits":1}}}
     3s nemesis invoke heal-bit-flip
-    3s nemesis ok heal-bit-flip {"bites":1}`;
+    3s nemesis ok heal-bit-flip {"hits":1}`;
   const trace = [event(1, "n2", "process-ended"), event(1, "n2", "process-started")];
   expect(told(`${damage}\n${SERVED_WITHOUT_N2}`, { trace })?.pasts[0]?.text).toMatch(/bit-flip in wal/);
 });
@@ -149,7 +149,7 @@ it("names an earlier kill before an outage, although the node has served since",
   const history = parseHistory(`1s nemesis invoke start-kill
     1s nemesis ok start-kill {"nodes":["n1"]}
     2s nemesis invoke heal-kill
-    2s nemesis ok heal-kill {"bites":1}
+    2s nemesis ok heal-kill {"hits":1}
     9s 0@n1 invoke add 1
     9s 0@n1 ok add
     10s 0@n1 invoke add 2

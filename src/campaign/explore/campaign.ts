@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import type { PlanInput } from "../../../core/plan.ts";
-import { ScopeOrEmpty, ValiditySchema } from "../../../core/result/schemas.ts";
+import { ScopeSchema, ValiditySchema } from "../../../core/result/schemas.ts";
 import { mergeScopes } from "../../../core/scope.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { ShownFinding, TrackedFinding } from "../../findings/finding.ts";
@@ -12,6 +12,8 @@ import { kindOf } from "../../findings/violation.ts";
 import { systemOf } from "../../registry.ts";
 import { isInterrupted, type Session } from "../../run/session.ts";
 import type { Shelf } from "../../store/campaign-files.ts";
+import { withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Campaign, Engine, Spent } from "../engine.ts";
 import type { CampaignKind, Origin } from "../lifecycle.ts";
@@ -35,7 +37,7 @@ const ExploreOutcomeFields = z.object({
   validity: ValiditySchema,
   /** Why it is unknown. */
   reason: z.string().optional(),
-  scope: ScopeOrEmpty,
+  scope: ScopeSchema,
   coverage: ExploreCoverage,
   /** How many cases ended in an internal error. */
   broken: z.number(),
@@ -47,7 +49,7 @@ const ExploreOutcomeFields = z.object({
 });
 /** The result of {@link explore}. */
 export interface ExploreOutcome extends Readonly<z.infer<typeof ExploreOutcomeFields>> {}
-export const ExploreOutcome: z.ZodType<ExploreOutcome> = ExploreOutcomeFields;
+export const ExploreOutcome: z.ZodType<ExploreOutcome> = withFormats(ExploreOutcomeFields, MIGRATIONS.search);
 
 const Fields = z.object({
   budget: z.number().positive().optional(),

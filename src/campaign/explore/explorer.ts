@@ -24,7 +24,7 @@ import { coverageOf, doubtOf, type ExploreCoverage } from "./summary.ts";
 import { BARE, CaseResult, caseTrial, Waits } from "./trial.ts";
 
 /**
- * Cases are numbered as they are discovered, so a journal holds no plan. Another release may number them otherwise,
+ * Cases are numbered as they are discovered, so a journal holds no plan. Another build may number them otherwise,
  * which the digest shows.
  */
 export const CaseEntry = z.union([
@@ -39,7 +39,7 @@ export const CaseEntry = z.union([
   z
     .object({
       case: z.int(),
-      /** The strategy that made a store's script. Missing for the cases of a service, and in the journals of earlier releases. */
+      /** The strategy that made a store's script. Missing for the cases of a service. */
       strategy: z.string().optional(),
       outcome: z.union([CaseResult, ScriptResult]),
       ...SPENT,
@@ -158,9 +158,6 @@ export class Explorer implements CaseSource {
     // Only a store's explorer runs scripts.
     const result = entry.outcome as CaseResult;
     if (job?.plan === undefined) return this.#absorbForeign(result);
-    // Releases 0.3.0 and 0.4.0 began such a case at a snapshot, so it runs again.
-    const seen = result.validity === "broken" ? undefined : result;
-    if (seen?.snapshot === "used" || seen?.branching === "used") return undefined;
     this.open.delete(entry.case);
     const { subject } = job;
     let { plan } = job;
@@ -209,7 +206,7 @@ export class Explorer implements CaseSource {
     return doubtOf(this, limit);
   }
 
-  /** The cases of another release run again. Its findings stay, since their stored runs say which cases they were. */
+  /** The cases of another build run again. Its findings stay, since their stored runs say which cases they were. */
   #absorbForeign(result: CaseResult): Finished | undefined {
     if (result.validity !== "invalid" || result.stored === undefined) return undefined;
     const directory = RunDirectory.find(result.stored.directory);

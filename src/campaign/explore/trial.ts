@@ -8,7 +8,7 @@ import type { Anomaly } from "../../../core/checker.ts";
 import { AT_CALL, Case, type Course, isOutside, passingMs, type Step } from "../../../core/plan/case.ts";
 import type { Plan, PlanInput } from "../../../core/plan.ts";
 import { MALFUNCTIONS, type Malfunction } from "../../../core/result/error-kinds.ts";
-import { hitsOf, type RunResult } from "../../../core/result.ts";
+import type { RunResult } from "../../../core/result.ts";
 import type { Run, Test } from "../../../core/runner/run.ts";
 import { locationOf } from "../../findings/sightings.ts";
 import { kindOf, signatureOf } from "../../findings/violation.ts";
@@ -189,7 +189,7 @@ function observed(task: CaseTask, run: CaseRun, context: TrialContext): CaseObse
   return {
     ...observe(plan.workload, uncovered),
     features: [],
-    isHit: (aimed === undefined ? 0 : hitsOf(aimed)) >= Math.min(2, given.faults.length),
+    isHit: (aimed === undefined ? 0 : aimed.hits) >= Math.min(2, given.faults.length),
     ...(result.verdicts.some(comparedNothing) && { isUncompared: true }),
     waits: { settleMs: given.settleMs, rereadMs: given.rereadMs },
     ...(course && task.raceFailsOn && { malfunctioning: malfunctioningIn(course) }),

@@ -1,5 +1,5 @@
 /** The law of a hunt's accounts: they agree with every other count, however the hunt was carried out. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
@@ -55,7 +55,7 @@ function expectAgreement(
     expect(text).toMatch(new RegExp(`\\b${name} \\D*\\b${count}\\b`));
 }
 
-it("agree with the journal after a resumption and a merge, and are left out for the journal of an earlier release", async () => {
+it("agree with the journal after a resumption and a merge", async () => {
   expectAgreement(await begin("one", 3), 3);
   const resumed = await hunt({}, { ...options("one"), resume: directoryOf("one"), trials: 6 });
   expectAgreement(resumed, 6);
@@ -71,12 +71,6 @@ it("agree with the journal after a resumption and a merge, and are left out for 
     .filter(({ validity }) => validity !== "unknown")
     .map(({ successes }) => ({ count: successes.add }));
   expect(sum(resumed.accounts.uses.filter(({ name }) => name === "add"))).toBe(sum(adds));
-
-  Object.assign(results[0], { workload: undefined, cpuSeconds: undefined });
-  writeFileSync(journal, entries.map((entry) => `${JSON.stringify(entry)}\n`).join(""));
-  const old = await merged("one");
-  expect(old.accounts).toBeUndefined();
-  expect(readFileSync(old.page, "utf8")).not.toMatch(/CPU time|how often/);
 });
 
 it("have the CPU time of the whole process, and not only that of the runs", async () => {

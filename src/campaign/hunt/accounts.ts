@@ -50,7 +50,7 @@ export const Accounts = z
     uses: z.array(Use).readonly(),
     /**
      * The CPU time of the hunt that belongs to no finished run: starting threads, compiling, collecting garbage, choosing
-     * runs and shrinking. Missing in a suite, whose tests share that work, and before release 0.9.
+     * runs and shrinking. Missing in a suite, whose tests share that work.
      */
     otherCpuSeconds: z.number().exactOptional(),
   })
@@ -70,7 +70,7 @@ const NO_EFFORT: Effort = {
 };
 
 /** What the accounts need of a run's result. */
-interface Counted extends Pick<Observation, "scope" | "workload" | "cpuSeconds"> {
+interface Counted extends Partial<Pick<Observation, "scope" | "workload" | "cpuSeconds">> {
   readonly validity: HuntResult["validity"];
   readonly counts?: Pick<Observation["counts"], "operations" | "virtualSeconds">;
 }
@@ -78,11 +78,8 @@ interface Counted extends Pick<Observation, "scope" | "workload" | "cpuSeconds">
 export class Accountant {
   readonly #strategies = new Map<string, StrategyAccount>();
   readonly #uses = new Map<string, Use>();
-  #isComplete = true;
 
-  /** Undefined if a release that kept no accounts has made some of the runs. */
-  get accounts(): Accounts | undefined {
-    if (!this.#isComplete) return undefined;
+  get accounts(): Accounts {
     const sorted = <T>(all: ReadonlyMap<string, T>): T[] =>
       [...all].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, each]) => each);
     return { strategies: sorted(this.#strategies), uses: sorted(this.#uses) };
@@ -94,10 +91,7 @@ export class Accountant {
     const cpu = cpuSeconds ?? (validity === "broken" ? 0 : undefined);
     const runs = { ...NO_EFFORT.runs, [validity]: 1 };
     this.#charge(strategy, { runs, operations, seconds, ...(cpu !== undefined && { cpuSeconds: cpu }) });
-    if (scope === undefined || workload === undefined) {
-      this.#isComplete &&= validity === "broken";
-      return;
-    }
+    if (scope === undefined || workload === undefined) return;
     for (const each of [...scope.checked, ...scope.notCompared, ...scope.notTried]) {
       const { kind, what: name } = each;
       const count = "count" in each && validity !== "unknown" ? each.count : 0;

@@ -128,7 +128,7 @@ export const hunts: CampaignKind<HuntSettings, Entry, HuntOutcome, HuntEvent> = 
 };
 
 /**
- * A merge counts each case that failed as a trial. The journal has no plans of cases, and another release would draw other
+ * A merge counts each case that failed as a trial. The journal has no plans of cases, and another build would draw other
  * scripts, so the plan comes from the stored run.
  */
 function countFailure({ ledger }: Hunter, outcome: HuntResult, { gate }: Session): void {

@@ -3,21 +3,23 @@
  * draft, named by its hash. Hunts can share the directory without locks, directories merge by copying, and a damaged
  * file loses one draft.
  */
+
 import { randomUUID } from "node:crypto";
 import { existsSync, lstatSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import { digestOf } from "../../../cluster/digest.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
+import { isOfLaterFormat, migrated, withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
 import { makeDirectory } from "../../store/run-directory.ts";
 import { readPart } from "../../store/run-files.ts";
 import { storedText } from "../../store/stored-json.ts";
 import { Draft } from "./draft.ts";
 import type { Memory } from "./hunter.ts";
 
-const VERSION = 1;
-const Entry = z.object({ version: z.literal(VERSION), failing: z.boolean(), draft: Draft });
-const LaterEntry = z.object({ version: z.number().gt(VERSION) });
+/** Only a draft that is `failing` is worth repeating. */
+const Entry = withFormats(z.object({ failing: z.boolean(), draft: Draft }), MIGRATIONS.draft);
 const NAME = /^[0-9a-f]{16}\.json$/;
 const MOST_BYTES = 100_000;
 /** The newest are kept: what fails in no hunt again ages out. */
@@ -34,10 +36,9 @@ export class CorpusDirectory {
     this.path = join(store, "corpus", system, place);
   }
 
-  /** The newest first, and the files that were skipped as damaged. Files of a later release are left alone. */
+  /** The newest first, and the files that were skipped as damaged. Files of a later format are left alone. */
   read(): Memory & { readonly damaged: readonly string[] } {
     const { entries, damaged } = this.#list();
-    // Releases up to 0.5.0 also kept drafts that passed, which are not worth repeating.
     return { failing: entries.flatMap(({ failing, draft }) => (failing ? draft : [])), damaged };
   }
 
@@ -54,7 +55,7 @@ export class CorpusDirectory {
     const name = digestOf(JSON.stringify(draft), 16);
     const aside = join(this.path, `.${randomUUID()}.part`);
     try {
-      writeFileSync(aside, storedText(Entry, { version: VERSION, failing: true, draft }, this.path));
+      writeFileSync(aside, storedText(Entry, { failing: true, draft }, this.path));
       renameSync(aside, join(this.path, `${name}.json`));
     } finally {
       rmSync(aside, { force: true });
@@ -69,9 +70,9 @@ export class CorpusDirectory {
       // Another hunt has removed it meanwhile.
       if (bytes === undefined) continue;
       const value: unknown = unlessThrown(() => JSON.parse(bytes.toString()));
-      const { data } = Entry.safeParse(value);
+      const data = unlessThrown(() => Entry.parse(migrated(Entry, value, file)));
       if (data !== undefined) entries.push({ ...data, file });
-      else if (!LaterEntry.safeParse(value).success) damaged.push(file);
+      else if (!isOfLaterFormat(Entry, value)) damaged.push(file);
     }
     return { entries, damaged };
   }

@@ -4,7 +4,6 @@
  */
 import { z } from "zod";
 import { NO_WAIT, WAITS } from "../../../core/cluster/waits.ts";
-import { Reseed } from "../../../core/plan.ts";
 import { AnyJson } from "../../../core/result/schemas.ts";
 
 /** Seeds are drawn below this. */
@@ -49,11 +48,5 @@ export const Draft = z.object({
   aim: Aim.optional(),
   /** For a dense run that is not aimed: what `Aim` has under this name. */
   failoverRatio: Aim.shape.failoverRatio.optional(),
-  /** Only drafts of release 0.4.0 have it: the plan's `bootSeed`, and further `linuxPrograms`. */
-  boot: z.object({ seed: Seed, linuxPrograms: z.array(z.string()).readonly().optional() }).optional(),
-  /** Only drafts of release 0.3.0 have it: the run began after a clean restart of all nodes. */
-  isRestored: z.boolean().optional(),
-  /** Only drafts of release 0.2.0 have these moments, at which the run is reseeded. */
-  branches: z.array(Reseed).readonly().optional(),
 });
 export type Draft = Readonly<z.infer<typeof Draft>>;

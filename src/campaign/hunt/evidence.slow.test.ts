@@ -17,7 +17,7 @@ const passed = (seconds: number) => ({
   cpuSeconds: seconds,
   isHit: true,
   counts: { operations: 10, succeeded: 10, events: 100_000 * seconds, virtualSeconds: 1 },
-  faults: [{ fault: "kill", starts: 1, bites: 1 }],
+  faults: [{ fault: "kill", starts: 1, hits: 1 }],
   scope: { checked: [], notCompared: [], notTried: [] },
   ...{ violations: [], successes: {}, points: [], features: [] },
 });
@@ -57,7 +57,7 @@ it("is valid with scripts and three random runs, and says so early and in its sc
 it.each([
   ["reach no verdict", { validity: "unknown" }],
   ["miss a step", { isHit: false }],
-  ["have no fault that takes effect", { faults: [{ fault: "kill", starts: 1, bites: 0 }] }],
+  ["have no fault that takes effect", { faults: [{ fault: "kill", starts: 1, hits: 0 }] }],
   ["have no operation served", { counts: { ...passed(1).counts, succeeded: 0 } }],
 ])("does not count scripts that %s", async (_, ofScript) => {
   const { validity, reason } = await hunted(40, 6, ofScript);

@@ -25,7 +25,7 @@ const valid = ({ plan }: HuntTask): Observation => ({
   summary: "",
   counts: { operations: 10, events: 1_000, virtualSeconds: plan.duration as number },
   violations: [],
-  faults: (plan.faults ?? []).map((fault) => ({ fault, starts: 1, bites: 1 })),
+  faults: (plan.faults ?? []).map((fault) => ({ fault, starts: 1, hits: 1 })),
   successes: {},
   points: [],
   features: [1],
@@ -59,7 +59,7 @@ it("counts what only a script has reached", () => {
   const hunter = new Hunter(spaceFor(), 1);
   const task = hunter.next();
   const { workload } = task.draft;
-  const faults = [{ fault: hunter.space.faults[0].name, starts: 1, bites: 1 }];
+  const faults = [{ fault: hunter.space.faults[0].name, starts: 1, hits: 1 }];
   hunter.countCase({ ...valid(task), workload, faults, validity: "unknown" }, "scripts");
   expect(summarize(hunter).coverage.workloads.covered).toEqual([]);
   hunter.countCase({ ...valid(task), workload, faults }, "scripts");
@@ -191,7 +191,7 @@ describe("the verdict", () => {
       faults: (plan.faults ?? []).map((fault) => ({
         fault,
         starts: 1,
-        bites: names.includes(fault) ? 0 : 1,
+        hits: names.includes(fault) ? 0 : 1,
       })),
     });
     const verdict = (input: PlanInput, trials: number, names: string[]) => {
@@ -257,17 +257,4 @@ describe("the size of trials", () => {
       roundsPerBoot: 2,
     });
   });
-
-  it("repeats a failure of release 0.4.0 with the seed of its boot", () => {
-    const { plan, draft } = new Hunter(space, 1).next();
-    const memory = { failing: [{ ...draft, boot: { seed: 7 } }] };
-    expect(new Hunter(space, 2, memory).next().plan).toEqual({ ...plan, bootSeed: 7 });
-  });
-});
-
-it("counts no pass of release 0.4.0 that began at a snapshot, but keeps such a failure", () => {
-  const hunter = new Hunter(spaceFor(), 1);
-  const results = [{}, { branching: "used" }, { branching: "used", ...failing("lost") }];
-  play(hunter, results.length, (_, i) => results[i]);
-  expect(hunter.ledger.trials).toMatchObject({ valid: 1, unknown: 1, invalid: 1 });
 });

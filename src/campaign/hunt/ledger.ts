@@ -5,7 +5,6 @@ import { groupBy } from "../../../core/history/group.ts";
 import { mergeAssertions } from "../../../core/result/assertions/summary.ts";
 import { numberOr, ScopeSchema, UncheckedPlan } from "../../../core/result/schemas.ts";
 import { type Unsuccessful, unsuccessfulInAll } from "../../../core/result/unsuccessful.ts";
-import { hitsOf } from "../../../core/result.ts";
 import type { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { withoutDrawnSteps } from "../../../core/script/step-scope.ts";
@@ -123,12 +122,7 @@ export class Ledger {
     return [...byTrials.values()].map((group) => findingOf(group.flat()));
   }
 
-  absorb(task: HuntTask, given: HuntResult): void {
-    // Release 0.4.0 withdrew such a verdict if a later trial showed that its snapshot was unreliable.
-    const isUnsure = given.validity === "valid" && given.branching === "used";
-    const result: HuntResult = isUnsure
-      ? { ...given, validity: "unknown", summary: "it began at a snapshot" }
-      : given;
+  absorb(task: HuntTask, result: HuntResult): void {
     this.trials[result.validity]++;
     this.account(result, task.confirms ? RERUNS : (task.strategy ?? "random"));
     for (const signature of task.confirms ?? [])
@@ -170,7 +164,7 @@ export class Ledger {
   /** Only the script of a store has a `strategy`. */
   coverCase(result: Observation, strategy: string | undefined): void {
     const { faults, points, counts, workload, assertions } = result;
-    const effective = faults.filter((each) => hitsOf(each) > 0);
+    const effective = faults.filter((each) => each.hits > 0);
     const isWhole = "isHit" in result && result.isHit === true;
     if (strategy !== undefined && isWhole && effective.length > 0 && counts.succeeded) this.scripts++;
     for (const { fault } of effective) this.exploredFaults.add(fault);
@@ -211,7 +205,7 @@ export class Ledger {
     for (const count of faults) {
       const { fault } = count;
       const { drawn, effective } = tally.faults.get(fault) ?? { drawn: 0, effective: 0 };
-      tally.faults.set(fault, { drawn: drawn + 1, effective: effective + (hitsOf(count) > 0 ? 1 : 0) });
+      tally.faults.set(fault, { drawn: drawn + 1, effective: effective + (count.hits > 0 ? 1 : 0) });
     }
     this.#reach(points);
   }

@@ -1,6 +1,9 @@
 /** What a hunt returns, and stores as its summary.json. */
+
 import { z } from "zod";
 import { ShownFinding, TrackedFinding } from "../../findings/finding.ts";
+import { withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
 import { HuntSummaryFields } from "./summary.ts";
 
 const HuntOutcomeFields = z.object({
@@ -16,4 +19,4 @@ const HuntOutcomeFields = z.object({
 });
 /** A hunt's summary, with its findings grouped by cause and compared with those of earlier hunts. */
 export interface HuntOutcome extends Readonly<z.infer<typeof HuntOutcomeFields>> {}
-export const HuntOutcome: z.ZodType<HuntOutcome> = HuntOutcomeFields;
+export const HuntOutcome: z.ZodType<HuntOutcome> = withFormats(HuntOutcomeFields, MIGRATIONS.search);

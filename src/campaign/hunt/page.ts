@@ -1,4 +1,4 @@
-/** Maps the outcome of a hunt, of any release, to its page. */
+/** Maps the outcome of a hunt to its page. */
 import { relative } from "node:path";
 import { statsOf } from "../../../cluster/files.ts";
 import type { Omission, Omissions } from "../../../core/scope.ts";

@@ -94,7 +94,7 @@ it("tries slow commits for longer if none is overtaken, and says so", () => {
       {},
       {},
       trials,
-      () => ({ faults: [{ fault: "slow-commit", starts: 1, bites: 1 }], ...seen }),
+      () => ({ faults: [{ fault: "slow-commit", starts: 1, hits: 1 }], ...seen }),
       hunter,
     );
     const { validity, scope } = summarize(hunter, 60);

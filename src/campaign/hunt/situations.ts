@@ -76,7 +76,6 @@ function described(all: Described, situations: readonly Situation[]): Situation[
     .map((each) => ({ ...each, note: all[position(each)]?.summary }));
 }
 
-/** The hunts of earlier releases have no `counts`. */
 function listedIn({ covered, missed }: Covered, counts?: ReadonlyMap<string, number>): Situation[] {
   return [
     ...covered.map((name) => ({ name, count: counts?.get(name) })),

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import type { SwarmHints } from "../../../core/plan/hints.ts";
 import { describeUnmet, unmetAssertions } from "../../../core/result/assertions/summary.ts";
-import { byName, ScopeOrEmpty } from "../../../core/result/schemas.ts";
+import { byName, ScopeSchema } from "../../../core/result/schemas.ts";
 import { DEFINITION } from "../../../core/runner/interfaces.ts";
 import { AssertionSummary } from "../../../core/runtime/assertions.ts";
 import { counted } from "../../../reports/html/format.ts";
@@ -38,9 +38,9 @@ const HuntCoverageFields = z.object({
   unsuccessful: z.record(z.string(), z.string()).readonly().exactOptional(),
   /** The coverage points that the system declares. */
   points: Covered,
-  /** For each covered point of `points`, the number of runs that reached it. Missing before release 0.9. */
+  /** For each covered point of `points`, the number of runs that reached it. Missing if they were not counted. */
   pointRuns: z.record(z.string(), z.number()).readonly().exactOptional(),
-  /** What the scripts of a store have brought about, such as "a snapshot". Missing before release 0.9. */
+  /** What the scripts of a store have brought about, such as "a snapshot", if that was recorded. */
   milestones: z.array(z.string()).readonly().exactOptional(),
   /** How many assertions were seen, and a sentence for each that no trial satisfied, such as a `sometimes`. */
   assertions: z.object({ count: z.number(), unmet: z.array(z.string()).readonly() }).readonly(),
@@ -72,9 +72,9 @@ export const HuntSummaryFields = z.object({
   validity: z.enum(["valid", "invalid", "unknown", "broken"]),
   /** Why the validity is unknown. */
   reason: z.string().exactOptional(),
-  scope: ScopeOrEmpty,
+  scope: ScopeSchema,
   trials: byName(["valid", "invalid", "unknown", "broken"], z.number()),
-  /** The checked rounds. A trial has several if its boot is costly. Missing in the hunts of earlier releases. */
+  /** The checked rounds. A trial has several if its boot is costly. Missing if they were not counted. */
   rounds: z.number().exactOptional(),
   operations: z.number(),
   /** The total duration of all histories, which is virtual time in the simulator. */
@@ -89,7 +89,7 @@ export const HuntSummaryFields = z.object({
   coverage: HuntCoverage,
   /**
    * The runs, CPU time and findings of each strategy, and how often each operation and fault was used. Unlike `trials`,
-   * they include all explored cases. Missing if a release before 0.8 made some of the runs.
+   * they include all explored cases. Missing if they were not recorded.
    */
   accounts: Accounts.exactOptional(),
   /** The cases with which the hunt of a service began. Only those that failed are among its `trials`. */

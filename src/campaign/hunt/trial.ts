@@ -15,7 +15,7 @@ import { hasFailedOver } from "./strategies/failovers.ts";
 
 export interface HuntTask {
   readonly plan: PlanInput;
-  /** The strategy that proposed it. Missing in the journals of earlier releases. */
+  /** The strategy that proposed it, if one has. */
   readonly strategy?: string | undefined;
   /** How the plan was drawn. */
   readonly draft: Draft;
@@ -52,24 +52,11 @@ export const huntTrial: TrialKind<HuntTask, HuntResult> = {
 };
 
 /** The task with the rounds that its allowance has left it, so that its plan alone repeats the run. */
-export function asRun(
-  given: HuntTask,
-  { rounds, snapshot }: Pick<Observation, "rounds" | "snapshot">,
-): HuntTask {
-  const task = snapshot === "used" ? restarted(given) : given;
+export function asRun(task: HuntTask, { rounds }: Pick<Observation, "rounds">): HuntTask {
   const { plan, draft } = task;
   if (rounds === undefined || draft.size === undefined) return task;
   const size = { ...draft.size, rounds: rounds.run };
   return { ...task, plan: { ...plan, roundsPerBoot: rounds.run }, draft: { ...draft, size } };
-}
-
-/** The task as release 0.3.0 ran it on a copy of the nodes' files. */
-export function restarted<Task extends Pick<HuntTask, "plan" | "draft">>(task: Task): Task {
-  return {
-    ...task,
-    plan: { ...task.plan, beginsAtSnapshot: true },
-    draft: { ...task.draft, isRestored: true },
-  };
 }
 
 /** Makes the simulated run of a task, and stores nothing. */

@@ -20,7 +20,6 @@ import { Unreached, unreachedOf } from "./unreached.ts";
 export const ObservationFields = z.object({
   ...TrialResultFields.shape,
   ...RunResultFields.pick({ rounds: true }).shape,
-  /** Missing in the journals of earlier releases. */
   verdicts: z
     .array(
       z
@@ -32,10 +31,9 @@ export const ObservationFields = z.object({
         })
         .readonly(),
     )
-    .readonly()
-    .exactOptional(),
-  /** Both are missing before release 0.8. The CPU time includes that of storing a failure. */
-  workload: z.string().exactOptional(),
+    .readonly(),
+  workload: z.string(),
+  /** The executor adds the CPU time, which includes that of storing a failure. */
   cpuSeconds: z.number().exactOptional(),
   /** For each function, how often it succeeded. */
   successes: z.record(z.string(), z.number()).readonly(),
@@ -54,10 +52,6 @@ export const ObservationFields = z.object({
   /** How many held SQL commits were overtaken by a later write, which was then followed by a read. */
   overtakenCommits: z.number().exactOptional(),
   cost: Cost.exactOptional(),
-  /** Only in journals of release 0.3.0: "used" if it began at a copy of the nodes' files. */
-  snapshot: z.unknown().exactOptional(),
-  /** Only in journals of release 0.4.0: "used" if it began at a snapshot of the running system. */
-  branching: z.unknown().exactOptional(),
 });
 /** What a hunt learns from a run. */
 export interface Observation extends Readonly<z.infer<typeof ObservationFields>> {}

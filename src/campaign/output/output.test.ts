@@ -71,6 +71,7 @@ const finding: Shown = {
   signature: "set: lost element",
   headline: "Lost element: 4 was added, and never read",
   needs: "a restart",
+  conditions: { needed: "a restart", needless: "", untested: "" },
   isProven: true,
   patterns: [],
   fails: true,

@@ -1,8 +1,10 @@
 /** What the page of a stored campaign needs besides its outcome: the pictures of its findings, and where its runs are. */
+
 import { basename, dirname, join, resolve } from "node:path";
 import type { Html } from "../../../reports/html/html.ts";
 import { pictureIn } from "../../../reports/summary/stored-picture.ts";
 import { NOUNS } from "../../store/campaign-files.ts";
+import { withMarkedPictures } from "../../store/migrations/pages.ts";
 import { namesOfRun, REPORT } from "../../store/night-reports.ts";
 import { folderBelow, ORIGINAL, ORIGINAL_TITLE, originalOf, textOfPage } from "../../store/stored-page.ts";
 import { PAGE } from "./files.ts";
@@ -42,7 +44,7 @@ export function withStoredParts(
 ): Summary {
   const { findings = [], links = [] } = summary;
   const file = join(directory, PAGE);
-  const page = (findings.length > 0 && textOfPage(file)) || "";
+  const page = withMarkedPictures((findings.length > 0 && textOfPage(file)) || "");
   return {
     ...summary,
     findings: findings.map((each) => ({ ...each, picture: pictureIn(page, each.id) ?? draw?.(each) })),

@@ -1,9 +1,11 @@
 /** A summary as the lines of a terminal. The command line escapes and colours them. */
+
 import type { Scope } from "../../../core/scope.ts";
 import { MARKS } from "../../../reports/account/text.ts";
 import { amount } from "../../../reports/html/format.ts";
 import { abridged, wordsWithin } from "../../../reports/html/remedy.ts";
 import { withoutStated } from "../../../reports/scope/words.ts";
+import { NO_CONDITIONS } from "../../findings/finding.ts";
 import { backendsOf, changesOf, commitsOf, conditionsInWords, labelOf } from "../../findings/words.ts";
 import { commandsOf, factsOf, NEEDS_STORE, signatureLine, toneOfFinding } from "./finding.ts";
 import {
@@ -124,9 +126,9 @@ function findingBlocks(finding: Shown, isNamed: boolean, isFirst: boolean, isVer
   const [explanation, script] = fails ? [finding.explanation, finding.script] : [];
   const steps = explanation ?? (fails ? finding.steps : undefined);
   const needed = explanation ? "" : conditionsInWords(finding);
-  const { conditions: _, ...unconditional } = {
+  const unconditional = {
     ...finding,
-    needs: "",
+    conditions: NO_CONDITIONS,
     isFaultless: false,
     otherSettings: "",
   };

@@ -4,7 +4,7 @@
  * writes no record of a finding, and leaves the corpus alone.
  */
 import type { Plan, PlanInput } from "../../../core/plan.ts";
-import { hitsOf, injectionsOf } from "../../../core/result.ts";
+import { injectionsOf } from "../../../core/result.ts";
 import { seededRandom } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { type Sighting, sightingsOf } from "../../findings/sightings.ts";
@@ -218,7 +218,7 @@ class Search implements Campaign<never, Searched> {
   }
 
   #countPass(group: keyof Searched["passed"], { faults }: Observation): void {
-    const hits = faults.filter((each) => hitsOf(each) > 0 && injectionsOf(each) > 0);
+    const hits = faults.filter((each) => each.hits > 0 && injectionsOf(each) > 0);
     for (const each of hits)
       this.#injections.set(each.fault, (this.#injections.get(each.fault) ?? 0) + injectionsOf(each));
     // A run in which no fault took effect says something only about a bug that needs none.

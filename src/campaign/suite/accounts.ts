@@ -2,7 +2,7 @@
 import { Accountant, type Accounts } from "../hunt/accounts.ts";
 import type { Trial } from "./trial.ts";
 
-/** Undefined for the trials of another kind of test, or of a release that kept no accounts. */
+/** Undefined for the trials of another kind of test, and for trials without accounts. */
 export function accountsOf(trials: readonly Trial[]): Accounts | undefined {
   const accountant = new Accountant();
   // As in all figures of a night, a broken trial has made no run.

@@ -78,7 +78,7 @@ export async function runSuite(
   if (path !== undefined) {
     const part = CampaignDirectory.isAt(path) ? reopenDirectory("suite", path, session) : undefined;
     const directory = openSuite(path, session.gate);
-    if (!part && directory.fingerprint) requireSameProject("suite", path, directory.fingerprint, session);
+    if (!part) requireSameProject("suite", path, directory.fingerprint, session);
     const cells = await runnableCells(directory.suite, session);
     await requireSameSetup(
       "suite",

@@ -97,11 +97,11 @@ function shareOfRuns(trials: number, cell: CellSummary): string {
 
 /** The reason why a cell is unknown, vacuous or not run. */
 export function whyInconclusive(cell: CellSummary): string {
-  const { state, toothless, incomplete, undecided, unknown } = cell;
+  const { state, ineffectiveFaults, incomplete, undecided, unknown } = cell;
   if (state === "not run") return "the suite ended before its first run had finished";
   if (incomplete !== undefined) return incomplete;
   if (state === "vacuous")
-    return `${toothless.join(", ")} never took effect; ${remedyForIdle(toothless, "raise the test's duration, rate or seeds")}`;
+    return `${ineffectiveFaults.join(", ")} never took effect; ${remedyForIdle(ineffectiveFaults, "raise the test's duration, rate or seeds")}`;
   if (unknown === 0) return "a known bug of this system may still be there";
   // An exploration may lack a verdict although each of its runs has one.
   const subject = cell.tested?.kind === "explore" ? "the search" : shareOfRuns(unknown, cell);

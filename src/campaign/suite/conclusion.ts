@@ -1,6 +1,6 @@
 /** Writes the outputs of a finished suite: its summary, its page, and files for CI servers. */
 
-import { mergeScopes, type Omission } from "../../../core/scope.ts";
+import { mergeScopes } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
 import type { FindingRecord } from "../../findings/records.ts";
 import { isUnsaved, readBugs } from "../../findings/set/bug-set.ts";
@@ -38,12 +38,6 @@ export interface SuiteOutcome extends SuiteSummary {
   /** The command that runs the trials that are left. */
   readonly resume: string;
 }
-
-const UNVERIFIED: Omission = {
-  what: "whether the system's code changed before the suite was resumed",
-  why: "the Faultline release that started the suite did not record it",
-  remedy: "Run the suite again without `--resume`.",
-};
 
 /** `realSeconds` is the time for the scripts of known bugs on real clusters. A merge gives the summaries of its `shards`. */
 export async function concludeSuite(
@@ -87,14 +81,13 @@ export async function concludeSuite(
   });
   const measured = withFigures(bare, suite, cells, ordered, session.project);
   const own = limits && !bare.isInterrupted ? withLimits(measured, limits) : measured;
-  const notCompared = isWhole && directory.fingerprint === undefined ? [UNVERIFIED] : [];
   const summary: SuiteSummary = {
     ...own,
     ...(commit && { commit }),
     ...(isWhole && unsavedIn(own, session)),
     ...(overrides && { overrides }),
-    ...(methods && { methods }),
-    scope: mergeScopes([{ notCompared, notTried: isWhole ? unreadHistory() : [] }, own.scope]),
+    methods,
+    scope: mergeScopes([{ notTried: isWhole ? unreadHistory() : [] }, own.scope]),
   };
   for (const message of unmatchedNames(suite, summary, session.project))
     session.notify({ kind: "warning", message });

@@ -1,4 +1,5 @@
 /** The directory of a suite. Its suite.json has the suite as it is run. Resuming rewrites the other files. */
+
 import { dirname, join, resolve } from "node:path";
 import { z } from "zod";
 import { UsageError } from "../../../core/usage-error.ts";
@@ -9,6 +10,8 @@ import { requireBounded } from "../../settings/limits.ts";
 import { CampaignFiles, type Kept, keptIn } from "../../store/campaign-files.ts";
 import { Commit, commitOf, commonCommit, shortHash } from "../../store/commit.ts";
 import { Fingerprint, fingerprintOf, VariableDigests } from "../../store/fingerprint.ts";
+import { withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { readText } from "../../store/settings-file.ts";
 import { ownStaleness } from "../../store/stale-build.ts";
@@ -26,32 +29,29 @@ const Begun = z.object({
   stale: z.string().optional(),
   overrides: z.array(z.string()).readonly().optional(),
   origin: z.string().optional(),
-  methods: Methods.optional(),
+  methods: Methods,
   variables: VariableDigests.optional(),
 });
 type Begun = z.infer<typeof Begun> & { readonly suite: Suite };
-export const BEGUN = { file: SUITE, schema: Begun };
+export const BEGUN = { file: SUITE, schema: withFormats(Begun, MIGRATIONS.begunNight) };
 
 export class SuiteDirectory extends CampaignFiles {
   /** When the suite started, in ISO 8601. */
   readonly started: string;
   readonly suite: Suite;
-  /** Of the project that it started in. Missing in the directories of earlier releases. */
+  /** Of the project that it started in, if that was recorded. */
   readonly fingerprint: Fingerprint | undefined;
   /** The commit at which all its trials ran, if that is known. */
   readonly commit: Commit | undefined;
   /** Why a build that ran some of its trials was stale. Then they did not run the code of any known commit. */
   readonly stale: string | undefined;
-  /** The flags that changed the suite's plans. Missing in the directories of earlier releases. */
+  /** The flags that changed the suite's plans, if they were recorded. */
   readonly overrides: readonly string[] | undefined;
   /** The suite's file, relative to the working directory, if it has one. */
   readonly origin: string | undefined;
-  /** How its trials measure their figures. Missing in the directories of earlier releases. */
-  readonly methods: Methods | undefined;
-  /**
-   * The variables that were set for its trials and that the project mentions, with the `valueDigest` of each shard.
-   * Missing before release 0.9.
-   */
+  /** How its trials measure their figures. */
+  readonly methods: Methods;
+  /** The variables that were set for its trials and that the project mentions, with the `valueDigest` of each shard. */
   readonly variables: Begun["variables"];
 
   private constructor(path: string, begun: Begun) {
@@ -106,7 +106,7 @@ export class SuiteDirectory extends CampaignFiles {
       stale: shards.find(({ stale }) => stale)?.stale,
       overrides: shards[0]?.overrides,
       origin: shards[0]?.origin,
-      methods: shards[0]?.methods,
+      methods: METHODS,
       variables: Object.fromEntries(
         shards
           .flatMap(({ variables = {} }) => Object.keys(variables))

@@ -34,11 +34,11 @@ export const CellFigures = z
     isOutageLowerBound: z.boolean().exactOptional(),
     /** How many failovers the valid trials have measured. */
     failovers: z.number().exactOptional(),
-    /** The percentage of a run's operations that did not succeed, as a mean over the trials. Missing before release 0.8. */
+    /** The percentage of a run's operations that did not succeed, as a mean over the trials. */
     unserved: z.number().exactOptional(),
     /** The medians over the valid trials. Latencies are in milliseconds, and the others in seconds. */
     medians: byName(WATCHED, z.number().exactOptional()),
-    /** Which of the medians and `unserved` are only lower bounds. Missing before release 0.9. */
+    /** Which of the medians and `unserved` are only lower bounds. */
     lowerBounds: z.array(z.string()).readonly().exactOptional(),
   })
   .readonly();
@@ -94,10 +94,9 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
   return {
     runs: sumOf(made.map(({ runs = 1 }) => runs)),
     operations: sumOf(made.map(({ operations }) => operations)),
-    // Earlier releases counted only the starts of faults.
     faults: sumOf(
       accountsOf(trials)?.uses.map(({ kind, count }) => (kind === "operation" ? 0 : count)) ??
-        made.map(({ injections, faults }) => injections ?? sumOf(faults.map(({ starts }) => starts))),
+        made.map(({ injections = 0 }) => injections),
     ),
     ...(worst && { longestOutage }),
     ...(unavoidableOutage > 0 && { unavoidableOutage }),
@@ -111,7 +110,7 @@ export function figuresOfCell(trials: readonly Trial[]): CellFigures {
 }
 
 interface Counts extends Pick<CellFigures, "runs" | "operations"> {
-  /** The nights of early releases did not count faults. */
+  /** Undefined if no test has figures. */
   readonly faults: number | undefined;
 }
 

@@ -24,13 +24,14 @@ const cell = (id: string, state: CellSummary["state"], more: Partial<CellSummary
   broken: 0,
   operations: 100,
   seconds: 10,
-  toothless: [],
+  ineffectiveFaults: [],
   ...more,
 });
 const finding: SuiteFinding = {
   signature: "linearizable: stale <read>",
   summary: "process 1 read | 2\nafter <3>",
   known: false,
+  tracked: [],
   trials: 4,
   cells: ["broke"],
   example: { cell: "broke", seed: 7, run: "store/register/x", repeat: "npx faultline run --seed 7" },
@@ -48,11 +49,13 @@ const summary: SuiteSummary = {
   cells: [
     cell("fine", "valid"),
     cell("broke", "invalid"),
-    cell("empty", "vacuous", { toothless: ["pause"] }),
+    cell("empty", "vacuous", { ineffectiveFaults: ["pause"] }),
     cell("docker", "impossible", { impossible: "there is no Docker" }),
     cell("harness", "broken"),
     cell("later", "not run"),
   ],
+  scope: { checked: [], notCompared: [], notTried: [] },
+  tracked: [],
   findings: [finding],
   gone: ["watch: lost event"],
   broken: [{ cell: "harness", seed: 3, summary: "out of files" }],
@@ -112,6 +115,7 @@ describe("a night that has become slower", () => {
         tested: {
           ...{ kind: "plan", system: "raftkv", place: "simulated", workload: "register", nodes: 3 },
           ...{ settings: [], digest: "", faults: ["partition"], checkers: ["linearizable"] },
+          guarantees: ["linearizability"],
         },
         figures: { runs: 3, operations: 2114, faults: 19, longestOutage: 2.1, medians: { failover } },
       }),
@@ -235,8 +239,9 @@ it("says once why a test has no verdict, and claims nothing for that test", asyn
   const [first, second] = outcome.cells;
   const why = "no write was acknowledged";
   const figures = { ...first.figures, longestOutage: 0, unserved: 12.5 };
+  const tested = { ...first.tested, faults: [], checkers: [], guarantees: [] };
   const cells = [
-    { ...first, state: "unknown", valid: 0, unknown: 1, undecided: `writes: ${why}`, figures },
+    { ...first, state: "unknown", valid: 0, unknown: 1, undecided: `writes: ${why}`, figures, tested },
     second,
   ];
   const notCompared = cells.map(({ id }) => ({ what: `durability in the test "${id}"`, why }));
@@ -275,7 +280,7 @@ it("prints a green night in a few lines, with the sum of its tests' runs", () =>
   const [{ outcome }] = greenNights(1, 2);
   const [first, search] = outcome.cells;
   const cells = [first, { ...search, figures: { ...search.figures, runs: 1_195 } }];
-  const uncompared = [{ cell: first.id, figure: "latency", why: "same seeds" }];
+  const uncompared = [{ cell: first.id, figure: "latency", why: "no earlier night" }];
   const trend = { nights: 1, compared: [], uncompared, unchecked: [], slowdowns: [] };
   const printed = (isVerbose: boolean): string[] =>
     terminalLines(summaryOfSuite({ ...outcome, cells, trend }, ""), { isVerbose, rest: "" }).map(plain);

@@ -8,6 +8,8 @@ import type { TestResult } from "../../../reports/night/night.ts";
 import type { TrackedFinding } from "../../findings/finding.ts";
 import { tallyOf, whyUndecided } from "../../findings/words.ts";
 import { type Commit, shortHash } from "../../store/commit.ts";
+import { withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
 import type { Listing } from "../output/files.ts";
 import {
   errorSection,
@@ -36,7 +38,7 @@ const LONGEST_SUBJECT = 80;
 export const SUITES: Listing<SuiteSummary> = {
   folder: "suites",
   file: "summary.json",
-  schema: SuiteSummary,
+  schema: withFormats(SuiteSummary, MIGRATIONS.night),
   describe: (suite) => ({
     started: suite.started,
     commit: suite.commit,
@@ -226,7 +228,7 @@ type Caveat = readonly [string, ...Text[]];
 
 /** What a reader must know besides the scope. Only the first `most` inconclusive tests are explained. */
 export function caveatsOfNight(
-  { cells, unbuilt, stale, trend, overrides = [] }: SuiteSummary,
+  { cells, stale, trend, overrides = [] }: SuiteSummary,
   most = Infinity,
 ): Caveat[] {
   // A night records --attach and --endpoints only as their backend, which the user has not typed.
@@ -239,7 +241,6 @@ export function caveatsOfNight(
       : ", and the charts of its trends leave out nights with other flags",
   ];
   return [
-    ...(unbuilt ? [unbuiltFact(unbuilt)] : []),
     ...(stale === undefined ? [] : [staleFact(stale)]),
     ...(overrides.length > 0 ? [flags] : []),
     ...cells
@@ -253,17 +254,6 @@ export function caveatsOfNight(
     ...cells.flatMap(({ id, variation }): Caveat[] =>
       variation ? [[`the test ${id} failed in a run that differs from its file: ${variation}`]] : [],
     ),
-  ];
-}
-
-function unbuiltFact([first = "", ...rest]: readonly string[]): Caveat {
-  return [
-    "the code that ran may be older than this commit: the project uses ",
-    span("code", first),
-    rest.length > 0 ? ` and ${counted(rest.length, "other file")}` : "",
-    ", which Git ignores and Faultline may not have built. Build before each night, since a system's ",
-    span("code", "build"),
-    " command covers only what its nodes run",
   ];
 }
 

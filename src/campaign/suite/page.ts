@@ -1,4 +1,4 @@
-/** Maps a night of any release, and the nights before it, to the data of its page. */
+/** Maps a night, and the nights before it, to the data of its page. */
 
 import { join } from "node:path";
 import type { Omission, Omissions } from "../../../core/scope.ts";
@@ -36,7 +36,7 @@ import { caveatsOfNight, commitInWords, isUnfinished, SUITES, savingFact, summar
 import { nameOfTest } from "./scope.ts";
 import { NIGHTS } from "./suite.ts";
 import type { CellSummary, SuiteSummary } from "./summary.ts";
-import { guaranteesIn, testedInWords } from "./tested.ts";
+import { testedInWords } from "./tested.ts";
 
 interface PastNight {
   readonly summary: SuiteSummary;
@@ -65,7 +65,7 @@ export async function pageOfNight(
   const { headline, findings = [], sections = [] } = summary;
   const nights = lastNights(suite, earlier);
   const previous = nights.at(-2)?.page;
-  const tests = suite.cells.map((cell) => testOf(withoutUndecided(cell), suite, nights, findings));
+  const tests = suite.cells.map((cell) => testOf(cell, suite, nights, findings));
   const errors = broken
     .slice(0, 1)
     .map((first) => `The test ${first.cell} could not be run: ${abridged(first.summary, LONGEST_ERROR)}`);
@@ -120,22 +120,14 @@ export async function pageOfNight(
 /** The omissions without those that only repeat why a test is inconclusive. */
 function unstatedIn({ cells, scope }: SuiteSummary): Omissions {
   const explained = cells.filter(isInconclusive).slice(0, MOST_EXPLAINED);
-  // Earlier releases did not quote the name of a test.
   const isOf = ({ id }: CellSummary, what: string): boolean =>
-    cells.length === 1 || [nameOfTest(id), `test ${id}`].some((name) => what.endsWith(` in ${name}`));
+    cells.length === 1 || what.endsWith(` in ${nameOfTest(id)}`);
   const isNew = ({ what, why, detail = why }: Omission): boolean =>
     !explained.some((cell) => isOf(cell, what) && whyInconclusive(cell).includes(detail));
   return {
-    notCompared: scope?.notCompared.filter(isNew) ?? [],
-    notTried: scope?.notTried.filter(isNew) ?? [],
+    notCompared: scope.notCompared.filter(isNew),
+    notTried: scope.notTried.filter(isNew),
   };
-}
-
-/** Earlier releases counted the faults and checkers of runs without a verdict as tested. */
-function withoutUndecided(cell: CellSummary): CellSummary {
-  const { tested, valid, invalid } = cell;
-  if (tested?.kind !== "plan" || valid + invalid > 0) return cell;
-  return { ...cell, tested: { ...tested, faults: [], checkers: [], guarantees: [] } };
 }
 
 /** The last nights that had tonight's overrides, oldest first and ending with tonight. */
@@ -248,7 +240,7 @@ function detailsOf(
   const details: Record<string, Text> = {
     Result: remarkOn(cell, suite),
     [valid + cell.invalid > 0 ? "Tested" : "Setup"]: tested && testedInWords(tested),
-    Guarantees: tested && listed(guaranteesIn(tested)),
+    Guarantees: tested && listed(tested.guarantees),
     Settings: tested?.settings.length && span("code", tested.settings.join(" ")),
     Extent: counts.runs && `${countsInWords(counts)}${elapsed ? `, in ${lasting(elapsed * 1e6)}` : ""}`,
     Operations:
@@ -316,9 +308,7 @@ function slowdownsOf(
 
 /** The command that lists every commit that may have caused one of these slowdowns. */
 function logCommandOf(all: readonly Slowdown[]): string | undefined {
-  const ends = all
-    .flatMap(({ between, atWidest = between }) => [...atWidest])
-    .sort((a, b) => (a.started < b.started ? -1 : 1));
+  const ends = all.flatMap(({ between }) => [...between]).sort((a, b) => (a.started < b.started ? -1 : 1));
   const [from, to] = [ends[0], ends.at(-1)].map((night) => night?.commit && shortHash(night.commit.hash));
   return from && to && from !== to ? `git log ${from}..${to}` : undefined;
 }

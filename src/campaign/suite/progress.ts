@@ -215,14 +215,15 @@ export class SuiteProgress {
 
 function textOf(
   state: CellEvent["state"],
-  { impossible, toothless, incomplete }: CellSummary,
+  { impossible, ineffectiveFaults, incomplete }: CellSummary,
   trials: readonly Trial[],
 ): string {
   const summaryOf = (status: string): string =>
     trials.find((trial) => trial.status === status)?.summary ?? "";
   if (state === "review") return `a failure that resembles an accepted finding: ${summaryOf("invalid")}`;
   if (state === "broken" || state === "unknown") return summaryOf(state);
-  if (state === "vacuous") return incomplete ?? `these faults never took effect: ${toothless.join(", ")}`;
+  if (state === "vacuous")
+    return incomplete ?? `these faults never took effect: ${ineffectiveFaults.join(", ")}`;
   return impossible ?? countsInColumns(figuresOfCell(trials));
 }
 

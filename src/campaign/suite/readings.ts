@@ -32,11 +32,11 @@ const CellReadings = z.object({
   settings: z.string(),
   isReal: z.boolean(),
   figures: z.record(z.string(), z.array(z.tuple([z.number(), z.number().min(0)]).readonly()).readonly()),
-  /** For a metric, the seeds whose readings are only lower bounds. Missing before release 0.9. */
+  /** For a metric, the seeds whose readings are only lower bounds. */
   lowerBounds: z.record(z.string(), z.array(z.number()).readonly()).exactOptional(),
-  /** How many further runs have not passed. Missing before release 0.9. */
+  /** How many further runs have not passed. */
   dropped: z.int().min(0).exactOptional(),
-  /** What the runs have run from outside the repository, if anything. Missing before release 0.9. */
+  /** What the runs have run from outside the repository, if anything. */
   outside: z.array(OutsideCode).readonly().exactOptional(),
 });
 type CellReadings = z.infer<typeof CellReadings>;
@@ -48,7 +48,7 @@ export const READINGS: Shelf<readonly CellReadings[]> = {
   indent: 0,
 };
 
-/** Stored digests begin with this text, so it stays the same in later releases. */
+/** Every stored digest includes this text, so it must not change. */
 const DIGEST_FORMAT = "0.7.0";
 
 /**

@@ -11,6 +11,7 @@ import type { Acceptance } from "../../findings/accepted.ts";
 import { whyOtherCluster } from "../../findings/backends/clusters.ts";
 import { changedOptionsOf } from "../../findings/changed-checks.ts";
 import type { Retest, TrackedFinding } from "../../findings/finding.ts";
+import { NO_CONDITIONS } from "../../findings/finding.ts";
 import { isSubset } from "../../findings/pattern.ts";
 import type { FindingRecord } from "../../findings/records.ts";
 import { hasSettingsOf } from "../../findings/review/recall.ts";
@@ -172,6 +173,7 @@ class SuiteReview {
         patterns,
         why: "an error has kept its script from running",
         needs: "",
+        conditions: NO_CONDITIONS,
         isProven: false,
         seen: { first, last, campaigns, trials },
         fails: false,

@@ -25,7 +25,7 @@ const attempt = (validity: Attempt["validity"], anomaly = "stale read", traceHas
   validity,
   summary: validity,
   counts: { operations: 10, events: 100, virtualSeconds: 5 },
-  faults: [{ fault: "kill", starts: 1, bites: 2 }],
+  faults: [{ fault: "kill", starts: 1, hits: 2 }],
   traceHash,
   failures: validity === "invalid" ? anomaly.split(" + ").map(found) : [],
   figures: { latency: 2 },
@@ -193,7 +193,7 @@ describe("a failing trial", () => {
     await conduct([cell("a", 2)], [], bench, all);
     expect(bench.trials).toMatchObject([
       { status: "broken", summary: "seed 0: out of files" },
-      { status: "valid", faults: [{ fault: "kill", starts: 1, bites: 2 }] },
+      { status: "valid", faults: [{ fault: "kill", starts: 1, hits: 2 }] },
     ]);
     const resumed = new Bench();
     await conduct([cell("a", 2)], bench.trials, resumed, all);
@@ -308,7 +308,7 @@ it.each([
     const next = left.shift();
     if (next === "cut") throw new OutOfTime();
     if (next !== "vacuous") return attempt(next);
-    return { ...attempt("valid"), faults: [{ fault: "kill", starts: 1, bites: 0 }] };
+    return { ...attempt("valid"), faults: [{ fault: "kill", starts: 1, hits: 0 }] };
   };
   const cells = [cell("a", 1, { place: "docker" })];
   await conduct(cells, [], bench, all);

@@ -293,7 +293,6 @@ function trialOf(
 ): Trial {
   const { validity, summary, failures, counts, faults, figures, phenomena, scope, assertions } = attempt;
   const { runs, injections, workload, cpuSeconds } = attempt;
-  const [first] = failures;
   const seen = [attempt, ...reruns].flatMap(({ violations, traits, duration }) =>
     traits ? { violations, traits, ...(duration && { duration }) } : [],
   );
@@ -302,10 +301,10 @@ function trialOf(
     seed,
     status: validity,
     summary,
-    ...(scope && { scope }),
+    scope,
     ...(cell.hunt && workload && { strategy, workload, ...(cpuSeconds !== undefined && { cpuSeconds }) }),
     ...(assertions && { assertions }),
-    ...(first && { failure: { checker: first.checker, anomaly: first.anomaly }, failures }),
+    ...(failures.length > 0 && { failures }),
     ...(seen.length > 0 && { seen, ...(plan && { plan: { ...plan } }) }),
     ...(runs !== undefined && { runs }),
     operations: counts.operations,

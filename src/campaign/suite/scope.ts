@@ -154,8 +154,7 @@ export function scopeOfCell(trials: readonly Trial[]): Scope {
     },
     { notTried: unreachedCode(linesOf(unreached), hasCasesOfService) },
   ]);
-  // A suite that an earlier release has begun has the former name.
-  const names = hasDrawnScripts(scope) ? [DRAWN_SCRIPTS, "drawn scripts"] : [];
+  const names = hasDrawnScripts(scope) ? [DRAWN_SCRIPTS] : [];
   // A sitting that was killed has not said what it missed.
   const run = new Set(trials.flatMap(({ workload }) => (workload ? `workload ${workload}` : [])));
   const notTried = scope.notTried.filter(({ what }) => !names.includes(what) && !run.has(what));

@@ -67,8 +67,6 @@ export const Matrix = z.strictObject({
 });
 export type Matrix = z.infer<typeof Matrix>;
 
-const SINCE = "expected a date such as 2025-01-31, or a time such as 2025-01-31T02:00:00Z";
-
 export const Suite = z.strictObject({
   name: FolderName.describe(
     "the suite's name, which also names its folder; it may have spaces and letters of any language",
@@ -84,12 +82,6 @@ export const Suite = z.strictObject({
   reference: reference.describe(
     "what `maxSlowdown` refers to: the hash or tag of a commit, or a file of figures that ends in `.json`, relative to the suite's file; by default the commit of the first stored night",
   ),
-  compareSince: z
-    .union([z.iso.date(SINCE), z.iso.datetime({ offset: true, error: SINCE })], SINCE)
-    .optional()
-    .describe(
-      "an older way to set `reference`: the first stored night at or after this time, or this date in UTC, gives the commit",
-    ),
 });
 export type Suite = z.infer<typeof Suite>;
 /** A suite as an object, with the fields of a suite file. */

@@ -23,12 +23,13 @@ const trial = (where: string, seed: number, more: Partial<Trial> = {}): Trial =>
   summary: "fine",
   operations: 100,
   seconds: 10,
-  faults: [{ fault: "kill", starts: 1, bites: 1 }],
+  faults: [{ fault: "kill", starts: 1, hits: 1 }],
   elapsed: 5,
   ...more,
 });
-const counted = (fault: string, bites: number) => ({ fault, starts: 1, bites });
-const stale = { status: "invalid", failure: { checker: "linearizable", anomaly: "stale read" } } as const;
+const counted = (fault: string, hits: number) => ({ fault, starts: 1, hits });
+const staleRead = { checker: "linearizable", anomaly: "stale read", summary: "old value" };
+const stale = { status: "invalid", failures: [staleRead] } as const;
 const STALE = "linearizable: stale read";
 
 const sum = (cells: readonly Cell[], trials: readonly Trial[]) =>
@@ -50,7 +51,7 @@ describe("the state of a cell", () => {
     const cells = ["valid", "invalid", "broken", "unknown", "vacuous", "not run"].map((id) => cell(id));
     const found = sum([...cells, cell("impossible", { impossible: "no" })], trials);
     expect(states(found)).toEqual(found.cells.map(({ id }) => id));
-    expect(found.cells.find(({ id }) => id === "vacuous")?.toothless).toEqual(["pause"]);
+    expect(found.cells.find(({ id }) => id === "vacuous")?.ineffectiveFaults).toEqual(["pause"]);
     expect([found.state, suiteExitCode(found)]).toEqual(["broken", 255]);
     expect([found.planned, found.done]).toEqual([12, 8]);
     const without = (...ids: readonly string[]) =>
@@ -82,7 +83,7 @@ describe("the state of a cell", () => {
 
   it("is not made worse by what is known, and by nothing else", () => {
     const known = cell("a", { known: [STALE] });
-    const other = { ...stale, failure: { checker: "linearizable", anomaly: "lost update" } };
+    const other = { ...stale, failures: [{ ...staleRead, anomaly: "lost update" }] };
     const good = sum([known], [trial("a", 0, stale)]);
     expect([states(good), suiteExitCode(good), good.findings[0]?.known]).toEqual([["known"], 0, true]);
     expect(suiteExitCode(sum([known], [trial("a", 0, stale), trial("a", 1, other)]))).toBe(1);
@@ -93,10 +94,7 @@ describe("the state of a cell", () => {
 
 describe("a finding", () => {
   it("is made of every anomaly of a trial, so that a known one hides no other", () => {
-    const failures = [
-      { ...stale.failure, summary: "old value" },
-      { checker: "set", anomaly: "lost element", summary: "7 is gone" },
-    ];
+    const failures = [staleRead, { checker: "set", anomaly: "lost element", summary: "7 is gone" }];
     const trials = [trial("a", 0, { ...stale, failures })];
     const found = sum([cell("a", { known: [STALE] })], trials);
     expect(suiteExitCode(found)).toBe(1);

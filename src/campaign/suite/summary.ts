@@ -7,7 +7,12 @@ import { ineffectiveFaults } from "../../../core/result.ts";
 import { mergeScopes } from "../../../core/scope.ts";
 import { whyScriptIsVacuous } from "../../../core/script/step-scope.ts";
 import { mergeBackends, shownAs } from "../../findings/backends/merge.ts";
-import { NightFinding, type TrackedFinding, TrackedFindingFields } from "../../findings/finding.ts";
+import {
+  NightFinding,
+  NO_CONDITIONS,
+  type TrackedFinding,
+  TrackedFindingFields,
+} from "../../findings/finding.ts";
 import { areAccepted } from "../../findings/review.ts";
 import { isNamed, signatureOf } from "../../findings/violation.ts";
 import { Methods } from "../../metrics/methods.ts";
@@ -55,10 +60,10 @@ const CellSummaryFields = z.object({
   broken: z.number(),
   operations: z.number(),
   seconds: z.number(),
-  /** The real time that its trials took together, in milliseconds. Missing before release 0.8. */
+  /** The real time that its trials took together, in milliseconds. Missing if it was not recorded. */
   elapsed: z.number().exactOptional(),
   /** The requested faults that never took effect. */
-  toothless: z.array(z.string()).readonly(),
+  ineffectiveFaults: z.array(z.string()).readonly(),
   /** Set if a trial has left out something that a pass requires, such as a scheduled fault. This says what, and why. */
   incomplete: z.string().exactOptional(),
   /** Set for a hunt that has checked too little to call a system valid. That alone changes no state. */
@@ -74,10 +79,10 @@ const CellSummaryFields = z.object({
   variation: z.string().exactOptional(),
   /** Why this machine cannot run it. */
   impossible: z.string().exactOptional(),
-  /** What it has tested and measured. Missing in the summaries of earlier releases, and if it cannot run. */
+  /** What it has tested and measured. Missing if it cannot run, or if that was not recorded. */
   tested: Tested.exactOptional(),
   figures: CellFigures.exactOptional(),
-  /** For a hunt: what each strategy has cost and found, and what was used how often. Missing before release 0.8. */
+  /** For a hunt: what each strategy has cost and found, and what was used how often. */
   accounts: Accounts.exactOptional(),
   /** The path of the report of one of its runs: a failing run if one is stored, and otherwise its first. */
   report: z.string().exactOptional(),
@@ -90,7 +95,7 @@ const SuiteFindingFields = z.object({
   summary: z.string(),
   /** The suite lists it as known, or all of `tracked` are accepted. */
   known: z.boolean(),
-  /** The bugs behind it. Missing in the summaries of earlier releases. */
+  /** The bugs behind it. */
   tracked: z
     .array(
       TrackedFindingFields.pick({
@@ -102,8 +107,7 @@ const SuiteFindingFields = z.object({
         accept: true,
       }).readonly(),
     )
-    .readonly()
-    .exactOptional(),
+    .readonly(),
   trials: z.number(),
   cells: z.array(z.string()).readonly(),
   /** The first one that was kept, or else the first. */
@@ -138,8 +142,6 @@ export const SuiteSummary = z
     started: z.string(),
     /** The Git commit that it tested: its `hash`, and `isDirty` if the tree had changes. Missing outside a repository. */
     commit: Commit.exactOptional(),
-    /** Only before release 0.10: the files that Git ignored and that Faultline had not built. */
-    unbuilt: z.array(z.string()).readonly().exactOptional(),
     /**
      * Set if Faultline's own build was out of date with its source code, and says why. The suite's result then has no
      * `commit`, and is never valid.
@@ -152,15 +154,15 @@ export const SuiteSummary = z
      * interrupted, is only one shard, or has `stale` set.
      */
     trend: Trend.exactOptional(),
-    /** The version of the method by which each figure was measured. Missing before release 0.8. */
+    /** The version of the method by which each figure was measured. It is set when the night is concluded. */
     methods: Methods.exactOptional(),
-    /** The flags that changed the suite's plans, such as `--set nodes=5`. Missing in the summaries of earlier releases. */
+    /** The flags that changed the suite's plans, such as `--set nodes=5`, if they were recorded. */
     overrides: z.array(z.string()).readonly().exactOptional(),
     /** The time spent in milliseconds, without interruptions. */
     elapsed: z.number(),
-    /** Each test, each limit on each test and each known bug, with its result. Missing before release 0.9. */
+    /** Each test, each limit on each test and each known bug, with its result. Missing if they were not recorded. */
     declarations: z.array(Declaration).readonly().exactOptional(),
-    /** The passes of the scripts of known bugs that have not failed. Missing before release 0.9. */
+    /** The passes of the scripts of known bugs that have not failed. Missing if they were not recorded. */
     scripts: z.array(ScriptPasses).readonly().exactOptional(),
     /** The bugs that a lost store would lose, and the command that saves them into the repository. */
     unsaved: z
@@ -174,15 +176,14 @@ export const SuiteSummary = z
       .exactOptional(),
     /** It is valid only if all `declarations` have held. */
     state: z.enum(["broken", "invalid", "unknown", "valid"]),
-    /** Missing in the summaries of earlier releases. */
-    scope: ScopeSchema.exactOptional(),
+    scope: ScopeSchema,
     /** True if a signal ended it. */
     isInterrupted: z.boolean().exactOptional(),
     planned: z.number(),
     done: z.number(),
     cells: z.array(CellSummary).readonly(),
-    /** The bugs, each with its history. Missing in the summaries of earlier releases. */
-    tracked: z.array(NightFinding).readonly().exactOptional(),
+    /** The bugs, each with its history. */
+    tracked: z.array(NightFinding).readonly(),
     /** The failing trials by anomaly. */
     findings: z.array(SuiteFinding).readonly(),
     /** The signatures of the findings that are gone. */
@@ -292,15 +293,23 @@ export function canonical(cells: readonly Cell[], recorded: readonly Trial[]): r
     });
 }
 
-/** The findings of a summary of any release. An anomaly that no review has seen is one without an id. */
-export function findingsIn({ tracked = [], findings, started }: SuiteSummary): readonly TrackedFinding[] {
+/** The findings of a night. An anomaly that no review has seen is one without an id. */
+export function findingsIn({ tracked, findings, started }: SuiteSummary): readonly TrackedFinding[] {
   const all = [...tracked];
-  for (const { example, summary, since, suites, tracked: behind = [], ...rest } of findings) {
+  for (const { example, summary, since, suites, tracked: behind, ...rest } of findings) {
     const { run, repeat = "" } = example;
     const seen = { first: since, last: started, campaigns: suites, trials: rest.trials };
     const bare = { id: "", state: suites === 1 ? "new" : "ongoing", headline: summary, seen } as const;
     const stored = run && { stored: { directory: run, report: `${run}/report.html`, repeat } };
-    const common = { needs: "", isProven: false, patterns: [], fails: !rest.known, ...rest, ...stored };
+    const common = {
+      needs: "",
+      conditions: NO_CONDITIONS,
+      isProven: false,
+      patterns: [],
+      fails: !rest.known,
+      ...rest,
+      ...stored,
+    };
     for (const each of behind.length > 0 ? behind : [bare])
       if (all.every(({ id }) => id === "" || id !== each.id)) all.push({ ...common, ...each });
   }
@@ -373,7 +382,7 @@ function summaryOf(cell: Cell, trials: readonly Trial[], { tracked, shown }: Rev
       elapsed: trials.reduce((sum, { elapsed, began = elapsed }) => sum + elapsed - began, 0),
     }),
     ...(accounts && { accounts: withFindings(accounts, findersIn(trials, { tracked, shown })) }),
-    toothless: ineffective,
+    ineffectiveFaults: ineffective,
     ...(incomplete !== undefined && { incomplete }),
     ...(cell.hunt && isTooShort(cell, trials) && { isTooShort: true }),
     ...(undecided && { undecided }),

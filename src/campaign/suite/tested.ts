@@ -22,11 +22,11 @@ export const Tested = z
     place: z.string(),
     /** Missing if the cell's runs may differ in them. */
     workload: z.string().optional(),
-    /** The kind of client that the workload uses. Missing before release 0.9. */
+    /** The kind of client that the workload uses, if that is known. */
     client: z.string().optional(),
     nodes: z.number().optional(),
     target: z.string().optional(),
-    /** The clients' timeout in seconds. Missing before release 0.8. */
+    /** The clients' timeout in seconds, if that is known. */
     timeout: z.number().optional(),
     /** The options that the suite sets, each as "path=value". */
     settings: z.array(z.string()).readonly(),
@@ -35,8 +35,8 @@ export const Tested = z
     /** The faults that took effect, and the checkers that checked something, in the runs that have a verdict. */
     faults: z.array(z.string()).readonly(),
     checkers: z.array(z.string()).readonly(),
-    /** What those checkers stand for, in words. Missing before release 0.8. */
-    guarantees: z.array(z.string()).readonly().optional(),
+    /** What those checkers stand for, in words. */
+    guarantees: z.array(z.string()).readonly(),
   })
   .readonly();
 export type Tested = z.infer<typeof Tested>;
@@ -80,13 +80,6 @@ function effectiveTarget(
   if (typeof target !== "string") return undefined;
   const stated = { plan, layers: [layerOfSet({ target })], isSearched: hunt ?? explore };
   return idleSettings([stated], project).length === 0 ? target : undefined;
-}
-
-/** Earlier releases stored only the names of the checkers. */
-export function guaranteesIn({ guarantees, checkers }: Tested): readonly string[] {
-  return (
-    guarantees ?? guaranteesOf({ checked: checkers.map((what) => ({ kind: "checker", what, count: 1 })) })
-  );
 }
 
 /** "workload register on raftkv (3 nodes, simulated), under partition and kill" */

@@ -3,12 +3,14 @@
 import { z } from "zod";
 import type { Tallies } from "../../../checkers/isolation/checker.ts";
 import { groupBy } from "../../../core/history/group.ts";
-import { Failure, FailureFields } from "../../../core/result/failure.ts";
+import { type Failure, FailureFields } from "../../../core/result/failure.ts";
 import { OmissionSchema, ScopeSchema } from "../../../core/result/schemas.ts";
 import type { RunResult } from "../../../core/result.ts";
 import { FaultCount, RunResultFields } from "../../../core/result.ts";
 import { Seen } from "../../findings/sightings.ts";
 import { signatureOf } from "../../findings/violation.ts";
+import { withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
 import { Accounts } from "../hunt/accounts.ts";
 import type { Observation } from "../observation/observation.ts";
 import { Unreached } from "../observation/unreached.ts";
@@ -68,12 +70,9 @@ export const TrialFields = z.object({
   /** Whether a usage error broke it, rather than an internal one. */
   refused: z.boolean().exactOptional(),
   summary: z.string(),
-  /** Missing on an internal error, and in the trials of earlier releases. */
+  /** Missing if the trial is broken. */
   scope: ScopeSchema.exactOptional(),
-  /**
-   * The seed of a hunt, on the trial whose scope and counts include the hunt's cases. Earlier releases have such a trial
-   * for each round of scripts, with the scope of all rounds so far.
-   */
+  /** The seed of a hunt, on the trial whose scope and counts include the hunt's cases. */
   search: z.number().exactOptional(),
   /** Beside `search`: what that search has never drawn or reached. Another shard may have done so. */
   missed: z.array(OmissionSchema).readonly().exactOptional(),
@@ -83,14 +82,12 @@ export const TrialFields = z.object({
   unreached: Unreached.exactOptional(),
   checkedRounds: z.number().exactOptional(),
   checkedScripts: z.number().exactOptional(),
-  /** For a single run of a hunt: its strategy, its workload and its CPU time. Missing before release 0.8. */
+  /** For a single run of a hunt: its strategy, its workload and its CPU time. */
   strategy: z.string().exactOptional(),
   workload: z.string().exactOptional(),
   cpuSeconds: z.number().exactOptional(),
   /** In a hunt: the accounts of a trial that includes cases, and the faults that the hunt may draw. */
   accounts: Accounts.exactOptional(),
-  /** The first of `failures`, and all that release 0.1.0 kept. */
-  failure: Failure.exactOptional(),
   failures: z.array(Found).readonly().exactOptional(),
   /** The violations of each run that failed, the trial's own first. A case has a plan of its own. */
   seen: z
@@ -112,18 +109,18 @@ export const TrialFields = z.object({
   /** How many runs it made, if it explored or repeated a scenario. */
   runs: z.number().exactOptional(),
   operations: z.number(),
-  /** How many faults were injected in all its runs. Missing in the trials of earlier releases. */
+  /** How many faults were injected in all its runs. Missing if the trial is broken. */
   injections: z.number().exactOptional(),
   /** The duration of the history, in virtual or real time. */
   seconds: z.number(),
   faults: z.array(FaultCount).readonly(),
   /** Missing on an internal error. */
   figures: z.record(z.string(), z.number()).readonly().exactOptional(),
-  /** The metrics among `figures` whose true values may be far higher. Missing before release 0.9. */
+  /** The metrics among `figures` whose true values may be far higher. */
   lowerBounds: z.array(z.string()).readonly().exactOptional(),
   /** Set if the run has failed, and yet has come to its end with all its nodes. */
   isWhole: z.literal(true).exactOptional(),
-  /** What its nodes have run from outside the repository, if anything. Missing before release 0.9. */
+  /** What its nodes have run from outside the repository, if anything. */
   outside: z.array(OutsideCode).readonly().exactOptional(),
   phenomena: TalliesSchema.exactOptional(),
   /** Where the run is kept, and the line that repeats it; missing if it was not kept. */
@@ -134,19 +131,19 @@ export const TrialFields = z.object({
   retried: Retry.readonly().exactOptional(),
   /** Milliseconds that the suite had run when the trial was over, interruptions left out. */
   elapsed: z.number(),
-  /** The same for when the trial began. Missing before release 0.8. */
+  /** The same for when the trial began, if that is known. */
   began: z.number().exactOptional(),
 });
 export interface Trial extends Readonly<z.infer<typeof TrialFields>> {}
-export const Trial: z.ZodType<Trial> = TrialFields;
+export const Trial: z.ZodType<Trial> = withFormats(TrialFields, MIGRATIONS.trial);
 
 /** A run that fails may end early, and its figures then do not count. An accepted bug may fail every run of a test. */
 export function hasFigures({ status, isWhole }: Pick<Trial, "status" | "isWhole">): boolean {
   return status === "valid" || (status === "invalid" && isWhole === true);
 }
 
-export function failuresIn({ failure, failures, summary }: Trial): readonly Found[] {
-  return failures ?? (failure === undefined ? [] : [{ ...failure, summary }]);
+export function failuresIn({ failures = [] }: Trial): readonly Found[] {
+  return failures;
 }
 
 /**

@@ -3,20 +3,22 @@
  * passes until the user has restored or deleted it. A night that was interrupted or killed has fewer files, but no damaged
  * one: files are written atomically, and a torn last line of trials.jsonl is ignored.
  */
+
 import { join } from "node:path";
-import { z } from "zod";
 import { slashed } from "../../../cluster/files.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { FindingRecords } from "../../findings/records.ts";
 import { quote } from "../../run/repeat-line.ts";
 import type { CampaignFiles, JsonFile } from "../../store/campaign-files.ts";
-import { readPart } from "../../store/run-files.ts";
+import { isPageOfInterruptedNight } from "../../store/migrations/pages.ts";
 import { problemOf } from "../../store/stored-json.ts";
+import { textOfPage } from "../../store/stored-page.ts";
 import { PAGE } from "../output/files.ts";
 import { BEGUN, SuiteDirectory } from "./directory.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { READINGS } from "./readings.ts";
 import type { Unreadable } from "./summary.ts";
+import { Trial } from "./trial.ts";
 
 export const NIGHT_FILES: readonly JsonFile<unknown>[] = [SUITES, INTERRUPTED_NIGHTS, BEGUN, READINGS];
 
@@ -57,11 +59,11 @@ export function problemOfNight(night: CampaignFiles): string | undefined {
 
 /** A full disk leaves the file of trials empty, or with a part of its first line. A damaged file may have trials. */
 export function hasTrials(night: CampaignFiles): boolean {
-  return unlessThrown(() => [...night.trials(z.unknown())].length) !== 0;
+  return unlessThrown(() => Iterator.from(night.trials(Trial)).some(() => true), true);
 }
 
-/** For a night with a page. Releases 0.4 and 0.5 marked an interrupted night only by the command on its page. */
+/** For a night with a page. */
 function wasFinished(night: CampaignFiles): boolean {
   if (night.has(INTERRUPTED_NIGHTS.file)) return false;
-  return night.has(READINGS.file) || !readPart(join(night.path, PAGE), 0, Infinity)?.includes("--resume");
+  return !isPageOfInterruptedNight(textOfPage(join(night.path, PAGE)) ?? "", night.has(READINGS.file));
 }

@@ -69,8 +69,7 @@ const entryWith = (plan: z.ZodType<PlanInput>) =>
     input: plan,
     /** How a guided sweep drew the input. */
     draft: Draft.exactOptional(),
-    /** Missing in the journals of the first releases. */
-    seconds: z.number().default(0),
+    seconds: z.number(),
     cpuSeconds: z.number(),
   });
 type Entry = Readonly<z.infer<ReturnType<typeof entryWith>>>;

@@ -182,7 +182,7 @@ async function review({ scope, results }: Swept, plan: Plan, session: Session): 
   const sightings = new Sightings();
   for (const result of results) {
     const { seed, input, kept, shrunk } = result;
-    const { violations = [], traits, duration } = result.seen ?? result;
+    const { violations, traits, duration } = result;
     const stored = kept && { directory: dirname(kept.report), report: kept.report, repeat: kept.repeat };
     sightings.add(seed, input.workload ?? plan.workload, input, {
       violations,

@@ -7,7 +7,6 @@ import { Failure, failureOf } from "../../../core/result/failure.ts";
 import { RunResultFields } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { Seen } from "../../findings/sightings.ts";
 import { RunSummary, runInMemory, type StoredRun } from "../../run/stored-run.ts";
 import type { TrialContext, TrialKind } from "../executor/executor.ts";
 import { Observation, observe } from "../observation/observation.ts";
@@ -30,7 +29,6 @@ export const SeedResult = z
   .object({
     ...TrialResultFields.shape,
     ...RunResultFields.pick({ vacuous: true, reached: true }).shape,
-    violations: TrialResultFields.shape.violations.default([]),
     seed: z.number(),
     /** Checkers that found something. */
     found: z.array(z.string()).readonly(),
@@ -38,8 +36,6 @@ export const SeedResult = z
     undecided: z.array(z.string()).readonly(),
     /** Its signature, if it is invalid for a reason that has one. */
     failure: Failure.optional(),
-    /** Where the journals of earlier releases have the violations. */
-    seen: Seen.exactOptional(),
     /** Set if the run was stored. It may come from a worker or a shard, and so is untrusted. */
     kept: RunSummary.exactOptional(),
   })

@@ -59,7 +59,7 @@ describe("limits without a goal", () => {
 describe("a CPU limit that never throttled", () => {
   const base = { faults: ["cpu-slow"], faultSchedule: [{ at: 0, fault: "cpu-slow" }] };
   function printedAfter(why: string, unseen: number): string {
-    const faults = [{ fault: "cpu-slow", starts: 1, bites: 0, unseen }];
+    const faults = [{ fault: "cpu-slow", starts: 1, hits: 0, unseen }];
     const scope = {
       checked: [],
       notCompared: [],

@@ -68,11 +68,8 @@ export type TuneSettings = {
   readonly overrides?: Overrides | undefined;
   /** The path of the study's file, or the name of a built-in study. */
   readonly source?: string | undefined;
-  /**
-   * The configurations that cannot run. It is missing if a release up to 0.7.0 began the study, whose remaining runs then
-   * get that release's pinned clients and default faults.
-   */
-  readonly skipped?: Skipped | undefined;
+  /** The configurations that cannot run. */
+  readonly skipped: Skipped;
 };
 
 export interface TuneChoices {
@@ -170,7 +167,7 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
         searchSeconds: z.number().optional(),
         overrides,
         source,
-        skipped: Skipped.optional(),
+        skipped: Skipped,
       }),
     );
     const study = withoutSkipped(parseStudy(stored.study, directory.path), stored.skipped);
@@ -201,7 +198,7 @@ export const tunings: CampaignKind<TuneSettings, Listed<Reading>, Conclusion> = 
 
 /** Throws UsageError if the plans show that no run could measure the goal, a limit, or the operation of a metric. */
 function requireData(study: Study, candidates: readonly Candidate[], project: Registry): void {
-  const planned = candidates.map(({ plan: given, weather: networkFaults }) => {
+  const planned = candidates.map(({ plan: given, networkFaults }) => {
     const plan = resolve(given, project);
     return {
       plan,
@@ -252,16 +249,15 @@ function warnOfFewSeeds({ goal, seeds, addsSeeds, settings }: Study, session: Se
 }
 
 export function candidatesIn(
-  { study, skipped }: TuneSettings,
+  { study }: TuneSettings,
   { project }: Session,
   require: (plan: PlanInput) => void,
 ): readonly Candidate[] {
-  const isOld = skipped === undefined;
   const complete = (plan: PlanInput): PlanInput => {
-    const whole = withDefaults(isOld ? { ...plan, clientFailover: false } : plan, project);
+    const whole = withDefaults(plan, project);
     return withMeasuredLoad(withStudyLoad(whole, study.metrics, project), project);
   };
-  return candidatesOf(study, require, complete, isOld);
+  return candidatesOf(study, require, complete);
 }
 
 export class Tuning
@@ -347,11 +343,11 @@ export class Tuning
 
   protected taskAt(trial: number): TuneTask {
     const { length } = this.#candidates;
-    const { plan, weather, ramp } = this.#candidates[trial % length] as Candidate;
+    const { plan, networkFaults, ramp } = this.#candidates[trial % length] as Candidate;
     const { limits, margin } = this.#study;
     return {
       plan,
-      weather,
+      networkFaults,
       seed: this.#study.first + Math.floor(trial / length),
       wanted: this.#study.metrics,
       keep: !this.#hasReportBefore(trial),

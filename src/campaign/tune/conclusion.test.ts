@@ -26,7 +26,7 @@ function concluded(truths: { readonly [setting: string]: Truth }, seeds = 12, fi
     network: "lan",
     setting,
     plan: {},
-    weather: [],
+    networkFaults: [],
     readings: Array.from({ length: seeds }, (_, i): Reading => {
       const random = seededRandom(first + i);
       const luck = random.fork("of the seed").next();
@@ -50,7 +50,7 @@ it("does not recommend a setting of which no run could be checked", () => {
   const samples = { outage: { value: 1 }, "false-elections": { value: 0, exposure: 100 } };
   const standing = (...validities: Reading["validity"][]) => {
     const readings = validities.map((validity, seed) => ({ seed, validity, summary: "", samples }));
-    const only = { network: "lan", setting: "any", plan: {}, weather: [], readings };
+    const only = { network: "lan", setting: "any", plan: {}, networkFaults: [], readings };
     return conclude(parseStudy(input, "s"), [only]).rated[0]?.standing;
   };
   expect([standing("unknown", "unknown"), standing("unknown", "valid")]).toEqual(["doubtful", "best"]);
@@ -105,13 +105,13 @@ describe("a conclusion", () => {
     );
     const again = conclude(
       study,
-      rated.map((each) => ({ ...each, weather: [] })),
+      rated.map((each) => ({ ...each, networkFaults: [] })),
     );
     expect(again.rated.map(({ standing }) => standing)).toEqual(["best", "bad"]);
     const rare = conclude(
       { ...study, limits: { "false-elections": 0.01 } },
       concluded({ calm: { outage: 2, elections: 0 }, rare: { outage: 1, elections: 0.1 } }, 12).rated.map(
-        (each) => ({ ...each, weather: [] }),
+        (each) => ({ ...each, networkFaults: [] }),
       ),
     );
     expect(rare.rated[1]?.standing).toBe("doubtful");
@@ -119,7 +119,7 @@ describe("a conclusion", () => {
 
   it("without a goal, gives the range of the first metric that has data", () => {
     const { goal: _, ...study } = parseStudy(input, "s");
-    const measured = conclusion.rated.slice(2).map((each) => ({ ...each, weather: [] }));
+    const measured = conclusion.rated.slice(2).map((each) => ({ ...each, networkFaults: [] }));
     expect(conclude({ ...study, limits: {}, metrics: ["latency", "outage"] }, measured).answer).toMatch(
       / The mean outage ranges from [\d.]+ s \(unsafe\) to [\d.]+ s \(slow\)\. Broke a guarantee: unsafe\./,
     );

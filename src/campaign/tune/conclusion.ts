@@ -1,12 +1,12 @@
 /** Turns measurements into a recommendation: what to set, what to avoid, and how certain that is. */
 
 import { z } from "zod";
-import { groupBy } from "../../../core/history/group.ts";
-import { ScopeOrEmpty, unchecked } from "../../../core/result/schemas.ts";
+import { ScopeSchema, unchecked } from "../../../core/result/schemas.ts";
 import { mergeScopes, type Scope } from "../../../core/scope.ts";
 import { sumOf } from "../../../core/statistics.ts";
 import { METHODS, Methods } from "../../metrics/methods.ts";
-import { MARGIN } from "../../metrics/metric.ts";
+import { withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
 import { amount, cutShort, located, scopeOfTrial, undecided, unmet } from "../scope.ts";
 import { fullAnswerIn, inFull, vacuousAnswer, warningOf } from "./answer/answer.ts";
 import { measuringGaps } from "./answer/measuring-gaps.ts";
@@ -19,7 +19,6 @@ import { overriddenNetworks } from "./idle.ts";
 import { isAlone, Skipped } from "./impossible.ts";
 import { type Overrides, overridesNote } from "./overrides.ts";
 import { violationIn } from "./rating/flaws.ts";
-import { withLimitsChecked } from "./rating/limits.ts";
 import { rate } from "./rating/rate.ts";
 import { type Measurement, Rated } from "./rating/rated.ts";
 import { conditionsOf, remarksOn } from "./remarks.ts";
@@ -29,11 +28,11 @@ import type { Study } from "./study.ts";
 import { untestedAmong, untestedIn, untestedSentences } from "./untested.ts";
 import { few } from "./words.ts";
 
-/** The rules for a study's file differ between releases, so only what a comparison and a list use is validated. */
+/** A stored study is never run, so only what a comparison and a list use is validated. */
 const StudyHead = z.object({
   question: z.string(),
   goal: z.string().optional(),
-  margin: z.number().positive().optional(),
+  margin: z.number().positive(),
   metrics: z.array(z.string()).optional(),
   limits: z.record(z.string(), z.number()).optional(),
 });
@@ -55,7 +54,7 @@ const ConclusionFields = z.object({
     .object({ reason: z.string(), command: z.string().exactOptional() })
     .readonly()
     .exactOptional(),
-  /** Set if the budget ran out before the study had made all of its runs. Missing before release 0.9. */
+  /** Set if the budget ran out before the study had made all of its runs. */
   outOfTime: OutOfTime.exactOptional(),
   /** The finished runs that `rated` leaves out, because the study ended before all configurations had run their seeds. */
   spareRuns: z.number().exactOptional(),
@@ -77,10 +76,10 @@ const ConclusionFields = z.object({
     })
     .readonly()
     .exactOptional(),
-  scope: ScopeOrEmpty,
-  /** The number of the method by which each metric was measured. Missing before release 0.9. */
-  methods: Methods.exactOptional(),
-  /** The real time that the runs of each configuration took together. Missing before release 0.8. */
+  scope: ScopeSchema,
+  /** The number of the method by which each metric was measured. */
+  methods: Methods,
+  /** The real time that the runs of each configuration took together, if it was recorded. */
   times: z
     .array(z.object({ setting: z.string(), network: z.string(), seconds: z.number() }).readonly())
     .readonly()
@@ -91,18 +90,7 @@ const ConclusionFields = z.object({
 });
 /** The result of {@link tune}. */
 export interface Conclusion extends Readonly<z.infer<typeof ConclusionFields>> {}
-export const Conclusion: z.ZodType<Conclusion> = ConclusionFields;
-
-/** Fills in what an earlier release did not store. A study without a margin has no ratios either, and is rated again. */
-export function upgraded(stored: Conclusion): Conclusion {
-  const study = { ...stored.study, margin: stored.study.margin ?? MARGIN.simulated };
-  const rated = [...groupBy(stored.rated, ({ network }) => network).values()].flatMap((all) => {
-    if (stored.study.margin === undefined) return rate(study, all, false);
-    const isUnrated = stored.vacuous || stored.outOfTime?.isUnrated;
-    return isUnrated || all.some((each) => "keepsLimits" in each) ? all : withLimitsChecked(study, all);
-  });
-  return { ...stored, study, rated };
-}
+export const Conclusion: z.ZodType<Conclusion> = withFormats(ConclusionFields, MIGRATIONS.study);
 
 const ONLY_COMPUTING =
   "The simulator does not measure computing, so it also sees no effect of a setting that only changes how much a node computes.";
@@ -148,7 +136,7 @@ export function conclude(
   const remarks = [
     ...overriddenNetworks(study).map((each) => `The setting ${each}.`),
     ...warnings,
-    ...remarksOn(study, rated, readings),
+    ...remarksOn(study, rated),
   ];
   const answers = ineffective
     ? inFull(vacuousAnswer(study, ineffective, rated))

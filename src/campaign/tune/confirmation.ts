@@ -119,7 +119,7 @@ async function measured(
   for (const { plan } of candidates) requireRunnable(plan, session.project);
   const networks = [...new Set(candidates.map(({ network }) => network))];
   const tuning = new Tuning(
-    { study: { ...study, networks, seeds: SEEDS, addsSeeds: false }, budget },
+    { study: { ...study, networks, seeds: SEEDS, addsSeeds: false }, budget, skipped: [] },
     candidates,
   );
   try {
@@ -132,7 +132,7 @@ async function measured(
 
 /** A real backend has regions, but no simulated latency or loss. */
 function bestTwo({ study, rated }: Conclusion, network: string, place: string): Candidate[] {
-  const weather = networksOf(study).find(({ name }) => name === network)?.networkFaults ?? [];
+  const networkFaults = networksOf(study).find(({ name }) => name === network)?.networkFaults ?? [];
   return ranked(
     study.goal ?? "",
     rated.filter(
@@ -144,7 +144,7 @@ function bestTwo({ study, rated }: Conclusion, network: string, place: string): 
       network,
       setting,
       plan: { ...plan, place },
-      weather,
+      networkFaults,
       ...(readings[0]?.capacity && {
         ramp: { hasFixedClients: valuesOf(study, setting).has("concurrency") },
       }),

@@ -192,7 +192,7 @@ function lagOf(metric: string, readings: readonly Reading[]): Estimate | undefin
   return [events.interval(lagPercentile), isLagOpen(lagPercentile, overdue.requests, events.requests)];
 }
 
-/** Undefined if an earlier release made some of the runs, and kept only their percentiles. */
+/** Undefined if some of the runs have kept only their percentiles. */
 function poolOf(readings: readonly Reading[], kind?: string): PooledLatencies | undefined {
   const all = readings.flatMap(({ latencies }) => (latencies ? [latencies] : []));
   return all.length === readings.length ? new PooledLatencies(all, kind) : undefined;

@@ -30,7 +30,7 @@ it("answers first, names what is worse, and takes no setting for markup", async 
     network: "lan",
     setting,
     plan: {},
-    weather: [],
+    networkFaults: [],
     readings: readings(outage),
   });
   const conclusion = conclude(study, [tried("quick", 1), tried(hostile, 5)]);
@@ -48,7 +48,7 @@ it("fails a test case for each configuration that broke a guarantee, and exits w
   const settings = { valid: {}, invalid: {}, unknown: {} };
   const study = parseStudy({ name: "s", question: "How long?", settings, metrics: ["outage"] }, "s");
   const measured = (["valid", "invalid", "unknown"] as const).map((validity) => ({
-    ...{ network: "lan", setting: validity, plan: {}, weather: [] },
+    ...{ network: "lan", setting: validity, plan: {}, networkFaults: [] },
     readings: readings(1).map((each) => ({ ...each, validity, headline: "Lost write" })),
   }));
   const summary = summaryOfTuning(conclude(study, measured));
@@ -71,7 +71,7 @@ it("names the report of a violation, and the command that repeats it, in every o
     (each): Reading => (each.seed < 3 ? each : { ...each, validity: "invalid", stored }),
   );
   const conclusion = conclude(study, [
-    { network: "lan", setting: "a", plan: {}, weather: [], readings: all },
+    { network: "lan", setting: "a", plan: {}, networkFaults: [], readings: all },
   ]);
   const summary = await pageOfTuning(conclusion, builtins);
   const page = renderPage(summary, (path) => `../${path}`);
@@ -140,7 +140,7 @@ it.each([
   const settings = { 0: {}, 1: {} };
   const study = parseStudy({ name: "s", question: "?", settings, metrics: ["outage"], goal: "outage" }, "s");
   const measured = factors.map((factor, i) => ({
-    ...{ network: "lan", setting: `${i}`, plan: {}, weather: [] },
+    ...{ network: "lan", setting: `${i}`, plan: {}, networkFaults: [] },
     readings: readings(1).map((each) => ({
       ...each,
       samples: { outage: { value: factor * (1 + each.seed) } },

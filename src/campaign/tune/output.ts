@@ -6,7 +6,7 @@ import { verdictTest } from "../output/junit.ts";
 import { type Summary, span, type TestCase } from "../output/summary.ts";
 import { MORE_TIME } from "../scope.ts";
 import { asksForLimits } from "./answer/conditions.ts";
-import { Conclusion, upgraded } from "./conclusion.ts";
+import { Conclusion } from "./conclusion.ts";
 import { isAlone } from "./impossible.ts";
 import { detailsOf } from "./page/details.ts";
 import { overviewOf, repeatWord, wasInterrupted } from "./page/overview.ts";
@@ -31,7 +31,7 @@ export const TUNINGS: Listing<Conclusion> = {
 /** Only the head of a stored study is validated, and one damaged study must not break a list of many. */
 function headlineOf(stored: Conclusion): string {
   try {
-    return overviewOf(upgraded(stored)).headline;
+    return overviewOf(stored).headline;
   } catch {
     return stored.answer;
   }

@@ -28,24 +28,24 @@ export const Reading = z
     ...TrialResultFields.pick({
       validity: true,
       summary: true,
-      scope: true,
       assertions: true,
       missedSteps: true,
     }).shape,
-    /** Missing in the runs of earlier releases. */
+    /** Both are missing in a conclusion. */
+    scope: TrialResultFields.shape.scope.exactOptional(),
     faults: TrialResultFields.shape.faults.exactOptional(),
     /** The faults whose limit was in force under load, and never throttled a node. */
     unreachedLimits: z.array(z.string()).readonly().exactOptional(),
     /** The TTL in seconds that the server granted instead of a shorter one. */
     raisedTtl: z.number().exactOptional(),
     seed: z.number(),
-    /** Only the first run of a configuration has it, and none before release 0.9. */
+    /** Only the first run of a configuration has it. */
     server: Server.exactOptional(),
     /** The guarantees that its settings give up. Only the first run of a configuration has them, too. */
     givenUp: z.array(GivenUp).readonly().exactOptional(),
     /** If it is the first invalid run of its candidate, the line that names its violation. */
     headline: z.string().exactOptional(),
-    /** The limit of the server that alone has kept the run from being valid. Missing before release 0.9. */
+    /** The limit of the server that alone has kept the run from being valid. */
     serverLimit: ServerLimit.exactOptional(),
     /** Where the run is stored, if it is. */
     stored: StoredFinding.exactOptional(),
@@ -54,24 +54,24 @@ export const Reading = z
     samples: z.record(z.string(), Sample).readonly(),
     /** Set if the budget or an interruption has kept its figures from being compared. */
     isLate: z.boolean().exactOptional(),
-    /** The outage of each injected fault. Missing before release 0.9, and in a run without faults. */
+    /** The outage of each injected fault. Missing in a run without faults. */
     outages: z.array(InjectionOutage).readonly().exactOptional(),
-    /** Missing in the runs of earlier releases, which counted latency from sending and left failed requests out. */
+    /** Missing in a conclusion. */
     load: LoadFigures.exactOptional(),
-    /** Both are missing in the runs of earlier releases. */
+    /** Both are missing in a conclusion. */
     latencies: Latencies.exactOptional(),
     errors: z.array(ErrorCount).readonly().exactOptional(),
-    /** The time of the scheduled faults, with and without its outages or, if it measures those, its failovers. Missing before release 0.9. */
+    /** The time of the scheduled faults, with and without its outages or, if it measures those, its failovers. */
     duringFaults: z
       .object({ all: Part, outsideOutages: Part, outsideFailovers: Part.exactOptional() })
       .readonly()
       .exactOptional(),
-    /** The lags of the run's watch events. Missing before release 0.9, and if the study does not ask for them. */
+    /** The lags of the run's watch events. Missing if the study does not ask for them. */
     watchLags: Latencies.exactOptional(),
     curves: Curves.exactOptional(),
     /** If the load was raised in steps: the step that gave the capacity or a violation, and what ended the search early. */
     capacity: z.object({ load: StepLoad, ceiling: Ceiling.optional() }).readonly().exactOptional(),
-    /** Whether the mechanisms of the system's options ran. Missing before release 0.9. */
+    /** Whether the mechanisms of the system's options ran. */
     mechanisms: z.array(Exercise).readonly().exactOptional(),
     /** In the simulator, it is equal for two runs exactly if they went alike. */
     fingerprint: z.string().exactOptional(),

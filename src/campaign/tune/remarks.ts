@@ -8,7 +8,6 @@ import type { Skipped } from "./impossible.ts";
 import type { Ceiling } from "./load/capacity.ts";
 import { onMovingOn } from "./load/moving-on.ts";
 import type { Rated } from "./rating/rated.ts";
-import type { Reading } from "./reading.ts";
 import type { Study } from "./study.ts";
 import { few, figure } from "./words.ts";
 
@@ -54,7 +53,7 @@ export function ofTargets(targets: readonly string[]): string {
     : ` (${targets.join(", ")})`;
 }
 
-/** "kill or stop of the leader", where "or" joins faults that not all configurations had. Undefined for an earlier release. */
+/** "kill or stop of the leader", where "or" joins faults that not all configurations had. Undefined if the faults were not recorded. */
 export function faultsOf(rated: readonly Rated[]): string | undefined {
   if (!rated.every(({ faults }) => faults)) return undefined;
   const injected = rated.map(({ faults = [], unreachedLimits = [] }) => [...faults, ...unreachedLimits]);
@@ -122,17 +121,13 @@ function errorShare({ commonestError, load, readings }: Rated): number {
   return (commonestError?.requests ?? 0) / ((load?.requests ?? 0) * whole || 1);
 }
 
-/** `readings` are those of all configurations, as their trials gave them. */
-export function remarksOn(study: Study, rated: readonly Rated[], readings: readonly Reading[]): string[] {
+export function remarksOn(study: Study, rated: readonly Rated[]): string[] {
   if (!study.metrics.some((name) => metricOf(name).ofRequests)) return [];
-  const old = readings.filter(({ load, isLate }) => load === undefined && !isLate).length;
   const hasLatency = study.metrics.some((name) => metricOf(name).ofRequests && metricOf(name).unit === "ms");
   const behind = [...new Set(rated.flatMap(({ load, setting }) => (load?.isBehind ? setting : [])))];
   return [
     behind.length > 0 &&
       `With ${listed(few(behind, ""))}, the system fell behind the load. Its queue kept growing, so the latency grows with the length of the run.`,
-    old > 0 &&
-      `An earlier release made ${old} of the ${readings.length} runs. It counted latency from sending a request and left failed requests out, so a stall hardly shows in them.`,
     ...(study.metrics.some(isThroughput) ? Object.values(onThroughput(study, rated)).flat() : []),
     onMovingOn(study.metrics, rated),
     onConflicts(rated),

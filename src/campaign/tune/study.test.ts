@@ -27,7 +27,7 @@ describe("a study", () => {
     expect(all[2]).toEqual({
       network: "flapping",
       setting: "alone",
-      weather: ["flapping"],
+      networkFaults: ["flapping"],
       plan: {
         nodes: 3,
         faults: ["kill", "flapping"],

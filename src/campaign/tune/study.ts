@@ -95,7 +95,7 @@ export interface Candidate {
   readonly network: string;
   readonly setting: string;
   readonly plan: PlanInput;
-  readonly weather: readonly string[];
+  readonly networkFaults: readonly string[];
   /** Set if the study asks about throughput and leaves the rate open, so that its load is raised in steps. */
   readonly ramp?: { readonly hasFixedClients: boolean };
 }
@@ -162,7 +162,6 @@ export function candidatesOf(
   study: Study,
   require: (plan: PlanInput) => void,
   complete: Complete = (plan) => plan,
-  hasDefaultFaults = false,
 ): readonly Candidate[] {
   return study.networks.flatMap((name) => {
     const {
@@ -183,11 +182,7 @@ export function candidatesOf(
       const isLeftAlone =
         networkFaults.length > 0 &&
         !study.metrics.some((each) => metricOf(each).obstacle?.({ hasFaults: false }));
-      if (
-        isLeftAlone &&
-        !hasDefaultFaults &&
-        (plan.faults ?? plan.faultSchedule ?? plan.script ?? plan.scriptSteps) === undefined
-      )
+      if (isLeftAlone && (plan.faults ?? plan.faultSchedule ?? plan.script ?? plan.scriptSteps) === undefined)
         plan = { ...plan, faults: [] };
       let isImitated = false;
       try {
@@ -218,7 +213,7 @@ export function candidatesOf(
         network: name,
         setting,
         plan: steadied(plan, name, planOf([study.base, paths], source)),
-        weather: networkFaults,
+        networkFaults,
         ...(isRamped && { ramp: { hasFixedClients } }),
       };
     });

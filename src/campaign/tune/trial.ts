@@ -48,8 +48,8 @@ const CapacityTask = z.object({
 export interface TuneTask {
   readonly plan: PlanInput;
   readonly seed: number;
-  /** The faults that are part of the network conditions. Workers of a queue read them under this key. */
-  readonly weather: readonly string[];
+  /** The faults that are part of the network conditions. */
+  readonly networkFaults: readonly string[];
   /** Names of the metrics. */
   readonly wanted: readonly string[];
   /** Whether to store the run if it is invalid. */
@@ -66,7 +66,7 @@ export const tuneTrial: TrialKind<TuneTask, Reading> = {
     z.object({
       plan,
       seed: z.number(),
-      weather: z.array(z.string()),
+      networkFaults: z.array(z.string()),
       wanted: z.array(z.string()),
       keep: z.boolean().optional(),
       isExample: z.boolean().optional(),
@@ -155,7 +155,7 @@ function verdictOf({ validity, summary, headline, stored, serverLimit }: Reading
 
 /** Makes one run. With a `load` in place of the plan's own, it is stored only for a violation. */
 async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]): Promise<MeasuredStep> {
-  const { seed, weather, wanted, keep = false, isExample = false, capacity } = task;
+  const { seed, networkFaults, wanted, keep = false, isExample = false, capacity } = task;
   const input = { ...task.plan, ...load, seed };
   const plan = parsePlan(input);
   const requests = (plan.rate || MOST_OF_EXAMPLE.unlimited) * plan.duration;
@@ -171,9 +171,9 @@ async function stepOf(task: TuneTask, context: TrialContext, load?: Step["load"]
     () => busy?.stop(),
   );
   const { validity, summary, assertions, outOfMemory } = run.result;
-  const hasFaults = plan.faults.some((fault) => !weather.includes(fault));
+  const hasFaults = plan.faults.some((fault) => !networkFaults.includes(fault));
   const measured = new Measured(run, {
-    networkFaults: weather,
+    networkFaults,
     failuresAsTimeout: plan.timeout * SECOND,
     excusesMisdirected: plan.clientFailover !== false,
     skipsHarmlessFaults: true,

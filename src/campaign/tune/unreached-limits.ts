@@ -4,7 +4,6 @@
  */
 import { faultSpans, fields } from "../../../core/history/fault-spans.ts";
 import type { Plan } from "../../../core/plan.ts";
-import { hitsOf } from "../../../core/result.ts";
 import type { Run } from "../../../core/runner/run.ts";
 import { hadNoEffect } from "../../../core/script/reasons.ts";
 import { accountedSteps, nameOfStep } from "../../../core/script/step-scope.ts";
@@ -27,7 +26,7 @@ export function omissionsOf(
           span.fault !== fault || (span.nodes.length > 0 && !span.isOpen && "limit" in fields(span.did)),
       ),
   );
-  const unreachedLimits = injected.flatMap((each) => (hitsOf(each) === 0 ? each.fault : []));
+  const unreachedLimits = injected.flatMap((each) => (each.hits === 0 ? each.fault : []));
   const excused = missedSteps.filter(({ why }) => injected.some(({ fault }) => why === hadNoEffect(fault)));
   const missed = missedSteps.filter((each) => !excused.includes(each));
   const names = [

@@ -168,9 +168,9 @@ class ZooRun
     ] as BugTarget;
     // Blind hunts with one seed would make the same trials, so that one lucky start would count for every bug.
     const first = seed + start * STRIDE + (isAimed(target) ? 0 : hashLabel(0, target.name) % STRIDE);
-    if (rest >= 0) return { quarry: target, first, limit: control, patience: 0, shrinkBudget: 0 };
+    if (rest >= 0) return { target, first, limit: control, patience: 0, shrinkBudget: 0 };
     const patience = start < ASKED && isAimed(target) ? limit : 0;
-    return { quarry: target, first, limit, patience, shrinkBudget: start === 0 ? shrinkBudget : 0 };
+    return { target, first, limit, patience, shrinkBudget: start === 0 ? shrinkBudget : 0 };
   }
 
   override absorb(entry: Listed<ZooResult>): void {
@@ -186,7 +186,7 @@ class ZooRun
     const wanted = bug === undefined ? 1 : starts;
     const results = Array.from({ length: wanted }, (_, i) => this.results.get(first + i) ?? []).flat();
     if (first >= this.count || results.length < wanted) return false;
-    const { quarry: target } = this.taskAt(first);
+    const { target } = this.taskAt(first);
     if (bug === undefined) {
       const one = control(target, results[0] as ZooResult);
       this.#controls.push(one);

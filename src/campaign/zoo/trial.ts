@@ -17,7 +17,7 @@ import { type BugTarget, isAimed } from "./targets.ts";
 
 export interface ZooTask {
   /** The bug to hunt. Workers of a queue read it under this key. */
-  readonly quarry: BugTarget;
+  readonly target: BugTarget;
   readonly first: number;
   /** CPU-seconds. */
   readonly limit: number;
@@ -39,7 +39,7 @@ export type ZooResult = z.infer<typeof ZooResult>;
 export const zooTrial: TrialKind<ZooTask, ZooResult> = {
   name: "zoo",
   task: () => z.never(),
-  async run({ quarry: target, first, limit, patience, shrinkBudget }, { project }) {
+  async run({ target, first, limit, patience, shrinkBudget }, { project }) {
     const play = (plan: Plan): Promise<Run> =>
       run(assemble(plan, project), { record: () => {}, messages: false });
     const isSimulated = isDeterministic(withDefaults(huntingPlan(target), project));

@@ -12,7 +12,6 @@ import type { PlanInput } from "../../../core/plan.ts";
 import { failuresOf } from "../../../core/result/failure.ts";
 import { describeLivelock } from "../../../core/result/livelock/livelock.ts";
 import { injectionsOf, type RunResult } from "../../../core/result.ts";
-import { scopeOfResult } from "../../../core/runner/run-scope.ts";
 import { playOf } from "../../../core/script/play.ts";
 import { accountLines, lesserSteps, stepLines } from "../../../reports/account/text.ts";
 import { afterLoss, lossBefore } from "../../../reports/explain/crash.ts";
@@ -147,7 +146,7 @@ export function runJson(run: RunSummary): object {
   const { result, report, repeat } = run;
   const stored = RunDirectory.find(dirname(report));
   const plan = withPlaceholders(run.plan, stored?.masks()?.variables ?? {});
-  const scope = scopeOfResult(result);
+  const scope = result.scope;
   return { ...result, scope, headline: headlineOf(run), plan, directory: dirname(report), report, repeat };
 }
 
@@ -244,9 +243,7 @@ function figuresOf({ plan, result }: RunSummary): string[] {
 /** The rest of a run's output says what was checked. If it `isOneOfSeveral`, it shares its screen with other runs. */
 export function omissionLines(result: RunResult, rest = "the report", isOneOfSeveral = false): string[] {
   const isTight = result.validity === "invalid" || isOneOfSeveral;
-  const omissions = isVerbose()
-    ? scopeOfResult(result)
-    : withoutStated(omissionsBeside(result), result.summary);
+  const omissions = isVerbose() ? result.scope : withoutStated(omissionsBeside(result), result.summary);
   return scopeLines(omissions, rest, isTight);
 }
 

@@ -10,7 +10,7 @@ import type { ShrunkRun } from "../../run/shrunk-run.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import type { Acceptance } from "../accepted.ts";
 import type { Bug } from "../finding.ts";
-import { explains, withFaultsOf } from "../pattern.ts";
+import { explains } from "../pattern.ts";
 import type { FindingRecord, FindingRecords } from "../records.ts";
 import type { Scope } from "../review/scope.ts";
 import { seenIn, sightingsOf } from "../sightings.ts";
@@ -89,9 +89,7 @@ export class RealFindings {
     const [latest] = (unlessThrown(() => this.#records.ids()) ?? [])
       .flatMap((id) => this.#open(id) ?? [])
       .filter(({ system, backend }) => system === run.plan.system && backend === run.plan.place)
-      .filter(({ plans, patterns }) =>
-        withFaultsOf(plans[0], patterns).some((each) => sightings.some((seen) => explains(each, seen))),
-      )
+      .filter(({ patterns }) => patterns.some((each) => sightings.some((seen) => explains(each, seen))))
       .sort((a, b) => Number(a.last < b.last) - Number(a.last > b.last));
     return latest;
   }

@@ -42,7 +42,6 @@ export function nextRecord(
     limits: { ...limitsOf(cases[0].given) },
   };
   return {
-    version: 1,
     id,
     system,
     definedIn: definitionOf(system, project),

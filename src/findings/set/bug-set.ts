@@ -5,7 +5,6 @@ import { hashLabel } from "../../../core/runtime/random.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { ACCEPTED, type Acceptance, readAccepted } from "../accepted.ts";
-import { withFaultsOf, withQuote } from "../pattern.ts";
 import { type FindingRecord, FindingRecords, reproducersIn } from "../records.ts";
 import type { StoredPlan } from "../reproducer.ts";
 import { sorted } from "../traits.ts";
@@ -21,7 +20,7 @@ export interface KnownBug {
   readonly stored: FindingRecord | undefined;
   readonly saved: SavedBug | undefined;
   readonly acceptance: Acceptance | undefined;
-  /** Its entry among the accepted findings, if an earlier release has stopped applying that entry. */
+  /** Its entry among the accepted findings, if the record says that this entry has `lapsed`. */
   readonly lapsed: Acceptance | undefined;
 }
 
@@ -53,13 +52,10 @@ export function readBugs(store: string, accepted = readAccepted(), retires = tru
     if (retires && saved?.retired && !acceptance) return [];
     const kept = saved ? recordOfSaved(saved, stored) : stored;
     const read = acceptance ? recordOfAccepted(acceptance, kept) : (kept as FindingRecord);
-    const patterns = withFaultsOf(acceptance?.plan ?? read.plans[0], read.patterns).map((each) =>
-      withQuote(each, (acceptance ?? read).headline),
-    );
     const later = unlessThrown(() => records.readLater(id), []);
     const further = without([...later, ...scriptOf(stored), ...(saved?.further ?? [])], scriptsIn(read));
     const source = saved?.file ?? (stored ? records.fileOf(id) : ACCEPTED);
-    return [{ record: { ...read, patterns }, source, further, stored, saved, acceptance, lapsed }];
+    return [{ record: read, source, further, stored, saved, acceptance, lapsed }];
   });
   return { bugs, taken: new Set([...ids, ...all]) };
 }
@@ -119,7 +115,7 @@ function recordOfAccepted(acceptance: Acceptance, own: FindingRecord | undefined
   const kept = { plans: plan ? [plan] : [], reproducers: plan && rate && [{ plan, ...rate }] };
   const unseen = { first, last: first, campaigns: 0, trials: 0, misses: 0 };
   const known = own ?? { headline, ...kept, isProven: false, given: 0, ...unseen };
-  return { ...known, version: 1, id, system, backend, patterns };
+  return { ...known, id, system, backend, patterns };
 }
 
 function scriptOf(record: FindingRecord | undefined): StoredPlan[] {

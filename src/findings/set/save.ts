@@ -52,11 +52,10 @@ function fileFor({ record, further, saved }: KnownBug): SavedBug {
   }));
   if (scripts.length === 0)
     throw new UsageError(`${id} has no stored script to save; run the command that found it again`);
-  // A record of an earlier release has the secrets of its settings in plain text.
+  // A record may have the secrets of its settings in plain text.
   for (const plan of [...scripts.map(({ plan }) => plan), ...further]) declarePlan(plan);
   return {
     file: saved?.file ?? savedFileOf(id),
-    version: 1,
     id,
     retired: saved?.retired,
     headline,

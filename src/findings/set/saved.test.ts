@@ -35,7 +35,7 @@ it("reads the bugs of subfolders and of renamed files, and passes over other fil
 it.each([
   [{ "a.yaml": bug("F-000001"), "b.yaml": bug("F-000001") }, /b.yaml: F-000001 is also in .*a.yaml/],
   [{ "a.yaml": { ...bug("F-000001"), scripts: [] } }, /a.yaml: scripts.*version control/],
-  [{ "a.yaml": { ...bug("F-000001"), version: 2 } }, /a.yaml: version/],
+  [{ "a.yaml": { ...bug("F-000001"), version: 99 } }, /a.yaml: .*later release/],
 ])("refuses %j", (files, message) => {
   expect(() => readSaved(folderWith(files))).toThrow(message);
 });

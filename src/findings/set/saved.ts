@@ -2,6 +2,7 @@
  * `faultline.bugs/ID.yaml` holds the scripts of a bug in the repository, with all that is needed to recognize the bug.
  * The file stands in for the bug's record if the store is lost.
  */
+
 import { existsSync, readdirSync } from "node:fs";
 import { Document, isCollection, isPair, isScalar, visit } from "yaml";
 import { z } from "zod";
@@ -10,6 +11,8 @@ import { parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { reasonOf } from "../../run/best-effort.ts";
 import { parseSettings } from "../../settings/text.ts";
+import { migrated, numbered, withFormats } from "../../store/formats.ts";
+import { MIGRATIONS } from "../../store/migrations/table.ts";
 import { makeDirectory } from "../../store/run-directory.ts";
 import { writeWhole } from "../../store/run-files.ts";
 import { restored } from "../../store/secrets/references.ts";
@@ -23,8 +26,7 @@ import { Rate, StoredPlan } from "../reproducer.ts";
 /** The folder is in the working directory, beside the project's config. */
 export const SAVED = "faultline.bugs";
 
-const SavedBug = z.strictObject({
-  version: z.literal(1, "is not 1; upgrade Faultline").default(1),
+const SavedBugFields = z.strictObject({
   id: FindingId,
   /** The user writes this line, which is the only way to end the tests of a saved bug. */
   retired: z.boolean().optional(),
@@ -49,6 +51,7 @@ const SavedBug = z.strictObject({
   /** Each of these has shown the bug too, for example after a partial fix, and has to pass too. */
   further: z.array(StoredPlan).default([]),
 });
+const SavedBug = withFormats(SavedBugFields, MIGRATIONS.savedBug);
 export type SavedBug = z.infer<typeof SavedBug> & {
   readonly file: string;
   /** Set if only Git's history has the file. */
@@ -79,7 +82,8 @@ export function readSaved(folder = SAVED): readonly SavedBug[] {
 
 /** Throws UsageError. */
 export function parseSaved(text: string, file: string): SavedBug {
-  return { ...parse(SavedBug, restored(parseSettings(text, file, "is not YAML")), file), file };
+  const stored = restored(parseSettings(text, file, "is not YAML"));
+  return { ...parse(SavedBug, migrated(SavedBug, stored, file), file), file };
 }
 
 export function savedFileOf(id: string): string {
@@ -89,7 +93,7 @@ export function savedFileOf(id: string): string {
 export function writeSaved({ file, patterns, further, ...bug }: SavedBug): void {
   const fields = { ...bug, patterns: patterns.map(briefly), scripts: bug.scripts };
   const document = new Document(
-    withReferences(SavedBug, { ...fields, ...(further.length > 0 && { further }) }),
+    numbered(SavedBug, withReferences(SavedBug, { ...fields, ...(further.length > 0 && { further }) })),
     {
       aliasDuplicateObjects: false,
     },

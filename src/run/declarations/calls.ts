@@ -67,13 +67,17 @@ export class HookCalls {
     };
     const open: Fault["open"] = (...given): Injector => {
       const injector = fault.open(...given);
+      if (typeof injector.hits !== "function")
+        throw new UsageError(
+          `${path}: its injector has no function hits; add one that counts the fault's effects`,
+        );
       return {
         invoke: (f, value) => followed(injector.invoke(f, value)),
         heal: () => followed(injector.heal()),
         settle: () => followed(injector.settle?.()),
         observed: () => injector.observed?.(),
         lateError: () => injector.lateError?.(),
-        bites: () => injector.bites(),
+        hits: () => injector.hits(),
         isIneffective: () => injector.isIneffective?.() === true,
         unfinished: () => injector.unfinished?.(),
         idle: () => injector.idle(),

@@ -1,4 +1,5 @@
 /** A flag that names a file replaces only what Faultline has written there before, so that a slip loses no file. */
+
 import { basename, resolve } from "node:path";
 import { z } from "zod";
 import { headOf, statsOf, textOf } from "../../../cluster/files.ts";
@@ -6,11 +7,11 @@ import { unlessThrown } from "../../../core/attempt.ts";
 import { ORIGIN_FIELD } from "../../../core/history/formats/origin.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { NOUNS } from "../campaign-files.ts";
+import { withGenerator } from "../migrations/pages.ts";
 
 const HEAD_BYTES = 65_536;
-/** Later releases name themselves. The pages of all earlier ones begin with the same policy. */
 const PAGE =
-  /^<!doctype html>\s+<html lang="en">\s+<head>\s+<meta charset="utf-8">\s+<meta (name="generator" content="Faultline |http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; (script-src 'nonce-report'; )?img-src data:">)/;
+  /^<!doctype html>\s+<html lang="en">\s+<head>\s+<meta charset="utf-8">\s+<meta name="generator" content="Faultline /;
 /**
  * The result of each command has all fields of one of these lists, or is an array of such results. One field alone, such
  * as `scope` or `state`, is common in other files.
@@ -59,7 +60,7 @@ function isResult(value: unknown): boolean {
 }
 
 const KINDS = {
-  page: (_path: string, head: string): boolean => PAGE.test(head),
+  page: (_path: string, head: string): boolean => PAGE.test(withGenerator(head)),
   result: (path: string): boolean => {
     const text = textOf(path) ?? "";
     const value: unknown = unlessThrown(() => JSON.parse(text));

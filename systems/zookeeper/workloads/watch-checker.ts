@@ -12,7 +12,7 @@ export type WatchSignature = {
       readonly cached: number;
       readonly current: number;
       readonly notifications: number;
-      /** The data of the current version. Histories of earlier releases lack it. */
+      /** The data of the current version, if the history has it. */
       readonly data?: string;
     };
   };

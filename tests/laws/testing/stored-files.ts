@@ -28,6 +28,14 @@ export function dataFilesIn(store: string): string[] {
     .sort();
 }
 
+/** The content of a file as its reader should give it, which is without the numbers of formats. */
+export function dataOf(path: string): unknown {
+  const bare = ({ version, ...data }: Record<string, unknown>) =>
+    typeof version === "string" ? { version, ...data } : data;
+  const content = contentOf(path);
+  return Array.isArray(content) ? content.map(bare) : bare(Object(content));
+}
+
 /** The content of a file, without any schema. */
 export function contentOf(path: string): unknown {
   const text = fs.readFileSync(path, "utf8");

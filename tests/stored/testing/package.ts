@@ -1,14 +1,14 @@
 /** The packed package, at work in copies of what releases wrote. */
-import { execFileSync, spawnSync } from "node:child_process";
+
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { gunzipSync } from "node:zlib";
 import { beforeAll, expect } from "vitest";
 import { type Ended, faultline, started } from "../../testing/command-line.ts";
 import { install } from "../../testing/installation.ts";
+import { unpack } from "./unpacked.ts";
 
 interface Copy {
   readonly path: string;
@@ -43,19 +43,7 @@ export function installed(libraries: readonly string[] = []): Installed {
 
 function copy(folder: string, { home, main }: Installed): Copy {
   const path = mkdtempSync(join(home, "project-"));
-  cpSync(new URL(`../testdata/${folder}`, import.meta.url), path, { recursive: true });
-  for (const file of readdirSync(path, { recursive: true, encoding: "utf8" }))
-    if (file.endsWith(".gz"))
-      writeFileSync(join(path, file.slice(0, -3)), gunzipSync(readFileSync(join(path, file))));
-  // A project with a bundle beside it is at the last of the commits that its nights name.
-  const bundle = fileURLToPath(new URL(`../testdata/${folder}.bundle`, import.meta.url));
-  if (existsSync(bundle))
-    for (const words of [
-      ["init", "--initial-branch=main"],
-      ["fetch", bundle, "main"],
-      ["reset", "--hard", "FETCH_HEAD"],
-    ])
-      execFileSync("git", words, { cwd: path, stdio: "pipe" });
+  unpack(folder, path);
   const text = (file: string): string => readFileSync(join(path, file), "utf8");
   return {
     path,

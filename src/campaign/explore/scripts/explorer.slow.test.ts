@@ -21,7 +21,7 @@ const PASS = {
   isHit: true,
   summary: "",
   points: ["become-leader"],
-  faults: [{ fault: "kill", starts: 1, bites: 1 }],
+  faults: [{ fault: "kill", starts: 1, hits: 1 }],
   counts: { operations: 100, events: 1_000 },
   successes: {},
   scope: { checked: [], notCompared: [], notTried: [] },

@@ -3,7 +3,6 @@
 import { NO_STALLS } from "../../../../cluster/simulator/programs/launch.ts";
 import { unlessThrown } from "../../../../core/attempt.ts";
 import type { PlanInput } from "../../../../core/plan.ts";
-import { hitsOf } from "../../../../core/result.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { STALL } from "../../../../core/runtime/stalls.ts";
 import { mergeScopes, type Omission, routine, type Scope } from "../../../../core/scope.ts";
@@ -39,7 +38,7 @@ export interface Job extends Pending {
   readonly plan: PlanInput;
   /** For a listed script: what its copies for other workloads have in common. */
   readonly key?: string | undefined;
-  /** Whether the journal has begun this very script. Another release may number its cases otherwise. */
+  /** Whether the journal has begun this very script. Another build may number its cases otherwise. */
   isBegun?: boolean;
 }
 
@@ -282,7 +281,7 @@ export class ScriptExplorer implements CaseSource {
     const { job, result } = finished;
     if (job.rank !== RANKS.drawn || result.validity !== "valid") return finished;
     // One of its many faults may well find nothing to hit, and the scope counts only those that did.
-    const isHit = result.faults.some((each) => hitsOf(each) > 0);
+    const isHit = result.faults.some((each) => each.hits > 0);
     if (isHit) this.scopeOfPasses = mergeScopes([this.scopeOfPasses, scopeOfRun(result)]);
     const nothing = {
       scope: mergeScopes([]),

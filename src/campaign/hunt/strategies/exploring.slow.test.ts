@@ -82,7 +82,7 @@ it("counts the faults and the code that only its scripts have reached", async ()
       [50_000, 60_000],
     ],
   };
-  const faults = [{ fault: "kill", starts: 1, bites: 1 }];
+  const faults = [{ fault: "kill", starts: 1, hits: 1 }];
   const outcome = { ...PASS, faults, unreached: { "kv.js": [[50_000, 60_000]] } };
   const { engine } = engineFor((entry) => hunter.absorbCase("case" in entry ? { ...entry, outcome } : entry));
   await hunter.next(engine);

@@ -93,7 +93,7 @@ function withFormerNames(project: Project, former: Suite, present: Suite): Proje
   return { ...project, systems, systemFiles };
 }
 
-/** A finished night has failures without ids if its review has broken down, or if release 0.1.0 has run it. */
+/** A finished night has failures without ids if it has not reviewed them, as when its review has broken down. */
 function lacksIds(night: CampaignFiles): boolean {
   const summary = night.outcome(SUITES);
   return summary !== undefined && findingsIn(summary).some(({ id, fails }) => id === "" && fails);
@@ -150,6 +150,6 @@ async function conclude(
     ...withFigures(summarize(suite, cells, trials, started, reviewed, true), suite, cells, trials, project),
     ...(commit && { commit }),
     ...(overrides && { overrides }),
-    ...(methods && { methods }),
+    methods,
   });
 }

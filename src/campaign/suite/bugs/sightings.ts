@@ -21,13 +21,7 @@ export function sightingsIn(
     const { plan: fixed, given } = cells.find((cell) => cell.id === id) as Written;
     const drawn = gate.allowing(Object.entries(fixed)).schema(path);
     for (const [i, trial] of own) {
-      // The first releases recorded only failures.
-      const violations = failuresIn(trial).map(({ summary, ...failure }) => ({
-        signature: signatureOf(failure),
-        failure,
-        summary,
-      }));
-      const { seed, run, repeat = "", seen = [{ violations, plan: undefined }] } = trial;
+      const { seed, run, repeat = "", seen = [] } = trial;
       for (const each of seen) {
         const own = each.plan ?? trial.plan;
         const plan = own ? { ...parse(drawn, own, path), place: fixed.place } : { ...fixed, seed };

@@ -18,9 +18,6 @@ export interface Limit {
   readonly percent: number;
 }
 
-/** A date begins up to so many milliseconds earlier in the user's time zone than in UTC. */
-const EARLIEST_ZONE = 14 * 3_600_000;
-
 /** The limits of the suite that this test may be able to measure. */
 export function limitsOn(cell: Cell, { maxSlowdown = {} }: Pick<Suite, "maxSlowdown">): readonly Limit[] {
   const { faults, swarm } = cell.plan;
@@ -72,14 +69,9 @@ export function requireLimits(
   origin: string | undefined,
   { commits, saveReference, notify, project }: Session,
 ): void {
-  const { name, compareSince } = suite;
+  const { name } = suite;
   requireMeasurable(suite, cells);
   requireSeen(suite, cells, project);
-  const latest = Date.now() + (compareSince?.includes("T") ? 0 : EARLIEST_ZONE);
-  if (compareSince && Date.parse(compareSince) > latest)
-    throw new UsageError(
-      `${name}: compareSince: ${compareSince} is in the future, so each night until then would be its own reference; remove the field, and name a commit as the reference`,
-    );
   const limited = cells.filter((cell) => limitsOn(cell, suite).length > 0);
   const checked = new Set<string>();
   for (const cell of limited) {
@@ -98,7 +90,6 @@ export function requireLimits(
     ...suite.matrices
       .filter((each) => each.reference !== undefined && limited.every(({ matrix }) => matrix !== each.name))
       .map((each) => `the reference of ${each.name}`),
-    ...(compareSince && limited.every((cell) => namedReference(cell, suite)) ? ["compareSince"] : []),
   ];
   for (const field of idle)
     notify({

@@ -289,16 +289,14 @@ export class References {
 
   /** The finished nights before tonight that have measured anything, oldest first. */
   #candidates(): readonly StoredNight[] {
-    const { path, name, started, suite } = this.#night;
-    const since = Date.parse(suite.compareSince ?? "1970-01-01");
+    const { path, name, started } = this.#night;
     this.#earlier ??= CampaignFiles.below(dirname(resolve(path)))
       .filter((each) => each.name !== name && each.has(SUITES.file))
       .map((directory) => ({ directory, summary: directory.outcome(SUITES) }))
       .filter(({ directory, summary }) =>
         summary === undefined
-          ? Date.parse(`${begun(directory.name)}Z`) >= since
+          ? begun(directory.name) !== ""
           : summary.started < started &&
-            Date.parse(summary.started) >= since &&
             summary.trend !== undefined &&
             summary.cells.some(({ tested, valid }) => tested?.kind === "plan" && valid > 0),
       )

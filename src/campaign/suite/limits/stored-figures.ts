@@ -1,10 +1,13 @@
 /** Figures that were measured earlier: in a file that the user has committed, or in a stored night. */
+
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { z } from "zod";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { Methods } from "../../../metrics/methods.ts";
 import { quote } from "../../../run/repeat-line.ts";
+import { withFormats } from "../../../store/formats.ts";
+import { MIGRATIONS } from "../../../store/migrations/table.ts";
 import { writeWhole } from "../../../store/run-files.ts";
 import { problemOf, readStored, storedText } from "../../../store/stored-json.ts";
 import { SuiteDirectory } from "../directory.ts";
@@ -14,7 +17,7 @@ import type { SuiteSummary } from "../summary.ts";
 import { Outline, outlinesOf } from "./matching.ts";
 import { NightName } from "./trend.ts";
 
-const Figures = z.object({
+const FiguresFields = z.object({
   /** The night that has measured them. */
   night: NightName,
   methods: Methods.optional(),
@@ -33,6 +36,7 @@ const Figures = z.object({
     )
     .readonly(),
 });
+const Figures = withFormats(FiguresFields, MIGRATIONS.figures);
 export type Figures = z.infer<typeof Figures>;
 
 /** Throws UsageError. */

@@ -25,28 +25,21 @@ export const Slowdown = z
     wasAtMost: z.boolean().exactOptional(),
     /** The reference, or the night before unless a limit is broken, and tonight. */
     between: z.tuple([NightName, NightName]).readonly(),
-    /** Only before release 0.9: the range that the runs leave open, if it is wider. */
-    atWidest: z.tuple([NightName, NightName]).readonly().exactOptional(),
     /** True if `before` is that of the reference, so that all changes since then add up to the slowdown. */
     isCumulative: z.boolean().exactOptional(),
     /** True if the cell runs in real time, so that the machine may be the cause. */
     isReal: z.boolean().exactOptional(),
-    /** Only before release 0.9: true if it exceeds its limit, although the night's own runs were within that limit. */
-    mayBeOver: z.boolean().exactOptional(),
     /** The suite's `maxSlowdown` for this figure, if the slowdown exceeds it and so fails the night. */
     exceeds: z.number().exactOptional(),
   })
   .readonly();
 export type Slowdown = z.infer<typeof Slowdown>;
 
-/** Why a figure could not be compared. Only releases before 0.9 gave "same commit", "same seeds" and "before compareSince". */
+/** Why a figure could not be compared. */
 export const Obstacle = z.enum([
   "no earlier night",
-  "same commit",
-  "same seeds",
   "too few runs",
   "other method",
-  "before compareSince",
   "lower bound",
   "not measured",
   "no reference",
@@ -57,8 +50,6 @@ const Uncompared = z
   .object({
     ...CellFigure.unwrap().shape,
     why: Obstacle,
-    /** Only before release 0.9: after about how many more nights it could be compared. */
-    moreNights: z.number().optional(),
     /** True if the cell runs in real time. */
     isReal: z.boolean().exactOptional(),
   })
@@ -93,29 +84,14 @@ const TrendFields = z.object({
   /** The figures that had enough runs to show a slowdown, and the other figures that tonight has measured. */
   compared: z.array(CellFigure).readonly(),
   uncompared: z.array(Uncompared).readonly(),
-  /** The fewest seeds with which a limit has held against a reference. Missing before release 0.9. */
+  /** The fewest seeds with which a limit has held against a reference. */
   fewestSeeds: z.number().exactOptional(),
-  /** The runs that the night has made for its limits or a stored reference, besides its own. Missing before release 0.9. */
+  /** The runs that the night has made for its limits or a stored reference, besides its own. */
   furtherRuns: z.number().exactOptional(),
   /** The figures whose `maxSlowdown` was not checked in some cell, or in any cell. */
   unchecked: z.array(z.enum(WATCHED)).readonly(),
   slowdowns: z.array(Slowdown).readonly(),
-  /** Missing before release 0.9. */
   references: z.array(Reference).readonly().exactOptional(),
-  /** Only in the results of release 0.7: large increases that were not significant. */
-  unconfirmed: z
-    .array(
-      z
-        .object({
-          ...CellFigure.unwrap().shape,
-          before: z.number(),
-          after: z.number(),
-          isOverLimit: z.boolean(),
-        })
-        .readonly(),
-    )
-    .readonly()
-    .exactOptional(),
 });
 /** What the comparison with the reference, and with the night before, has shown. */
 export interface Trend extends Readonly<z.infer<typeof TrendFields>> {}

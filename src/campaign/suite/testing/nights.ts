@@ -17,7 +17,8 @@ export function greenNights(
       started: new Date(Date.UTC(2030, 0, night + 1, 2)).toISOString(),
       commit: { hash: `${night}`.padEnd(40, "a"), isDirty: false, subject: `Make change ${night}` },
       ...{ elapsed: 3_600_000, state: "valid", planned: done, done },
-      ...{ cells, findings: [], gone: [], broken: [] },
+      scope: { checked: [], notCompared: [], notTried: [] },
+      ...{ cells, tracked: [], findings: [], gone: [], broken: [] },
     };
     return { directory: new CampaignFiles(`night-${night}`), outcome };
   }).reverse();
@@ -27,11 +28,12 @@ function passingCell(i: number, speed: number): CellSummary {
   const [runs, operations] = [i + 1, 1_000 * (i + 1)];
   const medians = { failover: speed, outage: speed / 2, latency: 7 * speed, "latency-p99": 900 * speed };
   return {
-    ...{ id: `test ${i}`, matrix: "tests", state: "valid", operations, seconds: 20, toothless: [] },
+    ...{ id: `test ${i}`, matrix: "tests", state: "valid", operations, seconds: 20, ineffectiveFaults: [] },
     ...{ planned: runs, valid: runs, invalid: 0, unknown: 0, broken: 0 },
     tested: {
       ...{ kind: "plan", system: "raftkv", place: "simulated", workload: "register", nodes: 3 },
       ...{ settings: [], digest: "", faults: ["partition", "kill"], checkers: ["linearizable"] },
+      guarantees: ["linearizability"],
     },
     figures: { runs, operations, faults: 8 * runs, longestOutage: 2 * speed, medians },
     report: `runs/register/${i}/report.html`,

@@ -9,7 +9,7 @@ import { hasLost } from "../rating/standing.ts";
 import type { Study } from "../study.ts";
 import { few, inUnit, subjectOf } from "../words.ts";
 
-/** The systems that the configurations ran, with their versions. Releases up to 0.8.0 stored no version. */
+/** The systems that the configurations ran, with their versions where those are known. */
 export function systemsOf(rated: readonly Rated[]): string {
   const names = rated.map(({ server, plan }) =>
     `${server?.system ?? plan.system ?? ""} ${server?.version ?? ""}`.trim(),

@@ -86,7 +86,7 @@ it.each([
   const all = ["a", "b"].map((name) => runsOf(name, "latency-p99", { value }, { ...LOAD, retried: 0.1 }));
   const rated = rate(study, all, false);
   expect(rated[1]?.standing).toBe(standing);
-  expect(remarksOn(study, rated, [])).toHaveLength(remarks);
+  expect(remarksOn(study, rated)).toHaveLength(remarks);
 });
 
 it("advises no budget if the runs do not show how many more it takes", () => {

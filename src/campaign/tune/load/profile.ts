@@ -29,12 +29,12 @@ export const LoadFigures = z.object({
   rejected: share,
   misdirected: share,
   waited: share,
-  /** The share of the requests that the tester sent late although a client was free, and their mean delay. Missing before release 0.9. */
+  /** The share of the requests that the tester sent late although a client was free, and their mean delay. Missing if it was not measured. */
   late: share.optional(),
   lateMs: z.number().optional(),
   /** The share of the offered load for which the workload had no request. */
   heldBack: share,
-  /** The share of the requests that were attempted again at another node. Missing if there are none, and before release 0.9. */
+  /** The share of the requests that were attempted again at another node. Missing if there are none. */
   retried: share.optional(),
   /** The share of the waits for a lock or for leadership that their clients gave up. Missing likewise. */
   gaveUp: share.optional(),

@@ -3,7 +3,7 @@ import { studyPage } from "../../../../reports/study/page.ts";
 import { lineOfFlags } from "../../../run/repeat-line.ts";
 import type { Session } from "../../../run/session.ts";
 import { type Summary, sectionsOf } from "../../output/summary.ts";
-import { type Conclusion, upgraded } from "../conclusion.ts";
+import type { Conclusion } from "../conclusion.ts";
 import { axesOf } from "../labels.ts";
 import { summaryOfTuning } from "../output.ts";
 import { overviewOf } from "./overview.ts";
@@ -11,9 +11,7 @@ import { plotsOf } from "./plots.ts";
 import { runsSection } from "./runs.ts";
 import { csvRows } from "./tables.ts";
 
-/** Any release may have stored the conclusion. */
-export async function pageOfTuning(stored: Conclusion, project: Session["project"]): Promise<Summary> {
-  const conclusion = upgraded(stored);
+export async function pageOfTuning(conclusion: Conclusion, project: Session["project"]): Promise<Summary> {
   const { study, vacuous } = conclusion;
   const [summary, overview] = [summaryOfTuning(conclusion), overviewOf(conclusion)];
   // One setting without an effect leaves the others worth plotting.

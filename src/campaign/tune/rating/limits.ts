@@ -8,16 +8,7 @@ import { PooledLatencies } from "../load/latencies.ts";
 import { FREE_BYTES, freeSizes } from "../sizes.ts";
 import type { Study } from "../study.ts";
 import { type Figures, limitText, named } from "../words.ts";
-import { flaw } from "./flaws.ts";
 import type { Figured, Rated, Rating } from "./rated.ts";
-
-/** Adds `keepsLimits`, which releases up to 0.7.0 did not store. */
-export function withLimitsChecked(study: Study, all: readonly Rated[]): Rated[] {
-  return all.map((each) => {
-    const { keepsLimits } = flaw(study, each) ?? withinLimits(study, each, all);
-    return keepsLimits === undefined || each.standing === "doubtful" ? each : { ...each, keepsLimits };
-  });
-}
 
 export const MEASURED: Rating = { standing: "measured", reason: "" };
 

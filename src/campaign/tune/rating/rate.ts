@@ -1,6 +1,5 @@
 /** Rates the configurations of one network: which are within the limits, and how each compares with the best. */
 
-import { hitsOf } from "../../../../core/result.ts";
 import { type Groups, twoGroups } from "../../../metrics/statistics/groups.ts";
 import { paretoFront } from "../../../metrics/statistics/paired.ts";
 import { missedShare } from "../../../metrics/statistics/rare.ts";
@@ -48,7 +47,7 @@ export function rate(
     const load = meanLoad(readings.flatMap((reading) => reading.load ?? []));
     const [commonestError] = commonest(readings.flatMap(({ errors = [] }) => errors));
     const outages = outagesByFault(readings.flatMap((reading) => reading.outages ?? []));
-    const hits = readings.flatMap(({ faults = [] }) => faults.filter((count) => hitsOf(count) > 0));
+    const hits = readings.flatMap(({ faults = [] }) => faults.filter((count) => count.hits > 0));
     const unreachedLimits = unreachedIn(readings).filter((name) => !hits.some(({ fault }) => fault === name));
     const mechanisms = exercisesOf(study, readings);
     const raisedTtl = readings.find((reading) => reading.raisedTtl)?.raisedTtl;

@@ -28,7 +28,7 @@ const RatedFields = z.object({
   network: z.string(),
   setting: z.string(),
   plan: UncheckedPlan,
-  /** The system with its version, and its settings in the server's own terms. Missing before release 0.9. */
+  /** The system with its version, and its settings in the server's own terms. */
   server: Server.exactOptional(),
   standing: Standing,
   /** The reason for its standing. */
@@ -42,9 +42,9 @@ const RatedFields = z.object({
     .exactOptional(),
   /** By metric, the two groups into which its runs fall. Missing if no metric of the study has such groups. */
   groups: z.record(z.string(), Groups).readonly().exactOptional(),
-  /** An event that none of its runs has shown may still hit up to this share of all runs. Missing before release 0.9. */
+  /** An event that none of its runs has shown may still hit up to this share of all runs. */
   missedShare: z.number().exactOptional(),
-  /** The guarantees that its own settings give up. Missing if there are none, and before release 0.9. */
+  /** The guarantees that its own settings give up. Missing if there are none. */
   givesUp: z.array(z.string()).readonly().exactOptional(),
   /** The kinds of fault that took effect in its runs. */
   faults: z.array(z.string()).readonly().exactOptional(),
@@ -66,7 +66,7 @@ const RatedFields = z.object({
   stored: StoredFinding.exactOptional(),
   /** No other setting in this network is better by the goal or a limit without being worse by another. */
   pareto: z.boolean(),
-  /** Whether the mechanisms of the varied settings ran in any of its runs. Missing before release 0.9. */
+  /** Whether the mechanisms of the varied settings ran in any of its runs. */
   mechanisms: z.array(Exercise).readonly().exactOptional(),
   /** How the load went, and what the page draws. Both are means over the runs. */
   load: LoadFigures.exactOptional(),

@@ -148,8 +148,6 @@ describe("a suite", () => {
       expect.stringContaining("median latency became worse"),
     ]);
     expect(second.stdout).toMatch(/ 8 runs, .*; \d+ further runs\s+measured\s+the\s+speed/);
-    writeFileSync(join(home, "mine.yaml"), `${text}compareSince: ${new Date().toISOString()}\n`);
-    expect(suite(["mine.yaml", "--jobs", "1", "--seed", "200"]).status).toBe(0);
   });
 
   it("can have other seeds every night", () => {

@@ -9,7 +9,7 @@ import {
   tuneSettings,
   tunings,
 } from "../../../campaign/tune/campaign.ts";
-import type { Conclusion } from "../../../campaign/tune/conclusion.ts";
+import { Conclusion } from "../../../campaign/tune/conclusion.ts";
 import { confirmed, forecastOf, requireConfirmable } from "../../../campaign/tune/confirmation.ts";
 import { openingOf, summaryOfTuning } from "../../../campaign/tune/output.ts";
 import { requireNetworksKept } from "../../../campaign/tune/overrides.ts";
@@ -20,6 +20,7 @@ import { builtins } from "../../../registry.ts";
 import { holdReports } from "../../../run/held-reports.ts";
 import type { CampaignEvent } from "../../../run/session.ts";
 import { seconds } from "../../../settings/spellings.ts";
+import { numbered } from "../../../store/formats.ts";
 import { allowOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";
 import { addTrialOptions, rangeOf, type TrialFlags } from "../../options/trial-flags.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
@@ -143,6 +144,7 @@ export function tuneCommand(): Command {
 
 /** Prints the conclusion, which a shard lacks, and sets the exit code. */
 export function finishTuning(conclusion: Conclusion | undefined): void {
-  printJson(conclusion);
+  // `compare` reads this output.
+  printJson(conclusion && numbered(Conclusion, conclusion));
   if (conclusion !== undefined) printSummary(summaryOfTuning(conclusion), conclusion);
 }

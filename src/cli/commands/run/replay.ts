@@ -7,7 +7,6 @@ import { stdout } from "node:process";
 import { styleText } from "node:util";
 import { Command } from "commander";
 import { exitCode } from "../../../../core/result.ts";
-import { scopeOfResult } from "../../../../core/runner/run-scope.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { summaryOf } from "../../../../reports/scope/guarantees.ts";
 import type { ExecFlags } from "../../../flags/exec.ts";
@@ -115,7 +114,7 @@ export async function printReplay(
     ? inspected(run, flags)
     : run.replay());
   if (flags.coverage) printCoverage(coverage, result);
-  const scope = result && scopeOfResult(result);
+  const scope = result?.scope;
   json({
     identical: difference === undefined,
     events,

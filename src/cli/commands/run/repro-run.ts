@@ -61,7 +61,7 @@ export function runNamed(name: string, store: string): string | undefined {
 /** The violation of a stored run. */
 interface Failed {
   readonly summary: string;
-  /** The report of an earlier release names none. */
+  /** A report may name none. */
   readonly signatures: readonly string[];
 }
 

@@ -1,7 +1,6 @@
 /** What the scripts of a search have reached, what that says of the store, and what is missing. */
 
 import { LOG_LINE } from "../../../../../core/cluster/activity.ts";
-import { hitsOf } from "../../../../../core/result.ts";
 import type { Omission } from "../../../../../core/scope.ts";
 import type { Step } from "../../../../../core/script/steps.ts";
 import { kindOf } from "../../../../../nemesis/aimed/system-calls.ts";
@@ -70,7 +69,7 @@ export class Reached {
     const isRequest = (step: number): boolean => requests.includes(steps[step]?.fault ?? "");
     this.scripts++;
     for (const each of faults)
-      this.#faults.set(each.fault, hitsOf(each) > 0 || this.#faults.get(each.fault) === true);
+      this.#faults.set(each.fault, each.hits > 0 || this.#faults.get(each.fault) === true);
     for (const act of acts) this.#counts.set(act, (this.#counts.get(act) ?? 0) + 1);
     for (const each of situations) {
       if (each.step <= FIRST_WRITE || each.name === PARTIAL_WRITE) this.#usual.add(kindOf(each));
