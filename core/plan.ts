@@ -233,7 +233,7 @@ export function concludes(script: readonly ScriptedCall[]): boolean {
   return script.some(({ thread, f }) => thread === undefined && f === CONCLUDE);
 }
 
-export const Reseed = z.strictObject({
+const Reseed = z.strictObject({
   at: seconds(between(0, 1_000_000)).describe(
     "the time, in seconds, at which the simulator switches to another random seed; give that `seed` in the same group",
   ),
@@ -241,7 +241,7 @@ export const Reseed = z.strictObject({
     "the random seed that the simulator uses from the time `at` on",
   ),
 });
-export type Reseed = z.infer<typeof Reseed>;
+type Reseed = z.infer<typeof Reseed>;
 
 /** A future replaces all that follows it, and so also the later branches. */
 export function reseedsOf({ branches = [], future }: Pick<Plan, "branches" | "future">): readonly Reseed[] {

@@ -45,8 +45,7 @@ for (const [i, input] of inputs.entries()) {
       const faults = "faults" in result ? result.faults : [];
       counts.scripts++;
       counts[result.validity]++;
-      if (faults.some((each) => each.fault === "membership" && each.hits > 0))
-        counts.withChangeOfMembers++;
+      if (faults.some((each) => each.fault === "membership" && each.hits > 0)) counts.withChangeOfMembers++;
       if (result.validity !== "valid")
         console.log(`${result.validity}: ${result.summary}\n${JSON.stringify(plan)}`);
       if (counts.scripts % 50 === 0) console.log(JSON.stringify(counts));

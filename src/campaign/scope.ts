@@ -2,8 +2,7 @@
 
 import { groupBy } from "../../core/history/group.ts";
 import { mergeAssertions, unmetAssertions } from "../../core/result/assertions/summary.ts";
-import type { Unsuccessful } from "../../core/result/unsuccessful.ts";
-import type { FaultCount, RunResult } from "../../core/result.ts";
+import type { RunResult } from "../../core/result.ts";
 import {
   type Omission,
   type Omissions,
@@ -39,8 +38,6 @@ interface Recorded {
   readonly validity: string;
   /** Missing if the trial is broken. */
   readonly scope?: Scope | undefined;
-  readonly faults?: readonly FaultCount[];
-  readonly unsuccessful?: Unsuccessful | undefined;
 }
 
 /** A trial without a verdict adds nothing to what was checked. */

@@ -1,8 +1,7 @@
 /** The packed package, at work in copies of what releases wrote. */
 
-import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, expect } from "vitest";
@@ -17,8 +16,6 @@ interface Copy {
   json(file: string): ReturnType<typeof JSON.parse>;
   /** Serves the store until the test ends, and returns the origin. */
   serve(): Promise<string>;
-  /** The value of `expression` in a module of this folder, where `load` imports TypeScript. */
-  evaluate(expression: string): unknown;
 }
 
 export interface Installed {
@@ -53,18 +50,6 @@ function copy(folder: string, { home, main }: Installed): Copy {
     async serve() {
       const [line] = await once(started(["serve", "--port", "0"], path, main).stdout!, "data");
       return /^http:\/\/[^/]+/.exec(String(line))![0];
-    },
-    evaluate(expression) {
-      const source = `import { createJiti } from "jiti";
-        const load = createJiti(import.meta.url, { nativeModules: ["faultline"] }).import;
-        console.log(JSON.stringify(${expression}));`;
-      writeFileSync(join(path, "evaluate.js"), source);
-      const { stdout, stderr } = spawnSync(process.execPath, ["evaluate.js"], {
-        cwd: path,
-        encoding: "utf8",
-      });
-      expect(stderr).toBe("");
-      return JSON.parse(stdout);
     },
   };
 }
