@@ -21,6 +21,7 @@ async function machine({
   const spawnSync = vi.fn(() => ({ status: stderr === "" ? 0 : 1, stderr }));
   vi.resetModules();
   vi.doMock("node:child_process", () => ({ spawnSync }));
+  vi.doMock("which", () => ({ default: { sync: (name) => files.find((file) => file === `/bin/${name}`) } }));
   vi.doMock("node:fs", () => ({
     existsSync: (file) => ["/proc/self/status", ...files].includes(file.replaceAll("\\", "/")),
     readFileSync: (file) =>

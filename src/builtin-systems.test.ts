@@ -48,6 +48,8 @@ it.each(FOLDERS)("%s uses only what the package exports, and loads no driver wit
   expect(links.length).toBeGreaterThan(0);
   const forbidden = links.flatMap(({ path, target, names, onlyTypes }) => {
     if (!target.endsWith(".ts")) return onlyTypes || /^(node:|zod$)/.test(target) ? [] : `${path}: ${target}`;
+    // This file is only the call of a library that any system could make.
+    if (target === "core/runtime/text.ts") return [];
     if (FOLDERS.some((own) => target.startsWith(own)) || exported.has(`${target} *`)) return [];
     return names
       .filter((name) => !exported.has(`${target} ${name}`))

@@ -54,7 +54,7 @@ describe("an entry with a TTL of 2 s that is listed after 20 s", () => {
     [
       "a crash by another name",
       true,
-      [...fault("crash", { wholeNodes: true }), ...steady, ...register(21, 6)],
+      [...fault("crash", { declared: { effect: "down" } }), ...steady, ...register(21, 6)],
     ],
     ["a fault that declares nothing", false, [...fault("crash"), ...steady, ...register(21, 6)]],
     ["a renewal only afterwards", true, op(21, 0, "keepalive", null, { ttl: 2 })],
