@@ -321,7 +321,8 @@ export interface Cpus {
 }
 
 export type DiskFault =
-  | { readonly kind: "slow"; readonly latency: Nanos }
+  /** Delays each request that waits for the device, or each with the `probability`. */
+  | { readonly kind: "slow"; readonly latency: Nanos; readonly probability?: number }
   | { readonly kind: "error"; readonly probability: number }
   | { readonly kind: "full" }
   /** A sync fails once, and the next one succeeds without having written ("fsyncgate"). */

@@ -174,7 +174,7 @@ function takenBy(fault: string, value: Fields): readonly Taken[] {
     [/^long-pause$/, ["target", "nth", "refuse"]],
     [/^idle-drop$/, [...ENDS, "idleMs"]],
     [/^demote$/, [...ENDS, "keepOpen"]],
-    [/^disk-slow$/, ["target!", "latencyMs!"]],
+    [/^disk-slow$/, ["target!", "latencyMs!", "probability"]],
     [/^disk-error$/, ["target!", "probability!"]],
     [/^bit-flip$/, ["target!", "file", "bits!"]],
     [/^truncate$/, ["target!", "file", "bytes!"]],

@@ -102,6 +102,7 @@ export class DiskFaults {
     let latency = 0;
     for (const fault of this.#inForce) {
       if (fault.kind !== "slow") continue;
+      if (fault.probability !== undefined && !this.#random.chance(fault.probability)) continue;
       latency += fault.latency;
       this.count("slowed", 1);
     }

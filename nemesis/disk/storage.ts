@@ -65,7 +65,11 @@ export const diskFaults: readonly Fault[] = [
     "#a3b18a",
     ["one", "minority", "leaders", "all"],
     (random) => ({ latencyMs: random.pick([20, 100, 500, 2_000]) }),
-    (value) => ({ kind: "slow", latency: Number(value.latencyMs) * MILLISECOND }),
+    ({ latencyMs, probability }) => ({
+      kind: "slow",
+      latency: Number(latencyMs) * MILLISECOND,
+      ...(probability !== undefined && { probability: Number(probability) }),
+    }),
   ),
   diskFault(
     "disk-error",

@@ -351,6 +351,27 @@ describe("disk", () => {
       expect(machine.world.now - healed).toBeLessThan(SECOND);
     });
 
+    it.each([
+      [0, 0, 0],
+      [0.05, 30, 70],
+    ])(
+      "slow: with the probability %d, delays and counts %d to %d of 1,000 syncs",
+      (probability, least, most) => {
+        const machine = new Machine();
+        const file = machine.create("f");
+        machine.host.disk.inject({ kind: "slow", latency: 5 * SECOND, probability });
+        let delayed = 0;
+        for (let i = 0; i < 1_000; i++) {
+          const start = machine.world.now;
+          machine.sync(file);
+          if (machine.world.now - start >= 5 * SECOND) delayed++;
+        }
+        expect(delayed).toBeGreaterThanOrEqual(least);
+        expect(delayed).toBeLessThanOrEqual(most);
+        expect(machine.host.disk.heal()).toEqual(delayed > 0 ? { slowed: delayed } : {});
+      },
+    );
+
     it("error: occurs with its probability", () => {
       const machine = new Machine();
       const file = machine.create("f");
