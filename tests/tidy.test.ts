@@ -26,7 +26,7 @@ const srcFloors = [
   ["flags"],
   ["campaign"],
   ["scenarios"],
-  ["findings"],
+  ["checkout", "findings"],
   ["run"],
   ["metrics", "project", "search", "tasks"],
   ["store"],
@@ -230,6 +230,7 @@ const real = [
 const application = [
   "src/against/",
   "src/bisect/",
+  "src/checkout/",
   "src/cli/",
   "src/campaign/executor/",
   "src/campaign/suite/limits/",
@@ -372,6 +373,13 @@ describe("the tree", () => {
       loads.filter((target) => !mayLoad(path, target)).map((target) => `${path} must not load ${target}`),
     );
     expect(broken).toEqual([]);
+  });
+
+  it("keeps even the types of higher floors out of checkouts", () => {
+    const own = product.filter(({ path }) => path.startsWith("src/checkout/"));
+    expect(own.flatMap(({ path, imports }) => imports.filter((target) => !mayLoad(path, target)))).toEqual(
+      [],
+    );
   });
 
   it.each([

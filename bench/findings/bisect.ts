@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { digestOf } from "../../cluster/digest.ts";
 import { program } from "../../cluster/installation.ts";
-import { type Files, History } from "../../src/bisect/testing/history.ts";
+import { type Files, History } from "../../src/checkout/testing/history.ts";
 import { FindingRecords } from "../../src/findings/records.ts";
 import { type Mistake, mistakes } from "../shared/store-mistakes/mistakes.ts";
 
@@ -229,11 +229,20 @@ const TUTORIAL = `const system = defineSystem({
   },
 });`;
 
+/** Links to these packages become a part of the next commit, so that no checkout has to install any. */
+function addPackages(history: History, names: readonly string[]): void {
+  history.write({ "node_modules/.bin/.keep": "" });
+  for (const name of names)
+    symlinkSync(resolve("node_modules", name), join(history.top, "node_modules", name));
+  history.git("add", "--force", "node_modules");
+}
+
 /** The package at `root` finds the bug in a night, and bisects its own finding. Returns the CPU-seconds of the latter. */
 function timeBisection(root: string, top: string): number {
   const history = new History(top);
   cpSync("examples/own-store", top, { recursive: true });
   history.git("add", ".");
+  addPackages(history, [".bin/tsc", "@types"]);
   const base = { faults: ["partition"], duration: 12, faultInterval: 6, rate: 10 };
   const suite = JSON.stringify({ name: "night", base, matrices: [{ name: "reads", first: 2, seeds: 3 }] });
   const first = history.commit("Begin", { "faultline.config.mjs": configOf(TUTORIAL), "suite.json": suite });
@@ -242,9 +251,6 @@ function timeBisection(root: string, top: string): number {
   };
   for (let i = 1; i < 8; i++)
     history.commit(i === 5 ? "Culprit" : `Commit ${i}`, i === 5 ? stale : { NOTES: `${i}` });
-  history.write({ "node_modules/.bin/.keep": "" });
-  for (const name of [".bin/tsc", "@types"])
-    symlinkSync(resolve("node_modules", name), join(top, "node_modules", name));
   const main = [process.execPath, resolve(root, "dist/src/cli/main.js")];
   const faultline = (line: string) =>
     run(top, "bash", "-c", 'TIMEFORMAT="%R %U %S"; time "$@"', "-", ...main, ...line.split(" "));
@@ -271,10 +277,8 @@ function checkHistories(home: string): void {
     const { top } = history;
     const faultline = (line: string) =>
       run(top, process.execPath, program("src/cli/main"), ...line.split(" "));
+    addPackages(history, [".bin/esbuild", "ioredis"]);
     const { hashes, culprit } = commitAll(history, subject);
-    history.write({ "node_modules/.bin/.keep": "" });
-    for (const name of [".bin/esbuild", "ioredis"])
-      symlinkSync(resolve("node_modules", name), join(top, "node_modules", name));
     run(top, "npm", "run", "build");
     const { stdout, stderr } = faultline(`${subject.find} --jobs 1`);
     const [id] = new FindingRecords(join(top, "store")).ids();

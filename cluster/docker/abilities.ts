@@ -10,6 +10,7 @@ import { program } from "../installation.ts";
 import { lacksClocks, ONLY_X64 } from "../real/clock/trial.ts";
 import { RunResources } from "../real/host/resources.ts";
 import { MACHINE } from "../real/machines.ts";
+import { COVERED } from "../used-files.ts";
 import { ContainerClocks } from "./clock/clocks.ts";
 import { connect, reasonOf } from "./daemon/engine.ts";
 import { type Daemon, type Survey, survey } from "./daemon/survey.ts";
@@ -62,6 +63,8 @@ export function lacks(ability: Ability, daemon: Survey): string | undefined {
   if (ability === "connections") return daemon.cannot?.packets;
   if (ability === "links" || ability === "packets") return daemon.cannot?.[ability];
   if (ability === "clocks") return daemon.architecture === "amd64" ? daemon.cannot?.clocks : ONLY_X64;
+  if (COVERED in process.env && lacksFuse() === undefined)
+    return "Docker's daemon cannot see the disks that a checkout mounts: add a test in containers to the suite";
   return daemon.apart ?? lacksFuse() ?? (ability === "power" ? daemon.cannot?.links : undefined);
 }
 

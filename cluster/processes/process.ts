@@ -9,7 +9,6 @@ import { countServerCpu } from "../cpu-time.ts";
 import { textOf } from "../files.ts";
 import { cpuSeconds, signal, statusOf } from "../proc.ts";
 import { AssertionFile, SEAL } from "../real/assertion-file.ts";
-import { SANDBOXED } from "../real/clock/preload.ts";
 import { withPreload } from "../real/clock/preloaded.ts";
 import { directoryOf } from "../real/host/mark.ts";
 import { until } from "../real/host/process-set.ts";
@@ -17,10 +16,9 @@ import { noteSharedMemory } from "../real/host/shared-memory.ts";
 import type { Member, MemberOptions } from "../real/machines.ts";
 import type { TookEffect } from "../real/runtime.ts";
 import type { Launch, MemberSpec } from "../services/launch.ts";
-import { coverCommands, hookVariables, uncovered } from "../used-files.ts";
 import { createDirectory, handOver, keepPrepared, restorePrepared, syncDirectory } from "./directory.ts";
 import { type Host, runCommand, type Session, type Started, startCommand } from "./host.ts";
-import { mountedView, ProjectViews } from "./project-view.ts";
+import { ProjectViews } from "./project-view.ts";
 import { type User, userOf } from "./user.ts";
 
 /** How long a node may take to end when it is asked to. */
@@ -170,8 +168,7 @@ export class ProcessMember implements Member {
         env.NODE_OPTIONS ?? process.env.NODE_OPTIONS,
         given.commands.flat(),
       );
-    const words = [env.NODE_OPTIONS ?? process.env.NODE_OPTIONS, ...given.commands.flat()];
-    const launch = { ...given, env: { ...env, ...hookVariables(env, !SANDBOXED.test(words.join(" "))) } };
+    const launch = { ...given, env };
     this.#user ??= userOf(launch.user);
     fs.mkdirSync(output, { recursive: true, mode: 0o700 });
     const file = join(output, SDK_FILE);
@@ -234,13 +231,10 @@ export class ProcessMember implements Member {
 
   async #showProject(life: Life): Promise<void> {
     const { launch, cwd } = life.session;
-    const { host, output } = this.#options;
+    const { output } = this.#options;
     if (launch.project !== undefined)
       this.#views ??= new ProjectViews(launch.project, { ...this.#options, scratch: `${output}-view` });
-    const view = launch.project
-      ? await this.#views?.open(launch, cwd, this.#unfinished)
-      : coverCommands().length > 0 && (await mountedView(host, cwd, []));
-    if (!view || view.isUnmounted) uncovered(launch.commands);
+    const view = launch.project && (await this.#views?.open(launch, cwd, this.#unfinished));
     if (view) life.session = { ...life.session, view, cwd: view.folder };
   }
 

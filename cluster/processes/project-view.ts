@@ -8,7 +8,6 @@ import { isCopiedBeside, type ProjectEntry, projectEntries, someOf } from "../re
 import type { Launch } from "../services/launch.ts";
 import type { Project } from "../services/start/project.ts";
 import { quoted } from "../shell.ts";
-import { coverCommands } from "../used-files.ts";
 import { createDirectory, syncDirectory } from "./directory.ts";
 import type { Host } from "./host.ts";
 import { holdNamespaces } from "./ipc.ts";
@@ -24,8 +23,6 @@ export interface View {
   readonly copy?: string;
   /** The words before a command that has this view. */
   readonly enter: readonly string[];
-  /** Set if the node sees the real project too, and can only read that. */
-  readonly isUnmounted?: boolean;
   close(): void;
 }
 
@@ -78,7 +75,7 @@ export class ProjectViews {
       remark(
         `Nodes cannot write ${uncopied && `within ${uncopied}, or `}to the project by an absolute path, since Faultline may mount nothing here.`,
       );
-      return { folder: copy, copy, enter, isUnmounted: true, close() {} };
+      return { folder: copy, copy, enter, close() {} };
     }
     const binds = bulk.map(({ path }) => bind(join(folder, path), join(copy, path)));
     const filled = needsCopy && (await this.#overlay(`${scratch}-upper`, [...binds, bind(copy, folder)]));
@@ -135,12 +132,12 @@ export class ProjectViews {
 }
 
 /** Runs the commands in a new namespace of mounts. Undefined if that is not allowed, or one fails. */
-export async function mountedView(host: Host, folder: string, commands: Commands): Promise<View | undefined> {
+async function mountedView(host: Host, folder: string, commands: Commands): Promise<View | undefined> {
   const isAdmin = hasCapabilities();
   // Root may have to become the program's user, whom a namespace of users does not know.
   if ((!isAdmin && process.getuid?.() === 0) || lacksCommands("unshare", "nsenter", "mount"))
     return undefined;
-  const script = `(${[...coverCommands(), ...commands].map(quoted).join(" && ")}) && echo && read _`;
+  const script = `(${commands.map(quoted).join(" && ")}) && echo && read _`;
   const asUser = isAdmin ? [] : ["--map-current-user", "--keep-caps"];
   const unshare = ["unshare", ...asUser, "--mount", "--propagation", "slave", "/bin/sh", "-c", script];
   const holder = await holdNamespaces(host.mark, host.inside(unshare));

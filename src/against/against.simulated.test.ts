@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { History } from "../bisect/testing/history.ts";
+import { History } from "../checkout/testing/history.ts";
 import { background } from "../cli/testing/background-command.ts";
 import { CommandLine } from "../cli/testing/command-line.ts";
 import { CampaignFiles } from "../store/campaign-files.ts";
@@ -39,7 +39,8 @@ export default defineConfig({ systems: [defineSystem({
 `;
 const codec = (result: string): string => `export const stored = (value) => ${result};\n`;
 const suiteOf = (...matrices: object[]): string => JSON.stringify({ name: "s", matrices });
-const leftovers = (): string[] => readdirSync(TMPDIR).filter((name) => name.startsWith("faultline-bisect-"));
+const leftovers = (): string[] =>
+  readdirSync(TMPDIR).filter((name) => name.startsWith("faultline-checkout-"));
 
 function project(suite = suiteOf({ name: "m", seeds: 12 })) {
   const history = new History(mkdtempSync(join(home, "repository-")));

@@ -5,12 +5,12 @@ import { asTask } from "../../core/runner/tasks.ts";
 import { mergeScopes } from "../../core/scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
-import { Scratch } from "../bisect/scratch.ts";
 import { type Paths, writeSummary } from "../campaign/output/files.ts";
 import { requireFolderOfBugs } from "../campaign/suite/bugs/other-folders.ts";
 import { notChecked, settle, uncheckedIn } from "../campaign/suite/declarations.ts";
 import { requireMeasurable } from "../campaign/suite/limits/declared.ts";
 import { cellsOf } from "../campaign/suite/suite.ts";
+import { Scratch } from "../checkout/scratch.ts";
 import { comparison, isUnknown } from "../compare/comparison.ts";
 import { SCRIPTS, unreachedIn } from "../compare/suites.ts";
 import type { TrackedFinding } from "../findings/finding.ts";
@@ -59,7 +59,7 @@ export async function compareWithCommit(request: Request): Promise<Outcome & Pat
   RunDirectory.requireWritable(store);
   for (const remark of remarkOnFork(request, commits)) request.warn(remark);
   const started = new Date();
-  const scratch = new Scratch(signal, Infinity);
+  const scratch = new Scratch(request.repository.top, signal, Infinity);
   try {
     const sides = await prepareSides(request, commits, scratch);
     const directory = CampaignFiles.make(join(store, COMPARISONS.folder, suite.name), started.toISOString());
@@ -183,7 +183,7 @@ async function compareSides(
   const unexplained = state === "unknown" && !isUnknown(rows) ? uncheckedIn(declarations)[0] : undefined;
   const compared = { ...rows, ...(unexplained && { doubt: unexplained.why }) };
   const shared = compared.worse ? [] : sides.a.copy.sharedWith(sides.b.copy);
-  const ofBuild = compared.worse ? undefined : sides.a.copy.doubtOfBuild();
+  const ofIsolation = compared.worse ? undefined : sides.a.copy.doubtOfIsolation();
   const failing = rounds.newFailingTests(accepted);
   const unreached = doubt ? 0 : unreachedIn(sections);
   return {
@@ -206,7 +206,7 @@ async function compareSides(
             `Both sides have run the same ${shared.join(" and the same ")}, whose code was therefore not compared.`,
           ]
         : []),
-      ...(ofBuild ? [`Not checked: ${ofBuild}.`] : []),
+      ...(ofIsolation ? [`Not checked: ${ofIsolation}.`] : []),
       ...sides.lent.map(
         (name) => `The commit has no ${name}, so both sides have used the file of the working tree.`,
       ),

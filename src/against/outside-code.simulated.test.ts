@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { History } from "../bisect/testing/history.ts";
+import { History } from "../checkout/testing/history.ts";
 import { CommandLine } from "../cli/testing/command-line.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-outside-code-test-"));

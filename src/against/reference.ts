@@ -8,9 +8,6 @@ import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { combinations } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { layoutOf } from "../bisect/layout.ts";
-import { Repository } from "../bisect/repository.ts";
-import { Scratch } from "../bisect/scratch.ts";
 import type { SuiteDirectory } from "../campaign/suite/directory.ts";
 import {
   type Checkout,
@@ -23,6 +20,9 @@ import { limitsOn } from "../campaign/suite/limits/declared.ts";
 import type { NightName } from "../campaign/suite/limits/trend.ts";
 import { canonicalJson } from "../campaign/suite/readings.ts";
 import { isSimulated, parseSuite, plansOf, type Suite } from "../campaign/suite/suite.ts";
+import { layoutOf } from "../checkout/layout.ts";
+import { Repository } from "../checkout/repository.ts";
+import { Scratch } from "../checkout/scratch.ts";
 import { suiteWith } from "../flags/overrides.ts";
 import { METHODS } from "../metrics/methods.ts";
 import { buildScriptIn } from "../project/package-manager.ts";
@@ -265,10 +265,10 @@ class ReferenceCheckout implements Checkout {
 
   async #prepare() {
     this.#checkedOutAt = Date.now();
-    this.#scratch = new Scratch(this.#signal, Infinity);
+    this.#scratch = new Scratch(this.#subject.repository.top, this.#signal, Infinity);
     const subject = { ...this.#subject, plans: this.#plans };
     const sides = await prepareSides(subject, this.#commits, this.#scratch, this.#needsBothSides);
-    const doubt = sides.a.copy.doubtOfBuild();
+    const doubt = sides.a.copy.doubtOfIsolation();
     if (doubt !== undefined) subject.warn(`not checked for the reference: ${doubt}`);
     const runner = new CheckoutRunner(sides, this.#directory, { ...this.#subject, onProgress() {} });
     return { runner, tops: { a: sides.a.copy.top, b: sides.b.copy.top } };

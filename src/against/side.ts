@@ -5,17 +5,17 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
-import { ForeignCode } from "../bisect/changes.ts";
-import { Untestable } from "../bisect/scratch.ts";
-import type { WorkingCopy } from "../bisect/working-copy.ts";
 import { SUITES } from "../campaign/suite/output.ts";
 import type { Suite } from "../campaign/suite/suite.ts";
 import { latest, Trial } from "../campaign/suite/trial.ts";
+import { ForeignCode } from "../checkout/changes.ts";
+import { Untestable } from "../checkout/scratch.ts";
+import { isReachable } from "../checkout/uncommitted.ts";
+import type { WorkingCopy } from "../checkout/working-copy.ts";
 import { CampaignFiles } from "../store/campaign-files.ts";
 import { regularText } from "../store/stored-json.ts";
 import type { Round } from "./tally.ts";
 import { type Batch, type SideName, suiteOfRound } from "./tests.ts";
-import { isReachable } from "./uncommitted.ts";
 
 /** Tells `faultline suite` that it is one side of a comparison. Earlier releases ignore a variable, but would refuse a flag. */
 export const AS_SIDE = "FAULTLINE_SIDE";
@@ -44,11 +44,11 @@ export async function runRound(side: Side, order: Order, record: (round: Round) 
   const { suite, ids } = suiteOfRound(side.suite, name, batches);
   if (ids.size === 0) return record({ trials: [] });
   const own = origin && resolve(copy.cwd, origin);
-  const file = own && isReachable(copy.top, own) ? own : `${copy.top}.json`;
+  const file = own && isReachable(copy.top, own) ? own : copy.spareFile;
   rmSync(file, { force: true });
-  writeFileSync(file, copy.relocated(JSON.stringify(suite)));
+  writeFileSync(file, JSON.stringify(suite));
   const failure = await copy
-    .faultline(["suite", file, `--store=${resolve(store)}`, ...flags], { [AS_SIDE]: name })
+    .faultline(["suite", file, `--store=${resolve(store)}`, ...flags], { [AS_SIDE]: name }, resolve(store))
     .then(
       () => undefined,
       (error: unknown) => ({ error }),

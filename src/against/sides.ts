@@ -5,23 +5,25 @@
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { isInside, slashed } from "../../cluster/files.ts";
+import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import { type Invocation, layoutOf } from "../bisect/layout.ts";
-import type { Repository } from "../bisect/repository.ts";
-import { type Scratch, Untestable } from "../bisect/scratch.ts";
-import { type Recipe, WorkingCopy } from "../bisect/working-copy.ts";
 import { plansOf, type Suite } from "../campaign/suite/suite.ts";
+import { type Invocation, layoutOf } from "../checkout/layout.ts";
+import type { Repository } from "../checkout/repository.ts";
+import { type Scratch, Untestable } from "../checkout/scratch.ts";
+import { copyFiles, copyUncommitted } from "../checkout/uncommitted.ts";
+import { type Recipe, WorkingCopy } from "../checkout/working-copy.ts";
 import { findConfig } from "../project/load.ts";
 import { systemOf } from "../registry.ts";
 import { outsidersOf } from "../run/origins.ts";
 import { quote } from "../run/repeat-line.ts";
+import { withDefaults } from "../run/resolve.ts";
 import { shortHash } from "../store/commit.ts";
 import { type Side, untestable } from "./side.ts";
 import { namesOfSuite } from "./suite-file.ts";
 import type { SideName } from "./tests.ts";
-import { copyFiles, copyUncommitted } from "./uncommitted.ts";
 
 export interface Subject extends Invocation, Pick<Recipe, "build" | "warn"> {
   /** The word of `--against`. */
@@ -87,7 +89,11 @@ export async function prepareSides(
   const ownFiles = layout.ownFiles.filter(
     (name) => isInside(top, resolve(top, name)) && existsSync(join(top, name)),
   );
-  const outsiders = outsidersOf(subject.plans ?? plansOf(suite), project, top);
+  const plans = subject.plans ?? plansOf(suite);
+  const outsiders = outsidersOf(plans, project, top);
+  const hasContainers = plans.some(
+    (plan) => unlessThrown(() => withDefaults(plan, project).place) === "docker",
+  );
   const warnings = new Set<string>();
   const warn = (message: string) => warnings.has(message) || (warnings.add(message) && subject.warn(message));
   let lent: string[] = [];
@@ -119,7 +125,7 @@ export async function prepareSides(
   ): Promise<Side> => {
     const copy = new WorkingCopy(
       name,
-      { ...layout, build, store: resolve(store), outsiders, warn },
+      { ...layout, build, store: resolve(store), outsiders, hasContainers, warn },
       repository,
       scratch,
     );

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { unlessThrown } from "../../core/attempt.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { listed } from "../../reports/html/format.ts";
-import type { Repository } from "../bisect/repository.ts";
+import type { Repository } from "../checkout/repository.ts";
 import { parseSettings } from "../settings/text.ts";
 import { readText } from "../store/settings-file.ts";
 import type { SideName } from "./tests.ts";

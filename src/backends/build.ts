@@ -7,7 +7,6 @@ import { isMainThread } from "node:worker_threads";
 import { cacheDirectory } from "../../cluster/cache-directory.ts";
 import { digestOf, stampOf } from "../../cluster/digest.ts";
 import { namesIn, statsOf, textOf } from "../../cluster/files.ts";
-import { coverOfBuild } from "../../cluster/processes/build-cover.ts";
 import type { Command } from "../../cluster/services/program.ts";
 import { binFolders } from "../../cluster/services/start/packages.ts";
 import { hiddenIn } from "../../cluster/services/start/stores.ts";
@@ -24,7 +23,7 @@ export function build(command: Command, project = process.cwd()): void {
   const record = join(cacheDirectory(), `build-${digestOf(JSON.stringify([project, command]), 16)}`);
   if (textOf(record) !== stateOf(project)) {
     const PATH = [...binFolders(project), process.env.PATH].join(delimiter);
-    const [program = "", ...words] = [...coverOfBuild(process.env), ...command.map(String)];
+    const [program = "", ...words] = command.map(String);
     const { status, error, stdout, stderr } = asTask(`building the project with ${command[0]}`, () =>
       spawnSync(program, words, {
         cwd: project,

@@ -12,13 +12,13 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { checkOut } from "../checkout/clone.ts";
+import { lend, variableFiles } from "../checkout/lent-files.ts";
+import { Repository } from "../checkout/repository.ts";
+import { Scratch } from "../checkout/scratch.ts";
+import { History } from "../checkout/testing/history.ts";
 import { background } from "../cli/testing/background-command.ts";
 import { CommandLine } from "../cli/testing/command-line.ts";
-import { checkOut } from "./checkout.ts";
-import { Repository } from "./repository.ts";
-import { Scratch } from "./scratch.ts";
-import { copyVariables } from "./surroundings.ts";
-import { History } from "./testing/history.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-bisect-test-"));
 const TMPDIR = join(home, "tmp");
@@ -37,7 +37,8 @@ async function call(line: string, cwd: string, env = {}) {
 }
 const night = (cwd: string) => call("suite suite.json --jobs 1 --shrink-budget 0", cwd);
 const pageOf = (cwd: string, { page }: { page: string }): string => readFileSync(join(cwd, page), "utf8");
-const leftovers = (): string[] => readdirSync(TMPDIR).filter((name) => name.startsWith("faultline-bisect-"));
+const leftovers = (): string[] =>
+  readdirSync(TMPDIR).filter((name) => name.startsWith("faultline-checkout-"));
 
 it("names the second of three commits between two nights, which adds a planted bug to the suite", async () => {
   const history = new History(join(home, "cluster"));
@@ -209,7 +210,7 @@ it("checks out each commit's submodules, and keeps no file of an earlier commit"
     outer.git("add", "library");
     return outer.commit(version, { ".gitmodules": "", ".gitignore": "built" });
   });
-  const scratch = new Scratch(new AbortController().signal, 600);
+  const scratch = new Scratch(outer.top, new AbortController().signal, 600);
   onTestFinished(() => scratch.close());
   const tree = join(scratch.path, "tree");
   await checkOut(new Repository(outer.top), commits[1], tree, scratch);
@@ -222,7 +223,7 @@ it("checks out each commit's submodules, and keeps no file of an earlier commit"
 });
 
 it("gives up a command that hangs", async () => {
-  const scratch = new Scratch(new AbortController().signal, 0.01);
+  const scratch = new Scratch(home, new AbortController().signal, 0.01);
   onTestFinished(() => scratch.close());
   await expect(scratch.run("it does not build", "sleep 600", home)).rejects.toThrow("--timeout");
 });
@@ -258,7 +259,7 @@ it("tests only commits, and blames a new cell for its setting although its night
 });
 
 async function checkedOut(top: string, commit: string) {
-  const scratch = new Scratch(new AbortController().signal, 60);
+  const scratch = new Scratch(top, new AbortController().signal, 60);
   onTestFinished(() => scratch.close());
   const [source, target] = [new Repository(top), join(scratch.path, "tree")];
   await checkOut(source, commit, target, scratch);
@@ -272,7 +273,7 @@ it("gives a checkout the untracked files of variables, and none that a later com
   history.commit("Add variables", { "deploy/later.env": "" });
   history.write({ "deploy/.env": "A=1", "deploy/local/vars": "B=2" });
   const { source, target, read } = await checkedOut(history.top, commit);
-  expect(copyVariables(source, commit, target, "")).toHaveLength(2);
+  expect(lend(source, target, variableFiles(source, commit, target, ""))).toHaveLength(2);
   expect(["deploy/.env", "deploy/local/vars"].map(read)).toEqual(["A=1", "B=2"]);
 });
 

@@ -7,6 +7,9 @@ import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { SUITES } from "../campaign/suite/output.ts";
+import { type Invocation, layoutOf } from "../checkout/layout.ts";
+import type { Repository } from "../checkout/repository.ts";
+import { Scratch } from "../checkout/scratch.ts";
 import type { FindingRecord } from "../findings/records.ts";
 import { reproducersIn } from "../findings/records.ts";
 import { trustedShareOf } from "../findings/reproducer.ts";
@@ -15,10 +18,7 @@ import { outsidersOf } from "../run/origins.ts";
 import type { Bisection } from "../store/bisection.ts";
 import { problemsOn } from "../store/campaign-files.ts";
 import { shortHash } from "../store/commit.ts";
-import { type Invocation, layoutOf } from "./layout.ts";
 import { appearanceOf } from "./nights.ts";
-import type { Repository } from "./repository.ts";
-import { Scratch } from "./scratch.ts";
 import { type Bounds, type Start, type Step, search } from "./search.ts";
 import { type Setup, Tester } from "./tester.ts";
 
@@ -47,7 +47,7 @@ export async function bisect(request: Request): Promise<Bisected | undefined> {
     throw new UsageError(`${record.id} was found on an attached cluster, which no checkout can change`);
   const start = startOf(request);
   const setup = setupOf(request, start);
-  const scratch = new Scratch(signal, timeoutSeconds);
+  const scratch = new Scratch(repository.top, signal, timeoutSeconds);
   try {
     const tester = new Tester(setup, repository, scratch);
     const bounds = await search(start, repository, async (question) => {
@@ -143,6 +143,7 @@ function setupOf(request: Request, { bad }: Start): Setup {
     ...layout,
     store: resolve(request.store),
     outsiders,
+    hasContainers: record.backend === "docker",
     plans,
     record,
     build,

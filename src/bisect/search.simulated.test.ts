@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { Repository } from "../checkout/repository.ts";
+import { History } from "../checkout/testing/history.ts";
 import { passesNeeded, rarer, trustedShareOf } from "../findings/reproducer.ts";
-import { Repository } from "./repository.ts";
 import { type Answer, type Question, search } from "./search.ts";
-import { History } from "./testing/history.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-search-"));
 afterAll(() => rmSync(home, { recursive: true }));

@@ -3,8 +3,9 @@
  * likely, and before a change of timing it may have been much rarer. So passes merely steer the search. The commits that
  * bound its result are tested again, for a far rarer bug, and if that shows it, the search goes on without the earlier passes.
  */
+
+import type { Repository } from "../checkout/repository.ts";
 import type { Presence } from "../findings/presence.ts";
-import type { Repository } from "./repository.ts";
 
 export interface Question {
   readonly commit: string;

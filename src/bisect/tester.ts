@@ -6,12 +6,12 @@ import { textOf } from "../../cluster/files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { playOf } from "../../core/script/play.ts";
+import type { Repository } from "../checkout/repository.ts";
+import { type Scratch, Untestable } from "../checkout/scratch.ts";
+import { type Recipe, WorkingCopy } from "../checkout/working-copy.ts";
 import { type FindingRecord, FindingRecords, reproducersIn } from "../findings/records.ts";
 import { rarer, type StoredReproducer } from "../findings/reproducer.ts";
-import type { Repository } from "./repository.ts";
-import { type Scratch, Untestable } from "./scratch.ts";
 import type { Answer, Question } from "./search.ts";
-import { type Recipe, WorkingCopy } from "./working-copy.ts";
 
 export interface Setup extends Recipe {
   readonly record: FindingRecord;
@@ -112,7 +112,7 @@ export class Tester {
     await this.#copy.prepare(commit);
     await this.#copy.survey(this.#setup.plans);
     this.#copy.requireOwnCode();
-    const doubt = this.#hasDoubted ? undefined : this.#copy.doubtOfBuild();
+    const doubt = this.#hasDoubted ? undefined : this.#copy.doubtOfIsolation();
     if (doubt !== undefined) this.#setup.warn(`not checked: ${doubt}`);
     this.#hasDoubted ||= doubt !== undefined;
     this.#ready = commit;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
 import { embedded, extracted } from "../../reports/html/html.ts";
 import { commandsIn } from "../../reports/pages/pack.ts";
-import { History } from "../bisect/testing/history.ts";
+import { History } from "../checkout/testing/history.ts";
 import { folder } from "../project/testing/folder.ts";
 import { paste } from "./testing/paste.ts";
 

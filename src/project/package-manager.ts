@@ -1,12 +1,11 @@
 /** What Faultline knows about npm, pnpm and Yarn: which one a project uses, and how it installs, builds and starts. */
-import { existsSync, readdirSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { namesIn, statsOf, textOf } from "../../cluster/files.ts";
+import { namesIn, textOf } from "../../cluster/files.ts";
 import { onPath } from "../../cluster/installation.ts";
 import { fieldsOf, workspacesAt } from "../../cluster/services/start/packages.ts";
 import { unlessThrown } from "../../core/attempt.ts";
-import { groupBy } from "../../core/history/group.ts";
 
 const NAMES = ["pnpm", "yarn", "npm"] as const;
 export type ManagerName = (typeof NAMES)[number];
@@ -31,22 +30,10 @@ const LOCKS = {
   "package-lock.json": `npm ci ${QUIET}`,
 };
 type Lock = keyof typeof LOCKS;
-/** The files that decide which packages are installed, and where, besides package.json. */
-export const INSTALLATION_FILES = [...Object.keys(LOCKS), "pnpm-workspace.yaml", ".yarnrc.yml"];
 
 /** Yarn's Plug'n'Play has no node_modules. Node finds the packages through these files. */
 const PNP = { hook: ".pnp.cjs", loader: ".pnp.loader.mjs" };
 const PNP_FLAGS = /\s*--(?:require|experimental-loader) (?:"[^"]*\.pnp\.[\w.]+"|\S*\.pnp\.[\w.]+)/g;
-/** How long after the packages a package manager may write its lock file. */
-const LOCK_DELAY_MS = 10_000;
-
-const NAME = String.raw`((?:@[\w.-]+/)?\w[\w.-]*)`;
-/** A package and its version in the lock file of npm, of Yarn, and of pnpm or Bun. */
-const LOCKED = [
-  String.raw`(?:node_modules/|")${NAME}":\s*\{[^{}]*?"version":\s*"(\d[^"]*)"`,
-  String.raw`^"?${NAME}@.*:\s+version:? "?(\d[^"\s]*)`,
-  String.raw`(?:^  '?/?|\[")${NAME}[@/](\d+\.\d+\.\d+(?:[+-][a-zA-Z\d.+-]+)?)`,
-].map((pattern) => new RegExp(pattern, "gm"));
 
 const OWN_FILES: { readonly [name in ManagerName]: readonly string[] } = {
   pnpm: ["pnpm-lock.yaml", "pnpm-workspace.yaml"],
@@ -151,14 +138,9 @@ export function hasPlugAndPlay(folder: string): boolean {
   return existsSync(join(folder, PNP.hook));
 }
 
-/** Whether a package manager writes absolute paths into this file of node_modules: a shim, or its own state. */
-export function hasAbsolutePaths(file: string): boolean {
-  return /[\\/]node_modules[\\/](\.bin[\\/]|\.pnpm-workspace-state|\.modules\.yaml)/.test(file);
-}
-
-/** Splits NODE_OPTIONS into the flags that load Plug'n'Play and the others. */
-export function splitLoader(options: string): { readonly loader: string; readonly others: string } {
-  return { loader: options.match(PNP_FLAGS)?.join("") ?? "", others: options.replace(PNP_FLAGS, "") };
+/** Removes the flags that load Plug'n'Play from NODE_OPTIONS. */
+export function withoutLoader(options: string): string {
+  return options.replace(PNP_FLAGS, "");
 }
 
 /** The flags with which Node finds the packages of a folder that has Plug'n'Play. */
@@ -170,74 +152,9 @@ export function loaderIn(folder: string): string {
   return `--require ${/\s/.test(hook) ? JSON.stringify(hook) : hook}${forModules}`;
 }
 
-/** The folders of the packages whose files lie in this node_modules, at any depth. Links are left out. */
-export function copiesIn(modules: string): string[] {
-  const entries = unlessThrown(() => readdirSync(modules, { withFileTypes: true })) ?? [];
-  return entries.flatMap((entry) => {
-    if (!entry.isDirectory()) return [];
-    const path = join(modules, entry.name);
-    // A scope, or the store of pnpm or Yarn.
-    if (/^[@.]/.test(entry.name)) return /^@|^\.(pnpm|store)$/.test(entry.name) ? copiesIn(path) : [];
-    const inStore = modules.endsWith(".store") ? [join(path, "package")] : [];
-    return [path, ...inStore, ...copiesIn(join(path, MODULES))];
-  });
-}
-
 /** Where a folder may have an installed package whose files lie on the disk. */
 export function placesOf(name: string, folder: string): string[] {
   const unplugged = join(folder, ".yarn/unplugged");
   const copies = namesIn(unplugged).filter((each) => each.startsWith(`${name}-`));
   return [folder, ...copies.map((each) => join(unplugged, each))].map((each) => join(each, MODULES, name));
-}
-
-/** Whether node_modules has the packages of the lock file, which it does not after a pull has changed that file. */
-export function isCurrent(folder: string, lock: Lock): boolean {
-  const modules = join(folder, MODULES);
-  const changedMs = (path: string): number => statsOf(path)?.mtimeMs ?? 0;
-  // Each package manager keeps its state in a hidden file.
-  const states = namesIn(modules).filter((name) => /^\.(package-lock|modules|yarn-)/.test(name));
-  const installedMs = Math.max(
-    ...(states.length > 0 ? states : [""]).map((name) => changedMs(join(modules, name))),
-  );
-  const isRecent = changedMs(join(folder, lock)) <= installedMs + LOCK_DELAY_MS;
-  return (isRecent || hasLockedPackages(folder, lock)) && !hasOtherVersion(folder, lock);
-}
-
-/** Whether a package is installed in another version in place of a locked one, as after a cache was restored. */
-function hasOtherVersion(folder: string, lock: Lock): boolean {
-  const text = textOf(join(folder, lock)) ?? "";
-  const locked = groupBy(
-    LOCKED.flatMap((pattern) => [...text.matchAll(pattern)]),
-    ([, name]) => name,
-  );
-  const installed = groupBy(copiesIn(join(folder, MODULES)), (copy) =>
-    basename(dirname(copy)).startsWith("@") ? `${basename(dirname(copy))}/${basename(copy)}` : basename(copy),
-  );
-  return [...installed].some(([name, copies]) => {
-    const wanted = (locked.get(name) ?? []).map(([, , version]) => version);
-    const found = copies.flatMap((copy) => installedVersion(copy) ?? []);
-    return found.some((each) => !wanted.includes(each)) && wanted.some((each) => !found.includes(`${each}`));
-  });
-}
-
-/** The version of the package in a folder. */
-export function installedVersion(folder: string): string | undefined {
-  return unlessThrown(() => JSON.parse(textOf(join(folder, "package.json")) ?? "").version.toString());
-}
-
-/** Whether npm's record of the installed packages agrees with a lock file, whose time any switch of branches may change. */
-function hasLockedPackages(folder: string, lock: string): boolean {
-  const [locked, installed] = [lock, join(MODULES, ".package-lock.json")].map((name) =>
-    unlessThrown(() => JSON.parse(textOf(join(folder, name)) ?? "").packages),
-  );
-  if (!locked || !installed) return false;
-  return Object.keys({ ...locked, ...installed })
-    .filter((path) => path.split("/").includes(MODULES))
-    .every((path) => {
-      const [wanted, found] = [Object(locked[path]), installed[path]];
-      // npm leaves out the optional packages of other platforms.
-      if (!found) return wanted.optional === true;
-      const identity = wanted.integrity ? "integrity" : "resolved";
-      return wanted.version === found.version && wanted[identity] === found[identity];
-    });
 }

@@ -7,6 +7,7 @@ import { allows, headOf, isFile, isInside, plainTextOf, targetOf } from "../../c
 import { onPath } from "../../cluster/installation.ts";
 import { launchOf } from "../../cluster/services/launch.ts";
 import { type Service, servicesOf } from "../../cluster/services/services.ts";
+import { COVERED } from "../../cluster/used-files.ts";
 import { unlessThrown } from "../../core/attempt.ts";
 import type { Plan, PlanInput } from "../../core/plan.ts";
 import { builtinServices } from "../../systems/builtin-services.ts";
@@ -117,12 +118,12 @@ function originsOfFile(file: string, top: string, seen: Set<string>): Origin[] {
   const head = headOf(real, 200)?.toString() ?? "";
   const isScript = SHELL_SCRIPT.test(head) || real.endsWith(".sh");
   if (!isScript && !hasCode(real) && !allows(real, "X_OK")) return [];
-  if (seen.has(real) || (!isInside(top, real) && isOfSystemPackage(real, top))) return [];
+  const isOwn = [top, process.env[COVERED] ?? top].some((folder) => isInside(folder, real));
+  if (seen.has(real) || (!isOwn && isOfSystemPackage(real, top))) return [];
   seen.add(real);
   const started = isScript ? originsOfLine(plainTextOf(real) ?? "", top, seen) : [];
   // A script that only starts an outside program is not the code under test.
-  if (isInside(top, real))
-    return started.length > 0 ? started : [head.includes("\0") ? "compiled code" : "code"];
+  if (isOwn) return started.length > 0 ? started : [head.includes("\0") ? "compiled code" : "code"];
   if (started.some((origin) => typeof origin === "string")) return started;
   // The packages of the Python on the PATH are examined by their origin. A link, as pipx makes, leads to another Python.
   if (/^#!.*python/.test(head) && targetOf(file) === undefined && onPath(basename(file)) === file) return [];

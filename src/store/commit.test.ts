@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { systemTest } from "../../core/testing/thorough.ts";
-import { History } from "../bisect/testing/history.ts";
+import { History } from "../checkout/testing/history.ts";
 import { commitOf, commonCommit, ignoredSources } from "./commit.ts";
 
 systemTest("knows the commit of a project, and whether its code has changed since", () => {

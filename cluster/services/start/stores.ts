@@ -12,7 +12,7 @@ const FOLDERS = new Map<string, readonly [depth: number, name: RegExp]>([
   ["campaigns", [1, DATED]],
   ["findings", [1, /^F-[0-9a-f]{6}\.json$/]],
   ["corpus", [3, /^[0-9a-f]{16}\.json$/]],
-  ...["hunts", "explorations", "suites", "tunings"].map((name) => [name, [2, DATED]] as const),
+  ...["comparisons", "hunts", "explorations", "suites", "tunings"].map((name) => [name, [2, DATED]] as const),
 ]);
 
 /** The paths that nodes do not see. Runs change them, so a program that saw them might not repeat. */

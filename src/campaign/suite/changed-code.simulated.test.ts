@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { History } from "../../bisect/testing/history.ts";
+import { History } from "../../checkout/testing/history.ts";
 import { CommandLine, NODE } from "../../cli/testing/command-line.ts";
 import { suite } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";

@@ -12,7 +12,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { History } from "../../../src/bisect/testing/history.ts";
+import { History } from "../../../src/checkout/testing/history.ts";
 import { MAIN, V8_FLAGS } from "../../../src/cli/testing/main.ts";
 import type { Counts } from "./counts.ts";
 import { unprinted } from "./output.ts";

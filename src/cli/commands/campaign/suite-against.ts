@@ -5,7 +5,7 @@ import { UsageError } from "../../../../core/usage-error.ts";
 import { compareWithCommit } from "../../../against/against.ts";
 import { summaryOfOutcome } from "../../../against/outcome.ts";
 import type { Subject } from "../../../against/sides.ts";
-import { Repository } from "../../../bisect/repository.ts";
+import { Repository } from "../../../checkout/repository.ts";
 import { jobsOf } from "../../../flags/limits.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { deferSignals, interruption } from "../../interrupt.ts";

@@ -1,10 +1,20 @@
 /** A temporary folder and the commands that run in it. Neither outlives this process, even if it is killed. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, closeSync, mkdtempSync, openSync, readFileSync, realpathSync } from "node:fs";
+import {
+  chmodSync,
+  closeSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { isInside } from "../../cluster/files.ts";
 import { program } from "../../cluster/installation.ts";
 import { environment } from "../store/git/work-tree.ts";
 import { killGroup } from "./process-group.ts";
@@ -23,20 +33,27 @@ export class Untestable extends Error {
 /** A program with its arguments, or a line for the shell. */
 export type Line = readonly string[] | string;
 
+/** How the path of each scratch folder begins. */
+export function scratchPrefix(): string {
+  return join(realpathSync(tmpdir()), "faultline-checkout-");
+}
+
 /** How many lines of its output tell why a command failed, and how many characters of them. */
 const QUOTED = { lines: 3, characters: 400 };
 
 export class Scratch {
   readonly path: string;
+  /** The top of the user's repository. */
+  readonly workingTree: string;
   readonly signal: AbortSignal;
   readonly #reaper: ChildProcess;
   readonly #reaped: Promise<unknown>;
   readonly #timeoutSeconds: number;
 
   /** `timeoutSeconds` limits each command. */
-  constructor(signal: AbortSignal, timeoutSeconds: number) {
-    const reaper = program("src/bisect/reaper");
-    this.path = realpathSync(mkdtempSync(join(tmpdir(), "faultline-bisect-")));
+  constructor(workingTree: string, signal: AbortSignal, timeoutSeconds: number) {
+    const reaper = program("src/checkout/reaper");
+    this.path = mkdtempSync(scratchPrefix());
     this.#reaper = spawn(process.execPath, [reaper, this.path], {
       cwd: tmpdir(),
       detached: true,
@@ -48,6 +65,16 @@ export class Scratch {
     this.#timeoutSeconds = timeoutSeconds;
     // Under root, databases run as other users.
     if (process.getuid?.() === 0) chmodSync(this.path, 0o711);
+    this.workingTree = workingTree;
+    const original = this.uncovered(workingTree);
+    mkdirSync(dirname(original));
+    symlinkSync(workingTree, original);
+  }
+
+  /** A path that leads to the user's own file, also where a checkout is mounted over the working tree. */
+  uncovered(path: string): string {
+    const { workingTree } = this;
+    return isInside(workingTree, path) ? join(this.path, "user/tree", relative(workingTree, path)) : path;
   }
 
   /** Rejects with Untestable, which begins with `failure`, unless it ends with one of `codes`. */
@@ -66,7 +93,7 @@ export class Scratch {
     const [file = "", ...words] = isShell ? [`read -r _ || exit; ${line}`] : line;
     const child = spawn(file, words, {
       cwd,
-      env: { ...environment(), ...variables },
+      env: { ...environment(), PWD: cwd, ...variables },
       shell: isShell,
       detached: true,
       stdio: [isShell ? "pipe" : "ignore", output, output],

@@ -1,5 +1,5 @@
 /**
- * Cleans up after a bisection, whatever becomes of it. Each line of its input names the process group of the command that
+ * Cleans up the checkouts of a command, whatever becomes of it. Each line of its input names the process group of the command that
  * is running, or 0 for none. When the input ends, it kills that group and removes the folder that its argument names.
  */
 import { rmSync } from "node:fs";

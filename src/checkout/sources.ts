@@ -60,11 +60,6 @@ export class Sources {
     });
   }
 
-  /** Whether the file differs, and is neither documentation nor a file of Faultline's. */
-  has(name: string): boolean {
-    return this.#changed.includes(name);
-  }
-
   /** A changed file that the outsider may be built from, unless other code of the test accounts for that file. */
   of(outsider: Outsider): string | undefined {
     const { beside } = outsider;

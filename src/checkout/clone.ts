@@ -2,9 +2,9 @@
  * Checks a commit out into a repository of its own, which borrows the user's objects. Unlike `git worktree`, that leaves no
  * trace in the user's repository. Unlike a clone, it also has the commits that no ref leads to.
  */
-import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { headOf, namesIn, textOf } from "../../cluster/files.ts";
+import { headOf, textOf } from "../../cluster/files.ts";
 import { OWN_MARKS } from "../store/git/work-tree.ts";
 import { Repository } from "./repository.ts";
 import { type Scratch, Untestable } from "./scratch.ts";
@@ -20,7 +20,7 @@ const UNCHECKED = "it cannot be checked out";
 const LFS_POINTER = Buffer.from("version https://git-lfs.github.com/spec/");
 
 /**
- * Leaves nothing of an earlier commit in `target` but its installed packages. `root` is the user's repository, if `source`
+ * Leaves nothing of an earlier commit in `target`. `root` is the user's repository, if `source`
  * is one of its submodules. Rejects with Untestable.
  */
 export async function checkOut(
@@ -30,7 +30,7 @@ export async function checkOut(
   scratch: Scratch,
   root: Repository = source,
 ): Promise<void> {
-  if (existsSync(target)) clear(target);
+  rmSync(target, { recursive: true, force: true });
   await create(source, commit, target, scratch);
   // Only the user's clone can reach its remote. A diff makes it fetch what it lacks in one request, and changes no ref.
   if (source.isPartial)
@@ -44,17 +44,6 @@ export async function checkOut(
     await checkOut(each.repository, each.commit, join(target, each.path), scratch, root);
 }
 
-function clear(folder: string): void {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
-    if (!entry.isDirectory() || entry.name === ".git") rmSync(path, { recursive: true });
-    else if (entry.name !== "node_modules") {
-      clear(path);
-      if (namesIn(path).length === 0) rmdirSync(path);
-    }
-  }
-}
-
 /** The new repository has the user's tags and branches, since a build may take its version from `git describe`. */
 async function create(source: Repository, commit: string, target: string, scratch: Scratch): Promise<void> {
   mkdirSync(target, { recursive: true });
@@ -63,7 +52,7 @@ async function create(source: Repository, commit: string, target: string, scratc
     GIT_DEFAULT_REF_FORMAT: "files",
   });
   const files = {
-    "objects/info/alternates": `${source.pathOf("objects")}\n`,
+    "objects/info/alternates": `${scratch.uncovered(source.pathOf("objects"))}\n`,
     shallow: textOf(source.pathOf("shallow")),
     "packed-refs": source.refs.map((line) => `${line}\n`).join(""),
     HEAD: `${commit}\n`,

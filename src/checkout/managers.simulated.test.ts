@@ -2,7 +2,7 @@
 import { execSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { outputs, project } from "./testing/sides.ts";
+import { forbidMounts, outputs, project } from "./testing/sides.ts";
 
 const PNPM = "packages: [settings]\n";
 
@@ -54,10 +54,10 @@ it.each([
         .at(-1),
     );
     for (const [name, value] of Object.entries(inherited)) vi.stubEnv(name, value);
-    expect(await outputs(top, "HEAD", "echo $(cat built) $(node --no-warnings main.mjs)")).toEqual([
-      "old old",
-      "new new",
-    ]);
+    const line = "echo $(cat built) $(node --no-warnings main.mjs)";
+    expect(await outputs(top, "HEAD", line)).toEqual(["old old", "new new"]);
+    forbidMounts(home);
+    expect(await outputs(top, "HEAD", line)).toEqual(["old old", "new new"]);
   },
   240_000,
 );

@@ -2,8 +2,8 @@
 import { cpSync, lstatSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isInside } from "../../cluster/files.ts";
-import { Repository } from "../bisect/repository.ts";
-import { isClone } from "../bisect/submodules.ts";
+import { Repository } from "./repository.ts";
+import { isClone } from "./submodules.ts";
 
 /** Makes a checkout of `commit` equal to the working tree, except for what Git ignores and for the folder `store`. */
 export function copyUncommitted(source: Repository, commit: string, target: string, store: string): void {
