@@ -496,7 +496,7 @@ it("exports what reads back the same, by us and as Jepsen has it", () => {
   expect(faultline(["check", "history.edn", "--model", "set"]).code).toBe(0);
 });
 
-it.each(["workloads", "faults", "checkers", "models", "systems", "places", "bugs"])(
+it.each(["workloads", "faults", "checkers", "models", "systems", "backends", "bugs"])(
   "lists %s, one a line, name first",
   async (kind) => {
     const { code, out } = await inProcess(["list", kind], home);

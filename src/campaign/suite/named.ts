@@ -3,6 +3,7 @@ import { UsageError } from "../../../core/usage-error.ts";
 import { builtins, type Registry, systemOf, workloadsFor } from "../../registry.ts";
 import { defaultPlace, withSystem } from "../../run/resolve.ts";
 import { layered } from "../../settings/spellings.ts";
+import { currentSuite } from "../../store/migrations/plans.ts";
 import { readNamed } from "../../store/settings-file.ts";
 import { builtinSuiteFor, builtinSuites } from "./builtin.ts";
 import { isolationSuite } from "./isolation.ts";
@@ -22,12 +23,20 @@ export function isSuiteFile(given: string): boolean {
   return builtinSuites.every(({ name }) => name !== given);
 }
 
-/** Throws UsageError. */
-export function suiteOf(given: string | SuiteInput, choices: SuiteChoices, project: Registry): Suite {
+/** Nobody can edit the file of another commit, so that file is migrated like stored data. Throws UsageError. */
+export function suiteOf(
+  given: string | SuiteInput,
+  choices: SuiteChoices,
+  project: Registry,
+  isOfOtherCommit = false,
+): Suite {
   const { system, first = 0, settings = {} } = choices;
   const builtin = builtinSuites.find(({ name }) => name === given);
-  const written = (): unknown =>
-    typeof given === "string" ? readNamed("suite", given, builtinSuites, "a name and matrices") : given;
+  const written = (): unknown => {
+    if (typeof given !== "string") return given;
+    const fields = readNamed("suite", given, builtinSuites, "a name and matrices");
+    return isOfOtherCommit ? currentSuite(Object(fields)) : fields;
+  };
   const suite = parseSuite(
     builtin === undefined ? written() : fitted(builtin, system, settings.place, project),
     typeof given === "string" ? given : "suite",

@@ -137,28 +137,28 @@ export function suiteCommand(): Command {
 }
 
 /** The suite as the flags change it. Throws UsageError. */
-function chosenSuite(name: string, command: Command, isQuiet = false): Suite {
+function chosenSuite(name: string, command: Command, isOfOtherCommit = false): Suite {
   const flags = command.opts<SuiteFlags>();
   const { first, seeds } = rangeOf(command);
   const place = placeOf(flags);
   const settings = { ...hostSettings(flags), ...(place && { place }) };
   const suite = suiteWith(
-    suiteOf(name, { system: flags.system, settings, first }, project()),
+    suiteOf(name, { system: flags.system, settings, first }, project(), isOfOtherCommit),
     flags,
     context(),
   );
-  if (!isQuiet && !(AS_SIDE in env)) checkOptionalTests(suite, project());
+  if (!isOfOtherCommit && !(AS_SIDE in env)) checkOptionalTests(suite, project());
   const setIn = ({ base }: Matrix): Suite["base"] =>
     overridesOf({ set: flags.set }, base.system ?? suite.base.system, context());
-  for (const warning of isQuiet ? [] : idleInSuite(suite, project(), setIn)) warn(warning);
+  for (const warning of isOfOtherCommit ? [] : idleInSuite(suite, project(), setIn)) warn(warning);
   const elsewhere = suite.matrices.filter(({ base, vary }) => (vary.place ?? base.place ?? place) !== place);
-  if (!isQuiet && flags.place !== undefined && elsewhere.length > 0)
+  if (!isOfOtherCommit && flags.place !== undefined && elsewhere.length > 0)
     warn(
       `--place has no effect on ${elsewhere.map((each) => each.name).join(", ")}: a matrix keeps its own backend, unless you give --set place=${place}`,
     );
   if (seeds === undefined) return suite;
   const endless = suite.matrices.filter(({ untilBudget }) => untilBudget).map((each) => each.name);
-  if (!isQuiet && flags.budget !== undefined && endless.length > 0)
+  if (!isOfOtherCommit && flags.budget !== undefined && endless.length > 0)
     warn(
       `--trials ends each test of ${endless.join(", ")} after ${counted(seeds, "seed")}, in spite of untilBudget; leave it out to use the whole --budget`,
     );
