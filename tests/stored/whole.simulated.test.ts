@@ -1,6 +1,6 @@
 /**
  * What each release has stored opens whole, and gives a night the same bugs as it always has. These tests make no run, so
- * they can cover every file. The system tests beside them run nights on the same data.
+ * they can cover every file. The other tests of this folder run nights on the same data.
  */
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
