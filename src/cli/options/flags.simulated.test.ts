@@ -46,7 +46,7 @@ it("aims a hunt at a user's bug from --seed on, and its line repeats the run", a
 
 it.each([
   ["--json", "seeds"],
-  ["--system tally --trials 1 --json", "seeds"],
+  ["--system tally --aimed --trials 1 --json", "seeds"],
   ["--system tally --json", "trials"],
   ["--json blind.json", "trials"],
 ])("hunt BUG %s counts %s, with --seed as without", async (flags, counted) => {
