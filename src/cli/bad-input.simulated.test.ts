@@ -1,6 +1,6 @@
 /** The built command line on files as people have them, on files beyond the limits, and on a full disk. */
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, it } from "vitest";
 import { program } from "../../cluster/installation.ts";
@@ -41,7 +41,8 @@ it.each([
 });
 
 it("a suite runs again what the harness broke", async () => {
-  const night = "store/suites/nightly/2025-01-31-020000";
+  await call("suite suite.yaml --jobs 1 --store own");
+  const [night] = globSync("own/suites/nightly/2*", { cwd: home });
   const trials = readFileSync(join(home, night, "trials.jsonl"), "utf8");
   write(`${night}/trials.jsonl`, trials.replace('"status":"valid"', '"status":"broken"'));
   expect(await call(`suite --resume ${night} --jobs 1`)).toMatchObject({ status: 1 });
