@@ -118,12 +118,19 @@ export function mergeScopes(scopes: readonly (Partial<Scope> | undefined)[]): Sc
         ? { ...each, what: `${each.what} in some runs` }
         : each,
     );
+  // An omission in a part of one run, which has checked nothing by itself, is not settled by the faults of that same run.
+  const isTestedElsewhere = (omission: Omission, own: Partial<Scope> | undefined): boolean =>
+    omission.ofFault !== undefined &&
+    (own?.checked ?? []).length > 0 &&
+    scopes.some((scope) => hasTested(scope, omission));
   const remaining = (part: keyof Omissions): Omission[] => {
     const kept = new Map<string, Omission>();
-    for (const each of scopes.flatMap((scope) => omissionsOf(scope, part))) {
+    const untested = scopes.flatMap((scope) =>
+      omissionsOf(scope, part).filter((each) => !isTestedElsewhere(each, scope)),
+    );
+    for (const each of untested) {
       const key = each.kind === undefined ? `${part} ${each.why}\n${each.what}` : `${each.kind} ${each.what}`;
       const known = kept.get(key);
-      if (each.ofFault !== undefined && scopes.some((scope) => hasTested(scope, each))) continue;
       if (!listed.has(key) && (known === undefined || tellsMore(each, known))) kept.set(key, each);
     }
     for (const key of kept.keys()) listed.add(key);

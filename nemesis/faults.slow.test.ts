@@ -2,8 +2,9 @@
 import { describe, expect, it } from "vitest";
 import type { Ability } from "../core/cluster.ts";
 import type { Plan, PlanInput } from "../core/plan.ts";
-import type { RunResult } from "../core/result.ts";
+import { exitCode, type RunResult } from "../core/result.ts";
 import { run } from "../core/runner/run.ts";
+import { mergeScopes } from "../core/scope.ts";
 import { draws, oneIn, systemTest } from "../core/testing/thorough.ts";
 import { assemble, resolveNames } from "../src/run/assemble.ts";
 import { resolvePlan } from "../systems/plan.ts";
@@ -80,6 +81,28 @@ describe.each(oneIn(2, ordinary).map(({ name }) => name))("%s", (name) => {
     expect(results.at(-1)?.faults[0]?.hits).toBeGreaterThan(0);
     if (!beyond.has(name)) expect(results.map(({ validity }) => validity)).not.toContain("invalid");
   });
+});
+
+it("counts a slow disk that has spared every sync by chance, and says that no sync was slow", async () => {
+  const resultWith = async (probability: number): Promise<RunResult> => {
+    const value = { latencyMs: 100, probability };
+    const faultSchedule = [{ at: 1, fault: "disk-slow", target: "all", duration: 2, value }];
+    const plan = resolvePlan({
+      nodes: 3,
+      duration: 4,
+      rate: 10,
+      seed: 1,
+      faults: ["disk-slow"],
+      faultSchedule,
+    });
+    return (await run(assemble(plan), { record: () => {}, messages: false })).result;
+  };
+  const [never, spared, slowed] = [await resultWith(0), await resultWith(1e-9), await resultWith(0.5)];
+  const saysSo = (...results: RunResult[]): boolean =>
+    mergeScopes(results.map(({ scope }) => scope)).notTried.some(({ what }) => what === "a slow sync");
+  expect([never, spared, slowed].map(exitCode)).toEqual([2, 0, 0]);
+  expect([saysSo(spared), saysSo(spared, spared)]).toEqual([true, true]);
+  expect([saysSo(slowed), saysSo(spared, slowed)]).toEqual([false, false]);
 });
 
 systemTest.each<[fault: string, bug: string, plan: PlanInput]>([

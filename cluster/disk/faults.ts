@@ -7,6 +7,7 @@ import type { Random } from "../../core/runtime/random.ts";
 
 type Effect =
   | "slowed"
+  | "spared"
   | "errors"
   | "full"
   | "syncErrors"
@@ -20,7 +21,7 @@ type Effect =
 
 /** The effects that count for each kind of fault. A lying sync shows in what the next power loss takes. */
 const EFFECTS: { readonly [kind in DiskFault["kind"]]: readonly Effect[] } = {
-  slow: ["slowed"],
+  slow: ["slowed", "spared"],
   error: ["errors"],
   full: ["full"],
   "sync-error": ["syncErrors"],
@@ -97,14 +98,18 @@ export class DiskFaults {
     return Object.fromEntries([...this.#effects].filter(([effect]) => isOwn(effect)));
   }
 
-  /** How much longer a request takes that waits for the device. What only reaches the page cache does not wait. */
+  /**
+   * How much longer a request takes that waits for the device. What only reaches the page cache does not wait. A request
+   * that could have been delayed, and by chance was not, is counted as spared.
+   */
   slowness(): Nanos {
     let latency = 0;
     for (const fault of this.#inForce) {
       if (fault.kind !== "slow") continue;
-      if (fault.probability !== undefined && !this.#random.chance(fault.probability)) continue;
-      latency += fault.latency;
-      this.count("slowed", 1);
+      if (fault.probability === undefined || this.#random.chance(fault.probability)) {
+        latency += fault.latency;
+        this.count("slowed", 1);
+      } else if (fault.probability > 0) this.count("spared", 1);
     }
     return latency;
   }

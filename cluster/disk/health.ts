@@ -1,6 +1,7 @@
 /**
  * When the faults of a node's disk explain an exit of its program: while requests may fail, after the same process has
- * got an error, and while damage is on the disk. A slow or lying disk explains no exit.
+ * got an error, and while damage is on the disk. A slow or lying disk explains no exit. This file also says what the
+ * faults of disks leave out of a verdict.
  */
 import type { DiskFault } from "../../core/cluster.ts";
 import { fields } from "../../core/history/fault-spans.ts";
@@ -22,6 +23,8 @@ export class DiskHealth {
   #excuse = { isValid: false, isFinal: false };
   /** The last words of the first exit that was excused. */
   #excusedExit: string | undefined;
+  /** Whether a slow disk has delayed a sync, and whether it has spared one by chance. */
+  readonly syncs = { wasDelayed: false, wasSpared: false };
 
   get isDamaged(): boolean {
     return this.#damages > 0;
@@ -53,9 +56,11 @@ export class DiskHealth {
 
   /** `only` these faults, or all, have ended with these effects. */
   healed(
-    { errors, full, syncErrors }: { readonly [effect: string]: number },
+    { errors, full, syncErrors, slowed, spared }: { readonly [effect: string]: number },
     only?: readonly DiskFault[],
   ): void {
+    if (slowed) this.syncs.wasDelayed = true;
+    if (spared) this.syncs.wasSpared = true;
     const excuse = this.#excuse;
     if (this.#failing.length > 0 && (errors || full || syncErrors)) excuse.isFinal = true;
     this.#failing = only === undefined ? [] : without(this.#failing, only);
@@ -80,4 +85,12 @@ export class DiskHealth {
     const why = "a fault of the disk may have caused it, so it does not count as a crash";
     return detail === undefined ? [] : [{ what: `the exit of ${node}`, why, ...(detail && { detail }) }];
   }
+}
+
+/** Says so if `disk-slow` has spared every sync on these disks, which are all those of a run. */
+export function undelayedSyncs(disks: readonly DiskHealth[]): Omission[] {
+  if (disks.some(({ syncs }) => syncs.wasDelayed) || !disks.some(({ syncs }) => syncs.wasSpared)) return [];
+  const why = "disk-slow was in force, but by chance delayed no sync";
+  const remedy = "Raise its probability, or make more or longer runs.";
+  return [{ what: "a slow sync", why, remedy, ofFault: "disk-slow" }];
 }

@@ -12,6 +12,7 @@ import { SECOND } from "../../core/runtime/runtime.ts";
 import { altered, type Omission, remarksIn } from "../../core/scope.ts";
 import { declaredSecrets } from "../../core/secrets/declared.ts";
 import type { ClientContext } from "../../core/system.ts";
+import { undelayedSyncs } from "../disk/health.ts";
 import { isDiskFull, tolerateFullDisk } from "../full-disk.ts";
 import { NO_CONGESTION_CONTROL } from "../retransmission.ts";
 import { RealCluster } from "./cluster.ts";
@@ -165,7 +166,11 @@ class RealStage<Api> implements Stage<Api> {
       verdicts: [...(isExcused ? [] : verdictsOf(this.#nodes)), ...verdicts, ...states, ...search.verdicts()],
       omissions: {
         notCompared: this.#nodes.names.flatMap((node) => this.#nodes.get(node).disk.omissions(node)),
-        notTried: [...search.notTried(this.#nodes.plan), ...this.#alterations()],
+        notTried: [
+          ...search.notTried(this.#nodes.plan),
+          ...undelayedSyncs(this.#nodes.names.map((node) => this.#nodes.get(node).disk)),
+          ...this.#alterations(),
+        ],
       },
       ...soFar,
       trace: [...soFar.trace, ...events].sort((a, b) => a.time - b.time),

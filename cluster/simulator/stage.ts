@@ -9,6 +9,7 @@ import type { Runtime } from "../../core/runtime/runtime.ts";
 import { mergeScopes, type Omission } from "../../core/scope.ts";
 import type { ClientContext } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { undelayedSyncs } from "../disk/health.ts";
 import { NO_CONGESTION_CONTROL } from "../retransmission.ts";
 import { SimulatedCluster } from "./cluster.ts";
 import type { Machines } from "./machines.ts";
@@ -131,6 +132,7 @@ export class SimulatedStage<Api> implements Stage<Api> {
       omissions: mergeScopes([
         { notTried: search.notTried(machines.plan), notCompared: machines.raft?.notCompared() ?? [] },
         { notCompared: machines.nodes.flatMap((node) => machines.disk(node).health.omissions(node)) },
+        { notTried: undelayedSyncs(machines.nodes.map((node) => machines.disk(node).health)) },
         { notTried: [...machines.substitutions.values()] },
         machines.hooks.omissions?.(),
         { notTried: [...machines.brake.omissions(), ...sparedCaches(machines), ...movedDate(machines)] },

@@ -44,14 +44,19 @@ function diskFault(
         async heal() {
           const effects: { [node: string]: { readonly [effect: string]: number } } = {};
           let hits = 0;
+          let wasExposed = false;
           for (const node of nodes) {
             if (blackout) await abilityOf(cluster, "power").off(node);
             const hit = await disks.heal(node);
             effects[node] = hit;
-            hits += total(hit);
+            const { spared = 0, ...felt } = hit;
+            hits += total(felt);
+            wasExposed ||= spared > 0;
             await processes.start(node);
           }
-          return { evidence: { effects }, hits };
+          // A fault that has spared every sync by chance still counts, once. A study that left out such runs would
+          // overstate what rare stalls do. The run's scope says that no sync was delayed (`cluster/disk/health.ts`).
+          return { evidence: { effects }, hits: hits === 0 && wasExposed ? 1 : hits };
         },
       };
     },

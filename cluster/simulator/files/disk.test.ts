@@ -368,7 +368,9 @@ describe("disk", () => {
         }
         expect(delayed).toBeGreaterThanOrEqual(least);
         expect(delayed).toBeLessThanOrEqual(most);
-        expect(machine.host.disk.heal()).toEqual(delayed > 0 ? { slowed: delayed } : {});
+        expect(machine.host.disk.heal()).toEqual(
+          probability > 0 ? { slowed: delayed, spared: 1_000 - delayed } : {},
+        );
       },
     );
 
