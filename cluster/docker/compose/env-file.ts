@@ -83,5 +83,10 @@ function textOf(file: string): string {
   if (!fs.existsSync(file)) throw new UsageError(`the env file ${file} does not exist`);
   const text = decodeText(fs.readFileSync(file));
   if (text.includes("\0")) throw new UsageError(`${file} is not UTF-8; save it as that`);
+  // Compose ends a line only at LF, so it would take the whole file for one comment or one value.
+  if (!text.includes("\n") && text.trimEnd().includes("\r"))
+    throw new UsageError(
+      `${file} ends its lines with CR alone, which Compose does not read; save it with LF or CRLF`,
+    );
   return text;
 }

@@ -139,6 +139,8 @@ it.each([
   ['A=1\nB="open', /a\.env:2: a quote is not closed/],
   ["A B=1", /a\.env:1: expected NAME=value/],
   [Buffer.from("A=1", "utf16le"), /a\.env is not UTF-8/],
+  ["# settings\rA=1\r", /a\.env ends its lines with CR alone/],
+  ["A=1\rB=2", /a\.env ends its lines with CR alone/],
 ])("refuses the env file %j", (text, message) => {
   expect(() => environment(text)).toThrow(message);
 });
