@@ -32,20 +32,25 @@ const BROKEN = 255;
 /** Characters kept at either end of a message that quotes a huge value. */
 const KEPT = 3_000;
 
-/** Puts Commander's error and its suggestion on one line, with the command that shows more help. */
-function oneLine(help: string): (text: string, write: (text: string) => void) => void {
+/**
+ * Puts Commander's error and its suggestion on one line, with the command that shows more help. A flag that is spelled
+ * alike may mean something else, so its description is quoted.
+ */
+function oneLine(command: Command, help: string): (text: string, write: (text: string) => void) => void {
   return (text, write) => {
     const complaint = text
       .trim()
       .replace(/^error: /, "")
       .replace(/\.?\n\(Did you mean ([^)]*)\)/, "; did you mean $1");
-    write(`${styleText("red", "faultline:")} ${complaint} (see ${help})\n`);
+    const meant = command.options.find(({ long }) => complaint.endsWith(`did you mean ${long}?`));
+    const meaning = meant === undefined ? "" : ` Its help says "${meant.description}"`;
+    write(`${styleText("red", "faultline:")} ${complaint}${meaning} (see ${help})\n`);
   };
 }
 
 /** Makes a command and its subcommands report errors in one line, and show a short help. `path` is how it is called. */
 function prepare(command: Command, path: string): void {
-  command.exitOverride().configureOutput({ outputError: oneLine(`${path} --help`) });
+  command.exitOverride().configureOutput({ outputError: oneLine(command, `${path} --help`) });
   heedRepeats(command);
   noteSpellings(command);
   shortenHelp(command, path);

@@ -61,6 +61,13 @@ it.each([
   });
 });
 
+it.each(["sweep", "suite", "tune"])("describes the flag that %s suggests", async (command) => {
+  expect(await call(`${command} --seeds 3`)).toMatchObject({
+    code: 254,
+    err: expect.stringMatching(/did you mean --seed\? .*--trials/),
+  });
+});
+
 describe("commands that share an idea", () => {
   const TRIALS = "hunt explore sweep suite tune zoo";
   const all = everyCommand(root).filter(([path]) => !path.startsWith(" kv"));

@@ -33,7 +33,8 @@ export function addTrialOptions(command: Command, notes: { readonly [name in Nam
     const note = notes[name as Name];
     if (note === undefined) continue;
     const help = typeof note === "object" ? note.help : note === "" ? meaning : `${meaning} (${note})`;
-    const option = new Option(flags, help);
+    const isFirstOfMany = name === "seed" && notes.trials !== undefined;
+    const option = new Option(flags, isFirstOfMany ? `${help}; --trials sets how many runs` : help);
     command.addOption(name === "set" ? option.argParser(collect) : option);
   }
   return command;
