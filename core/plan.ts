@@ -470,8 +470,8 @@ export function factsOf(field: string): Facts {
 }
 
 /**
- * The options of the built-in systems, which every plan has. Each system adds its own by module augmentation, which
- * needs the export.
+ * The options of the built-in systems, which only the plans of those systems have. Each system adds its own by module
+ * augmentation, which needs the export.
  *
  * @public
  */

@@ -20,6 +20,9 @@ export const Plan = PlanFields.extend({
 });
 export type Plan = PlanValue;
 
+/** Plans of raftkv and etcd have the options of both, since one plan may be run on either. Other plans get neither. */
+const BUILTIN_OPTIONS: readonly string[] = ["raftkv", "etcd"];
+
 const anyOptions = z.record(z.string(), z.json()).optional();
 
 /**
@@ -36,9 +39,9 @@ export function parsePlan(given: unknown, source = "plan"): Plan {
   const schema = schemaFor(name, name === "maelstrom" || services !== undefined);
   const plan = parsePlanWith(schema, given, source) as Plan;
   if (name in Plan.shape) return plan;
-  for (const other of BUILTIN_OPTIONS)
-    if ({ ...Object(given) }[other] === undefined) hide(plan, other, plan[other]);
-  return plan;
+  const isUnasked = (field: string): boolean =>
+    BUILTIN_OPTIONS.includes(field) && Object(given)[field] === undefined;
+  return Object.fromEntries(Object.entries(plan).filter(([field]) => !isUnasked(field))) as Plan;
 }
 
 /** zod compiles each new schema, which costs far more than parsing a plan. */
@@ -52,22 +55,6 @@ function schemaFor(system: string, hasManyNodes: boolean): z.ZodType {
     schemas.get(key) ?? Plan.extend({ nodes, ...(!(system in Plan.shape) && { [system]: anyOptions }) });
   schemas.set(key, schema);
   return schema;
-}
-
-const BUILTIN_OPTIONS = ["raftkv", "etcd"] as const;
-
-/**
- * Plans of raftkv and etcd have the options of both, since one plan may be run on either. No other plan has them, but
- * released programs may read them in any, so their defaults stay as fields that no copy or stored file has.
- */
-export function withBuiltinOptions(plan: Plan): Plan {
-  for (const name of BUILTIN_OPTIONS)
-    if (!(name in plan)) hide(plan, name, Plan.shape[name].parse(undefined));
-  return plan;
-}
-
-function hide(plan: Plan, name: string, value: unknown): void {
-  Object.defineProperty(plan, name, { value, enumerable: false, writable: true, configurable: true });
 }
 
 /**

@@ -116,7 +116,8 @@ const ByRoles = z.object({ script: PlanFields.shape.scriptSteps });
 
 /**
  * The one parser of plans, for a `schema` that extends `PlanFields`. It moves a script by roles to `scriptSteps`, since
- * released programs rely on each call of `script` having a time. Throws UsageError that begins with `source`.
+ * the code that reads a parsed plan's `script` takes it for a list of calls at fixed times. Throws UsageError that begins
+ * with `source`.
  */
 export function parsePlanWith<T>(schema: z.ZodType<T>, given: unknown, source: string): T {
   const { script, scriptSteps, faultSchedule } = Object(given) as { readonly [field: string]: unknown };

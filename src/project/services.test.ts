@@ -100,5 +100,4 @@ it("the plan of another system stores the options of raftkv and etcd only if it 
     [],
     ["etcd"],
   ]);
-  expect(parsePlan({ system: "mine" }).raftkv.tickMs).toBe(100);
 });

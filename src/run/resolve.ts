@@ -8,7 +8,7 @@ import { type Plan, PlanFields, type PlanInput } from "../../core/plan.ts";
 import { PLAYED, playedFaults } from "../../core/script/play.ts";
 import { optionsOf } from "../../core/system.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
-import { parsePlan, withBuiltinOptions } from "../../systems/plan.ts";
+import { parsePlan } from "../../systems/plan.ts";
 import { drawSwarm, type SwarmOptions } from "../../systems/swarm.ts";
 import {
   builtins,
@@ -114,7 +114,7 @@ export function resolve(input: PlanInput, registry = builtins, drawing: SwarmOpt
     plan.workloadOptions,
   );
   // With these and the client's kind, the run can be checked where the system's code is missing.
-  return withBuiltinOptions({ ...plan, workloadOptions, client: clientOf(workload), [system.name]: options });
+  return { ...plan, workloadOptions, client: clientOf(workload), [system.name]: options };
 }
 
 /** The plan that is run, with what its names stand for. Throws UsageError. */

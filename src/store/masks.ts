@@ -79,7 +79,10 @@ export function masksOf(
   return { texts: [...found.keys()], variables: variablesOf(plan, secrets) };
 }
 
-/** A run for showing. One without `masks` was not masked when it was stored, as happens if it is interrupted. */
+/**
+ * Returns the run with its secrets masked, so that it can be shown. If a run was interrupted before its `masks` were
+ * stored, its secrets are taken from its plan and its result.
+ */
 export function maskedRun(run: FinishedRun, masks: Masks | undefined): FinishedRun {
   if (!mayHaveSecrets(run.plan) || masks?.texts.length === 0) return run;
   const { history, logs, ...rest } = run;
