@@ -15,6 +15,7 @@ it.each([
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
   cpSync(fileURLToPath(new URL("../../examples/python-client", import.meta.url)), home, { recursive: true });
   const [line] = commandLines("docs/guides/systems.md", /^sh python$/);
-  const ended = await faultline(`${line} --seed 1 ${flags}`.split(" "), home);
+  // Shrinking would move to the simulator, where each start of a node takes seconds if `python3` is a shim of pyenv.
+  const ended = await faultline(`${line} --seed 1 --shrink-budget 0 ${flags}`.split(" "), home);
   expect(ended).toMatchObject({ status, stdout: expect.stringMatching(verdict) });
 });
