@@ -7,7 +7,7 @@ import { createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, it, onTestFinished } from "vitest";
+import { afterAll, expect, it, onTestFinished } from "vitest";
 import { root } from "../docs/testing/pages.ts";
 import { tarball } from "../testing/installation.ts";
 
@@ -30,9 +30,17 @@ const FILES = {
     });`,
 };
 
-/** Commits the working tree to a new repository in `home`, and returns its path. */
-function repositoryIn(home: string): string {
+/**
+ * The tests share the repository and the managers' caches. These lie outside each project, as a user's do, since the
+ * checkout of `--against` hides the project's folder, and Yarn would download and build everything again.
+ */
+const home = fs.mkdtempSync(join(tmpdir(), "faultline-managers-home-"));
+afterAll(() => fs.rmSync(home, { recursive: true }), 60_000);
+
+/** Returns the path of a repository whose one commit has the working tree. */
+function repository(): string {
   const path = join(home, "faultline.git");
+  if (fs.existsSync(path)) return path;
   const options = [
     "--git-dir",
     path,
@@ -62,8 +70,8 @@ async function gitUrlFor(manager: string, repository: string): Promise<string> {
 }
 
 const MANAGERS = [
-  ["npm", "npm install --no-audit --save-dev ", "npx --no", "package-lock.json"],
-  ["pnpm", "pnpm add --store-dir .cache --save-dev ", "pnpm exec", "pnpm-lock.yaml"],
+  ["npm", "npm install --save-dev ", "npx --no", "package-lock.json"],
+  ["pnpm", `pnpm add --store-dir ${home}/pnpm --save-dev `, "pnpm exec", "pnpm-lock.yaml"],
   ["Yarn", "yarn add --dev faultline@", "yarn", ".pnp.cjs"],
 ];
 
@@ -73,8 +81,7 @@ it.each(MANAGERS.flatMap(([name, ...rest]) => ["tarball", "Git URL"].map((from) 
     const cwd = fs.mkdtempSync(join(tmpdir(), "faultline-managers-"));
     onTestFinished(() => fs.rmSync(cwd, { recursive: true }));
     for (const [name, text] of Object.entries(FILES)) fs.writeFileSync(join(cwd, name), text);
-    const source =
-      from === "tarball" ? tarball(cwd) : await gitUrlFor(manager, repositoryIn(join(cwd, ".cache")));
+    const source = from === "tarball" ? tarball(home) : await gitUrlFor(manager, repository());
     let builds = /`(allowBuilds: .*?)`/.exec(MANUAL)![1]!;
     if (from !== "tarball") {
       builds = builds.replace("{", `{ "faultline@${source}": true,`);
@@ -86,10 +93,13 @@ it.each(MANAGERS.flatMap(([name, ...rest]) => ["tarball", "Git URL"].map((from) 
       ...process.env,
       PATH: `${process.env.PACKAGE_MANAGERS}:${process.env.PATH}`,
       DOCKER_HOST: `unix://${cwd}/docker.sock`,
-      XDG_CACHE_HOME: join(cwd, ".cache"),
+      XDG_CACHE_HOME: home,
+      // As variables, these two also reach the npm with which each manager builds a package from Git.
+      npm_config_audit: "false",
+      npm_config_prefer_offline: "true",
       // With a folder for Node's headers, the optional addons of ssh2 do not download them.
       npm_config_nodedir: cwd,
-      YARN_GLOBAL_FOLDER: join(cwd, ".cache/yarn"),
+      YARN_GLOBAL_FOLDER: join(home, "yarn"),
       YARN_ENABLE_TELEMETRY: "false",
       // Yarn holds back a release in its first days, so the test would fail just after each update of a dependency.
       YARN_NPM_MINIMAL_AGE_GATE: "0",
@@ -107,7 +117,7 @@ it.each(MANAGERS.flatMap(([name, ...rest]) => ["tarball", "Git URL"].map((from) 
     expect(await sh(`${run} faultline run --system ./system.ts --seed 1`)).toMatch(/^VALID.*report\.html/s);
 
     if (lock === ".pnp.cjs") {
-      fs.writeFileSync(join(cwd, ".gitignore"), ".cache\n.yarn\n.pnp.*\nstore\n");
+      fs.writeFileSync(join(cwd, ".gitignore"), ".yarn\n.pnp.*\nstore\n");
       fs.writeFileSync(join(cwd, "suite.yaml"), "{ name: s, matrices: [{ name: m }] }");
       await sh("git init && git add . && git -c user.name=A -c user.email=a@example.invalid commit -m Begin");
       const compared = await sh(
