@@ -288,7 +288,7 @@ it("runs no plan that a reply names", async () => {
   const { plan, report, repeat, ...result } = JSON.parse(ran.stdout);
   const forged = { ...plan, system: "etcd", swarm: true, etcd: { binary: "./marker.sh" } };
   const kept = { plan: forged, result, report, repeat };
-  const attempts = [{ result: { ...result, seed: 0, found: [], undecided: [], kept } }];
+  const attempts = [{ result: { ...result, seed: 0, found: [], undecided: [], violations: [], kept } }];
   // The forged reply has fields that no worker writes, so the test of the writers does not apply.
   vi.stubEnv("FAULTLINE_SCHEMA_LOG", "");
   const sweep = coordinator(here, "sweep", ...failing, "--no-swarm", "--trials", "1", "--shrink-budget", "1");
