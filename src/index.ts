@@ -300,6 +300,16 @@ export { type ClientProgram, programClient } from "../workloads/program-client/c
 export { type Behaviour, stateful } from "../workloads/stateful.ts";
 export type { ExploreOutcome } from "./campaign/explore/campaign.ts";
 export type { ExploreCoverage } from "./campaign/explore/summary.ts";
+export type { HuntOutcome } from "./campaign/hunt/conclusion.ts";
+export type { HuntCoverage, HuntSummary } from "./campaign/hunt/summary.ts";
+export type { Merged } from "./campaign/merge.ts";
+export { Interrupted, type Progress } from "./campaign/progress.ts";
+export type { SuiteOutcome } from "./campaign/suite/conclusion.ts";
+export type { SuiteInput } from "./campaign/suite/suite.ts";
+export type { SweepSummary } from "./campaign/sweep/conclusion.ts";
+export type { Conclusion as Tuning } from "./campaign/tune/conclusion.ts";
+export type { StudyInput } from "./campaign/tune/study.ts";
+export type { Zoo } from "./campaign/zoo/matrix.ts";
 export {
   type CampaignEvent,
   type CampaignOptions,
@@ -316,17 +326,7 @@ export {
   tune,
   type ZooOptions,
   zoo,
-} from "./campaign/from-code.ts";
-export type { HuntOutcome } from "./campaign/hunt/conclusion.ts";
-export type { HuntCoverage, HuntSummary } from "./campaign/hunt/summary.ts";
-export type { Merged } from "./campaign/merge.ts";
-export { Interrupted, type Progress } from "./campaign/progress.ts";
-export type { SuiteOutcome } from "./campaign/suite/conclusion.ts";
-export type { SuiteInput } from "./campaign/suite/suite.ts";
-export type { SweepSummary } from "./campaign/sweep/conclusion.ts";
-export type { Conclusion as Tuning } from "./campaign/tune/conclusion.ts";
-export type { StudyInput } from "./campaign/tune/study.ts";
-export type { Zoo } from "./campaign/zoo/matrix.ts";
+} from "./campaigns.ts";
 export type { Finding, TrackedFinding } from "./findings/finding.ts";
 export { type Config, defineConfig } from "./project/config.ts";
 export type { ProjectChecker } from "./registry.ts";

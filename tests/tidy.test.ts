@@ -16,10 +16,10 @@ const floors = [
   ["checkers", "protocols"],
   ["core"],
 ];
-/** The same within src/. Types are exempt, since importing one loads nothing. */
+/** The same within src/. */
 const srcFloors = [
   ["cli", "index.ts"],
-  ["pack", "serve"],
+  ["pack", "serve", "campaigns.ts"],
   ["reopen"],
   ["against"],
   ["bisect", "check", "compare", "doctor", "etcd", "init", "arbitrary.ts", "catalogue.ts"],
@@ -35,9 +35,9 @@ const srcFloors = [
   ["backends.ts"],
   ["attached", "backends"],
 ];
-/** The same within src/campaign/, where types count too. */
+/** The same within src/campaign/. */
 const campaignFloors = [
-  ["from-code.ts", "trial-worker.ts"],
+  ["trial-worker.ts"],
   ["merge.ts", "trial-task.ts"],
   ["aimed-hunt.ts", "stored-findings.ts", "trial-kinds.ts"],
   ["recheck", "suite", "sweep", "tune", "zoo"],
@@ -47,7 +47,9 @@ const campaignFloors = [
   ["lifecycle.ts"],
   ["engine.ts", "same-code.ts"],
   ["executor", "output"],
-  ["progress.ts", "scope.ts", "shares.ts", "sighted.ts"],
+  ["scope.ts", "shares.ts", "sighted.ts"],
+  ["session.ts"],
+  ["progress.ts"],
   ["trial.ts"],
 ];
 
@@ -56,8 +58,6 @@ interface Source {
   readonly text: string;
   /** Own files it imports, relative to the root. */
   readonly imports: readonly string[];
-  /** Those of `imports` that are loaded at run time. */
-  readonly loads: readonly string[];
   /** Packages and node modules it imports. */
   readonly packages: readonly string[];
 }
@@ -81,7 +81,6 @@ function read(path: string): Source {
     path,
     text,
     imports: filesIn(code),
-    loads: filesIn(code.replace(/^(import|export) type \{[^}]*\} from .*$/gm, "")),
     packages: namesIn(code).filter((name) => !name.startsWith(".")),
   };
 }
@@ -158,11 +157,6 @@ function descends(folder: string, order: readonly string[][], path: string, targ
   const floor = (part: string): number => order.findIndex((parts) => parts.includes(part));
   return floor(from) >= 0 && floor(to) > floor(from);
 }
-
-/** The library's functions put a session together as the command line does, which includes the checkouts of a reference. */
-const mayLoad = (path: string, target: string): boolean =>
-  descends("src", srcFloors, path, target) ||
-  (path === "src/campaign/from-code.ts" && target === "src/against/reference.ts");
 
 /** Code of real clusters. */
 const real = [
@@ -369,17 +363,12 @@ describe("the tree", () => {
   });
 
   it("has a direction within src/", () => {
-    const broken = product.flatMap(({ path, loads }) =>
-      loads.filter((target) => !mayLoad(path, target)).map((target) => `${path} must not load ${target}`),
+    const broken = product.flatMap(({ path, imports }) =>
+      imports
+        .filter((target) => !descends("src", srcFloors, path, target))
+        .map((target) => `${path} must not import ${target}`),
     );
     expect(broken).toEqual([]);
-  });
-
-  it("keeps even the types of higher floors out of checkouts", () => {
-    const own = product.filter(({ path }) => path.startsWith("src/checkout/"));
-    expect(own.flatMap(({ path, imports }) => imports.filter((target) => !mayLoad(path, target)))).toEqual(
-      [],
-    );
   });
 
   it.each([
@@ -387,8 +376,8 @@ describe("the tree", () => {
     ["check", "serve"],
     ["unlisted", "run"],
     ["run", "unlisted"],
-  ])("would not let src/%s load src/%s", (from, to) => {
-    expect(mayLoad(`src/${from}/a.ts`, `src/${to}/b.ts`)).toBe(false);
+  ])("would not let src/%s import src/%s", (from, to) => {
+    expect(descends("src", srcFloors, `src/${from}/a.ts`, `src/${to}/b.ts`)).toBe(false);
   });
 
   it("has no more files that tell the forms of a plan's course apart by its fields", () => {

@@ -13,7 +13,7 @@ import type { Plan, PlanInput } from "../../core/plan.ts";
 import type { Suspects } from "../../core/result/cause.ts";
 import { type Failure, sameFailure } from "../../core/result/failure.ts";
 import { withoutFault } from "../../core/script/play.ts";
-import { sweep } from "../../src/campaign/from-code.ts";
+import { sweep } from "../../src/campaigns.ts";
 import { type Project, projectOf } from "../../src/project/config.ts";
 import { loadProject } from "../../src/project/load.ts";
 import { systemOf } from "../../src/registry.ts";

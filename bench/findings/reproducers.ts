@@ -10,8 +10,8 @@ import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { PlanInput } from "../../core/plan.ts";
-import { explore, sweep } from "../../src/campaign/from-code.ts";
-import { rechecking } from "../../src/campaign/recheck/rechecking.ts";
+import { search } from "../../src/campaign/recheck/search.ts";
+import { explore, sweep } from "../../src/campaigns.ts";
 import { recheck } from "../../src/findings/recheck.ts";
 import { FindingRecords } from "../../src/findings/records.ts";
 import { isTimed } from "../../src/findings/reproducer.ts";
@@ -172,7 +172,7 @@ try {
     console.log(`${name}: ${kinds.join(", ")}`);
     for (const form of [...CHANGES, "fixed" as const]) {
       const { project, given } = await changed(form);
-      const session = { project, gate: new Gate(project), store, rechecking, notify() {} };
+      const session = { project, gate: new Gate(project), store, search, notify() {} };
       const terms = { given: { ...given, system: record.system }, source: id, cpuSeconds: MAX_CPU_SECONDS };
       const { state, runs, why = "" } = await recheck(record, terms, session);
       console.log(`  ${form}: ${state} after ${runs} runs ${why}`.trimEnd());

@@ -11,9 +11,9 @@
  */
 import { parseArgs } from "node:util";
 import { cpuClock } from "../../cluster/cpu-time.ts";
-import { tune } from "../../src/campaign/from-code.ts";
 import type { Conclusion } from "../../src/campaign/tune/conclusion.ts";
 import type { StudyInput } from "../../src/campaign/tune/study.ts";
+import { tune } from "../../src/campaigns.ts";
 import { scratchFolder } from "../shared/copied-project.ts";
 import { KILLED_LEADER, KNOWN_STUDIES, type KnownStudy, studyOf } from "../shared/known-studies.ts";
 import { tutorialStore } from "../shared/tutorial-store.ts";

@@ -8,6 +8,7 @@ import { unlessThrown } from "../../core/attempt.ts";
 import type { PlanInput } from "../../core/plan.ts";
 import { combinations } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import type { Session } from "../campaign/session.ts";
 import type { SuiteDirectory } from "../campaign/suite/directory.ts";
 import {
   type Checkout,
@@ -30,7 +31,6 @@ import { systemOf } from "../registry.ts";
 import { outsidersOf } from "../run/origins.ts";
 import { variablesOf } from "../run/outside/variables.ts";
 import { withDefaults } from "../run/resolve.ts";
-import type { Session } from "../run/session.ts";
 import { byPath, type Settings } from "../settings/spellings.ts";
 import { parseSettings } from "../settings/text.ts";
 import { wholeBuild } from "../store/build.ts";

@@ -10,11 +10,11 @@ import { NEEDS } from "../doctor/kubernetes/permissions.ts";
 import { withAttachedOptions } from "../etcd/preflight/attached.ts";
 import { attachingOf } from "../flags/attached.ts";
 import { metrics } from "../metrics/table.ts";
+import { withAttached } from "../project/attached.ts";
 import { builtins } from "../registry.ts";
 import { assemble } from "../run/assemble.ts";
 import { resolve } from "../run/resolve.ts";
 import { whyUnseen } from "../run/unseen-metrics.ts";
-import { withAttached } from "./project.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-attach-"));
 afterAll(() => rmSync(home, { recursive: true }));

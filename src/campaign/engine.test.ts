@@ -6,7 +6,6 @@ import type { PlanInput } from "../../core/plan.ts";
 import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { builtins } from "../registry.ts";
 import { Gate } from "../run/gate/gate.ts";
-import type { CampaignEvent, Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { WHOLE } from "../settings/shard.ts";
 import { conduct, type Engine, type Journal } from "./engine.ts";
@@ -16,7 +15,8 @@ import { awaitTrial } from "./executor/patience.ts";
 import { hunts } from "./hunt/campaign.ts";
 import { observe } from "./observation/observation.ts";
 import { Interrupted } from "./progress.ts";
-import { rechecking } from "./recheck/rechecking.ts";
+import { search } from "./recheck/search.ts";
+import type { CampaignEvent, Session } from "./session.ts";
 import { suiteTrial } from "./suite/trial-kind.ts";
 
 afterEach(() => vi.useRealTimers());
@@ -25,7 +25,7 @@ const session: Session = {
   project: builtins,
   gate: new Gate(builtins),
   store: "store",
-  rechecking,
+  search,
   notify: () => {},
 };
 

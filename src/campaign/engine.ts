@@ -10,19 +10,16 @@ import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { Cutoff } from "../../core/runtime/cutoff.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import { isInterrupted } from "../findings/session.ts";
+import type { Spent } from "../run/cpu-budget.ts";
 import { remarksOn } from "../run/remarks.ts";
 import { frameOf } from "../run/resolve.ts";
-import { isInterrupted, type Session } from "../run/session.ts";
 import { BegunRuns } from "./executor/begun-runs.ts";
 import { type Executor, OutOfTime } from "./executor/executor.ts";
 import { type Needs, openExecutor } from "./executor/open.ts";
 import { Interrupted, type Progress, type Tally } from "./progress.ts";
+import type { Session } from "./session.ts";
 import { type Sighted, SightingReporter } from "./sighted.ts";
-
-export interface Spent {
-  readonly seconds: number;
-  readonly cpuSeconds: number;
-}
 
 export interface Ledger<Entry, Outcome> {
   absorb(entry: Entry): void;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import type { Checker } from "../../core/checker.ts";
 import type { Scope } from "../../core/scope.ts";
-import { type CampaignEvent, type CampaignOptions, hunt, suite, sweep, tune } from "./from-code.ts";
+import { type CampaignEvent, type CampaignOptions, hunt, suite, sweep, tune } from "../campaigns.ts";
 import { tiny } from "./hunt/testing/tiny.ts";
 import { Interrupted } from "./progress.ts";
 

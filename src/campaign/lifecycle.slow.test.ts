@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { builtins } from "../registry.ts";
 import { Gate } from "../run/gate/gate.ts";
-import type { Session } from "../run/session.ts";
 import { createDirectory, reopenDirectory } from "./lifecycle.ts";
-import { rechecking } from "./recheck/rechecking.ts";
+import { search } from "./recheck/search.ts";
+import type { Session } from "./session.ts";
 import { runSuite } from "./suite/campaign.ts";
 import { parseSuite } from "./suite/suite.ts";
 
@@ -14,7 +14,7 @@ const store = mkdtempSync(join(tmpdir(), "faultline-lifecycle-"));
 afterAll(() => rmSync(store, { recursive: true }));
 const file = join(store, "system.mjs");
 const project = { ...builtins, systemFiles: { own: file } };
-const session: Session = { project, gate: new Gate(project), store, jobs: 1, rechecking, notify: () => {} };
+const session: Session = { project, gate: new Gate(project), store, jobs: 1, search, notify: () => {} };
 const REFUSAL = /system\.mjs differs.*without --resume/;
 
 it("resumes a campaign only with the code that it started with", () => {

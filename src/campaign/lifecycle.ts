@@ -6,20 +6,21 @@ import type { z } from "zod";
 import type { PlanInput } from "../../core/plan.ts";
 import { UncheckedPlan } from "../../core/result/schemas.ts";
 import { UsageError } from "../../core/usage-error.ts";
+import type { Spent } from "../run/cpu-budget.ts";
 import type { Gate } from "../run/gate/gate.ts";
 import { variableDigests } from "../run/outside/variables.ts";
 import { allowFlags, projectFlags, quote } from "../run/repeat-line.ts";
-import type { Session } from "../run/session.ts";
 import { type Shard, WHOLE } from "../settings/shard.ts";
 import { CampaignDirectory, type Campaign as Stored } from "../store/campaign-directory.ts";
 import { fingerprintOf } from "../store/fingerprint.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { linkedFolder } from "../store/run-files.ts";
 import type { Shards } from "../store/shards.ts";
-import { type Campaign, conduct, type Journal, type Ledger, type Spent } from "./engine.ts";
+import { type Campaign, conduct, type Journal, type Ledger } from "./engine.ts";
 import { adoptRun, type Move, parseMoved, type RunNames } from "./executor/moved-run.ts";
 import { requireQueue } from "./executor/open.ts";
 import { requireSameProject, requireSameSetup } from "./same-code.ts";
+import type { Session } from "./session.ts";
 
 /** Sweep, hunt, zoo or tune. Its functions throw UsageError, and write nothing. */
 export interface CampaignKind<Settings, Entry, Outcome, Event = never>
@@ -227,13 +228,10 @@ export function resumeLine(
   command: string,
   path: string,
   plans: readonly PlanInput[],
-  session: Pick<Session, "project" | "queue" | "commits" | "saveReference">,
+  session: Pick<Session, "project" | "queue">,
+  flags: readonly string[] = [],
 ): string {
-  const ofLimits = Object.entries({
-    build: session.commits?.build,
-    "save-reference": session.saveReference,
-  }).flatMap(([flag, value]) => (value === undefined ? [] : `--${flag} ${quote(value)}`));
-  const own = [...ofLimits, ...(session.project.flags ?? [])].map((flag) => ` ${flag}`).join("");
+  const own = [...flags, ...(session.project.flags ?? [])].map((flag) => ` ${flag}`).join("");
   const queue = session.queue === undefined ? "" : ` --queue ${quote(session.queue.address.shown)}`;
   return `npx faultline ${command} --resume ${quote(path)}${flagsToRead(plans, session)}${queue}${own}`;
 }

@@ -1,7 +1,8 @@
 /** A campaign whose trials are numbered in advance: the source and the ledger of tune and zoo. */
 import { z } from "zod";
+import type { Spent } from "../run/cpu-budget.ts";
 import { type Shard, shareOf, WHOLE } from "../settings/shard.ts";
-import type { Engine, Spent } from "./engine.ts";
+import type { Engine } from "./engine.ts";
 import type { TrialKind } from "./executor/executor.ts";
 import type { Part } from "./lifecycle.ts";
 import type { Tally } from "./progress.ts";

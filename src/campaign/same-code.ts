@@ -7,7 +7,6 @@ import { builtins, type Registry } from "../registry.ts";
 import { outsidersOf } from "../run/origins.ts";
 import { identityOf } from "../run/outside/identity.ts";
 import { otherVariables } from "../run/outside/variables.ts";
-import type { Session } from "../run/session.ts";
 import {
   difference,
   type Fingerprint,
@@ -16,6 +15,7 @@ import {
   requireThisRelease,
   type VariableDigests,
 } from "../store/fingerprint.ts";
+import type { Session } from "./session.ts";
 
 /** What a campaign has recorded at its start. */
 interface Beginning {

@@ -1,5 +1,5 @@
 /** Violations that a campaign reports while its trials run, long before its review names them as findings. */
-import type { CampaignEvent } from "../run/session.ts";
+import type { CampaignEvent } from "./session.ts";
 import type { Breakdown, TrialResult } from "./trial.ts";
 
 export interface Sighted {

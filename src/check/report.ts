@@ -1,7 +1,6 @@
 /** The page of a stored run, rendered anew, or of a history of any origin. */
 import { basename, dirname } from "node:path";
 import { UsageError } from "../../core/usage-error.ts";
-import { limitsOf } from "../flags/limits.ts";
 import { bestEffort } from "../run/best-effort.ts";
 import { runReport } from "../run/run-report.ts";
 import { seconds } from "../settings/spellings.ts";
@@ -12,7 +11,7 @@ import { caseOf, prepared } from "./case.ts";
 import { openHistory } from "./input.ts";
 import { historyPage, pageBeside, writePage } from "./page.ts";
 import { type CheckFlags, type CheckRequest, warnOfUnused } from "./request.ts";
-import { checkCase } from "./verdicts.ts";
+import { checkCase, limitsOf } from "./verdicts.ts";
 
 export interface ReportFlags extends CheckFlags {
   readonly page?: string;

@@ -17,6 +17,7 @@ import { withRemediesFor } from "../../core/script/step-scope.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { counted } from "../../reports/html/format.ts";
 import { quote } from "../../reports/html/shell-word.ts";
+import { budgetIn, jobsOf } from "../flags/limits.ts";
 import type { Case, ModelCase } from "./case.ts";
 import { atLevels } from "./consistency.ts";
 import { notRepeated, withDoubtsOfRun } from "./exported-run.ts";
@@ -24,7 +25,7 @@ import { unexplainedFirstVersion } from "./initial-registers.ts";
 import { type InitialState, initialState, mayRewriteInitialValue } from "./initial-state.ts";
 import { initialValuesIn } from "./initial-values.ts";
 import { withHelp } from "./jobs.ts";
-import type { CheckRequest } from "./request.ts";
+import type { CheckFlags, CheckRequest } from "./request.ts";
 import { type CheckerSource, checkersOf } from "./source.ts";
 
 export interface Checked {
@@ -309,4 +310,9 @@ function hints(model: ModelCase, history: History, verdict: Verdict): readonly s
 /** The index of the event by which the first anomaly is proven. */
 function provenAt({ anomalies }: Verdict): number {
   return Math.min(...anomalies.map(({ witness }) => witness.reduce((a, b) => Math.max(a, b), -1)));
+}
+
+/** Throws UsageError. */
+export function limitsOf(flags: CheckFlags): CheckLimits {
+  return { ...budgetIn(flags), jobs: jobsOf(flags) };
 }

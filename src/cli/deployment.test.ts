@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import { parseAddress } from "../campaign/executor/queue/address.ts";
+import { parseAddress } from "../settings/queue-address.ts";
 import { huntCommand } from "./commands/campaign/hunt.ts";
 import { workerCommand } from "./commands/campaign/worker.ts";
 

@@ -5,12 +5,12 @@
  * or its own script must not pass. Otherwise two findings with one partial fix could each be blamed for the other.
  */
 import type { PlanInput } from "../../core/plan.ts";
-import type { Session } from "../run/session.ts";
 import { isSameGuarantee } from "./guarantee.ts";
 import { explains } from "./pattern.ts";
 import type { Question } from "./question.ts";
 import { recheck } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
+import type { ReviewSession } from "./session.ts";
 import { readBugs } from "./set/bug-set.ts";
 import { settingsOf } from "./settings.ts";
 import type { Sighting } from "./sightings.ts";
@@ -41,13 +41,13 @@ const RECHECK_CPU_SECONDS = 15;
 export class Attribution {
   readonly #question: Subject;
   readonly #given: PlanInput;
-  readonly #session: Session;
+  readonly #session: ReviewSession;
   readonly #others = new Map<string, Other>();
   #known: readonly Known[] | undefined;
   #twin: FindingRecord | undefined;
 
   /** `given` has the settings of the runs. */
-  constructor(question: Subject, given: PlanInput, session: Session) {
+  constructor(question: Subject, given: PlanInput, session: ReviewSession) {
     this.#question = question;
     this.#given = given;
     this.#session = session;

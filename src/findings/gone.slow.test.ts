@@ -6,8 +6,8 @@ import { afterAll, describe, expect, it } from "vitest";
 import { z } from "zod";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
 import { defineSystem } from "../../systems/define.ts";
-import { hunt } from "../campaign/from-code.ts";
-import { rechecking } from "../campaign/recheck/rechecking.ts";
+import { search } from "../campaign/recheck/search.ts";
+import { hunt } from "../campaigns.ts";
 import { projectOf } from "../project/config.ts";
 import { Gate } from "../run/gate/gate.ts";
 import { resolve } from "../run/resolve.ts";
@@ -85,7 +85,7 @@ async function found(swarm: object = BOTH) {
   records.write(record);
   const sessionOf = (code: Code) => {
     const project = projectOf(configOf(code), "config", { attachments: [], isConfirmed: false });
-    return { project, gate: new Gate(project), store, rechecking, shrinkBudget: 0, notify() {} };
+    return { project, gate: new Gate(project), store, search, shrinkBudget: 0, notify() {} };
   };
   const ask = (code: Code, trials = TRIALS, whyNoHunt?: string) => {
     const session = sessionOf(code);

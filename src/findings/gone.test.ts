@@ -37,7 +37,7 @@ async function repro(
   script: Parameters<typeof isGone>[1] = async () => PASSED,
 ) {
   const search = vi.fn(async (_request) => ({ ...CLEAN, ...hunt }));
-  const session = { project: builtins, gate: new Gate(builtins), store, rechecking: { search } };
+  const session = { project: builtins, gate: new Gate(builtins), store, search };
   const answer = await isGone(question, script, allowance, session as never);
   return { ...answer, request: search.mock.calls[0]?.[0] };
 }

@@ -14,11 +14,9 @@ import type { PlanInput } from "../../core/plan.ts";
 import { asTask } from "../../core/runner/tasks.ts";
 import { hashLabel } from "../../core/runtime/random.ts";
 import { UsageError } from "../../core/usage-error.ts";
-import type { Spent } from "../campaign/engine.ts";
-import type { Searched } from "../campaign/recheck/search.ts";
 import { isDeterministic } from "../registry.ts";
 import { reasonOf } from "../run/best-effort.ts";
-import { isInterrupted, type Session } from "../run/session.ts";
+import type { Spent } from "../run/cpu-budget.ts";
 import { runInMemory, type StoredRun } from "../run/stored-run.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 import { Attribution, type Other } from "./attribution.ts";
@@ -27,6 +25,8 @@ import { isEqual } from "./pattern.ts";
 import { NO_PLAN } from "./presence.ts";
 import { huntedPlanOf, type Question } from "./question.ts";
 import type { Rechecked } from "./recheck.ts";
+import type { Searched } from "./search.ts";
+import { isInterrupted, type ReviewSession } from "./session.ts";
 import { settingsOf, withSettings } from "./settings.ts";
 import { type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { Simulator } from "./simulator.ts";
@@ -98,7 +98,7 @@ export async function isGone(
   question: Question | string,
   script: Script,
   allowance: Allowance,
-  session: Session,
+  session: ReviewSession,
   id?: string,
 ): Promise<Answer> {
   if (typeof question !== "string") {
@@ -118,7 +118,7 @@ export function exitCodeOf({ state, newFailure }: Answer): 0 | 1 | 2 {
 }
 
 /** A new failure may hide the bug, which is therefore not called gone. */
-async function withOthers(answer: Answer, others: readonly Other[], session: Session): Promise<Answer> {
+async function withOthers(answer: Answer, others: readonly Other[], session: ReviewSession): Promise<Answer> {
   const otherViolations: OtherViolation[] = [];
   for (const { sighting, finding } of others) {
     const { violation, stored, plans } = sighting;
@@ -158,7 +158,7 @@ function isNew({ finding }: Other): boolean {
 class Inquiry {
   readonly #question: Question;
   readonly #allowance: Allowance;
-  readonly #session: Session;
+  readonly #session: ReviewSession;
   readonly #hunted: PlanInput;
   readonly #attribution: Attribution;
   readonly #later: LaterScripts;
@@ -167,7 +167,7 @@ class Inquiry {
   /** Whether a new failure has shown before the hunt, in a plan that the next `repro` runs anyway. */
   #hasFailedBefore = false;
 
-  constructor(question: Question, allowance: Allowance, session: Session) {
+  constructor(question: Question, allowance: Allowance, session: ReviewSession) {
     this.#question = question;
     this.#allowance = allowance;
     this.#session = session;
@@ -268,7 +268,7 @@ class Inquiry {
   ): Promise<{ hunt: HuntEvidence; failing?: Sighting | undefined }> {
     const { plan, original, key } = this.#question;
     const { trials, secondsLeft, seed = 0, bugs = { all: 1, left: 1 } } = this.#allowance;
-    const { jobs = 1, rechecking } = this.#session;
+    const { jobs = 1, search } = this.#session;
     const input = this.#hunted;
     const part = needsAllCases ? 2 : Math.max(LEAST_PART, 1 / bugs.all);
     const wholeRuns = Math.ceil(part * USUAL.runs);
@@ -281,7 +281,7 @@ class Inquiry {
     const { failing, ...searched } = await asTask(
       "searching for other ways to break the same guarantee",
       () =>
-        rechecking.search(
+        search(
           {
             input,
             plan,

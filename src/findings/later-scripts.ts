@@ -8,12 +8,12 @@ import type { Run } from "../../core/runner/run.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isDeterministic } from "../registry.ts";
 import { bestEffort, reasonOf } from "../run/best-effort.ts";
-import type { Session } from "../run/session.ts";
 import { runAndStore, runInMemory, type StoredRun } from "../run/stored-run.ts";
 import type { Attribution } from "./attribution.ts";
 import { readPlan } from "./recheck.ts";
 import { FindingRecords } from "./records.ts";
 import type { StoredPlan } from "./reproducer.ts";
+import type { ReviewSession } from "./session.ts";
 import { withoutSettings } from "./settings.ts";
 import { locationOf, type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { variationOf } from "./timings.ts";
@@ -35,14 +35,14 @@ interface Tested {
 
 export class LaterScripts {
   readonly #key: string;
-  readonly #session: Session;
+  readonly #session: ReviewSession;
   readonly #records: FindingRecords;
   readonly #file: string;
   readonly #scripts: readonly StoredPlan[];
   readonly #keepsTimings: boolean;
 
   /** By default, the `scripts` are those that the store has under this key. If it `keepsTimings`, only seeds vary. */
-  constructor(key: string, session: Session, scripts?: readonly StoredPlan[], keepsTimings = false) {
+  constructor(key: string, session: ReviewSession, scripts?: readonly StoredPlan[], keepsTimings = false) {
     this.#keepsTimings = keepsTimings;
     this.#key = key;
     this.#session = session;

@@ -2,12 +2,12 @@
 import type { PlanInput } from "../../core/plan.ts";
 import { playOf } from "../../core/script/play.ts";
 import { bestEffort } from "../run/best-effort.ts";
-import type { Session } from "../run/session.ts";
 import type { ShrunkRun } from "../run/shrunk-run.ts";
 import type { StoredRun } from "../run/stored-run.ts";
 import { WHOLE } from "../settings/shard.ts";
 import type { TrackedFinding } from "./finding.ts";
 import { reviewFindings, scopeOf } from "./review.ts";
+import type { ReviewSession } from "./session.ts";
 import { locationOf, Sightings, seenIn } from "./sightings.ts";
 
 /**
@@ -19,7 +19,7 @@ export async function recordFailure(
   shrunk: ShrunkRun | undefined,
   given: PlanInput,
   started: string,
-  session: Session,
+  session: ReviewSession,
 ): Promise<readonly TrackedFinding[]> {
   const [{ plan }, seen, play] = [run, seenIn(run), playOf(run.plan)];
   if (seen === undefined || play.kind !== "load" || play.schedule) return [];

@@ -7,11 +7,11 @@ import { merged } from "../../core/plan/layers.ts";
 import { type Plan, type PlanInput, parse } from "../../core/plan.ts";
 import type { Project } from "../project/config.ts";
 import { isDeterministic, lookUp, systemOf } from "../registry.ts";
-import type { Session } from "../run/session.ts";
 import { assumedFor, type FoundBy, limitsOf } from "./found-by.ts";
 import { readPlan, type Terms } from "./recheck.ts";
 import type { FindingRecord } from "./records.ts";
 import type { StoredPlan } from "./reproducer.ts";
+import type { ReviewSession } from "./session.ts";
 import { withoutSettings } from "./settings.ts";
 
 export interface Question {
@@ -41,7 +41,7 @@ export function questionOf(
   { id, patterns, plans, foundBy: recorded }: FindingRecord,
   terms: Pick<Terms, "given" | "source">,
   isWhole: boolean,
-  session: Pick<Session, "gate" | "project">,
+  session: Pick<ReviewSession, "gate" | "project">,
 ): Question {
   const plan = readPlan(plans[0], terms, session);
   const { limits, ...length } = recorded ?? assumedFor(readPlan(plans.at(-1), terms, session));

@@ -13,7 +13,6 @@ import { isDeterministic } from "../registry.ts";
 import { reasonOf } from "../run/best-effort.ts";
 import { CpuBudget } from "../run/cpu-budget.ts";
 import { resolve } from "../run/resolve.ts";
-import { isInterrupted, type Session } from "../run/session.ts";
 import { runInMemory } from "../run/stored-run.ts";
 import { requirePlayable, whyUnplayable } from "../store/stored-plan.ts";
 import { carryOver, symptomsOf } from "./backends/carry-over.ts";
@@ -22,6 +21,7 @@ import { explains, isSubset, type Pattern } from "./pattern.ts";
 import { type Lab, NO_PLAN, type Presence, presenceAfter, presenceOf } from "./presence.ts";
 import { type FindingRecord, reproducersIn } from "./records.ts";
 import type { Reproducer, StoredPlan } from "./reproducer.ts";
+import { isInterrupted, type ReviewSession } from "./session.ts";
 import { isCondition, planWith, settingsOf, withSettings } from "./settings.ts";
 import { type Sighting, seenIn, sightingsOf } from "./sightings.ts";
 import { NO_TRAITS } from "./traits.ts";
@@ -69,7 +69,11 @@ export interface Rechecked extends Presence {
 const VARIATIONS = 100_000;
 const SEEDS = 2 ** 31;
 
-export async function recheck(record: FindingRecord, terms: Terms, session: Session): Promise<Rechecked> {
+export async function recheck(
+  record: FindingRecord,
+  terms: Terms,
+  session: ReviewSession,
+): Promise<Rechecked> {
   const unchecked = whyUnchecked(record, terms.given, session.project);
   const hasSymptoms = terms.isCarriedOver && symptomsOf(record).length > 0;
   if (unchecked !== undefined && !hasSymptoms) return { ...NO_PLAN, why: unchecked };
@@ -99,7 +103,7 @@ export async function recheck(record: FindingRecord, terms: Terms, session: Sess
 }
 
 /** Reports the `runs` so far, and returns why the user allows no further run, if so. */
-export function limitAfter(runs: number, terms: Terms, session: Session): string | undefined {
+export function limitAfter(runs: number, terms: Terms, session: ReviewSession): string | undefined {
   const { trials = Infinity, secondsLeft = () => Infinity } = terms;
   terms.onRun?.(runs);
   if (isInterrupted(session)) return "its runs were interrupted";
@@ -111,7 +115,7 @@ export function limitAfter(runs: number, terms: Terms, session: Session): string
 export function readPlan(
   stored: unknown,
   { given, source }: Pick<Terms, "given" | "source">,
-  { gate, project }: Pick<Session, "gate" | "project">,
+  { gate, project }: Pick<ReviewSession, "gate" | "project">,
 ): Plan {
   requirePlayable(whyUnplayable(stored), source);
   const named = renamed(Object(stored), given.system, project);
@@ -124,7 +128,11 @@ export function readPlan(
 }
 
 /** The plan for the `system` that has taken the place of its own, if the project no longer has that. */
-function renamed(plan: StoredPlan, system: string | undefined, { systems }: Session["project"]): StoredPlan {
+function renamed(
+  plan: StoredPlan,
+  system: string | undefined,
+  { systems }: ReviewSession["project"],
+): StoredPlan {
   const { system: former } = plan;
   if (system === undefined || typeof former !== "string" || systems.some(({ name }) => name === former))
     return plan;
@@ -166,11 +174,11 @@ class FindingLab implements Lab {
   shown: Pick<Rechecked, "sighting" | "run" | "failing"> | undefined;
   readonly #record: FindingRecord;
   readonly #terms: Terms;
-  readonly #session: Session;
+  readonly #session: ReviewSession;
   readonly #spent = cpuClock();
   readonly #budget: CpuBudget;
 
-  constructor(record: FindingRecord, terms: Terms, session: Session) {
+  constructor(record: FindingRecord, terms: Terms, session: ReviewSession) {
     this.seed = terms.seed ?? record.misses;
     this.first = VARIATIONS * ((this.seed % SEEDS) + 1);
     this.signatures = record.patterns.map(({ signature }) => signature);
@@ -232,7 +240,7 @@ class FindingLab implements Lab {
     if (isHunted || (exploredCase === undefined && !isOfStore)) return undecided;
     const { seed = 0, ...input } = given;
     const before = this.runs;
-    const { cases, failing, doubt } = await this.#session.rechecking.search(
+    const { cases, failing, doubt } = await this.#session.search(
       {
         input: { ...input, workload, ...(isOfStore && { faults }) },
         seed,

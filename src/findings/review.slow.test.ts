@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { hunt, sweep } from "../campaign/from-code.ts";
 import { tiny } from "../campaign/hunt/testing/tiny.ts";
+import { hunt, sweep } from "../campaigns.ts";
 
 it("a hunt without the option of another campaign's finding does not call it gone", async () => {
   const store = mkdtempSync(join(tmpdir(), "faultline-review-"));

@@ -4,7 +4,6 @@ import { groupBy } from "../../core/history/group.ts";
 import type { Html } from "../../reports/html/html.ts";
 import { isDeterministic } from "../registry.ts";
 import { bestEffort } from "../run/best-effort.ts";
-import { isInterrupted, type Session } from "../run/session.ts";
 import { usualShrinkBudget } from "../run/shrunk-run.ts";
 import type { Acceptance } from "./accepted.ts";
 import { RealFindings } from "./backends/real-findings.ts";
@@ -20,6 +19,7 @@ import { SameBug } from "./review/same-bug.ts";
 import { runsAgain, type Scope } from "./review/scope.ts";
 import { givenTo, trackedOf } from "./review/tracked.ts";
 import { scriptFile } from "./script.ts";
+import { isInterrupted, type ReviewSession } from "./session.ts";
 import { keepRecord, readBugs } from "./set/bug-set.ts";
 import { settingsOf } from "./settings.ts";
 import { canGrow, excessOf, largest, type Severity } from "./severity.ts";
@@ -56,7 +56,7 @@ export function areAccepted(shown: readonly Pick<TrackedFinding, "accepted">[] =
 export async function reviewFindings(
   sightings: readonly Sighting[],
   scope: Scope,
-  session: Session,
+  session: ReviewSession,
 ): Promise<Review> {
   const budget = shrinkBudgetOf(sightings, session);
   const simulator = new Simulator(session, runsAgain(scope) ? budget : 0);
@@ -169,7 +169,7 @@ export async function reviewFindings(
   return { findings, earlier, quiet, pictures, shownBy };
 }
 
-function shrinkBudgetOf(sightings: readonly Sighting[], session: Session): number {
+function shrinkBudgetOf(sightings: readonly Sighting[], session: ReviewSession): number {
   const plans = sightings.map(({ plans: [plan] }) => plan);
   const kinds = sorted(sightings.map(({ violation }) => kindOf(violation))).length;
   const share = (): number => Math.floor(usualShrinkBudget(plans, session.project) / (kinds || 1));

@@ -13,7 +13,6 @@ import { bestEffort } from "../run/best-effort.ts";
 import { CpuBudget } from "../run/cpu-budget.ts";
 import { runMasked } from "../run/masked-run.ts";
 import { resolve, resolveAll } from "../run/resolve.ts";
-import { isInterrupted, type Session, shrinkIn } from "../run/session.ts";
 import { runAndStore, runInMemory, type StoredRun, storeCallSites } from "../run/stored-run.ts";
 import { compare } from "../search/shrink/comparison.ts";
 import { commitOf } from "../store/commit.ts";
@@ -36,6 +35,7 @@ import {
 import { type FindingRecord, reproducersIn } from "./records.ts";
 import { isTimed, passesNeeded, type Rate, type Reproducer } from "./reproducer.ts";
 import { smallScriptFor } from "./script.ts";
+import { isInterrupted, type ReviewSession, shrinkIn } from "./session.ts";
 import type { KnownBug } from "./set/bug-set.ts";
 import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "./sightings.ts";
 import { declaredEffect } from "./traits.ts";
@@ -61,7 +61,7 @@ const RECHECK = 60;
 const ACCEPTED_RATE = { runs: 16, seconds: 3 };
 
 export class Simulator {
-  readonly #session: Session;
+  readonly #session: ReviewSession;
   readonly #budget: number;
   readonly #experiments: CpuBudget;
   readonly #callSites: CpuBudget;
@@ -73,7 +73,7 @@ export class Simulator {
   #shrunk = 0;
 
   /** `budget` is in CPU-seconds for each run that is shrunk; with 0, grouping gets no experiments. */
-  constructor(session: Session, budget: number) {
+  constructor(session: ReviewSession, budget: number) {
     this.#session = session;
     this.#budget = budget;
     this.#experiments = new CpuBudget(Math.max(budget, LIMITS.experiments), session.signal);

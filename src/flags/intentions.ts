@@ -9,7 +9,7 @@ import { UsageError } from "../../core/usage-error.ts";
 import { ownRequestsOf } from "../../systems/requests.ts";
 import { COMMANDS, LINK_FAULTS, REQUEST_FAULTS } from "../attached/allowed.ts";
 import { ATTACHED } from "../attached/backend.ts";
-import { attachedIn } from "../attached/project.ts";
+import { attachedIn } from "../project/attached.ts";
 import type { Registry } from "../registry.ts";
 import { type Resolved, testOf } from "../run/assemble.ts";
 import { placeIn, resolveAll } from "../run/resolve.ts";

@@ -1,8 +1,6 @@
 /** How much a command may spend, as flags say it. */
 import { availableParallelism } from "node:os";
 import { UsageError } from "../../core/usage-error.ts";
-import type { CheckFlags } from "../check/request.ts";
-import type { CheckLimits } from "../check/verdicts.ts";
 import { LIMITS } from "../settings/limits.ts";
 import { natural } from "../settings/numbers.ts";
 import { seconds } from "../settings/spellings.ts";
@@ -34,9 +32,4 @@ export function timeBudget({ budget }: { readonly budget?: string }): { readonly
   const time = seconds("--budget", budget);
   if (time <= 0) throw new UsageError(`--budget: ${budget} must be more than 0, such as 10m`);
   return { budget: time };
-}
-
-/** Throws UsageError. */
-export function limitsOf(flags: CheckFlags): CheckLimits {
-  return { ...budgetIn(flags), jobs: jobsOf(flags) };
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { suite, tune } from "../campaign/from-code.ts";
+import { suite, tune } from "../campaigns.ts";
 import { WATCHED } from "./table.ts";
 
 const store = mkdtempSync(join(tmpdir(), "faultline-metrics-"));

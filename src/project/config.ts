@@ -11,7 +11,6 @@ import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
 import { replaceableWorkloads } from "../../workloads/index.ts";
 import type { Attaching } from "../attached/backend.ts";
-import { withAttached } from "../attached/project.ts";
 import {
   builtins,
   clientOf,
@@ -20,6 +19,7 @@ import {
   type Registry,
   workloadsFor,
 } from "../registry.ts";
+import { withAttached } from "./attached.ts";
 import { requireFieldTypes } from "./field-types.ts";
 import type { Sources } from "./load.ts";
 import { requireServices } from "./services.ts";

@@ -52,7 +52,6 @@ import { OWN_CLIENT } from "../../workloads/clients.ts";
 import type { ClientObserver } from "../../workloads/connection.ts";
 import { dataCheckers, initialRevisions, withData } from "../../workloads/data/index.ts";
 import type { KvApi } from "../../workloads/etcd/client/api.ts";
-import { type Asked, unappliedIn } from "../attached/unapplied.ts";
 import { nodeNamesOf } from "../project/node-names.ts";
 import {
   builtins,
@@ -78,6 +77,7 @@ import { alterationsOf, ESTIMATED_CPU, ignoredField, remarksOn, withAlteration }
 import { withSerialRuns } from "./serial-runs.ts";
 import { isServingAgain } from "./serving-again.ts";
 import { scopeOfStore, storeOf } from "./stores.ts";
+import { type Asked, unappliedIn } from "./unapplied.ts";
 
 /** The checkers that every run gets, whatever its workload. */
 export const everyRun: readonly Checker[] = [stats, liveness];

@@ -33,3 +33,9 @@ export class CpuBudget {
     }
   }
 }
+
+/** The elapsed time and the CPU time that some work has taken. */
+export interface Spent {
+  readonly seconds: number;
+  readonly cpuSeconds: number;
+}

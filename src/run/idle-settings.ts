@@ -15,7 +15,6 @@ import { playedFaults } from "../../core/script/play.ts";
 import { isByRoles } from "../../core/script/steps.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { isCut } from "../../nemesis/targets.ts";
-import { whyUnapplied } from "../attached/unapplied.ts";
 import { faultsFor, isDeterministic, type Registry, systemOf, workloadOf } from "../registry.ts";
 import { byPath } from "../settings/spellings.ts";
 import { checkersOfPlan } from "./assemble.ts";
@@ -23,6 +22,7 @@ import { usesTarget, whyOverridden } from "./idle-fields.ts";
 import { groupsOfSystem } from "./option-groups.ts";
 import { chosenIn, type Frame, frameOf } from "./resolve.ts";
 import { storeOf } from "./stores.ts";
+import { whyUnapplied } from "./unapplied.ts";
 
 /** Settings that a user has written in one place. */
 export interface Layer {

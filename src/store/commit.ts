@@ -4,8 +4,7 @@ import { realpathSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { z } from "zod";
 import { slashed } from "../../cluster/files.ts";
-import type { Project } from "../project/config.ts";
-import type { Fingerprint } from "./fingerprint.ts";
+import type { Fingerprint, ProjectFiles } from "./fingerprint.ts";
 import { WorkTree } from "./git/work-tree.ts";
 
 export const Hash = z.string().regex(/^[0-9a-f]{40,64}$/);
@@ -24,7 +23,7 @@ export const Commit: z.ZodType<Commit> = CommitFields;
 
 /** What is checked out where the project's config is, or else in the working directory. Undefined outside a repository. */
 export function commitOf(
-  { configFile = "." }: Pick<Project, "configFile">,
+  { configFile = "." }: ProjectFiles,
   { files }: Pick<Fingerprint, "files">,
 ): Commit | undefined {
   const git = gitBeside(configFile);
@@ -42,7 +41,7 @@ export function commitOf(
  * in them.
  */
 export function ignoredSources(
-  { configFile = "." }: Pick<Project, "configFile">,
+  { configFile = "." }: ProjectFiles,
   sources: readonly string[],
 ): readonly string[] {
   if (sources.length === 0) return [];

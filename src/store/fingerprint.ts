@@ -10,7 +10,6 @@ import { digestOf } from "../../cluster/digest.ts";
 import { slashed, statsOf } from "../../cluster/files.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { version } from "../../core/version.ts";
-import type { Project } from "../project/config.ts";
 import { wholeBuild } from "./build.ts";
 
 export const Fingerprint = z.object({
@@ -35,7 +34,14 @@ const IMPORTED =
   /(?<=(?:^(?:import|export) (?!type )[^;"'=]*from |^import |\b(?:import|require)\()["'])\.[\w@./-]+(?=["'])/gm;
 const LOCKFILES = ["package-lock.json", "pnpm-lock.yaml", "yarn.lock"];
 
-export function fingerprintOf(project: Project): Fingerprint {
+/** The files that a project was loaded from. */
+export interface ProjectFiles {
+  readonly configFile?: string;
+  /** The argument of `--system` for each system, by name. */
+  readonly systemFiles?: { readonly [system: string]: string };
+}
+
+export function fingerprintOf(project: ProjectFiles): Fingerprint {
   const files: Record<string, string> = {};
   for (const entry of entriesOf(project))
     for (const [path, bytes] of filesFrom(entry)) {
@@ -56,7 +62,7 @@ function lockfileAbove(folder: string): string | undefined {
 }
 
 /** The files that loading the config runs, relative to its folder. */
-export function importsOf({ configFile }: Pick<Project, "configFile">): readonly string[] {
+export function importsOf({ configFile }: ProjectFiles): readonly string[] {
   const entry = configFile && codeAt(resolve(configFile));
   return entry
     ? [...filesFrom(entry, IMPORTED).keys()].map((path) => slashed(relative(dirname(entry), path)))
@@ -64,7 +70,7 @@ export function importsOf({ configFile }: Pick<Project, "configFile">): readonly
 }
 
 /** The text of each of the project's source files, without its comments. */
-export function sourcesOf(project: Project): ReadonlyMap<string, string> {
+export function sourcesOf(project: ProjectFiles): ReadonlyMap<string, string> {
   const files = entriesOf(project).flatMap((entry) => [...filesFrom(entry)]);
   return new Map(
     files.flatMap(([path, text]) =>
@@ -74,7 +80,7 @@ export function sourcesOf(project: Project): ReadonlyMap<string, string> {
 }
 
 /** The files that the command line has named as the project's code. */
-export function entriesOf({ configFile, systemFiles = {} }: Project): readonly string[] {
+export function entriesOf({ configFile, systemFiles = {} }: ProjectFiles): readonly string[] {
   return [configFile ?? [], Object.values(systemFiles)].flat().flatMap(entriesIn);
 }
 

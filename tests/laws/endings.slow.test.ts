@@ -8,7 +8,7 @@ import type { PlanInput } from "../../core/plan.ts";
 import { spanFault } from "../../nemesis/spans.ts";
 import { renderRunning } from "../../reports/pages/running.ts";
 import { withoutStated } from "../../reports/scope/words.ts";
-import { type CampaignOptions, hunt, suite, tune } from "../../src/campaign/from-code.ts";
+import { type CampaignOptions, hunt, suite, tune } from "../../src/campaigns.ts";
 import { builtins } from "../../src/registry.ts";
 import { resolve } from "../../src/run/resolve.ts";
 import { runInMemory } from "../../src/run/stored-run.ts";

@@ -3,8 +3,8 @@ import { cpSync, globSync, rmSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { request, serve } from "../../cluster/simulator/models/rpc.ts";
 import { simulatorWithGuests } from "../../cluster/simulator/programs/backend.ts";
-import { merge } from "../../src/campaign/from-code.ts";
 import type { SuiteOutcome } from "../../src/campaign/suite/conclusion.ts";
+import { merge } from "../../src/campaigns.ts";
 import { defineSystem } from "../../systems/define.ts";
 import {
   type Course,

@@ -107,7 +107,7 @@ export const PAGES: readonly Page[] = [
     title: "Run campaigns",
     introduction:
       "A campaign is many runs. These functions do what the commands of the same names do, and print nothing. See [the guide](../../guides/campaigns.md).",
-    sources: ["src/campaign/from-code.ts", "src/campaign/"],
+    sources: ["src/campaigns.ts", "src/campaign/"],
   },
   {
     file: "api/checkers.md",

@@ -9,10 +9,10 @@ import type { Project } from "../../project/config.ts";
 import { checkersOfPlan } from "../../run/assemble.ts";
 import { repeatLine } from "../../run/repeat-line.ts";
 import { storeReport } from "../../run/run-report.ts";
-import type { Session } from "../../run/session.ts";
 import type { StoredRun } from "../../run/stored-run.ts";
 import { checkable } from "../../store/history-file.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
+import type { Session } from "../session.ts";
 
 /** Stores a result and a report, unless the run has a result. Rejects with UsageError. */
 export async function verdictOfAbandoned(

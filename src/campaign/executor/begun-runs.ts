@@ -5,12 +5,12 @@
 import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import { unlessDiskFull } from "../../../cluster/full-disk.ts";
-import type { Session } from "../../run/session.ts";
 import { namesBelow } from "../../store/campaign-files.ts";
 import { LineLog } from "../../store/line-log.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { irregularFile } from "../../store/run-files.ts";
 import { parseJson, parseStored, storedText } from "../../store/stored-json.ts";
+import type { Session } from "../session.ts";
 import { verdictOfAbandoned } from "./abandoned-run.ts";
 
 const FILE = "begun.jsonl";

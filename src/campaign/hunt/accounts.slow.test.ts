@@ -6,7 +6,7 @@ import { afterAll, expect, it, vi } from "vitest";
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import type { Scope } from "../../../core/scope.ts";
 import { systemTest } from "../../../core/testing/thorough.ts";
-import { hunt, merge, suite } from "../from-code.ts";
+import { hunt, merge, suite } from "../../campaigns.ts";
 import { type Accounts, runsIn, totalOf } from "./accounts.ts";
 import type { HuntOutcome } from "./outcome.ts";
 import { tiny } from "./testing/tiny.ts";

@@ -2,11 +2,12 @@
 
 import { cpuClock } from "../../../cluster/cpu-time.ts";
 import { reviewFindings, type Scope } from "../../findings/review.ts";
+import { isInterrupted } from "../../findings/session.ts";
 import { whyUndecided } from "../../findings/words.ts";
-import { isInterrupted, type Session } from "../../run/session.ts";
-import type { Spent } from "../engine.ts";
+import type { Spent } from "../../run/cpu-budget.ts";
 import { publish } from "../output/files.ts";
 import { withPictures } from "../output/summary.ts";
+import type { Session } from "../session.ts";
 import { withAllCpu, withFindings } from "./accounts.ts";
 import type { Hunter } from "./hunter.ts";
 import type { HuntOutcome } from "./outcome.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { hunt } from "../from-code.ts";
+import { hunt } from "../../campaigns.ts";
 
 it("hunts on two clusters of processes at once, and keeps only the run of a finding", async () => {
   const store = mkdtempSync(join(tmpdir(), "faultline-hunt-"));

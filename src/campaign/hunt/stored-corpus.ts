@@ -1,8 +1,8 @@
 /** The corpus in the store. No verdict depends on it, so trouble with it is only a warning. */
 import { counted } from "../../../reports/html/format.ts";
 import { reasonOf } from "../../run/best-effort.ts";
-import type { Session } from "../../run/session.ts";
 import { WHOLE } from "../../settings/shard.ts";
+import type { Session } from "../session.ts";
 import type { Space } from "../space/space.ts";
 import { CorpusDirectory } from "./corpus-directory.ts";
 import type { Hunter, Memory } from "./hunter.ts";

@@ -6,9 +6,9 @@ import { z } from "zod";
 import { textOf } from "../../../reports/html/html.ts";
 import { builtins } from "../../registry.ts";
 import { Gate } from "../../run/gate/gate.ts";
-import type { Session } from "../../run/session.ts";
 import { conduct, type Engine } from "../engine.ts";
-import { rechecking } from "../recheck/rechecking.ts";
+import { search } from "../recheck/search.ts";
+import type { Session } from "../session.ts";
 import { publish } from "./files.ts";
 import { HALF_SCREEN, rowsOf } from "./half-screen.ts";
 import { renderJUnit } from "./junit.ts";
@@ -37,7 +37,7 @@ it("gives a new kind of campaign its page, JUnit file and summary", async () => 
     project: builtins,
     gate: new Gate(builtins),
     store,
-    rechecking,
+    search,
     notify: () => {},
   };
   const [due, rolls] = [[3, 7], []] as number[][];

@@ -6,15 +6,16 @@ import { type PlanInput, parse } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
 import { readAccepted } from "../../findings/accepted.ts";
 import { storedHeadline } from "../../findings/figure.ts";
+import { isInterrupted } from "../../findings/session.ts";
 import { adoptBugs } from "../../findings/set/bug-set.ts";
 import { readSaved } from "../../findings/set/saved.ts";
+import type { Spent } from "../../run/cpu-budget.ts";
 import type { Gate } from "../../run/gate/gate.ts";
 import { quote } from "../../run/repeat-line.ts";
 import { withDefaults } from "../../run/resolve.ts";
-import { isInterrupted, type Session } from "../../run/session.ts";
 import { runAndStore } from "../../run/stored-run.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
-import { type Campaign, conduct, type Engine, type Spent } from "../engine.ts";
+import { type Campaign, conduct, type Engine } from "../engine.ts";
 import { reopenRun } from "../executor/abandoned-run.ts";
 import { OutOfTime, type TrialKind } from "../executor/executor.ts";
 import { unlessOverdue } from "../executor/kept-failure.ts";
@@ -52,6 +53,8 @@ import { type Decided, realScenarioTrial, type ScenarioTask, scenarioTrial } fro
 import { type Hands, schedule } from "./scheduler.ts";
 import { type ExploredCell, exploreCell } from "./searches/exploring.ts";
 import { HuntedCell } from "./searches/hunting.ts";
+import type { SuiteSession } from "./session.ts";
+import { flagsOfLimits } from "./session.ts";
 import { jobsOf, runsSideBySide } from "./side-by-side.ts";
 import { type Cell, cellsOf, isSimulated, plansOf, type Suite, shardOf } from "./suite.ts";
 import { canonical } from "./summary.ts";
@@ -63,7 +66,7 @@ import { drawnSuiteTrial, keptOf, keptSuiteTrial, realSuiteTrial, suiteTrial } f
  * `overrides` are the flags that `fresh` has applied to the suite that is `named`. Rejects with UsageError before anything is written.
  */
 export async function runSuite(
-  session: Session,
+  session: SuiteSession,
   fresh: () => Suite,
   budget?: number,
   overrides: readonly string[] = [],
@@ -106,7 +109,7 @@ function openSuite(path: string, gate: Gate): SuiteDirectory {
   return directory;
 }
 
-async function runnableCells(suite: Suite, session: Session): Promise<readonly Cell[]> {
+async function runnableCells(suite: Suite, session: SuiteSession): Promise<readonly Cell[]> {
   const { project } = session;
   // A damaged file is refused before the trials, not after them.
   readAccepted();
@@ -126,14 +129,17 @@ async function runnableCells(suite: Suite, session: Session): Promise<readonly C
   return cells.map((cell) => measuring(cell, session));
 }
 
-function measuring(cell: Cell, { project }: Session): Cell {
+function measuring(cell: Cell, { project }: SuiteSession): Cell {
   const isWanted = isMeasured(cell) && cell.impossible === undefined;
   return isWanted ? { ...cell, plan: withMeasuredLoad(cell.plan, project) } : cell;
 }
 
 /** Makes the further runs that the limits of a night need. They are neither recorded nor shown. */
-function furtherRuns(directory: SuiteDirectory, session: Session): RunCells {
-  const quiet: Session = { ...session, notify: (event) => event.kind === "warning" && session.notify(event) };
+function furtherRuns(directory: SuiteDirectory, session: SuiteSession): RunCells {
+  const quiet: SuiteSession = {
+    ...session,
+    notify: (event) => event.kind === "warning" && session.notify(event),
+  };
   return async (cells, seconds) => {
     const run = new SuiteRun(
       directory,
@@ -153,7 +159,7 @@ function conductSuite(
   directory: SuiteDirectory,
   part: CampaignDirectory | undefined,
   cells: readonly Cell[],
-  session: Session,
+  session: SuiteSession,
   budget: number | undefined,
 ): Promise<SuiteOutcome> {
   const { path, started } = directory;
@@ -163,7 +169,7 @@ function conductSuite(
   return conduct(campaign, session, {
     path,
     started,
-    resume: resumeLine("suite", path, campaign.plans, session),
+    resume: resumeLine("suite", path, campaign.plans, session, flagsOfLimits(session)),
     replay(ledger) {
       const trials = directory.finished();
       for (const trial of trials) ledger.absorb(trial);
@@ -188,7 +194,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   readonly #cells: readonly Cell[];
   /** The cells with all the seeds that the budget may reach. */
   readonly #due: readonly Cell[];
-  readonly #session: Session;
+  readonly #session: SuiteSession;
   readonly #progress: SuiteProgress;
   readonly #trials = new Map<string, Trial>();
   readonly #counts = { valid: 0, invalid: 0, unknown: 0, broken: 0 };
@@ -200,7 +206,7 @@ class SuiteRun implements Campaign<Trial, SuiteOutcome> {
   constructor(
     directory: SuiteDirectory,
     cells: readonly Cell[],
-    session: Session,
+    session: SuiteSession,
     budget: number | undefined,
   ) {
     this.plans = plansOf(directory.suite);

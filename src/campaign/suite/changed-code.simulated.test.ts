@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { suite } from "../../campaigns.ts";
 import { History } from "../../checkout/testing/history.ts";
 import { CommandLine, NODE } from "../../cli/testing/command-line.ts";
-import { suite } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-changed-code-"));

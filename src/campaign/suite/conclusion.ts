@@ -3,13 +3,13 @@
 import { mergeScopes } from "../../../core/scope.ts";
 import { readAccepted } from "../../findings/accepted.ts";
 import type { FindingRecord } from "../../findings/records.ts";
+import { isInterrupted } from "../../findings/session.ts";
 import { isUnsaved, readBugs } from "../../findings/set/bug-set.ts";
 import { unreadHistory } from "../../findings/set/removed.ts";
 import { saveCommand, whySaveAgain } from "../../findings/set/save.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { areReportsHeld, hold, holdReports, renderHeldReports } from "../../run/held-reports.ts";
 import { withDefaults } from "../../run/resolve.ts";
-import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignDirectory } from "../../store/campaign-directory.ts";
 import { resumeLine } from "../lifecycle.ts";
 import { linkRuns, writeSummary } from "../output/files.ts";
@@ -24,6 +24,8 @@ import { relinkNights, writeNight } from "./night.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { pageOfNight } from "./page.ts";
 import { reviewSuite } from "./review.ts";
+import type { SuiteSession } from "./session.ts";
+import { flagsOfLimits } from "./session.ts";
 import { type Cell, cellsOf, plansOf, type Suite } from "./suite.ts";
 import { canonical, findingsIn, type SuiteSummary, summarize } from "./summary.ts";
 import type { Trial } from "./trial.ts";
@@ -44,7 +46,7 @@ export async function concludeSuite(
   directory: SuiteDirectory,
   cells: readonly Cell[],
   made: readonly Trial[],
-  session: Session,
+  session: SuiteSession,
   {
     realSeconds = 0,
     shards = [],
@@ -117,11 +119,17 @@ export async function concludeSuite(
   const relink = (): Promise<void> => relinkNights(directory, suite.name, session);
   if (wereHeld) holdReports();
   if (isWhole && !hold(path, relink)) await relink();
-  return { ...summary, directory: path, page, markdown, resume: resumeLine("suite", path, plans, session) };
+  return {
+    ...summary,
+    directory: path,
+    page,
+    markdown,
+    resume: resumeLine("suite", path, plans, session, flagsOfLimits(session)),
+  };
 }
 
 /** The script of a bug may need the settings of a test that only other shards run. */
-function withOtherShards(own: readonly Cell[], suite: Suite, { project }: Session): readonly Cell[] {
+function withOtherShards(own: readonly Cell[], suite: Suite, { project }: SuiteSession): readonly Cell[] {
   const all = cellsOf(
     suite,
     (plan, varied) => requireTestable(plan, varied, project),
@@ -132,7 +140,7 @@ function withOtherShards(own: readonly Cell[], suite: Suite, { project }: Sessio
 
 function unsavedIn(
   { declarations = [], tracked = [] }: SuiteSummary,
-  { store }: Session,
+  { store }: SuiteSession,
 ): Pick<SuiteSummary, "unsaved"> {
   const isOfNight = (id: string): boolean =>
     declarations.some(({ kind, name }) => kind === "bug" && name === id);

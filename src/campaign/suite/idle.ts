@@ -3,10 +3,10 @@ import type { Settings } from "../../../core/plan/layers.ts";
 import type { PlanInput } from "../../../core/plan.ts";
 import { InvalidSetting, UsageError } from "../../../core/usage-error.ts";
 import { ATTACHED } from "../../attached/backend.ts";
-import { whyUnapplied } from "../../attached/unapplied.ts";
 import type { Registry } from "../../registry.ts";
 import { idleSettings, type Layer, layerIn, layerOfSet } from "../../run/idle-settings.ts";
 import { frameOf, placeIn, requireRunnable } from "../../run/resolve.ts";
+import { whyUnapplied } from "../../run/unapplied.ts";
 import { statedIn } from "../../scenarios/stated.ts";
 import { cellsOf, choicesIn, type Matrix, type Suite } from "./suite.ts";
 

@@ -4,9 +4,9 @@ import { basename, dirname, join, resolve } from "node:path";
 import querystring from "node:querystring";
 import { setImmediate } from "node:timers/promises";
 import { linksIn } from "../../../reports/pages/pack.ts";
+import { isInterrupted } from "../../findings/session.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { quote } from "../../run/repeat-line.ts";
-import { isInterrupted, type Session } from "../../run/session.ts";
 import { CampaignFiles, keptIn } from "../../store/campaign-files.ts";
 import { dropOldReports, keepExamples, keepReports, REPORT } from "../../store/night-reports.ts";
 import { writeWhole } from "../../store/run-files.ts";
@@ -14,6 +14,7 @@ import { isRegular, keepOriginal, textOfPage } from "../../store/stored-page.ts"
 import { PAGE, type Paths, pageAt, writeSummary } from "../output/files.ts";
 import { reportsOf, withStoredParts } from "../output/redraw.ts";
 import type { Summary } from "../output/summary.ts";
+import type { Session } from "../session.ts";
 import { INTERRUPTED_NIGHTS, SUITES } from "./output.ts";
 import { pageOfNight } from "./page.ts";
 import { NIGHTS } from "./suite.ts";

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { systemTest } from "../../../core/testing/thorough.ts";
+import { hunt, suite } from "../../campaigns.ts";
 import { FindingRecords } from "../../findings/records.ts";
 import { labelOf } from "../../findings/words.ts";
 import { findingsOf } from "../../serve/findings.ts";
 import { nightsOf } from "../../serve/nights.ts";
-import { hunt, suite } from "../from-code.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
 import { overrideFlags } from "./overrides.ts";
 

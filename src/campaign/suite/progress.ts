@@ -3,10 +3,10 @@
 import { meanOf, sumOf } from "../../../core/statistics.ts";
 import type { Acceptance } from "../../findings/accepted.ts";
 import { isNamed, signatureOf, type Violation } from "../../findings/violation.ts";
-import type { CellEvent } from "../../run/session.ts";
 import type { CellsProgress } from "../progress.ts";
 import { remarkOn } from "./cell-table.ts";
 import { countsInColumns, figuresOfCell } from "./figures.ts";
+import type { CellEvent } from "./session.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 import { type CellSummary, type SuiteSummary, summarize } from "./summary.ts";
 import { failuresIn, type Trial } from "./trial.ts";

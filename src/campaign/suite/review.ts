@@ -16,13 +16,13 @@ import { isSubset } from "../../findings/pattern.ts";
 import type { FindingRecord } from "../../findings/records.ts";
 import { hasSettingsOf } from "../../findings/review/recall.ts";
 import { reviewFindings, type Scope } from "../../findings/review.ts";
+import { isInterrupted } from "../../findings/session.ts";
 import { type KnownBug, readBugs } from "../../findings/set/bug-set.ts";
 import { retirementOf } from "../../findings/set/save.ts";
 import { hashOf, planWith, settingsOf } from "../../findings/settings.ts";
 import { isNamed, violationsOf } from "../../findings/violation.ts";
 import { isDeterministic, systemOf } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
-import { isInterrupted, type Session } from "../../run/session.ts";
 import { hasOwnTimings } from "../../scenarios/scenario.ts";
 import { problemOf } from "../../store/stored-json.ts";
 import { withCommits } from "./bugs/appeared.ts";
@@ -44,6 +44,7 @@ import { sightingsIn } from "./bugs/sightings.ts";
 import { bugsOfNight } from "./bugs/tonight.ts";
 import type { SuiteDirectory } from "./directory.ts";
 import { isMeasured } from "./readings.ts";
+import type { SuiteSession } from "./session.ts";
 import { type Cell, cellsOf } from "./suite.ts";
 import { failedIn, isTolerated, type Reviewed } from "./summary.ts";
 import { keyOf, type Trial } from "./trial.ts";
@@ -64,7 +65,7 @@ export async function reviewSuite(
   cells: readonly Cell[],
   trials: readonly Trial[],
   terms: Terms,
-  session: Session,
+  session: SuiteSession,
 ): Promise<Reviewed & { readonly pictures: ReadonlyMap<string, Html> }> {
   const review = new SuiteReview(directory, cells, trials, terms, session);
   for (const part of review.parts) await bestEffort("the findings", () => review.add(part));
@@ -79,7 +80,7 @@ class SuiteReview {
   readonly #cells: readonly Written[];
   readonly #trials: readonly Trial[];
   readonly #terms: Terms;
-  readonly #session: Session;
+  readonly #session: SuiteSession;
   readonly #taken: ReadonlySet<string>;
   readonly #scripts: ScriptRuns;
   readonly #tracked: TrackedFinding[] = [];
@@ -94,7 +95,7 @@ class SuiteReview {
     cells: readonly Cell[],
     trials: readonly Trial[],
     terms: Terms,
-    session: Session,
+    session: SuiteSession,
   ) {
     const { suite, origin, commit } = directory;
     const written = new Map(cellsOf(suite, () => {}).map(({ id, plan }) => [id, plan]));

@@ -1,7 +1,8 @@
 /** Whether a suite runs several real clusters at once on this machine. */
-import type { Session } from "../../run/session.ts";
+
 import type { Needs } from "../executor/open.ts";
 import { clusterJobs } from "../executor/room.ts";
+import type { Session } from "../session.ts";
 import { type Cell, isSimulated, type Suite } from "./suite.ts";
 
 /**

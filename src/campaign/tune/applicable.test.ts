@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withAttached } from "../../attached/project.ts";
+import { withAttached } from "../../project/attached.ts";
 import { builtins } from "../../registry.ts";
 import { requireApplicable } from "./applicable.ts";
 import { parseStudy } from "./study.ts";

@@ -1,10 +1,10 @@
 /** Refuses a study whose runs would not get the settings that it names. */
 import { fieldsAt, nearNames, PlanFields, type PlanInput } from "../../../core/plan.ts";
 import { UsageError } from "../../../core/usage-error.ts";
-import { whyUnapplied } from "../../attached/unapplied.ts";
 import { isDeterministic, type Registry, systemOf, workloadOf } from "../../registry.ts";
 import { schemasOfWorkload } from "../../run/option-groups.ts";
 import { resolve, withDefaults } from "../../run/resolve.ts";
+import { whyUnapplied } from "../../run/unapplied.ts";
 import { byPath, planOf } from "../../settings/spellings.ts";
 import { differingPaths, valuesOf } from "./effect.ts";
 import { axesOf } from "./labels.ts";

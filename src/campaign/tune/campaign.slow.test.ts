@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { systemTest } from "../../../core/testing/thorough.ts";
 import { guaranteesOf } from "../../../reports/scope/guarantees.ts";
-import { type CampaignEvent, merge, tune } from "../from-code.ts";
+import { type CampaignEvent, merge, tune } from "../../campaigns.ts";
 import { tiny } from "../hunt/testing/tiny.ts";
 import { plain } from "../output/table.ts";
 import type { Conclusion } from "./conclusion.ts";

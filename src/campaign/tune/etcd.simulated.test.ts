@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { tune } from "../from-code.ts";
+import { tune } from "../../campaigns.ts";
 
 const store = mkdtempSync(join(tmpdir(), "faultline-etcd-study-"));
 afterAll(() => rmSync(store, { recursive: true }));

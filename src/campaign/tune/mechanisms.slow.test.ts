@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { mechanismsOf } from "../../../core/plan/mechanisms.ts";
 import { EtcdOptions } from "../../../systems/etcd/options.ts";
-import { tune } from "../from-code.ts";
+import { tune } from "../../campaigns.ts";
 import { MECHANISMS } from "./mechanisms.ts";
 
 const store = mkdtempSync(join(tmpdir(), "faultline-mechanisms-"));

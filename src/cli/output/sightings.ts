@@ -1,8 +1,8 @@
 /** The lines for the violations that a campaign sees while its trials run. */
 
 import { styleText } from "node:util";
+import type { CampaignEvent } from "../../campaign/session.ts";
 import { namesOf } from "../../findings/figure.ts";
-import type { CampaignEvent } from "../../run/session.ts";
 import { project } from "../project.ts";
 import { isVerbose } from "./output.ts";
 import { printable } from "./terminal.ts";

@@ -4,7 +4,7 @@ import { counted } from "../../../reports/html/format.ts";
 import { abridged } from "../../../reports/html/remedy.ts";
 import { widthOf } from "../../../reports/html/width.ts";
 import type { CellsProgress, Progress } from "../../campaign/progress.ts";
-import type { CellEvent, CellsEvent } from "../../run/session.ts";
+import type { CellEvent, CellsEvent } from "../../campaign/suite/session.ts";
 import { shortHash } from "../../store/commit.ts";
 import { printable } from "./terminal.ts";
 

@@ -15,7 +15,7 @@ import type { SystemDefinition } from "../../../systems/define.ts";
 import { LINK_FAULTS } from "../../attached/allowed.ts";
 import { ATTACHED } from "../../attached/backend.ts";
 import { obstacleTo, USUAL } from "../../attached/pod-faults.ts";
-import { attachedIn } from "../../attached/project.ts";
+import { attachedIn } from "../../project/attached.ts";
 import type { Project } from "../../project/config.ts";
 import { resolveAll } from "../../run/resolve.ts";
 import { supportOf } from "../examine.ts";

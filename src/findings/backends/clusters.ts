@@ -3,7 +3,7 @@ import { describeSet } from "../../../cluster/attached/kubernetes/stateful-set.t
 import { authorityOf } from "../../../cluster/attached/targets.ts";
 import { unlessThrown } from "../../../core/attempt.ts";
 import { ATTACHED } from "../../attached/backend.ts";
-import { attachedIn } from "../../attached/project.ts";
+import { attachedIn } from "../../project/attached.ts";
 import { type Registry, systemOf } from "../../registry.ts";
 import type { FindingRecord } from "../records.ts";
 

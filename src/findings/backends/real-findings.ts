@@ -4,7 +4,6 @@ import { unlessThrown } from "../../../core/attempt.ts";
 import { symptomsAmong } from "../../../core/result/failure.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { resolve } from "../../run/resolve.ts";
-import { isInterrupted, type Session } from "../../run/session.ts";
 import { type CrossChecked, crossCheck, isCrossCheckable } from "../../run/shrinking/cross-check.ts";
 import type { ShrunkRun } from "../../run/shrunk-run.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
@@ -13,6 +12,7 @@ import type { Bug } from "../finding.ts";
 import { explains } from "../pattern.ts";
 import type { FindingRecord, FindingRecords } from "../records.ts";
 import type { Scope } from "../review/scope.ts";
+import { isInterrupted, type ReviewSession } from "../session.ts";
 import { seenIn, sightingsOf } from "../sightings.ts";
 
 /** Each finding costs several real runs, so a campaign shrinks at most so many. */
@@ -20,13 +20,13 @@ const MOST_SHRUNK = 5;
 
 export class RealFindings {
   readonly #scope: Scope;
-  readonly #session: Session;
+  readonly #session: ReviewSession;
   readonly #records: FindingRecords;
   readonly #budget: number;
   #shrunk = 0;
 
   /** `budget` is in CPU-seconds for each finding. */
-  constructor(scope: Scope, session: Session, records: FindingRecords, budget: number) {
+  constructor(scope: Scope, session: ReviewSession, records: FindingRecords, budget: number) {
     this.#scope = scope;
     this.#session = session;
     this.#records = records;

@@ -6,8 +6,8 @@ import { expect, it, onTestFinished } from "vitest";
 import { request, serve } from "../../../cluster/simulator/models/rpc.ts";
 import { defineSystem } from "../../../systems/define.ts";
 import { resolvePlan } from "../../../systems/plan.ts";
-import { sweep } from "../../campaign/from-code.ts";
-import { rechecking } from "../../campaign/recheck/rechecking.ts";
+import { search } from "../../campaign/recheck/search.ts";
+import { sweep } from "../../campaigns.ts";
 import { projectOf } from "../../project/config.ts";
 import { Gate } from "../../run/gate/gate.ts";
 import { play } from "../../search/shrink/testing/shrinking.ts";
@@ -54,7 +54,7 @@ it("does not pass a random run that has repeated requests, once the client takes
   const record = { ...found, plans: found.plans.filter(isWhole), reproducers };
   const presenceWith = (requestIds: boolean, remembers: boolean) => {
     const project = projectOf(configOf(requestIds, remembers), "config");
-    const session = { project, store, gate: new Gate(project), rechecking, notify() {} };
+    const session = { project, store, gate: new Gate(project), search, notify() {} };
     return recheck(record, { given, source: "record" }, session as never);
   };
   expect(await presenceWith(true, false)).toMatchObject({ state: "there" });

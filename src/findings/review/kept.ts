@@ -5,11 +5,11 @@ import { playOf, withTiming } from "../../../core/script/play.ts";
 import { repeatOptions } from "../../../workloads/repeats/workload.ts";
 import { builtins, isDeterministic, workloadOf } from "../../registry.ts";
 import { resolve } from "../../run/resolve.ts";
-import type { Session } from "../../run/session.ts";
 import type { Bug } from "../finding.ts";
 import { readPlan } from "../recheck.ts";
 import type { FindingRecord } from "../records.ts";
 import type { Rate, Reproducer, StoredReproducer } from "../reproducer.ts";
+import type { ReviewSession } from "../session.ts";
 import { isAtDefault, settingsOf, withoutSettings } from "../settings.ts";
 import { locationOf, type Sighting, type StoredFinding, trialsOf } from "../sightings.ts";
 import type { Simulator } from "../simulator.ts";
@@ -34,7 +34,7 @@ export async function keptOf(
   scope: Scope,
   mayRun: boolean,
   simulator: Simulator,
-  session: Session,
+  session: ReviewSession,
 ): Promise<Kept> {
   const { cases, reduction, failing, record, presence, patterns } = bug;
   const [example] = cases;
@@ -135,7 +135,7 @@ export async function keptOf(
 }
 
 /** A random load that has repeated requests states that option, so it is refused once the client takes no request ids. */
-function withRepeats(plan: PlanInput, { traits, workload }: Sighting, { project }: Session): PlanInput {
+function withRepeats(plan: PlanInput, { traits, workload }: Sighting, { project }: ReviewSession): PlanInput {
   if (!traits.functions.includes(REPEAT) || playOf(plan).kind !== "load") return plan;
   const whole = resolve(plan, project);
   if (whole.workload !== workload || !builtins.workloads.includes(workloadOf(whole, project))) return plan;

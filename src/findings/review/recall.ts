@@ -1,7 +1,6 @@
 /** Runs the scripts of the bugs that are known before a campaign's own failures are grouped. */
 import type { PlanInput } from "../../../core/plan.ts";
 import { isDeterministic } from "../../registry.ts";
-import type { Session } from "../../run/session.ts";
 import { whyOtherCluster } from "../backends/clusters.ts";
 import { whyUnchecked } from "../changed-checks.ts";
 import type { Bug, Retest } from "../finding.ts";
@@ -9,6 +8,7 @@ import { isEqual, isOfKind, isSubset, narrowed } from "../pattern.ts";
 import { presenceAfter } from "../presence.ts";
 import type { Rechecked } from "../recheck.ts";
 import { type FindingRecord, reproducersIn } from "../records.ts";
+import type { ReviewSession } from "../session.ts";
 import type { KnownBug } from "../set/bug-set.ts";
 import { hashOf, settingsOf } from "../settings.ts";
 import type { Sighting } from "../sightings.ts";
@@ -24,7 +24,7 @@ export async function recall(
   cases: readonly Sighting[],
   scope: Scope,
   simulator: Simulator,
-  { project }: Session,
+  { project }: ReviewSession,
 ): Promise<Bug> {
   const { record, acceptance, source } = known;
   // Like the bugs of other backends, those of other clusters concern only a night.

@@ -14,13 +14,13 @@ import { listed } from "../../../reports/html/format.ts";
 import { isDeterministic } from "../../registry.ts";
 import { bestEffort } from "../../run/best-effort.ts";
 import { resolve } from "../../run/resolve.ts";
-import { isInterrupted, type Session } from "../../run/session.ts";
 import { runAndStoreIf, runInMemory } from "../../run/stored-run.ts";
 import { withKills } from "../../search/shrink/kills.ts";
 import { ACCEPTED } from "../accepted.ts";
 import type { Bug } from "../finding.ts";
 import { faultInWords, isSubset } from "../pattern.ts";
 import { recheck } from "../recheck.ts";
+import { isInterrupted, type ReviewSession } from "../session.ts";
 import { locationOf, type Sighting, type StoredFinding, seenIn, sightingsOf } from "../sightings.ts";
 import { cutsPower, type Need } from "../strength.ts";
 import { declaredEffect, traitsOf } from "../traits.ts";
@@ -32,9 +32,9 @@ const MOST = { plans: 2, scriptRuns: 16 };
 
 export class SameBug {
   readonly #scope: Scope;
-  readonly #session: Session;
+  readonly #session: ReviewSession;
 
-  constructor(scope: Scope, session: Session) {
+  constructor(scope: Scope, session: ReviewSession) {
     this.#scope = scope;
     this.#session = session;
   }

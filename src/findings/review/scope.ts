@@ -1,7 +1,7 @@
 /** What a campaign tells the review of its findings. */
 import type { PlanInput } from "../../../core/plan.ts";
-import type { Origin } from "../../campaign/lifecycle.ts";
 import { isDeterministic } from "../../registry.ts";
+import type { Shard } from "../../settings/shard.ts";
 import type { Commit } from "../../store/commit.ts";
 import { type Acceptance, readAccepted } from "../accepted.ts";
 import type { Bug } from "../finding.ts";
@@ -52,7 +52,12 @@ export interface Scope {
 }
 
 /** Throws UsageError if a file of accepted or saved findings is damaged. */
-export function scopeOf(system: string, place: string, given: PlanInput, { started, shard }: Origin): Scope {
+export function scopeOf(
+  system: string,
+  place: string,
+  given: PlanInput,
+  { started, shard }: { readonly started: string; readonly shard: Shard },
+): Scope {
   readSaved();
   return { system, place, given, started, accepted: readAccepted(), isWhole: shard.count === 1 };
 }

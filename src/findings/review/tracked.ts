@@ -1,7 +1,6 @@
 import type { PlanInput } from "../../../core/plan.ts";
 import { isDeterministic } from "../../registry.ts";
 import { allowFlags, projectFlags, quote } from "../../run/repeat-line.ts";
-import type { Session } from "../../run/session.ts";
 import { acceptCommand } from "../accept.ts";
 import { changedOptionsOf, raisedLimitOf } from "../changed-checks.ts";
 import { conditionsOf } from "../conditions.ts";
@@ -9,6 +8,7 @@ import type { Bug, TrackedFinding } from "../finding.ts";
 import type { Pattern } from "../pattern.ts";
 import { evidenceOf } from "../presence.ts";
 import type { FindingRecord } from "../records.ts";
+import type { ReviewSession } from "../session.ts";
 import { defaultSettings, settingsOf } from "../settings.ts";
 import { hasPassedElsewhere } from "./passed.ts";
 import type { Scope } from "./scope.ts";
@@ -18,7 +18,7 @@ export function trackedOf(
   bug: Bug,
   record: FindingRecord,
   scope: Scope,
-  { store, project }: Session,
+  { store, project }: ReviewSession,
 ): TrackedFinding {
   const { started, system, place, given } = scope;
   const { id, headline, patterns, first, last, campaigns, trials, passed } = record;

@@ -11,7 +11,7 @@ import { optionsOf } from "../../../core/system.ts";
 import type { SystemDefinition } from "../../../systems/define.ts";
 import { ADMIN_HOOKS, entryFor, type Group, OF_SYSTEM } from "../../../systems/hooks/catalogue.ts";
 import { knownMethods, requiredMethods } from "../../../workloads/clients.ts";
-import { attachedIn } from "../../attached/project.ts";
+import { attachedIn } from "../../project/attached.ts";
 import { clientOf, type Registry } from "../../registry.ts";
 
 const UNKNOWN = "Faultline knows no such name";

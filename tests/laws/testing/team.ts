@@ -4,7 +4,7 @@
  */
 import { appendFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { hunt, sweep } from "../../../src/campaign/from-code.ts";
+import { hunt, sweep } from "../../../src/campaigns.ts";
 import type { TrackedFinding } from "../../../src/findings/finding.ts";
 import { type Bug, type Code, cutInHalf, type NightlyProject, UNLUCKY } from "./nightly-project.ts";
 

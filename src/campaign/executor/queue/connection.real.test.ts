@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { parseAddress } from "./address.ts";
+import { parseAddress } from "../../../settings/queue-address.ts";
 import { connect } from "./connection.ts";
 import { freePort, RedisServer } from "./testing/redis-server.ts";
 

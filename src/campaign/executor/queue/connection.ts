@@ -3,8 +3,8 @@ import type { Redis } from "ioredis";
 import { within } from "../../../../cluster/within.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { installedVersion, requireVersion } from "../../../../systems/driver.ts";
+import type { QueueAddress } from "../../../settings/queue-address.ts";
 import { ExecutorError } from "../executor.ts";
-import type { QueueAddress } from "./address.ts";
 import { keyOf } from "./protocol.ts";
 
 export interface Connection {

@@ -9,7 +9,7 @@ import type { KnownBug } from "../../../findings/set/bug-set.ts";
 import { retirementOf, saveCommand } from "../../../findings/set/save.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { quote } from "../../../run/repeat-line.ts";
-import type { Session } from "../../../run/session.ts";
+import type { Session } from "../../session.ts";
 import { broken, type Declaration, held, notChecked } from "../declarations.ts";
 import { REAL_SHARE } from "./script-runs.ts";
 

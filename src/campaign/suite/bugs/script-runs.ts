@@ -16,9 +16,9 @@ import type { KnownBug } from "../../../findings/set/bug-set.ts";
 import { locationOf } from "../../../findings/sightings.ts";
 import type { Simulator } from "../../../findings/simulator.ts";
 import { isDeterministic } from "../../../registry.ts";
-import type { Session } from "../../../run/session.ts";
 import { runAndStore, type StoredRun } from "../../../run/stored-run.ts";
 import type { Commit } from "../../../store/commit.ts";
+import type { Session } from "../../session.ts";
 
 /** CPU-seconds for the simulated scripts: for `all` unless there are so many that `each` has less, and for `one` at most. */
 const SIMULATED = { all: 200, each: 4, one: 60 };

@@ -5,7 +5,7 @@ import { groupBy } from "../../../../core/history/group.ts";
 import { parse } from "../../../../core/plan.ts";
 import { Sightings } from "../../../findings/sightings.ts";
 import { isNamed, signatureOf } from "../../../findings/violation.ts";
-import type { Session } from "../../../run/session.ts";
+import type { Session } from "../../session.ts";
 import { failuresIn, type Trial } from "../trial.ts";
 import type { Written } from "./home.ts";
 

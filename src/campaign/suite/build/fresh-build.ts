@@ -10,9 +10,9 @@ import { build } from "../../../backends/build.ts";
 import type { Project } from "../../../project/config.ts";
 import { buildIn, buildScriptIn } from "../../../project/package-manager.ts";
 import { builtins, systemOf } from "../../../registry.ts";
-import type { Session } from "../../../run/session.ts";
 import { ignoredSources } from "../../../store/commit.ts";
 import { entriesOf, filesFrom, importsOf } from "../../../store/fingerprint.ts";
+import type { SuiteSession } from "../session.ts";
 import { plansOf, type Suite } from "../suite.ts";
 import { skippedBuildOf, startedFiles } from "./started-files.ts";
 
@@ -20,7 +20,7 @@ import { skippedBuildOf, startedFiles } from "./started-files.ts";
 const SETTINGS = /\.(ya?ml|conf|sql)$/;
 
 /** The suite that `read` gives, once the project has been built for it. Throws UsageError. */
-export function afterBuild(session: Session, read: () => Suite): Suite {
+export function afterBuild(session: SuiteSession, read: () => Suite): Suite {
   const { project, storesNoPass } = session;
   // A checkout has just been built from scratch.
   if (storesNoPass) return read();
@@ -40,7 +40,7 @@ export function afterBuild(session: Session, read: () => Suite): Suite {
 function buildFor(
   plans: readonly PlanInput[],
   imported: readonly string[],
-  { project, commits }: Session,
+  { project, commits }: SuiteSession,
 ): void {
   const own = plans.filter((plan) => !builtins.systems.includes(systemOf(plan, project)));
   const builds = own.flatMap((plan): Command[] => {

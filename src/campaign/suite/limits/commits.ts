@@ -1,6 +1,6 @@
 /** What a night needs from Git, and from checkouts of its reference. `src/against` provides that. */
 import type { Methods } from "../../../metrics/methods.ts";
-import type { Session } from "../../../run/session.ts";
+import type { Session } from "../../session.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import type { OutsideCode } from "../outside-code.ts";
 import type { Trial } from "../trial.ts";

@@ -7,9 +7,9 @@ import { ATTACHED } from "../../../attached/backend.ts";
 import { type ComparedMetric, WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import type { Registry } from "../../../registry.ts";
 import { resolve as resolvePlan } from "../../../run/resolve.ts";
-import type { Session } from "../../../run/session.ts";
 import { whyUnseen } from "../../../run/unseen-metrics.ts";
 import { isMeasured } from "../readings.ts";
+import type { SuiteSession } from "../session.ts";
 import type { Cell, Suite } from "../suite.ts";
 import { readFigures } from "./stored-figures.ts";
 
@@ -67,7 +67,7 @@ export function requireLimits(
   suite: Suite,
   cells: readonly Cell[],
   origin: string | undefined,
-  { commits, saveReference, notify, project }: Session,
+  { commits, saveReference, notify, project }: SuiteSession,
 ): void {
   const { name } = suite;
   requireMeasurable(suite, cells);

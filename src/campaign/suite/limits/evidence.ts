@@ -1,7 +1,7 @@
 /** What the trials of a test show about the code that they have run. */
 import { systemOf } from "../../../registry.ts";
-import type { Session } from "../../../run/session.ts";
 import type { OutsideCode } from "../outside-code.ts";
+import type { SuiteSession } from "../session.ts";
 import type { Cell } from "../suite.ts";
 import { hasFigures, type Trial } from "../trial.ts";
 import { Unavailable } from "./commits.ts";
@@ -16,7 +16,7 @@ export class Evidence {
   /** Whether a build of the repository is said to make the program or image. Two builds of one commit may differ. */
   readonly isBuilt: (code: OutsideCode) => boolean;
 
-  constructor({ id, plan }: Cell, trials: readonly Trial[], { project, commits }: Session) {
+  constructor({ id, plan }: Cell, trials: readonly Trial[], { project, commits }: SuiteSession) {
     const own = trials.filter((trial) => trial.cell === id && trial.status !== "broken");
     const system = systemOf(plan, project);
     const hasBuild = system.build !== undefined;

@@ -6,17 +6,18 @@ import { asTask } from "../../../../core/runner/tasks.ts";
 import type { Omission } from "../../../../core/scope.ts";
 import { listed } from "../../../../reports/html/format.ts";
 import { isOfOtherBranch } from "../../../findings/ancestry.ts";
+import { isInterrupted } from "../../../findings/session.ts";
 import { isComparable, METHODS } from "../../../metrics/methods.ts";
 import { missedInWords, SEEDS_FOR_RARE_EVENTS } from "../../../metrics/statistics/rare.ts";
 import { WATCHED, type Watched, watchedMetric } from "../../../metrics/table.ts";
 import { otherVariables } from "../../../run/outside/variables.ts";
 import { resolve } from "../../../run/resolve.ts";
-import { isInterrupted, type Session } from "../../../run/session.ts";
 import { plain } from "../../output/table.ts";
 import { broken, type Declaration, held, notChecked } from "../declarations.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { isMeasured, READINGS, readingsOf } from "../readings.ts";
 import { nameOfTest } from "../scope.ts";
+import type { SuiteSession } from "../session.ts";
 import { type Cell, isSimulated, NIGHTS } from "../suite.ts";
 import type { Trial } from "../trial.ts";
 import { Unavailable } from "./commits.ts";
@@ -66,7 +67,7 @@ export async function checkLimits(
   night: SuiteDirectory,
   cells: readonly Cell[],
   trials: readonly Trial[],
-  session: Session,
+  session: SuiteSession,
   { runCells, budget, isMerge }: FurtherRuns & { readonly isMerge: boolean },
 ): Promise<CheckedLimits> {
   const { suite, overrides } = night;
@@ -184,7 +185,7 @@ async function decided(
   references: References,
   measuring: Measuring,
   evidenceOf: (cell: Cell) => Evidence,
-  { commits }: Session,
+  { commits }: SuiteSession,
 ): Promise<readonly Check[]> {
   const checksOf = async (all: typeof tests, find: (cell: Cell) => Source): Promise<readonly Check[]> => {
     const checks = all.map(({ cell, limits }): Check => {

@@ -4,7 +4,6 @@ import { unlessThrown } from "../../../../core/attempt.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { isComparable, METHODS, type Methods } from "../../../metrics/methods.ts";
 import { quote } from "../../../run/repeat-line.ts";
-import type { Session } from "../../../run/session.ts";
 import { CampaignFiles } from "../../../store/campaign-files.ts";
 import { projectDifference } from "../../../store/fingerprint.ts";
 import { begun } from "../../../store/run-list.ts";
@@ -12,6 +11,7 @@ import { SuiteDirectory } from "../directory.ts";
 import { SUITES } from "../output.ts";
 import type { OutsideCode } from "../outside-code.ts";
 import type { Measurement } from "../readings.ts";
+import type { SuiteSession } from "../session.ts";
 import type { Cell } from "../suite.ts";
 import type { SuiteSummary } from "../summary.ts";
 import { type Checkout, Unavailable } from "./commits.ts";
@@ -46,7 +46,7 @@ const HASH_LENGTH = 12;
 
 export class References {
   readonly #night: SuiteDirectory;
-  readonly #session: Session;
+  readonly #session: SuiteSession;
   readonly #outlines: readonly Outline[];
   readonly #checkouts = new Map<string, Checkout>();
   readonly #matched = new Map<string, (cell: Cell) => Source | undefined>();
@@ -56,7 +56,7 @@ export class References {
   readonly #uncommitted = new Set<string>();
   #earlier: readonly StoredNight[] | undefined;
 
-  constructor(night: SuiteDirectory, session: Session, evidenceOf: (cell: Cell) => Evidence) {
+  constructor(night: SuiteDirectory, session: SuiteSession, evidenceOf: (cell: Cell) => Evidence) {
     this.#evidenceOf = evidenceOf;
     this.#night = night;
     this.#session = session;

@@ -9,11 +9,11 @@ import { builtins, systemOf } from "../../../registry.ts";
 import { schemaOf } from "../../../run/gate/declarations.ts";
 import { guardedValues, type Leaf, leavesOf } from "../../../run/gate/guarded-values.ts";
 import { OF_TERMINAL } from "../../../run/outside/variables.ts";
-import type { Session } from "../../../run/session.ts";
 import { layered, type Settings } from "../../../settings/spellings.ts";
 import type { SuiteDirectory } from "../directory.ts";
 import { settingsSetBy } from "../overrides.ts";
 import { canonicalJson } from "../readings.ts";
+import type { SuiteSession } from "../session.ts";
 import { type Cell, cellsOf } from "../suite.ts";
 import type { Evidence } from "./evidence.ts";
 
@@ -36,7 +36,7 @@ function variablesIn({ variables = {} }: SuiteDirectory): readonly string[] {
 export function selectionOf(
   { id, plan }: Cell,
   night: SuiteDirectory,
-  { project, commits }: Session,
+  { project, commits }: SuiteSession,
   { code, isBuilt }: Pick<Evidence, "code" | "isBuilt">,
 ): Selection {
   const { suite, origin, overrides } = night;

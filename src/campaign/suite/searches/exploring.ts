@@ -3,8 +3,8 @@
 import { mergeAssertions } from "../../../../core/result/assertions/summary.ts";
 import { injectionsOf } from "../../../../core/result.ts";
 import { sumOf } from "../../../../core/statistics.ts";
+import { isInterrupted } from "../../../findings/session.ts";
 import { kindOf } from "../../../findings/violation.ts";
-import { isInterrupted, type Session } from "../../../run/session.ts";
 import type { Engine } from "../../engine.ts";
 import { ExecutorError, OutOfTime } from "../../executor/executor.ts";
 import type { CaseEntry } from "../../explore/explorer.ts";
@@ -12,6 +12,7 @@ import { type CaseSource, explorerOf, type FinishedCase } from "../../explore/so
 import { coverageLine } from "../../explore/summary.ts";
 import type { Observation } from "../../observation/observation.ts";
 import type { End } from "../../scope.ts";
+import type { Session } from "../../session.ts";
 import { sightedIn } from "../../sighted.ts";
 import { type Cell, isFirstTrial } from "../suite.ts";
 import { distinct, isKept, keyOf, type Trial } from "../trial.ts";

@@ -6,7 +6,6 @@
 import { mergeAssertions } from "../../../../core/result/assertions/summary.ts";
 import { hashLabel } from "../../../../core/runtime/random.ts";
 import { mergeScopes, type Omission } from "../../../../core/scope.ts";
-import type { Session } from "../../../run/session.ts";
 import type { Engine } from "../../engine.ts";
 import type { CaseEntry } from "../../explore/explorer.ts";
 import { Accountant, EXPLORING, runsIn, totalOf, unused } from "../../hunt/accounts.ts";
@@ -17,6 +16,7 @@ import { StoredCorpus } from "../../hunt/stored-corpus.ts";
 import { coverageOf } from "../../hunt/summary.ts";
 import type { HuntTask } from "../../hunt/trial.ts";
 import { MORE_TIME, scopeOfTrial } from "../../scope.ts";
+import type { Session } from "../../session.ts";
 import { spaceOf } from "../../space/space.ts";
 import { accountsOf } from "../accounts.ts";
 import { type Cell, isSimulated } from "../suite.ts";

@@ -8,9 +8,9 @@ import { request, serve } from "../../../../cluster/simulator/models/rpc.ts";
 import { DefiniteError } from "../../../../core/client.ts";
 import { storyOfHistory } from "../../../../reports/explain/story.ts";
 import { defineSystem } from "../../../../systems/define.ts";
+import { tune } from "../../../campaigns.ts";
 import { projectOf } from "../../../project/config.ts";
 import { runInMemory } from "../../../run/stored-run.ts";
-import { tune } from "../../from-code.ts";
 import { summaryOfTuning } from "../output.ts";
 
 const limited = defineSystem({

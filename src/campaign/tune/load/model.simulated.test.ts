@@ -8,7 +8,7 @@ import { request, serve } from "../../../../cluster/simulator/models/rpc.ts";
 import { DefiniteError } from "../../../../core/client.ts";
 import { MILLISECOND } from "../../../../core/runtime/runtime.ts";
 import { defineSystem } from "../../../../systems/define.ts";
-import { tune } from "../../from-code.ts";
+import { tune } from "../../../campaigns.ts";
 import { summaryOfTuning } from "../output.ts";
 
 const model = defineSystem({

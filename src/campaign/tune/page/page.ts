@@ -1,8 +1,8 @@
 /** The page of a study. */
 import { studyPage } from "../../../../reports/study/page.ts";
 import { lineOfFlags } from "../../../run/repeat-line.ts";
-import type { Session } from "../../../run/session.ts";
 import { type Summary, sectionsOf } from "../../output/summary.ts";
+import type { Session } from "../../session.ts";
 import type { Conclusion } from "../conclusion.ts";
 import { axesOf } from "../labels.ts";
 import { summaryOfTuning } from "../output.ts";

@@ -3,15 +3,15 @@
 import { stderr, stdout } from "node:process";
 import type { Command } from "commander";
 import { UsageError } from "../../../../core/usage-error.ts";
-import { commitsHere } from "../../../against/reference.ts";
 import { QUEUE_TIMEOUT } from "../../../campaign/executor/open.ts";
-import { parseAddress, type QueueAddress } from "../../../campaign/executor/queue/address.ts";
 import { storeOfResumed } from "../../../campaign/lifecycle.ts";
 import { Interrupted } from "../../../campaign/progress.ts";
-import { rechecking } from "../../../campaign/recheck/rechecking.ts";
+import { search } from "../../../campaign/recheck/search.ts";
+import type { CampaignEvent, Session } from "../../../campaign/session.ts";
+import type { SuiteEvent } from "../../../campaign/suite/session.ts";
 import { jobsOf } from "../../../flags/limits.ts";
 import { holdReports, renderHeldReports } from "../../../run/held-reports.ts";
-import type { CampaignEvent, Session } from "../../../run/session.ts";
+import { parseAddress, type QueueAddress } from "../../../settings/queue-address.ts";
 import { parseShard, shardName } from "../../../settings/shard.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { deferSignals, interruption } from "../../interrupt.ts";
@@ -115,9 +115,7 @@ export function sessionOf<Own extends { readonly kind: string } = never>(
     shard: shard === undefined ? undefined : parseShard(shard),
     shrinkBudget: shrinkBudget === undefined ? undefined : budgetOf(flags),
     signal: interruption(),
-    rechecking,
-    commits: commitsHere(flags),
-    saveReference: flags.saveReference,
+    search,
     notify: listener(flags, show as (event: unknown) => void),
   };
 }
@@ -149,7 +147,7 @@ function listener(
   const suite = new SuiteLines();
   const sightings = new SightingLines((line) => stderr.write(line));
   return (reported) => {
-    const event = reported as CampaignEvent;
+    const event = reported as CampaignEvent | SuiteEvent;
     if (event.kind === "stopped" || event.kind === "shrunk") status.clear();
     if (event.kind === "stopped") sightings.cancel();
     if (event.kind === "progress")

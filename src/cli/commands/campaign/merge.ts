@@ -1,6 +1,7 @@
 /** `faultline merge`: the verdict of a campaign from its shards. */
 
 import { Command } from "commander";
+import { commitsHere } from "../../../against/reference.ts";
 import { mergeShards, type OwnEvent } from "../../../campaign/merge.ts";
 import { allowOption, storeOption, systemOption } from "../../options/options.ts";
 import { addJsonOption, addVerboseOption, printJson } from "../../output/output.ts";
@@ -33,7 +34,10 @@ export function mergeCommand(): Command {
     .addOption(storeOption())
     .addHelpText("after", EXAMPLES)
     .action(async (paths: readonly string[], flags: CampaignFlags) => {
-      const { command, outcome } = await mergeShards(paths, sessionOf(flags, show));
+      const { command, outcome } = await mergeShards(paths, {
+        ...sessionOf(flags, show),
+        commits: commitsHere(flags),
+      });
       if (command === "hunt") printJson(finishHunt(outcome));
       else if (command === "sweep") printJson(finishSweep(outcome));
       else if (command === "suite") finishSuite(outcome);
@@ -45,5 +49,5 @@ export function mergeCommand(): Command {
 function show(event: OwnEvent): void {
   if (event.kind === "swept" || event.kind === "kept") showSweep(event);
   else if (event.kind === "row" || event.kind === "control") showZoo(event);
-  else showHunt(event);
+  else if (event.kind !== "cells" && event.kind !== "cell") showHunt(event);
 }

@@ -5,6 +5,7 @@ import { slashed } from "../../../../cluster/files.ts";
 import { merged } from "../../../../core/plan/layers.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { counted } from "../../../../reports/html/format.ts";
+import { commitsHere } from "../../../against/reference.ts";
 import { AS_SIDE } from "../../../against/side.ts";
 import { afterBuild } from "../../../campaign/suite/build/fresh-build.ts";
 import { builtinSuites } from "../../../campaign/suite/builtin.ts";
@@ -14,6 +15,7 @@ import { checkOptionalTests, idleInSuite } from "../../../campaign/suite/idle.ts
 import { isSuiteFile, suiteOf } from "../../../campaign/suite/named.ts";
 import { summaryOfSuite } from "../../../campaign/suite/output.ts";
 import { overrideFlags } from "../../../campaign/suite/overrides.ts";
+import type { SuiteSession } from "../../../campaign/suite/session.ts";
 import { type Matrix, parseSuite, type Suite } from "../../../campaign/suite/suite.ts";
 import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { type HostFlags, hostSettings } from "../../../flags/hosts.ts";
@@ -116,8 +118,11 @@ export function suiteCommand(): Command {
           file: name !== undefined && isSuiteFile(name) ? name : undefined,
           read: (file) => chosenSuite(file, command, true),
         }));
-      const session = {
-        ...sessionOf(campaignFlags(command, ["budget", "build", "saveReference"])),
+      const chosen = campaignFlags(command, ["budget", "build", "saveReference"]);
+      const session: SuiteSession = {
+        ...sessionOf(chosen),
+        commits: commitsHere(chosen),
+        saveReference: chosen.saveReference,
         storesNoPass: AS_SIDE in env,
       };
       // Each finding names its shrunk run, so the run itself is not printed.

@@ -3,6 +3,7 @@
 import { stderr } from "node:process";
 import { Command, Option } from "commander";
 import { runCampaign } from "../../../campaign/lifecycle.ts";
+import type { CampaignEvent } from "../../../campaign/session.ts";
 import {
   runnableSettings,
   type TuneSettings,
@@ -18,7 +19,6 @@ import { type AttachFlags, placeOf } from "../../../flags/attached.ts";
 import { overridesOf, studyWith } from "../../../flags/overrides.ts";
 import { builtins } from "../../../registry.ts";
 import { holdReports } from "../../../run/held-reports.ts";
-import type { CampaignEvent } from "../../../run/session.ts";
 import { seconds } from "../../../settings/spellings.ts";
 import { numbered } from "../../../store/formats.ts";
 import { allowOption, storeOption, systemOption, warnOfAll } from "../../options/options.ts";

@@ -2,10 +2,10 @@
 import type { Settings } from "../../../../core/plan/layers.ts";
 import { UsageError } from "../../../../core/usage-error.ts";
 import { ATTACHED } from "../../../attached/backend.ts";
-import { attachedIn } from "../../../attached/project.ts";
-import { configuresServers } from "../../../attached/unapplied.ts";
+import { attachedIn } from "../../../project/attached.ts";
 import { systemOf } from "../../../registry.ts";
 import { requireRunnable } from "../../../run/resolve.ts";
+import { configuresServers } from "../../../run/unapplied.ts";
 import { parseBuiltin, scenarios } from "../../../scenarios/builtin/index.ts";
 import { formsOf, planOf, type Scenario, varied } from "../../../scenarios/scenario.ts";
 import { byPath } from "../../../settings/spellings.ts";

@@ -6,7 +6,8 @@ import { hashLabel } from "../../../../core/runtime/random.ts";
 import { counted } from "../../../../reports/html/format.ts";
 import { type Block, scriptBlocks } from "../../../campaign/output/half-screen.ts";
 import { span } from "../../../campaign/output/summary.ts";
-import { rechecking } from "../../../campaign/recheck/rechecking.ts";
+import { search } from "../../../campaign/recheck/search.ts";
+import type { CampaignEvent, Session } from "../../../campaign/session.ts";
 import { assumedFor, type FoundBy } from "../../../findings/found-by.ts";
 import type { Allowance, Answer } from "../../../findings/gone.ts";
 import { failureSentences, huntSentences, passesSentence } from "../../../findings/gone-words.ts";
@@ -17,7 +18,6 @@ import { jobsOf, timeBudget } from "../../../flags/limits.ts";
 import { overridesOf } from "../../../flags/overrides.ts";
 import { isDeterministic } from "../../../registry.ts";
 import { resolve } from "../../../run/resolve.ts";
-import type { CampaignEvent, Session } from "../../../run/session.ts";
 import type { StoredRun } from "../../../run/stored-run.ts";
 import { withOverrides } from "../../../settings/spellings.ts";
 import { interruption } from "../../interrupt.ts";
@@ -59,7 +59,7 @@ export function reproSession(command: Command, status = new Status()): Session {
     store: flags.store,
     jobs: jobsOf(flags),
     signal: interruption(),
-    rechecking,
+    search,
     notify,
   };
 }

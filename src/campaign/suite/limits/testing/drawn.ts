@@ -2,8 +2,8 @@
 
 import { METHODS } from "../../../../metrics/methods.ts";
 import { builtins } from "../../../../registry.ts";
-import type { Session } from "../../../../run/session.ts";
 import type { CampaignFiles } from "../../../../store/campaign-files.ts";
+import type { Session } from "../../../session.ts";
 import { type Cell, cellsOf, isSimulated, type Suite } from "../../suite.ts";
 import type { Trial } from "../../trial.ts";
 import type { Checkout } from "../commits.ts";

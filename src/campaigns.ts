@@ -1,36 +1,37 @@
 /** The campaigns as functions. They print nothing: what happens on the way goes to `onEvent`. */
 
-import type { PlanInput } from "../../core/plan.ts";
-import { UsageError } from "../../core/usage-error.ts";
-import { commitsHere } from "../against/reference.ts";
-import { findConfig, loadProject } from "../project/load.ts";
-import { parseAllowance } from "../run/gate/allowance.ts";
-import { Gate } from "../run/gate/gate.ts";
-import { idleSettings, layerIn } from "../run/idle-settings.ts";
-import { type PlanRequest, prepare, type RunOptions } from "../run/run-plan.ts";
-import type { CampaignEvent as CommonEvent, Session } from "../run/session.ts";
-import { parseShard } from "../settings/shard.ts";
-import { parseAddress } from "./executor/queue/address.ts";
-import { type ExploreOutcome, explorations } from "./explore/campaign.ts";
-import { hunts } from "./hunt/campaign.ts";
-import type { HuntOutcome } from "./hunt/conclusion.ts";
-import { runCampaign } from "./lifecycle.ts";
-import { type Merged, mergeShards, type OwnEvent } from "./merge.ts";
-import { rechecking } from "./recheck/rechecking.ts";
-import { afterBuild } from "./suite/build/fresh-build.ts";
-import { runSuite } from "./suite/campaign.ts";
-import type { SuiteOutcome } from "./suite/conclusion.ts";
-import { checkOptionalTests, idleInSuite } from "./suite/idle.ts";
-import { type SuiteChoices, suiteOf } from "./suite/named.ts";
-import { overrideFlags } from "./suite/overrides.ts";
-import type { Suite, SuiteInput } from "./suite/suite.ts";
-import { type SweepChoices, sweepSettings, sweeps } from "./sweep/campaign.ts";
-import type { SweepSummary } from "./sweep/conclusion.ts";
-import { runnableSettings, type TuneChoices, tuneSettings, tunings } from "./tune/campaign.ts";
-import type { Conclusion } from "./tune/conclusion.ts";
-import type { StudyInput } from "./tune/study.ts";
-import { type ZooChoices, zooSettings, zoos } from "./zoo/campaign.ts";
-import type { Zoo } from "./zoo/matrix.ts";
+import type { PlanInput } from "../core/plan.ts";
+import { UsageError } from "../core/usage-error.ts";
+import { commitsHere } from "./against/reference.ts";
+import { type ExploreOutcome, explorations } from "./campaign/explore/campaign.ts";
+import { hunts } from "./campaign/hunt/campaign.ts";
+import type { HuntOutcome } from "./campaign/hunt/conclusion.ts";
+import { runCampaign } from "./campaign/lifecycle.ts";
+import { type Merged, mergeShards, type OwnEvent } from "./campaign/merge.ts";
+import { search } from "./campaign/recheck/search.ts";
+import type { CampaignEvent as CommonEvent, Session } from "./campaign/session.ts";
+import { afterBuild } from "./campaign/suite/build/fresh-build.ts";
+import { runSuite } from "./campaign/suite/campaign.ts";
+import type { SuiteOutcome } from "./campaign/suite/conclusion.ts";
+import { checkOptionalTests, idleInSuite } from "./campaign/suite/idle.ts";
+import type { Commits } from "./campaign/suite/limits/commits.ts";
+import { type SuiteChoices, suiteOf } from "./campaign/suite/named.ts";
+import { overrideFlags } from "./campaign/suite/overrides.ts";
+import type { Suite, SuiteInput } from "./campaign/suite/suite.ts";
+import { type SweepChoices, sweepSettings, sweeps } from "./campaign/sweep/campaign.ts";
+import type { SweepSummary } from "./campaign/sweep/conclusion.ts";
+import { runnableSettings, type TuneChoices, tuneSettings, tunings } from "./campaign/tune/campaign.ts";
+import type { Conclusion } from "./campaign/tune/conclusion.ts";
+import type { StudyInput } from "./campaign/tune/study.ts";
+import { type ZooChoices, zooSettings, zoos } from "./campaign/zoo/campaign.ts";
+import type { Zoo } from "./campaign/zoo/matrix.ts";
+import { findConfig, loadProject } from "./project/load.ts";
+import { parseAllowance } from "./run/gate/allowance.ts";
+import { Gate } from "./run/gate/gate.ts";
+import { idleSettings, layerIn } from "./run/idle-settings.ts";
+import { type PlanRequest, prepare, type RunOptions } from "./run/run-plan.ts";
+import { parseAddress } from "./settings/queue-address.ts";
+import { parseShard } from "./settings/shard.ts";
 
 /** What a campaign reports while it runs. Its `kind` tells events apart. */
 export type CampaignEvent = CommonEvent | OwnEvent;
@@ -182,7 +183,7 @@ export async function suite(given: string | SuiteInput, options: SuiteOptions = 
     return chosen;
   };
   return runSuite(
-    { ...session, saveReference: options.saveReference },
+    { ...session, commits: commitsFor(options), saveReference: options.saveReference },
     () => afterBuild(session, fresh),
     options.budget,
     overrides,
@@ -232,7 +233,13 @@ export async function merge(
   paths: readonly string[],
   options: Omit<CampaignOptions, "jobs" | "queue" | "shard" | "resume" | "signal"> = {},
 ): Promise<Merged> {
-  return mergeShards(paths, (await open(options)).session);
+  return mergeShards(paths, { ...(await open(options)).session, commits: commitsFor(options) });
+}
+
+/** A checkout has only what a config file defines, and loads the usual file if none is named. */
+function commitsFor({ configFile, config, allow = [] }: CampaignOptions): Commits | undefined {
+  const canLoad = configFile !== undefined || (config ?? findConfig(".")) === undefined;
+  return canLoad ? commitsHere({ allow }) : undefined;
 }
 
 async function whole<Outcome>(campaign: Promise<Outcome | undefined>): Promise<Outcome> {
@@ -265,10 +272,7 @@ async function open<Options>(
   const warn = (event: CampaignEvent): unknown =>
     event.kind === "warning" && process.emitWarning(event.message);
   const session: Session<OwnEvent> = {
-    rechecking,
-    // A checkout has only what a config file defines, and loads the usual file if none is named.
-    commits:
-      sources || (options.config ?? findConfig(".")) === undefined ? commitsHere({ allow }) : undefined,
+    search,
     project,
     sources,
     gate: new Gate(

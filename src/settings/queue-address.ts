@@ -1,5 +1,5 @@
 /** The address of a queue. Public types import this file, so it must not import an optional library. */
-import { UsageError } from "../../../../core/usage-error.ts";
+import { UsageError } from "../../core/usage-error.ts";
 
 export interface QueueAddress {
   /** The URL without user and password. */

@@ -4,9 +4,15 @@ import { parse, suggestion } from "../../core/plan.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import { commandFault } from "../../nemesis/command.ts";
 import { withOwnFaults } from "../../nemesis/index.ts";
+import { COMMANDED } from "../attached/allowed.ts";
+import {
+  ATTACHED,
+  type AttachedBackend,
+  type Attaching,
+  attachedBackend,
+  type Declared,
+} from "../attached/backend.ts";
 import type { Registry } from "../registry.ts";
-import { COMMANDED } from "./allowed.ts";
-import { ATTACHED, type AttachedBackend, type Attaching, attachedBackend, type Declared } from "./backend.ts";
 
 const NAME = /^[a-z][a-z\d-]*$/;
 /** `heal-core` and `heal-all` are the runner's own calls. */

@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { systemTest } from "../../core/testing/thorough.ts";
-import { type CampaignEvent, hunt, merge, suite, sweep, tune, zoo } from "./from-code.ts";
-import { summaryOfHunt } from "./hunt/output.ts";
-import { tiny } from "./hunt/testing/tiny.ts";
+import { systemTest } from "../core/testing/thorough.ts";
+import { summaryOfHunt } from "./campaign/hunt/output.ts";
+import { tiny } from "./campaign/hunt/testing/tiny.ts";
+import { type CampaignEvent, hunt, merge, suite, sweep, tune, zoo } from "./campaigns.ts";
 
 const home = mkdtempSync(join(tmpdir(), "faultline-hunt-"));
 afterAll(() => rmSync(home, { recursive: true, force: true }));

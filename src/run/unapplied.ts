@@ -12,9 +12,9 @@ import { optionsOf } from "../../core/system.ts";
 import { UsageError } from "../../core/usage-error.ts";
 import type { SystemDefinition } from "../../systems/define.ts";
 import { parsePlan } from "../../systems/plan.ts";
+import { ATTACHED } from "../attached/backend.ts";
+import { attachedIn } from "../project/attached.ts";
 import type { Registry } from "../registry.ts";
-import { ATTACHED } from "./backend.ts";
-import { attachedIn } from "./project.ts";
 
 /** A setting without an effect. */
 export interface Unapplied {

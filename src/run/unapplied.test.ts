@@ -3,10 +3,10 @@ import { requireTestable } from "../campaign/suite/idle.ts";
 import { cellsOf, parseSuite } from "../campaign/suite/suite.ts";
 import { requireApplicable } from "../campaign/tune/applicable.ts";
 import { parseStudy } from "../campaign/tune/study.ts";
+import { withAttached } from "../project/attached.ts";
 import { builtins } from "../registry.ts";
-import { assemble, testOf } from "../run/assemble.ts";
-import { resolve, resolveAll } from "../run/resolve.ts";
-import { withAttached } from "./project.ts";
+import { assemble, testOf } from "./assemble.ts";
+import { resolve, resolveAll } from "./resolve.ts";
 
 function pods(agent = undefined) {
   const kubernetes = { statefulSet: "etcd", port: 2379 };
